@@ -17,6 +17,7 @@ import type { CommandDecoders } from '../own/records/command-decoding.ts'
 import { readRecords } from './mcp-records.ts'
 import { fieldStats } from './mcp-stats.ts'
 import { topicMatcher } from '../shell/topic-pattern.ts'
+import { fetchSubjectNames } from '../../connections/registry/paged-list.ts'
 
 export interface McpOptions {
   connect(): Promise<KafkaClient>
@@ -230,7 +231,10 @@ const readSchema = tool({
     if (context.registry === undefined)
       throw new CommandFailure('no schema registry is named: start brokerbench mcp with --registry URL')
     const registry = registryClient(context.registry)
-    if (subject === undefined) return { rows: JSON.parse(await registry.request('/subjects')) as unknown[], rowsAre: 'subjects' }
+    if (subject === undefined) {
+      const { items, cut } = await fetchSubjectNames(registry)
+      return { ...(cut === null ? {} : { about: { subjectsNotListed: cut } }), rows: items, rowsAre: 'subjects' }
+    }
     return {
       about: JSON.parse(await registry.request(`/subjects/${encodeURIComponent(subject)}/versions/latest`)) as Record<
         string,

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { HttpAddress } from '../http/http-address.ts'
 import { isApicurio, registryClient, type RegistryClient } from './client.ts'
 import { HttpError } from '../http/http-error.ts'
-import { parseResponse, schemaReader, versionsResponse, contextPrefix } from './schema-reader.ts'
+import { schemaReader, versionsResponse, contextPrefix } from './schema-reader.ts'
 import {
   globalIdPath,
   hasContexts,
@@ -16,13 +16,14 @@ import type { RegisteredSchema, Schemas, SchemaLookup, SchemaProblem } from '../
 import { decompileProto } from '../../formats/decoders/protobuf/proto-descriptor.ts'
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import type { SubjectVersion } from '../../contract/views/registry.ts'
+import { fetchSubjectNames, fetchWholeList } from './paged-list.ts'
 
 /** Finds a subject that contains the schema, preferably the one named after the topic. Undefined if the registry reports none. */
 async function registeredAs(client: RegistryClient, key: SchemaKey, usual: string): Promise<SubjectVersion | undefined> {
   const path = versionsPath(key)
   if (path === undefined) return undefined
   try {
-    return chooseSubject(parseResponse(await client.request(path), versionsResponse), usual)
+    return chooseSubject(await fetchWholeList(client, path, versionsResponse), usual)
   } catch {
     return undefined
   }
@@ -76,7 +77,7 @@ function otherContexts(client: RegistryClient, nowMs: () => number): () => Promi
   let known: { readonly names: Promise<readonly string[]>; readonly untilMs: number } | undefined
   const request = async (): Promise<readonly string[]> => {
     try {
-      const names = parseResponse(await client.request('/contexts'), z.array(z.string().max(1_000)))
+      const names = await fetchWholeList(client, '/contexts', z.array(z.string().max(1_000)))
       // Some registries put colons around the names, as in a subject.
       const bare = names.map(name => name.replaceAll(':', ''))
       return bare.filter(name => name !== '.' && name.startsWith('.')).slice(0, contextsMax)
@@ -94,13 +95,9 @@ function otherContexts(client: RegistryClient, nowMs: () => number): () => Promi
 export const latestSchema = (address: HttpAddress, subject: string): Promise<RegisteredSchema & { readonly id: number }> =>
   schemaReader(registryClient(address)).newest(subject)
 
-const subjectsMax = 10_000
-
-/** The sorted names of all subjects, at most `subjectsMax`. */
-export async function registrySubjects(address: HttpAddress, signal?: AbortSignal): Promise<readonly string[]> {
-  const text = await registryClient(address).request('/subjects', signal === undefined ? {} : { signal })
-  return parseResponse(text, z.array(z.string())).slice(0, subjectsMax).sort()
-}
+/** The sorted names of the subjects, for suggestions. */
+export const registrySubjects = async (address: HttpAddress): Promise<readonly string[]> =>
+  (await fetchSubjectNames(registryClient(address))).items.toSorted()
 
 /**
  * Reads a schema by its global id. Apicurio responds with only the text, which includes all referenced schemas, so the type is

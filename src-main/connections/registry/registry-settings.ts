@@ -1,7 +1,8 @@
 import type { ConnectionSecurity, ConnectionTestStep, RegistrySettings } from '../../contract/views/app.ts'
 import type { ConnectionSecrets } from '../connection-secrets.ts'
 import { type HttpAddress, httpAddress } from '../http/http-address.ts'
-import { registrySubjects } from './registry-schemas.ts'
+import { registryClient } from './client.ts'
+import { fetchSubjectNames } from './paged-list.ts'
 
 export const registryAddress = (
   registry: RegistrySettings | null,
@@ -28,8 +29,8 @@ export async function testRegistry(address: HttpAddress, signal: AbortSignal): P
     durationMs: Math.round(performance.now() - startMs),
   })
   try {
-    const { length } = await registrySubjects(address, signal)
-    return result('ok', `${length} ${length === 1 ? 'subject' : 'subjects'}`)
+    const { items, cut } = await fetchSubjectNames(registryClient(address), signal)
+    return result('ok', `${cut === null ? '' : 'more than '}${items.length} ${items.length === 1 ? 'subject' : 'subjects'}`)
   } catch (error) {
     return result('failed', (error as Error).message)
   }

@@ -4,6 +4,7 @@ import { familyOf, idKey, subjectIn, versionsPath, type SchemaKey } from '../../
 import { HttpError } from '../http/http-error.ts'
 import type { RegistryClient } from './client.ts'
 import { schemaResponse, versionsResponse, inContextOf, parseResponse } from './schema-reader.ts'
+import { fetchWholeList } from './paged-list.ts'
 
 export interface FetchedSchemas {
   /** In dependency order: each schema follows those that it references. */
@@ -108,7 +109,7 @@ async function addReference(fetching: Fetching, { subject, version }: SlicedSche
 async function versionsOf({ request }: Fetching, response: SchemaResponse): Promise<SlicedSchema['versions']> {
   try {
     const path = versionsPath(idKey(response.id, response.subject)) ?? ''
-    return parseResponse(await request(path), versionsResponse).filter(it => it.version >= 1)
+    return (await fetchWholeList({ request }, path, versionsResponse)).filter(it => it.version >= 1)
   } catch (error) {
     // Not every registry supports this endpoint, or allows it for every user.
     if (error instanceof HttpError && error.kind !== 'outage') return []

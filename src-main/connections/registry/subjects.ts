@@ -13,6 +13,7 @@ import type { RegistryClient } from './client.ts'
 import { HttpError } from '../http/http-error.ts'
 import { parseResponse, schemaResponse, versionsResponse, inContextOf } from './schema-reader.ts'
 import { messageNames } from '../../formats/decoders/protobuf/protobuf-typed.ts'
+import { fetchPagedList, fetchSubjectNames, fetchWholeList } from './paged-list.ts'
 
 const registered = schemaResponse.extend({
   id: z.number().int(),
@@ -41,28 +42,32 @@ export async function subjectMessages(client: RegistryClient, subject: string, s
 const ids = z.array(z.number().int())
 const referrersMax = 100
 
-/** Finds the schemas that refer to a version, and where each of them is registered. Throws HttpError. */
+/** Finds the schemas that refer to a version, and where the first `referrersMax` of them are registered. Throws HttpError. */
 export async function findReferrers(
   client: RegistryClient,
   { subject, version }: { readonly subject: string; readonly version: number },
   signal: AbortSignal,
 ): Promise<readonly SchemaReferrer[]> {
-  const text = await client.request(`${subjectPath(subject)}/versions/${version}/referencedby`, { signal }).catch(noneIfMissing)
-  const found = parseResponse(text, ids).slice(0, referrersMax)
-  const each = await mapConcurrently(found, concurrentRequestsMax, async (id): Promise<readonly SchemaReferrer[]> => {
-    try {
-      const where = parseResponse(await client.request(`/schemas/ids/${id}/versions`, { signal }), versionsResponse)
-      return where.map(place => ({ id, ...place }))
-    } catch {
-      return [{ id, subject: null, version: null }]
-    }
-  })
-  return each.flat()
+  const path = `${subjectPath(subject)}/versions/${version}/referencedby`
+  const found = await fetchWholeList(client, path, ids, signal).catch(noneIfMissing)
+  const each = await mapConcurrently(
+    found.slice(0, referrersMax),
+    concurrentRequestsMax,
+    async (id): Promise<readonly SchemaReferrer[]> => {
+      try {
+        const where = await fetchWholeList(client, `/schemas/ids/${id}/versions`, versionsResponse, signal)
+        return where.map(place => ({ id, ...place }))
+      } catch {
+        return [{ id, subject: null, version: null }]
+      }
+    },
+  )
+  return [...each.flat(), ...found.slice(referrersMax).map(id => ({ id, subject: null, version: null }))]
 }
 
 /** A deleted version has no referrers. Some registries report it as missing instead. */
-function noneIfMissing(error: unknown): string {
-  if (error instanceof HttpError && error.kind === 'missing') return '[]'
+function noneIfMissing(error: unknown): readonly number[] {
+  if (error instanceof HttpError && error.kind === 'missing') return []
   throw error
 }
 
@@ -83,24 +88,27 @@ export const concurrentRequestsMax = 6
 
 export const subjectPath = (subject: string): string => `/subjects/${encodeURIComponent(subject)}`
 
-/** Lists all subjects with a few requests, however many subjects there are. Throws HttpError. */
+/** Lists the subjects, without a request for each of them. Throws HttpError. */
 export async function subjectList(
   client: RegistryClient,
   { withDeleted, signal }: { readonly withDeleted: boolean; readonly signal: AbortSignal },
 ): Promise<Omit<SubjectList, 'url'>> {
   const missing: string[] = []
   const [present, all, registryLevel] = await Promise.all([
-    client.request('/subjects', { signal }).then(text => parseResponse(text, names)),
-    withDeleted ? client.request('/subjects?deleted=true', { signal }).then(text => parseResponse(text, names)) : [],
+    fetchSubjectNames(client, signal),
+    withDeleted ? fetchPagedList(client, '/subjects?deleted=true', names, signal) : undefined,
     levelOf(client, null, signal).catch((error: Error) => {
       missing.push(`compatibility (${error.message})`)
       return null
     }),
   ])
-  const known = new Set(present)
-  const deleted = all.filter(subject => !known.has(subject))
+  const cut = present.cut ?? all?.cut ?? null
+  if (cut !== null) missing.push(`subjects (${cut})`)
+  const known = new Set(present.items)
+  // A subject that is not in a partial list may still exist.
+  const deleted = present.cut === null ? (all?.items ?? []).filter(subject => !known.has(subject)) : []
   const subjects = [
-    ...present.map(subject => ({ subject, isDeleted: false })),
+    ...present.items.map(subject => ({ subject, isDeleted: false })),
     ...deleted.map(subject => ({ subject, isDeleted: true })),
   ]
   return { subjects: subjects.sort((a, b) => (a.subject < b.subject ? -1 : 1)), level: registryLevel, missing }
@@ -158,9 +166,11 @@ async function versionsOf(
   { isWithDeleted, signal }: { readonly isWithDeleted: boolean; readonly signal: AbortSignal },
 ): Promise<readonly number[]> {
   try {
-    return parseResponse(
-      await client.request(`${subjectPath(subject)}/versions${isWithDeleted ? '?deleted=true' : ''}`, { signal }),
+    return await fetchWholeList(
+      client,
+      `${subjectPath(subject)}/versions${isWithDeleted ? '?deleted=true' : ''}`,
       numbers,
+      signal,
     )
   } catch (error) {
     if (error instanceof HttpError && error.kind === 'missing') return []

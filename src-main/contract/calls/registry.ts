@@ -153,7 +153,7 @@ export const registryCalls = {
   'registry.outline': call<SchemaOutline>()(outlineSchema, { writes: false }),
   /** The text of a draft with one more optional field. Registers nothing. */
   'registry.addField': call<string>()(addField, { writes: false }),
-  /** Schemas that refer to a version, at most 100. */
+  /** Schemas that refer to a version. After the first 100, only their ids are known. */
   'registry.referrers': call<readonly SchemaReferrer[]>()(onVersion, { writes: false }),
   /** Whether a schema could be registered now, and if not, why. */
   'registry.judge': call<SchemaVerdict>()(judgeSchema, { writes: false }),

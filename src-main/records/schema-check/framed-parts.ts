@@ -2,8 +2,9 @@ import { framingOf, headerFraming, type Framing } from '../../formats/decoders/s
 import type { MergedRecord } from '../reading/merge.ts'
 import { mapConcurrently } from '../../base/async.ts'
 import type { RegistryClient } from '../../connections/registry/client.ts'
-import { versionsResponse, contextPrefix, parseResponse } from '../../connections/registry/schema-reader.ts'
+import { versionsResponse, contextPrefix } from '../../connections/registry/schema-reader.ts'
 import { concurrentRequestsMax } from '../../connections/registry/subjects.ts'
+import { fetchWholeList } from '../../connections/registry/paged-list.ts'
 
 /** Recent records rarely use more schemas than this. The limit is for values that only look framed, since each id costs a request. */
 const idsMax = 200
@@ -19,8 +20,7 @@ export async function findVersionsByIds(
   const context = contextPrefix(subject)
   await mapConcurrently([...ids].slice(0, idsMax), concurrentRequestsMax, async id => {
     const query = `?deleted=true${context === '' ? '' : `&subject=${encodeURIComponent(context)}`}`
-    const registered = await client.request(`/schemas/ids/${id}/versions${query}`, { signal }).then(
-      text => parseResponse(text, versionsResponse),
+    const registered = await fetchWholeList(client, `/schemas/ids/${id}/versions${query}`, versionsResponse, signal).catch(
       () => [],
     )
     const version = registered.find(it => it.subject === subject)?.version
