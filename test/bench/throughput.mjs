@@ -15,6 +15,7 @@ export const parts = {
   idle: measureIdle,
   latency,
   batches,
+  compressed,
 }
 
 export async function prepare(run) {
@@ -56,8 +57,24 @@ async function batches(run, cluster) {
   const consumed = findMedians(await repeat(5, () => measureConsume(cluster, 'batches', 3 * count)))
   return {
     'produce 1 KiB in batches, records/s': produced.perSecond,
+    'produce: CPU time, µs a record': produced.cpuMicros,
     'produce: CPU time outside the kernel, µs a record': (userSeconds * 1e6) / count,
     'consume 1 KiB, GB/s': (consumed.perSecond * recordBytes) / 1e9,
     'consume: CPU time, s a GB': (consumed.cpuMicros * 1000) / recordBytes,
   }
+}
+
+/** The leader decompresses every batch to validate its records. */
+async function compressed(run, cluster) {
+  const count = run.scale(500_000)
+  const figures = {}
+  for (const codec of ['lz4', 'zstd']) {
+    const produce = () => measureProduce(cluster, codec, count, { settings: [`compression.type=${codec}`] })
+    await createTopics(cluster, [codec])
+    await repeat(2, produce)
+    const { perSecond, cpuMicros } = findMedians(await repeat(3, produce))
+    figures[`produce 1 KiB with ${codec}, records/s`] = perSecond
+    figures[`produce with ${codec}: CPU time, µs a record`] = cpuMicros
+  }
+  return figures
 }

@@ -1,7 +1,6 @@
 import { assert } from '../../kafka/base/assert.ts'
 import {
-  batchBaseTimestamp,
-  batchCompression,
+  batchIsLogAppendTime,
   batchIsTransactional,
   batchLastOffsetDelta,
   batchMaxTimestamp,
@@ -11,9 +10,15 @@ import {
   stampOffsetAndEpoch,
 } from '../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
-import { recompressBatch } from '../../kafka/records/batch-recompression.ts'
-import { type BatchRejection, type BatchRules, clientBatchRejection } from '../../kafka/records/batch-validation.ts'
-import { openRecords } from '../../kafka/records/record-reader.ts'
+import { recompressBatch, renumberBatch } from '../../kafka/records/batch-recompression.ts'
+import {
+  type BatchRejection,
+  type BatchRules,
+  needsRecompression,
+  type RecordsSummary,
+  sizeRejection,
+  validateClientBatch,
+} from '../../kafka/records/batch-validation.ts'
 import type { LogConfig } from './log-config.ts'
 import type { StorageEnv } from './log-directory-port.ts'
 import { transactionMarkerIn } from './log-producers.ts'
@@ -33,6 +38,7 @@ export const batchRulesOf = (config: LogConfig): BatchRules => ({
   decompressedRecordBytesMax: config.decompressedRecordBytesMax,
   segmentBytesMax: config.segmentBytes,
   compacted: config.compact,
+  compression: config.compression,
   timestampType: config.timestampType,
   timestampBeforeMaxMs: config.timestampBeforeMaxMs,
   timestampAfterMaxMs: config.timestampAfterMaxMs,
@@ -60,31 +66,25 @@ export function judgeLeaderAppend(
         : undefined
     return rejection === undefined ? withAppendTime(given, options, config, nowMs, env) : { kind: 'rejected', rejection }
   }
-  const rejection = clientBatchRejection(given, rules, {
+  const summary = validateClientBatch(given, rules, {
     nowMs,
     crc32c: env.crc32c,
     compression: env.compression,
     produceVersion: options.produceVersion,
   })
-  if (rejection !== undefined) return { kind: 'rejected', rejection }
+  if ('error' in summary) return { kind: 'rejected', rejection: summary }
   const sequence = sequenceVerdict(given, options, log)
   if (sequence !== undefined) return sequence
-  correctMaxTimestamp(given, config, nowMs, env)
-  return withAppendTime(recompressed(given, config, env), options, config, nowMs, env)
+  if (config.timestampType === 'CreateTime') correctMaxTimestamp(given, summary.maxTimestampMs, env)
+  const bytes = needsRecompression(given, rules) ? recompress(given, summary, config, env) : given
+  const rejection = sizeRejection(bytes.length, rules)
+  return rejection === undefined ? withAppendTime(bytes, options, config, nowMs, env) : { kind: 'rejected', rejection }
 }
 
-/**
- * RET-02: a future timestamp in the header that no record has would keep the segment forever. Kafka recalculates it for every
- * batch. Here this happens only when the header's timestamp was suspicious and the records, once read, are within the topic's
- * bounds.
- */
-function correctMaxTimestamp(bytes: Uint8Array, config: LogConfig, nowMs: number, env: StorageEnv): void {
-  const isLie = config.timestampType === 'CreateTime' && batchMaxTimestamp(bytes, 0) > nowMs + config.timestampAfterMaxMs
-  if (!isLie) return
-  const records = openRecords(bytes, 0, env.compression)
-  let maxTimestampMs = -1
-  while (records.next()) maxTimestampMs = Math.max(maxTimestampMs, batchBaseTimestamp(bytes, 0) + records.timestampDelta)
-  stampMaxTimestamp(bytes, 0, maxTimestampMs, env.crc32c)
+/** PROD-15: retention and the time index rely on this field, which some clients leave at -1 or 0. */
+function correctMaxTimestamp(bytes: Uint8Array, maxTimestampMs: number, env: StorageEnv): void {
+  if (batchMaxTimestamp(bytes, 0) !== maxTimestampMs || batchIsLogAppendTime(bytes, 0))
+    stampMaxTimestamp(bytes, 0, maxTimestampMs, env.crc32c)
 }
 
 function sequenceVerdict(bytes: Uint8Array, options: LeaderAppend, log: JudgedLog): LeaderVerdict | undefined {
@@ -127,9 +127,10 @@ function markerRejection(
 }
 
 /** PROD-06. */
-function recompressed(bytes: Uint8Array, config: LogConfig, env: StorageEnv): Uint8Array {
-  if (config.compression === 'producer' || config.compression === batchCompression(bytes, 0)) return bytes
-  return recompressBatch(bytes, config.compression, config.compressionLevel, env)
+function recompress(bytes: Uint8Array, summary: RecordsSummary, config: LogConfig, env: StorageEnv): Uint8Array {
+  assert(config.compression !== 'producer', 'the topic has a codec of its own')
+  const convert = summary.hasSequentialOffsets ? recompressBatch : renumberBatch
+  return convert(bytes, config.compression, config.compressionLevel, env)
 }
 
 /** PROD-05. */

@@ -13,5 +13,12 @@ export class CompressionError extends Error {
   override readonly name = 'CompressionError'
 }
 
+/** The data may be valid, but is larger than the caller allows. */
+export class DecompressionLimitError extends CompressionError {
+  constructor(maxBytes: number) {
+    super(`decompresses to more than ${maxBytes} bytes`)
+  }
+}
+
 /** CRC-32C (Castagnoli) as an unsigned number; `seed` continues an earlier result. */
 export type Crc32c = (bytes: Uint8Array, seed?: number) => number

@@ -30,6 +30,7 @@ const logAppendTimeBit = 0x08
 const transactionalBit = 0x10
 const controlBit = 0x20
 const deleteHorizonBit = 0x40
+const definedAttributesMask = 0x7f
 
 /** The CRC covers everything from here on. */
 const crcCoversFrom = attributesAt
@@ -77,13 +78,14 @@ export function stampOffsetAndEpoch(bytes: Uint8Array, at: number, baseOffset: n
 
 /** PROD-05: sets maxTimestamp to the time of the append and attribute bit 3, and recalculates the CRC. */
 export function stampLogAppendTime(bytes: Uint8Array, at: number, timestampMs: number, crc32c: Crc32c): void {
-  setInt16(bytes, at + attributesAt, batchAttributes(bytes, at) | logAppendTimeBit)
+  setInt16(bytes, at + attributesAt, (batchAttributes(bytes, at) & definedAttributesMask) | logAppendTimeBit)
   setInt64(bytes, at + maxTimestampAt, timestampMs)
   stampCrc(bytes, at, crc32c)
 }
 
-/** Sets maxTimestamp to the value from the records, and recalculates the CRC. */
+/** Sets maxTimestamp to the value from the records, clears attribute bit 3, and recalculates the CRC. */
 export function stampMaxTimestamp(bytes: Uint8Array, at: number, timestampMs: number, crc32c: Crc32c): void {
+  setInt16(bytes, at + attributesAt, batchAttributes(bytes, at) & definedAttributesMask & ~logAppendTimeBit)
   setInt64(bytes, at + maxTimestampAt, timestampMs)
   stampCrc(bytes, at, crc32c)
 }

@@ -1,7 +1,7 @@
 import type { CompressionName } from '../env/codec.ts'
-import { batchHeaderBytes, readBatchHeader, stampCrc, writeBatchHeader } from './batch-header.ts'
-import type { BatchCodecs } from './batch-writer.ts'
-import { openRecords } from './record-reader.ts'
+import { batchHeaderBytes, batchIsTransactional, readBatchHeader, stampCrc, writeBatchHeader } from './batch-header.ts'
+import { type BatchCodecs, encodeBatch } from './batch-writer.ts'
+import { openRecords, recordsOf } from './record-reader.ts'
 
 const compressionMask = 0x07
 const codecBits: Record<CompressionName, number> = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 }
@@ -26,4 +26,20 @@ export function recompressBatch(
   })
   stampCrc(bytes, 0, codecs.crc32c)
   return bytes
+}
+
+/** Like `recompressBatch`, but encodes the records of a client's batch again, which numbers them from 0. Much slower. */
+export function renumberBatch(
+  batch: Uint8Array,
+  codec: CompressionName,
+  level: number | undefined,
+  codecs: BatchCodecs,
+): Uint8Array {
+  const { producerId, producerEpoch, baseSequence } = readBatchHeader(batch)
+  const records = [...recordsOf(batch, codecs.compression)]
+  const producer = { producerId, producerEpoch, baseSequence, transactional: batchIsTransactional(batch, 0) }
+  return encodeBatch(
+    { ...producer, records, compression: codec, ...(level === undefined ? {} : { compressionLevel: level }) },
+    codecs,
+  )
 }

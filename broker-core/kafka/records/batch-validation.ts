@@ -1,4 +1,5 @@
-import { type Compression, type Crc32c, CompressionError } from '../env/codec.ts'
+import { type Compression, type CompressionName, type Crc32c, CompressionError, DecompressionLimitError } from '../env/codec.ts'
+import { checkFraming } from '../env/compressed-frames.ts'
 import type { KafkaErrorName } from '../model/kafka-errors.ts'
 import {
   batchBaseOffset,
@@ -11,14 +12,13 @@ import {
   batchIsLogAppendTime,
   batchLastOffsetDelta,
   batchMagic,
-  batchMaxTimestamp,
   batchProducerId,
   batchRecordCount,
   batchSizeBytes,
   currentMagic,
 } from './batch-header.ts'
 import { batchEnd } from './batch-iterator.ts'
-import { type RecordCursor, CorruptRecords, decompressedBytesMax, openRecords } from './record-reader.ts'
+import { type RecordCursor, CorruptRecords, openRecords } from './record-reader.ts'
 
 /** Why a batch was refused: the error for the client and, where KIP-467 requires it, the invalid records. */
 export interface BatchRejection {
@@ -32,6 +32,13 @@ interface RecordError {
   readonly message: string
 }
 
+/** What the records of a valid batch say, whatever its header claims. */
+export interface RecordsSummary {
+  /** -1 if no record has a timestamp. */
+  readonly maxTimestampMs: number
+  readonly hasSequentialOffsets: boolean
+}
+
 /** A topic's requirements for batches from clients. */
 export interface BatchRules {
   readonly maxMessageBytes: number
@@ -39,6 +46,7 @@ export interface BatchRules {
   readonly decompressedRecordBytesMax?: number
   readonly segmentBytesMax: number
   readonly compacted: boolean
+  readonly compression: CompressionName | 'producer'
   readonly timestampType: 'CreateTime' | 'LogAppendTime'
   readonly timestampBeforeMaxMs: number
   readonly timestampAfterMaxMs: number
@@ -55,29 +63,32 @@ interface ValidationContext {
 const zstdSinceProduceVersion = 7
 /** Invalid records listed in one response, so that a hostile batch cannot cause a huge one. */
 const recordErrorsMax = 100
-/** From this value on, `before.max` is no limit; the default is Long.MAX_VALUE. */
-const noTimestampLimitMs = 2 ** 53
 
 /**
- * PROD-01 to PROD-05 for the data of one partition in a client's request: exactly one complete, valid batch v2. Checks only the
- * header. Records are read only for compacted topics, when timestamps may be out of bounds, and when their size is limited.
+ * PROD-01 to PROD-05 and PROD-14 for the data of one partition in a client's request: exactly one complete, valid batch v2. Reads
+ * every record, but allocates nothing for a valid one.
  */
-export function clientBatchRejection(
+export function validateClientBatch(
   bytes: Uint8Array,
   rules: BatchRules,
   context: ValidationContext,
-): BatchRejection | undefined {
+): BatchRejection | RecordsSummary {
   return (
     shapeRejection(bytes) ??
     sizeRejection(batchSizeBytes(bytes, 0), rules) ??
     checksumRejection(bytes, context.crc32c) ??
     headerRejection(bytes, context.produceVersion ?? zstdSinceProduceVersion) ??
-    timestampTypeRejection(bytes) ??
-    (mustOpenRecords(bytes, rules, context.nowMs) ? recordsRejection(bytes, rules, context) : undefined)
+    validateRecords(bytes, rules, context)
   )
 }
 
+/** PROD-06. */
+export const needsRecompression = (bytes: Uint8Array, { compression }: BatchRules): boolean =>
+  compression !== 'producer' && compression !== batchCompression(bytes, 0)
+
 const invalid = (message: string): BatchRejection => ({ error: 'INVALID_RECORD', message })
+/** Kafka has no error code for some malformed batches, and reports the exception that they cause as a server error. */
+const unprocessable = (message: string): BatchRejection => ({ error: 'UNKNOWN_SERVER_ERROR', message })
 
 /** PROD-01: one batch with magic 2. Older formats have their length at the same position. */
 function shapeRejection(bytes: Uint8Array): BatchRejection | undefined {
@@ -90,7 +101,7 @@ function shapeRejection(bytes: Uint8Array): BatchRejection | undefined {
   return end === bytes.length ? undefined : invalid('Produce requests must have exactly one record batch per partition')
 }
 
-function sizeRejection(size: number, rules: BatchRules): BatchRejection | undefined {
+export function sizeRejection(size: number, rules: BatchRules): BatchRejection | undefined {
   if (size > rules.maxMessageBytes) {
     return {
       error: 'MESSAGE_TOO_LARGE',
@@ -128,69 +139,77 @@ function headerRejection(bytes: Uint8Array, produceVersion: number): BatchReject
   if (batchProducerId(bytes, 0) >= 0 && batchBaseSequence(bytes, 0) < 0) {
     return invalid(`Invalid sequence ${batchBaseSequence(bytes, 0)} with producer id ${batchProducerId(bytes, 0)}`)
   }
-  if (!Number.isSafeInteger(batchMaxTimestamp(bytes, 0)) || !Number.isSafeInteger(batchBaseTimestamp(bytes, 0))) {
-    return { error: 'INVALID_TIMESTAMP', message: 'Timestamps beyond 2^53 milliseconds are not accepted' }
-  }
-  // Without compression every record takes at least one byte. This refuses counts that are made to waste memory.
-  return codec === 'none' && count > bytes.length - batchHeaderBytes
-    ? invalid(`${count} records do not fit the batch`)
-    : undefined
+  return undefined
 }
 
-const timestampTypeRejection = (bytes: Uint8Array): BatchRejection | undefined =>
-  batchIsLogAppendTime(bytes, 0)
-    ? { error: 'INVALID_TIMESTAMP', message: 'Producers may not set the timestamp type LogAppendTime' }
-    : undefined
-
-function mustOpenRecords(bytes: Uint8Array, rules: BatchRules, nowMs: number): boolean {
-  if (rules.compacted || recordBytesMax(bytes, rules) < decompressedBytesMax) return true
-  if (rules.timestampType === 'LogAppendTime') return false
-  return rules.timestampBeforeMaxMs < noTimestampLimitMs || batchMaxTimestamp(bytes, 0) > nowMs + rules.timestampAfterMaxMs
-}
-
-/** PROD-03. As in Kafka, uncompressed batches have only the limit of the whole batch. */
-const recordBytesMax = (bytes: Uint8Array, { decompressedRecordBytesMax = Number.POSITIVE_INFINITY }: BatchRules): number =>
-  batchCompression(bytes, 0) === 'none' ? Number.POSITIVE_INFINITY : decompressedRecordBytesMax
-
-function recordsRejection(bytes: Uint8Array, rules: BatchRules, context: ValidationContext): BatchRejection | undefined {
+function validateRecords(bytes: Uint8Array, rules: BatchRules, context: ValidationContext): BatchRejection | RecordsSummary {
   try {
-    return checkRecords(openRecords(bytes, 0, context.compression), bytes, rules, context.nowMs)
+    const records = openRecords(bytes, 0, context.compression)
+    checkFraming(batchCompression(bytes, 0), bytes.subarray(batchHeaderBytes))
+    return checkRecords(records, bytes, rules, context.nowMs)
   } catch (error) {
-    if (error instanceof CorruptRecords || error instanceof CompressionError)
-      return invalid(`Malformed records: ${error.message}`)
+    if (error instanceof CorruptRecords) return invalid(`Malformed records: ${error.message}`)
+    if (error instanceof DecompressionLimitError)
+      return { error: 'MESSAGE_TOO_LARGE', message: `The record batch ${error.message}` }
+    if (error instanceof CompressionError) return unprocessable(`The record batch cannot be decompressed: ${error.message}`)
     throw error
   }
 }
 
-/** PROD-04 and PROD-05 for each record. As in Kafka, a wrong timestamp takes precedence over a missing key. */
-function checkRecords(records: RecordCursor, batch: Uint8Array, rules: BatchRules, nowMs: number): BatchRejection | undefined {
+/** PROD-04, PROD-05 and PROD-14 for each record. Throws CorruptRecords. */
+function checkRecords(
+  records: RecordCursor,
+  batch: Uint8Array,
+  rules: BatchRules,
+  nowMs: number,
+): BatchRejection | RecordsSummary {
   const baseTimestamp = batchBaseTimestamp(batch, 0)
-  const bytesMax = recordBytesMax(batch, rules)
-  const checkTime = rules.timestampType === 'CreateTime'
-  const earliest = nowMs - rules.timestampBeforeMaxMs
-  const latest = nowMs + rules.timestampAfterMaxMs
+  const isCompressed = batchCompression(batch, 0) !== 'none'
+  // PROD-03. As in Kafka, uncompressed batches have only the limit of the whole batch.
+  const bytesMax = (isCompressed ? rules.decompressedRecordBytesMax : undefined) ?? Number.POSITIVE_INFINITY
+  const checksTime = rules.timestampType === 'CreateTime'
+  // On other topics, Kafka accepts a batch that claims LogAppendTime, and clears the bit.
+  const claimsAppendTime = !checksTime && batchIsLogAppendTime(batch, 0)
+  const earliest = Math.max(nowMs - rules.timestampBeforeMaxMs, Number.MIN_SAFE_INTEGER)
+  const latest = Math.min(nowMs + rules.timestampAfterMaxMs, Number.MAX_SAFE_INTEGER)
   const errors: RecordError[] = []
-  let wrongTime = false
+  let hasWrongTime = false
+  let hasSequentialOffsets = true
+  let minTimestampMs = -1
+  let maxTimestampMs = -1
   for (let index = 0; records.next(); index++) {
-    if (records.offsetDelta !== index) return invalid(`Record ${index} has the offset delta ${records.offsetDelta}`)
+    records.checkHeaders()
     if (records.sizeBytes > bytesMax)
       return invalid(`Record ${index} has ${records.sizeBytes} bytes, but max.decompressed.message.bytes is ${bytesMax}`)
+    if (records.offsetDelta !== index) hasSequentialOffsets = false
     const timestamp = baseTimestamp + records.timestampDelta
-    const outside = checkTime && timestamp !== -1 && (timestamp < earliest || timestamp > latest)
-    if (outside) wrongTime = true
-    if (errors.length >= recordErrorsMax) continue
-    if (outside) {
-      errors.push({ batchIndex: index, message: `Timestamp ${timestamp} is out of range [${earliest}, ${latest}]` })
-    } else if (rules.compacted && records.keyLength < 0) {
-      errors.push({ batchIndex: index, message: 'Compacted topic cannot accept message without key' })
+    if (timestamp > maxTimestampMs) maxTimestampMs = timestamp
+    if (timestamp < minTimestampMs) minTimestampMs = timestamp
+    if (rules.compacted && records.keyLength < 0) {
+      addError(errors, index, 'Compacted topic cannot accept message without key')
+    } else if (claimsAppendTime) {
+      hasWrongTime = true
+      addError(errors, index, 'Producers may not set the timestamp type LogAppendTime')
+    } else if (checksTime && timestamp !== -1 && (timestamp < earliest || timestamp > latest)) {
+      hasWrongTime = true
+      addError(errors, index, `Timestamp ${timestamp} is out of range [${earliest}, ${latest}]`)
     }
   }
-  if (errors.length === 0) return undefined
-  return wrongTime
-    ? {
-        error: 'INVALID_TIMESTAMP',
-        message: 'One or more records have been rejected due to invalid timestamp',
-        recordErrors: errors,
-      }
-    : { error: 'INVALID_RECORD', message: 'One or more records have been rejected', recordErrors: errors }
+  if (errors.length > 0) return recordsRejection(errors, hasWrongTime)
+  if (needsRecompression(batch, rules)) {
+    if (minTimestampMs < -1) return unprocessable(`A batch with the negative timestamp ${minTimestampMs} cannot be recompressed`)
+  } else if (isCompressed && !hasSequentialOffsets) {
+    return unprocessable('The offset deltas of a compressed batch must be 0, 1, 2 and so on')
+  }
+  return { maxTimestampMs, hasSequentialOffsets }
 }
+
+function addError(errors: RecordError[], batchIndex: number, message: string): void {
+  if (errors.length < recordErrorsMax) errors.push({ batchIndex, message })
+}
+
+/** As in Kafka, one wrong timestamp decides the error of the whole batch. */
+const recordsRejection = (recordErrors: readonly RecordError[], hasWrongTime: boolean): BatchRejection =>
+  hasWrongTime
+    ? { error: 'INVALID_TIMESTAMP', message: 'One or more records have been rejected due to invalid timestamp', recordErrors }
+    : { error: 'INVALID_RECORD', message: 'One or more records have been rejected', recordErrors }

@@ -85,6 +85,19 @@ export class RecordCursor {
     return true
   }
 
+  /** Throws CorruptRecords unless the headers are well formed and end where the record does. `next()` skips them unread. */
+  checkHeaders(): void {
+    const numbers = this.#numbers
+    numbers.at = this.headersAt
+    for (let i = 0; i < this.headerCount; i++) {
+      const keyLength = numbers.next()
+      if (keyLength < 0) throw new CorruptRecords('header without a key')
+      this.#skip(keyLength)
+      this.#skip(numbers.next())
+    }
+    if (numbers.at !== this.end) throw new CorruptRecords(`record length ${this.sizeBytes} does not match its fields`)
+  }
+
   key(): Uint8Array | null {
     return this.keyLength < 0 ? null : this.bytes.subarray(this.keyAt, this.keyAt + this.keyLength)
   }

@@ -68,7 +68,9 @@ const staleSession = retriable('Check for two threads that share one consumer, a
 
 /** The type requires an entry for every error of the protocol. Without a cause, Kafka's own description of the error is used. */
 const table: Readonly<Record<KafkaErrorName, ReturnType<typeof fatal>>> = {
-  UNKNOWN_SERVER_ERROR: brokerFailure,
+  UNKNOWN_SERVER_ERROR: retriable(
+    "Check the broker's log, its disks and its connections to the other brokers. For a producer, also check how its library compresses batches.",
+  ),
   NONE: advise('routine')('Nothing to fix.', 'The request succeeded.'),
   OFFSET_OUT_OF_RANGE: retriable(
     "Reset the group's offsets, or set auto.offset.reset to earliest or latest.",

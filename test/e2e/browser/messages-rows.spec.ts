@@ -1,5 +1,16 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, type Page } from '@playwright/test'
 import kafkajs from 'kafkajs'
+import { crc32c } from '../../../broker-core/kafka/env/node/checksum.ts'
+import {
+  batchAttributeBits,
+  batchHeaderBytes,
+  readBatchHeader,
+  stampCrc,
+  writeBatchHeader,
+} from '../../../broker-core/kafka/records/batch-header.ts'
+import { batchEnd } from '../../../broker-core/kafka/records/batch-iterator.ts'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { createTopics, createTestKafka } from '../kafka-client.ts'
@@ -47,18 +58,22 @@ async function fill(): Promise<void> {
   await fillHalfDamaged()
 }
 
-/** Writes a batch that cannot be decompressed between two valid ones. */
+/** Stores a batch that cannot be decompressed between two valid ones. The broker would reject it, so its file is changed. */
 async function fillHalfDamaged(): Promise<void> {
-  const nonsense = { compress: () => Promise.resolve(Buffer.from('nonsense')), decompress: () => Promise.reject(new Error()) }
-  kafkajs.CompressionCodecs[kafkajs.CompressionTypes.ZSTD] = () => nonsense
   const producer = kafka.producer({ createPartitioner: kafkajs.Partitioners.DefaultPartitioner })
   await producer.connect()
-  const send = (values: readonly string[], compression = kafkajs.CompressionTypes.None) =>
-    producer.send({ topic: 'half-damaged', compression, messages: values.map(value => ({ partition: 0, value })) })
-  await send(['in front'])
-  await send(['lost 1', 'lost 2', 'lost 3'], kafkajs.CompressionTypes.ZSTD)
-  await send(['behind'])
+  // The second batch is too large for the broker to serve it from memory.
+  for (const values of [['in front'], ['lost 1', 'lost 2', 'lost 3'.repeat(1000)], ['behind']])
+    await producer.send({ topic: 'half-damaged', messages: values.map(value => ({ partition: 0, value })) })
   await producer.disconnect()
+  const names = readdirSync(server.dataFolder, { recursive: true, encoding: 'utf8' })
+  const path = join(server.dataFolder, names.find(name => /half-damaged-0.\d+\.log$/.test(name))!)
+  const segment = readFileSync(path)
+  const at = batchEnd(segment, 0)
+  writeBatchHeader(segment, at, { ...readBatchHeader(segment, at), attributes: batchAttributeBits({ compression: 'zstd' }) })
+  segment.write('nonsense', at + batchHeaderBytes)
+  stampCrc(segment, at, crc32c)
+  writeFileSync(path, segment, { flag: 'r+' })
 }
 
 /** Writes two committed records, with two of an aborted transaction between them. */

@@ -182,7 +182,8 @@ export class CompactionRun {
         // If the first batch has more keys than the map can hold, add what fits. The other keys stay unknown, and their records
         // are kept.
         if (!this.#map.put(bytes, keyAt, keyAt + keyLength, offset)) return false
-        this.#map.latestOffset = offset
+        // PROD-14: an offset delta may point beyond its batch.
+        this.#map.latestOffset = Math.min(offset, batchLastOffset(batch, 0))
       }
       this.#output.keysRead?.(batch, this.#map.count)
     }

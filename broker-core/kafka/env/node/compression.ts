@@ -1,13 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { type Compression, type CompressionName, CompressionError } from '../codec.ts'
-import {
-  lz4BlockBytesMax,
-  lz4OutputBound,
-  snappyBlockBytes,
-  xerialBlocks,
-  xerialHeaderBytes,
-  xerialMagic,
-} from './compressed-sizes.ts'
+import { type Compression, type CompressionName, CompressionError, DecompressionLimitError } from '../codec.ts'
+import { isXerial, lz4BlockBytesMax, lz4OutputBound, snappyBlockBytes, xerialBlocks, xerialMagic } from '../compressed-frames.ts'
 import { lz4, snappy } from './native-codecs.ts'
 import { zstd } from './zstd.ts'
 
@@ -37,7 +30,7 @@ export const nodeCompression: Compression = {
     } catch (cause) {
       if (cause instanceof CompressionError) throw cause
       // The codecs of Node have words of their own for the limit.
-      if ((cause as { code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge(maxBytes)
+      if ((cause as { code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE') throw new DecompressionLimitError(maxBytes)
       throw new CompressionError(`${codec}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause })
     }
   },
@@ -48,16 +41,14 @@ const decompressors: Record<CompressionName, (bytes: Uint8Array, maxBytes: numbe
   gzip: (bytes, maxBytes) => gunzipSync(bytes, { maxOutputLength: Math.max(1, maxBytes) }),
   snappy: (bytes, maxBytes) => (isXerial(bytes) ? xerialDecompress(bytes, maxBytes) : snappyBlock(bytes, maxBytes)),
   lz4(bytes, maxBytes) {
-    if (lz4OutputBound(bytes) > maxBytes + lz4BlockBytesMax) throw tooLarge(maxBytes)
+    if (lz4OutputBound(bytes) > maxBytes + lz4BlockBytesMax) throw new DecompressionLimitError(maxBytes)
     return refuseBeyond(lz4().decompressFrameSync(asBuffer(bytes)), maxBytes)
   },
   zstd: (bytes, maxBytes) => refuseBeyond(zstd.decompress(bytes, maxBytes), maxBytes),
 }
 
-const tooLarge = (maxBytes: number): CompressionError => new CompressionError(`decompresses to more than ${maxBytes} bytes`)
-
 function refuseBeyond(bytes: Uint8Array, maxBytes: number): Uint8Array {
-  if (bytes.length > maxBytes) throw tooLarge(maxBytes)
+  if (bytes.length > maxBytes) throw new DecompressionLimitError(maxBytes)
   return bytes
 }
 
@@ -78,14 +69,11 @@ function xerialCompress(bytes: Uint8Array): Uint8Array {
   return Buffer.concat(parts)
 }
 
-const isXerial = (bytes: Uint8Array): boolean =>
-  bytes.length >= xerialHeaderBytes && xerialMagic.subarray(0, 8).every((byte, index) => bytes[index] === byte)
-
 function xerialDecompress(bytes: Uint8Array, maxBytes: number): Uint8Array {
   const blocks = xerialBlocks(bytes)
   let total = 0
   for (const block of blocks) total += snappyBlockBytes(block)
-  if (total > maxBytes) throw tooLarge(maxBytes)
+  if (total > maxBytes) throw new DecompressionLimitError(maxBytes)
   const whole = new Uint8Array(total)
   let at = 0
   for (const block of blocks) {
@@ -97,6 +85,6 @@ function xerialDecompress(bytes: Uint8Array, maxBytes: number): Uint8Array {
 }
 
 function snappyBlock(bytes: Uint8Array, maxBytes: number): Uint8Array {
-  if (snappyBlockBytes(bytes) > maxBytes) throw tooLarge(maxBytes)
+  if (snappyBlockBytes(bytes) > maxBytes) throw new DecompressionLimitError(maxBytes)
   return snappy().uncompressSync(bytes) as Buffer
 }

@@ -1,9 +1,9 @@
 import { promisify } from 'node:util'
 import * as zlib from 'node:zlib'
 import type { Decoder, Encoder } from '@toondepauw/node-zstd'
-import { CompressionError } from '../codec.ts'
+import { DecompressionLimitError } from '../codec.ts'
 import { nodeZstd } from './native-codecs.ts'
-import { zstdBlockBytesMax, zstdOutputBound } from './compressed-sizes.ts'
+import { findZstdFrames, zstdBlockBytesMax } from '../compressed-frames.ts'
 
 interface Zstd {
   compress(bytes: Uint8Array, level: number): Uint8Array
@@ -25,7 +25,16 @@ export function builtInZstd(from: ZlibWithZstd = zlib as ZlibWithZstd): Zstd | u
   const levelName = constants.ZSTD_c_compressionLevel ?? 100
   return {
     compress: (bytes, level) => zstdCompressSync(bytes, { params: { [levelName]: level } }),
-    decompress: (bytes, maxBytes) => zstdDecompressSync(bytes, { maxOutputLength: Math.max(1, maxBytes) }),
+    // Node 22 stops after the first frame, and does not notice that a frame is cut off.
+    decompress(bytes, maxBytes) {
+      let leftBytes = maxBytes
+      const parts = findZstdFrames(bytes).frames.map(frame => {
+        const part = zstdDecompressSync(frame.bytes, { maxOutputLength: Math.max(1, leftBytes) })
+        leftBytes -= part.length
+        return part
+      })
+      return parts.length === 1 ? parts[0]! : Buffer.concat(parts)
+    },
   }
 }
 
@@ -40,8 +49,8 @@ export function packagedZstd(): Zstd {
       return encoder.encodeSync(asBuffer(bytes))
     },
     decompress(bytes, maxBytes) {
-      if (zstdOutputBound(bytes) > maxBytes + zstdBlockBytesMax)
-        throw new CompressionError(`zstd: decompresses to more than ${maxBytes} bytes`)
+      const bound = findZstdFrames(bytes).frames.reduce((sum, frame) => sum + frame.bound, 0)
+      if (bound > maxBytes + zstdBlockBytesMax) throw new DecompressionLimitError(maxBytes)
       decoder ??= new (nodeZstd().Decoder)()
       return decoder.decodeSync(asBuffer(bytes))
     },

@@ -10,7 +10,10 @@ import {
 } from '../../../../broker-core/kafka/records/batch-header.ts'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { append, batchOf, codecs, createTestLog, readAll, readBatches, testStorage, type SimpleRecord } from './storage-env.ts'
-import type { BatchToWrite } from '../../../../broker-core/kafka/records/batch-writer.ts'
+import { seededRandom } from '../../../simulation/sim-random.ts'
+import { type BatchToWrite, encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
+import { createOddBatch, listOddCases, topicConfigs } from '../../../helpers/odd-batches.ts'
+import { recordsOf } from '../../../../broker-core/kafka/records/record-reader.ts'
 
 const start = 1_700_000_000_000
 
@@ -70,6 +73,38 @@ describe('leader append', () => {
     expect(append(log, record(200))).toBe(1)
   })
 
+  it('PROD-03: a batch is too large if recompression makes it so, or if it decompresses to more than 128 MiB', () => {
+    const { log } = createTestLog(testStorage(), { 'max.message.bytes': '9000', 'compression.type': 'uncompressed' })
+    expect(rejection(log, oneBatch([{ value: 'x'.repeat(9000) }], { compression: 'lz4' }))?.error).toBe('MESSAGE_TOO_LARGE')
+    const frame = codecs.compression.compress('zstd', new Uint8Array(1 << 20))
+    const compression = { ...codecs.compression, compress: () => Buffer.concat(Array.from({ length: 130 }, () => frame)) }
+    const records = [{ timestampMs: start, key: null, value: null }]
+    expect(rejection(log, encodeBatch({ records, compression: 'zstd' }, { ...codecs, compression }))).toEqual({
+      error: 'MESSAGE_TOO_LARGE',
+      message: 'The record batch decompresses to more than 134217728 bytes',
+    })
+  })
+
+  it.each([...topicConfigs.entries()])('PROD-14, PROD-15: odd batches get the responses of Kafka (%i: %o)', (column, config) => {
+    const env = testStorage()
+    const random = seededRandom(column)
+    const { log } = createTestLog(env, config)
+    for (const { oddity, codec, ourError } of listOddCases(column)) {
+      const result = log.appendAsLeader(createOddBatch(oddity, codec, random, start), { leaderEpoch: 0, origin: 'client' })
+      expect(result.ok ? 'NONE' : result.rejection.error, `${oddity}, ${codec}`).toBe(ourError)
+      if (!result.ok) continue
+      const stored = readBatches(log, result.firstOffset)[0]!
+      const records = [...recordsOf(stored, codecs.compression)]
+      const isMisnumbered = records.some((record, index) => record.offset !== result.firstOffset + index)
+      expect([batchMaxTimestamp(stored, 0), batchIsLogAppendTime(stored, 0), isMisnumbered], `${oddity}, ${codec}`).toEqual([
+        Math.max(-1, ...records.map(record => record.timestampMs)),
+        'message.timestamp.type' in config,
+        oddity.startsWith('offset deltas') && codec === 'none' && batchCompression(stored, 0) === 'none',
+      ])
+      expect(batchCrcIsValid(stored, 0, codecs.crc32c)).toBe(true)
+    }
+  })
+
   it('PROD-04: a keyless record on a compacted topic is refused with its index; without compaction it is not', () => {
     const { log } = createTestLog(testStorage(), { 'cleanup.policy': 'compact,delete' })
     const refused = rejection(log, oneBatch([{ key: 'a' }, { value: 'b' }, { key: 'c' }, { value: 'd' }]))
@@ -88,7 +123,6 @@ describe('leader append', () => {
       recordErrors: [{ batchIndex: 0 }],
     })
     expect(append(log, [{ timestampMs: start - 1000 }, { timestampMs: start + 500 }])).toBe(0)
-    expect(rejection(log, oneBatch([{}], { logAppendTimeMs: start }))?.error).toBe('INVALID_TIMESTAMP')
   })
 
   it('PROD-05: with LogAppendTime the broker sets time, attribute bit and CRC, and returns the time', () => {

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { readBatchHeader, stampCrc } from '../../../../broker-core/kafka/records/batch-header.ts'
+import { readBatchHeader, stampCrc, stampOffsetAndEpoch } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../../../broker-core/kafka/records/batch-iterator.ts'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { seededRandom } from '../../../simulation/sim-random.ts'
@@ -195,10 +195,11 @@ describe('look-ups by time', () => {
     const { log } = createTestLog(testStorage())
     append(log, [{ timestampMs: start + 10 }])
     const nonsense = batchOf([{ timestampMs: start + 20 }, { timestampMs: start + 25 }])
-    // Says zstd, and holds plain records: brokers do not look into what producers compress.
+    // Says zstd, and holds plain records. Earlier releases stored such batches, and followers still copy them.
     nonsense[22] = 4
     stampCrc(nonsense, 0, codecs.crc32c)
-    expect(log.appendAsLeader(nonsense, { leaderEpoch: 0, origin: 'client' })).toMatchObject({ ok: true })
+    stampOffsetAndEpoch(nonsense, 0, 1, 0)
+    log.appendAsFollower(nonsense, { leaderEpochMax: 0 })
     const offsets = [10, 11, 25].map(ms => log.offsetForTime(start + ms, 3)?.offset)
     expect(offsets).toEqual([0, 1, 1])
     expect(log.offsetOfMaxTimestamp(3)).toEqual({ offset: 1, timestampMs: start + 25, leaderEpoch: 0 })

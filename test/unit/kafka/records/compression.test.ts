@@ -4,7 +4,7 @@ import { compressSync } from 'snappy'
 import { describe, expect, it } from 'vitest'
 import { CompressionError, compressionNames } from '../../../../broker-core/kafka/env/codec.ts'
 import { crc32c } from '../../../../broker-core/kafka/env/node/checksum.ts'
-import { lz4OutputBound, zstdOutputBound } from '../../../../broker-core/kafka/env/node/compressed-sizes.ts'
+import { findZstdFrames, lz4OutputBound } from '../../../../broker-core/kafka/env/compressed-frames.ts'
 import { nodeCompression } from '../../../../broker-core/kafka/env/node/compression.ts'
 import { builtInZstd, packagedZstd } from '../../../../broker-core/kafka/env/node/zstd.ts'
 
@@ -73,7 +73,7 @@ describe('framings', () => {
       fc.property(fc.uint8Array({ maxLength: 3000 }), fc.integer({ min: 1, max: 200 }), (bytes, times) => {
         const plain = Buffer.concat(Array.from({ length: times }, () => bytes))
         expect(lz4OutputBound(nodeCompression.compress('lz4', plain))).toBeGreaterThanOrEqual(plain.length)
-        expect(zstdOutputBound(packagedZstd().compress(plain, 3))).toBeGreaterThanOrEqual(plain.length)
+        expect(findZstdFrames(packagedZstd().compress(plain, 3)).frames[0]?.bound).toBeGreaterThanOrEqual(plain.length)
       }),
       { numRuns: 60 },
     )

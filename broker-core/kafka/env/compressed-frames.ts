@@ -1,19 +1,26 @@
-import { CompressionError } from '../codec.ts'
+import { CompressionError, type CompressionName } from './codec.ts'
 
 /**
  * The largest possible size of compressed data, read from its framing alone, so that nothing is decompressed that could exceed a
  * limit. Exact for snappy. For lz4 and zstd frames without a content size, each block counts with its maximum.
  */
-export const xerialHeaderBytes = 16
+const xerialHeaderBytes = 16
 /** `82 SNAPPY 00`, version 1, compatible with 1. */
 export const xerialMagic = new Uint8Array([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0, 0, 0, 0, 1, 0, 0, 0, 1])
 
-/** Raw snappy blocks of a xerial stream. */
+/** The versions after the first eight bytes do not matter. */
+export const isXerial = (bytes: Uint8Array, at = 0): boolean =>
+  at + xerialHeaderBytes <= bytes.length && xerialMagic.every((byte, index) => index >= 8 || bytes[at + index] === byte)
+
+/** Raw snappy blocks of xerial streams. As in Java's decoder, streams may follow each other, and an incomplete length ends them. */
 export function xerialBlocks(bytes: Uint8Array): Uint8Array[] {
   const view = viewOf(bytes)
   const blocks: Uint8Array[] = []
-  for (let at = xerialHeaderBytes; at < bytes.length; ) {
-    if (at + 4 > bytes.length) throw new CompressionError('snappy: block length cut off')
+  for (let at = 0; at + 4 <= bytes.length; ) {
+    if (isXerial(bytes, at)) {
+      at += xerialHeaderBytes
+      continue
+    }
     const length = view.getInt32(at)
     at += 4
     if (length < 0 || at + length > bytes.length) throw new CompressionError(`snappy: block of ${length} bytes`)
@@ -37,6 +44,7 @@ export function snappyBlockBytes(block: Uint8Array): number {
 }
 
 const lz4Magic = 0x184d2204
+const lz4IndependentBlocksBit = 0x20
 const lz4BlockBytes: Readonly<Record<number, number>> = { 4: 65536, 5: 262144, 6: 1048576, 7: 4194304 }
 export const lz4BlockBytesMax = 4194304
 /** An LZ4 block decompresses to at most 255 times its size. */
@@ -66,23 +74,31 @@ export function lz4OutputBound(bytes: Uint8Array): number {
 const zstdMagic = 0xfd2fb528
 export const zstdBlockBytesMax = 128 * 1024
 
-/** Upper limit for all zstd frames in `bytes`. The decoder enforces a stated content size, so it can be used. */
-export function zstdOutputBound(bytes: Uint8Array): number {
+interface ZstdFrames {
+  /** Without skippable frames. `bound` limits the decompressed size; the decoder enforces a stated size, so that can be used. */
+  readonly frames: readonly { readonly bytes: Uint8Array; readonly bound: number }[]
+  /** The position after the last frame. */
+  readonly end: number
+}
+
+export function findZstdFrames(bytes: Uint8Array): ZstdFrames {
   const view = viewOf(bytes)
-  let bound = 0
-  for (let at = 0; at < bytes.length; ) {
-    if (at + 8 > bytes.length) throw new CompressionError('zstd: frame cut off')
+  const frames = []
+  let at = 0
+  while (at + 8 <= bytes.length) {
     const magic = view.getUint32(at, true)
     if ((magic & 0xfffffff0) >>> 0 === 0x184d2a50) {
       at += 8 + view.getUint32(at + 4, true)
       continue
     }
-    if (magic !== zstdMagic) throw new CompressionError('zstd: no frame')
-    const frame = zstdFrame(bytes, view, at)
-    bound += frame.bound
-    at = frame.end
+    if (magic !== zstdMagic) break
+    const { bound, end } = zstdFrame(bytes, view, at)
+    frames.push({ bytes: bytes.subarray(at, end), bound })
+    at = end
   }
-  return bound
+  if (at > bytes.length) throw new CompressionError('zstd: frame cut off')
+  if (at === 0 && bytes.length > 0) throw new CompressionError('zstd: no frame')
+  return { frames, end: at }
 }
 
 /** RFC 8878 section 3.1.1: header, then blocks until the one marked last, then an optional checksum. */
@@ -124,6 +140,13 @@ function statedContentSize(
     default:
       return Number(view.getBigUint64(at, true))
   }
+}
+
+/** Throws CompressionError for framing that Java's decoders reject but ours tolerate, as they must for stored batches. */
+export function checkFraming(codec: CompressionName | undefined, bytes: Uint8Array): void {
+  if (codec === 'lz4' && (bytes[4]! & lz4IndependentBlocksBit) === 0)
+    throw new CompressionError('lz4: the blocks are linked, but Kafka requires independent blocks')
+  if (codec === 'zstd' && findZstdFrames(bytes).end < bytes.length) throw new CompressionError('zstd: bytes after the last frame')
 }
 
 const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
