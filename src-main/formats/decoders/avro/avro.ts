@@ -9,7 +9,10 @@ import {
   type AvroType,
   type AvroUnion,
   branchName,
+  isVariableDecimal,
 } from './avro-type.ts'
+import { formatAvroDecimal } from './avro-decimal.ts'
+import { connectDigitsMax } from './avro-logical.ts'
 import { createBranchNaming } from './avro-union.ts'
 import { DecodeError, prependStep, describeDecodeError, SchemaMismatch } from '../decoder.ts'
 import { shortestFloat32, numberText } from '../value-text.ts'
@@ -47,7 +50,7 @@ export function avroReader(type: AvroType): AvroReader {
 function newReader(type: AvroType): AvroReader {
   switch (type.kind) {
     case 'record':
-      return recordReader(type)
+      return isVariableDecimal(type) ? variableDecimalReader(type) : recordReader(type)
     case 'union':
       return unionReader(type)
     case 'array':
@@ -134,6 +137,20 @@ function recordReader(type: AvroRecord): AvroReader {
   readers.set(type, reader)
   reads.push(...fields.map(field => avroReader(field.type)))
   return reader
+}
+
+/** The fields are read as those of any record first, because visitors mask and locate them. */
+function variableDecimalReader(type: AvroRecord): AvroReader {
+  const readFields = recordReader(type)
+  return cursor => {
+    const again = new AvroCursor(cursor.bytes, cursor.at)
+    const fields = readFields(cursor)
+    const scale = Number(again.long())
+    const unscaled = again.bytes.subarray(again.sized(), again.at)
+    const number = scale >= 0 && scale <= connectDigitsMax ? formatAvroDecimal(unscaled, scale, connectDigitsMax) : undefined
+    cursor.text.claim(number?.length ?? 0)
+    return number ?? fields
+  }
 }
 
 function arrayReader({ items }: AvroArray): AvroReader {
