@@ -14,7 +14,7 @@ import { messagePack } from './message-pack.ts'
 import type { PartSpans } from './spans/field-spans.ts'
 import { locateJsonFields, locatedBytesMax } from './spans/span-tree.ts'
 import { protobufTree } from './protobuf/protobuf-tree.ts'
-import { textDecoder, xml } from './text.ts'
+import { separatedText, textDecoder, xml } from './text.ts'
 
 /** The name of a decoder, the decoder itself, or automatic choice. */
 export type DecoderChoice = DecoderName | 'auto' | Decoder
@@ -43,7 +43,9 @@ const byName: ReadonlyMap<string, Decoder> = new Map([
 ])
 
 /** The first decoder that recognises the bytes is used; hex recognises all bytes. */
-const detectionOrder: readonly Decoder[] = decoders.flatMap(({ name }) => byName.get(name) ?? [])
+const detectionOrder: readonly Decoder[] = decoders.flatMap(({ name }) =>
+  name === 'hex' ? [separatedText, hex] : (byName.get(name) ?? []),
+)
 
 /** A row decodes this many bytes: enough to detect the format, and to fill the cell even in hex. */
 const previewBytes = 2_048

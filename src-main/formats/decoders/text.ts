@@ -54,8 +54,28 @@ export const textDecoder: Decoder = {
     if (characters === undefined) throw new DecodeError('not UTF-8')
     return characters
   },
-  preview: (bytes, isWhole) => oneLine(readText(bytes, isWhole) ?? lenient.decode(bytes)),
+  preview: (bytes, isWhole) => oneLine(withControlSymbols(readText(bytes, isWhole) ?? lenient.decode(bytes))),
 }
+
+/** ANSI escape sequences, and the separators of FIX, Hive, HL7, JSON text sequences and ASCII itself. */
+// oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
+const textControls = /\u001B(?:\[[0-?]*[ -/]*(?:[@-~]|$)|\(B|$)|[\u0001\u000B\u000C\u001C-\u001F]/g
+
+/** Text with colour codes or separators. Binary formats use the same bytes, so this is tried after them. */
+export const separatedText: Decoder = {
+  ...textDecoder,
+  recognise(bytes, isWhole) {
+    const characters = readText(bytes, isWhole) ?? ''
+    const visible = characters.replace(textControls, '')
+    const separators = characters.length - visible.length
+    const isText = visible.length >= 4 && (characters.includes('\u001B[') || visible.length > separators)
+    return isText && !hasControls(visible) ? 'UTF-8 with colour codes or separators' : undefined
+  },
+}
+
+/** Replaces control characters by their symbols, such as ␁, because a table cell would hide them. */
+const withControlSymbols = (characters: string): string =>
+  characters.replace(allControls, control => (control === '\u007F' ? '␡' : String.fromCharCode(0x2400 + control.charCodeAt(0))))
 
 export const xml: Decoder = {
   name: 'xml',
@@ -94,7 +114,7 @@ function textOf(bytes: Uint8Array, isWhole: boolean): string | undefined {
 /** Collapses all whitespace into single spaces. */
 export const oneLine = (characters: string): string => characters.replace(/\s+/g, ' ').trim()
 
-function hasControls(characters: string): boolean {
-  // oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
-  return /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F]/.test(characters)
-}
+// oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
+const allControls = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F]/g
+
+export const hasControls = (characters: string): boolean => characters.search(allControls) >= 0

@@ -111,3 +111,22 @@ it('no decoder fails on any bytes', () => {
     }),
   )
 })
+
+describe('text with control characters', () => {
+  it.each([
+    ['8=FIX.4.4\x019=65\x0135=A\x01', '8=FIX.4.4␁9=65␁35=A␁'],
+    ['\x1b[1;31mERROR\x1b[0m disk full', '␛[1;31mERROR␛[0m disk full'],
+    ['\x0bMSH|^~&|LAB\rPID|1\x1c\r', '␋MSH|^~&|LAB PID|1␜'],
+  ])('is text, and a row shows symbols for them: %j', (text, row) => {
+    expect(decodePreview(Buffer.from(text), 'auto')).toMatchObject({ decoder: 'text', text: row })
+    expect(decodePart(Buffer.from(text), 'auto').text).toBe(text)
+  })
+
+  it.each([
+    [`\n\x1c${'a'.repeat(28)}`, 'protobuf'],
+    ['\x01\x01\x01\x01\x01abcd', 'hex'],
+    ['name\x00\x01\x02 and more', 'hex'],
+  ])('is not mistaken for binary data: %j', (text, decoder) => {
+    expect(decodePreview(Buffer.from(text), 'auto').decoder).toBe(decoder)
+  })
+})
