@@ -85,7 +85,7 @@ function DecoderList(props: DecoderMenuProps & { readonly onClose: () => void })
         ))}
         {folder?.folder === null && typed === '' && (
           <p className={styles.reason}>
-            You can add a schema folder (.avsc, .proto, .json) and custom JavaScript decoders in Settings.
+            You can add a schema folder (.avsc, .proto, .json) and decoder files (.avsc, JavaScript) in Settings.
           </p>
         )}
       </Command.List>

@@ -11,15 +11,16 @@ import styles from './settings.module.css'
 const words = {
   title: 'Custom decoders',
   file: 'Decoder file',
-  placeholder: 'Path of a JavaScript file that exports decode',
-  trust: 'The file runs with your permissions, so add only code that you trust. Then choose it as the decoder of a topic.',
+  placeholder: 'Path of an .avsc file, or of JavaScript that exports decode',
+  trust:
+    'JavaScript runs with your permissions, so add only code that you trust. Then choose the file as the decoder of a topic.',
   add: 'Add decoder',
   noPath: 'Enter the path of a file first.',
   remove: 'Remove',
   removeNamed: (name: string) => `Remove the decoder ${name}`,
 }
 
-/** Manages the JavaScript files that can be selected as decoders. */
+/** Manages the JavaScript files and Avro schemas that can be selected as decoders. */
 export function CustomDecodersSection() {
   const { data: files = [] } = useLatest('decoders.watch', undefined)
   return (

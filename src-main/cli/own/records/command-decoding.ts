@@ -24,6 +24,9 @@ export const schemaOptions = {
 
 type SchemaChoice = { readonly [Name in keyof typeof schemaOptions]?: string | undefined }
 
+/** Matches the path of a JavaScript file or an Avro schema at the end of a decoder choice. */
+export const decoderFilePattern = /(?<=^|>)(?!custom:|schema:)[^>]+\.(?:[cm]?[jt]s|avsc)$/i
+
 /** How `browse` and MCP decode records. */
 export interface CommandDecoders {
   /** Registers a decoder file named on the command line, and returns its decoder name, `custom:NAME`. Throws CommandFailure. */

@@ -6,6 +6,7 @@ import type { Decoding } from '../../../formats/decoders/decoding.ts'
 import { computeStats } from '../../../records/stats/compute-stats.ts'
 import type { RunningCluster } from '../../connection/running-cluster.ts'
 import { CommandFailure } from '../../shell/failure.ts'
+import { decoderFilePattern } from './command-decoding.ts'
 
 type StatsInput = InputOf<'records.stats'>
 
@@ -23,9 +24,7 @@ type StatsSource = { readonly app: RunningCluster } | { readonly client: KafkaCl
 export function usesRunningApp(given: Readonly<Record<string, unknown>>): boolean {
   const hasOwnSettings = ['bootstrap-server', 'command-config', 'registry', 'glue-region'].some(name => given[name] !== undefined)
   const decoders = [given['key-decoder'], given['value-decoder'], given['decoder']].flat()
-  const hasDecoderFile = decoders.some(
-    choice => typeof choice === 'string' && /(?:^|>)(?!custom:)[^>]+\.[cm]?[jt]s$/i.test(choice),
-  )
+  const hasDecoderFile = decoders.some(choice => typeof choice === 'string' && decoderFilePattern.test(choice))
   return !hasOwnSettings && !hasDecoderFile && (given['connection'] ?? 'local') === 'local'
 }
 

@@ -6,7 +6,7 @@ import type { RecordSelection } from '../../../records/search/record-selection.t
 import type { CommandContext } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { text, texts, integer } from '../../shell/options.ts'
-import type { CommandDecoders } from './command-decoding.ts'
+import { type CommandDecoders, decoderFilePattern } from './command-decoding.ts'
 
 /** The options with which `browse`, `copy` and `slice` select records. Resume files of `copy` depend on their order. */
 export const selectionOptions = {
@@ -23,7 +23,7 @@ export const selectionOptions = {
   filter: text('EXPRESSION', 'only records for which this JavaScript is true, such as value.total > 100'),
   'value-decoder': text(
     'DECODER',
-    'a format such as cbor, steps such as base64>json, a JavaScript file, or custom:NAME from the app',
+    'a format such as cbor, steps such as base64>json, an .avsc or JavaScript file, or custom:NAME from the app',
   ),
   'key-decoder': text('DECODER', 'like --value-decoder, for keys'),
 }
@@ -88,10 +88,9 @@ function parseFilter(given: Given): Filter | null {
   return filters.length === 0 ? null : { kind: 'all', filters }
 }
 
-/** Applies `--key-decoder` and `--value-decoder`, which may be or end with the path of a JavaScript file. */
+/** Applies `--key-decoder` and `--value-decoder`, which may be or end with the path of a decoder file. */
 export function selectDecoding(given: Given, decoders: CommandDecoders, topic: string): Decoding {
-  const loadFile = (choice: string | undefined) =>
-    choice?.replace(/(?<=^|>)(?!custom:)[^>]+\.[cm]?[jt]s$/i, path => decoders.addFile(path))
+  const loadFile = (choice: string | undefined) => choice?.replace(decoderFilePattern, path => decoders.addFile(path))
   return decoders.decoding(topic, loadFile(given['key-decoder']), loadFile(given['value-decoder']))
 }
 

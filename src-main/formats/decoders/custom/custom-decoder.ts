@@ -7,6 +7,7 @@ import { setNewest } from '../../../../broker-core/kafka/base/newest-entries.ts'
 import type { CustomDecoderFile } from '../../../contract/views/app.ts'
 import { parseWithBigInts } from '../../json/exact-json.ts'
 import { DecodeError } from '../decoder.ts'
+import { openAvroFile } from './avro-file.ts'
 import {
   type DecoderThread,
   startDecoderThread,
@@ -22,7 +23,7 @@ export interface CustomResult {
 }
 
 /**
- * A decoder in a user's JavaScript file. It is loaded on first use and reloaded when the file changes. Every method may throw
+ * A decoder in a user's JavaScript file or Avro schema. It is loaded on first use and reloaded when the file changes. Every method may throw
  * DecodeError.
  */
 export interface CustomDecoder {
@@ -52,11 +53,12 @@ export function customDecoder(path: string, options: CustomOptions = {}): Custom
   const newest = (): CustomDecoder => {
     if (current !== undefined && nowMs() - checkedAtMs < statIntervalMs) return current.decoder
     const stamp = stampOf(path)
-    checkedAtMs = nowMs()
     if (current?.stamp !== stamp) {
       current?.decoder.close()
-      current = { stamp, decoder: openDecoderVersion(path, { onWait: () => undefined, callWithinMs: 2_000, ...options, nowMs }) }
+      const settings = { onWait: () => undefined, callWithinMs: 2_000, ...options, nowMs }
+      current = { stamp, decoder: /\.avsc$/i.test(path) ? openAvroFile(path) : openDecoderVersion(path, settings) }
     }
+    checkedAtMs = nowMs()
     return current.decoder
   }
   return {

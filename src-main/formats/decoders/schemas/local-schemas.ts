@@ -15,7 +15,7 @@ import { structuredDecoder } from '../structured.ts'
 import { framedSchemaId } from './framings.ts'
 
 const framingBytes = 5
-const fingerprintBytes = 10
+export const fingerprintBytes = 10
 
 interface BareFormat {
   readonly name: 'avro' | 'protobuf'

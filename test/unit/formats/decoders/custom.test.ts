@@ -123,3 +123,29 @@ describe('a custom decoder', () => {
     expect(() => readOnly.decoder.encode('1', context)).toThrow('a.mjs exports no function encode')
   })
 })
+
+describe('an .avsc file as a decoder', () => {
+  const fields = [
+    { name: 'city', type: 'string' },
+    { name: 'celsius', type: 'int' },
+  ]
+  const schema = JSON.stringify({ type: 'record', name: 'Reading', fields })
+  // The value and the schema's fingerprint are from Python's fastavro.
+  const value = '0a4bc3b66c6e2a'
+  const text = '{"city":"Köln","celsius":21}'
+
+  it('reads bare values, the single-object encoding and values after a schema id, and encodes them', () => {
+    const { decoding, decoder } = reading({ 'reading.avsc': schema })
+    for (const prefix of ['', 'c301898720f958e30d6c', '0000000007'])
+      expect(decoding.compact('value', Buffer.from(prefix + value, 'hex'))).toBe(text)
+    expect(Buffer.from(decoder.encode(text, { topic: 'orders', part: 'value' })).toString('hex')).toBe(value)
+  })
+
+  it('rejects a value with the fingerprint of another schema, and a file that is no schema', () => {
+    const { decoding } = reading({ 'reading.avsc': schema.replace('celsius', 'kelvin') })
+    expect(() => decoding.compact('value', Buffer.from(`c301898720f958e30d6c${value}`, 'hex'))).toThrow('the fingerprints differ')
+    expect(() => reading({ 'a.avsc': '{"type":"Missing"}' }).decoder.load()).toThrow(
+      'a.avsc: not an Avro schema: the type "Missing"',
+    )
+  })
+})
