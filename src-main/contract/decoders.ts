@@ -26,6 +26,7 @@ export const decoders = [
   { name: 'uuid', title: 'UUID', sizeBytes: 16 },
   { name: 'float32', title: '32-bit float', sizeBytes: 4 },
   { name: 'float64', title: '64-bit float', sizeBytes: 8 },
+  { name: 'int16', title: '16-bit integer', sizeBytes: 2 },
   { name: 'int32', title: '32-bit integer', sizeBytes: 4 },
   { name: 'int64', title: '64-bit integer', sizeBytes: 8 },
   { name: 'protobuf', title: 'Protobuf', isJson: true },

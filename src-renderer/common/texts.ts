@@ -60,6 +60,9 @@ export const texts = {
     formats: 'Formats',
     schemas: 'Schema folder',
     chains: 'Chains',
+    showAs: (title: string) => `Show as ${title}`,
+    keep: (title: string) => `Keep ${title}`,
+    decompress: 'Decompress',
   },
 
   typed: {

@@ -47,6 +47,8 @@ export const pageCalls = (context: WorkerContext) => {
   })
   return {
     async 'records.open'(request, calling) {
+      const { formats } = await sources.open(request.connection)
+      formats.forget(request.topic)
       const session = await open(request, calling)
       context.memory.set(session.session, pinRequest(request, session))
       if (request.firstRows === null) return session

@@ -19,6 +19,7 @@ import { createDirectoryNetwork } from '../../log-files/directory-network.ts'
 import { securityOptions } from '../../connections/authentication/credentials.ts'
 import type { ReplicaFiles } from '../../records/messages/record-location.ts'
 import { directoryReplicas, localReplicas } from '../../records/messages/replica-files.ts'
+import { createTopicFormats, type TopicFormats } from '../../records/reading/topic-formats.ts'
 import { glueSchemas } from '../../connections/registry/glue.ts'
 import { registrySchemas } from '../../connections/registry/registry-schemas.ts'
 import { tunneledNetwork } from '../../connections/tunnels/client-tunnel.ts'
@@ -29,6 +30,7 @@ export interface OpenSource {
   /** The log files of the connection's brokers, if they are on this machine. */
   readonly files: ReplicaFiles | undefined
   readonly schemas: SchemaSources
+  readonly formats: TopicFormats
 }
 
 /** This worker's clients for the connections that its calls use. */
@@ -43,7 +45,7 @@ export interface Sources {
   run<Item>(connection: string, clientId: string, work: (source: OpenSource) => AsyncIterable<Item>): AsyncGenerator<Item, void>
 }
 
-interface Opened extends Pick<OpenSource, 'client' | 'files'> {
+interface Opened extends Pick<OpenSource, 'client' | 'files' | 'formats'> {
   readonly edition: number
   readonly schemas: Registries
 }
@@ -82,8 +84,9 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
     }
     return { ...source, writeGuard, registry: source.registry && { ...source.registry, writeGuard } }
   }
-  const schemaSources = async (source: RecordSource, registries: Registries): Promise<SchemaSources> => ({
+  const schemaSources = async (source: RecordSource, registries: Registries, formats: TopicFormats): Promise<SchemaSources> => ({
     ...registries,
+    topicFormat: formats.get,
     local: await localSchemas(source),
     custom: createDecoderLookup(source.decoders, decoderAt),
   })
@@ -100,14 +103,9 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
     },
     async open(connection) {
       const source = get(connection)
-      const known = opened.get(connection) ?? {
-        edition: source.edition,
-        client: clientOf(source, 'brokerbench', pinOf(connection, source)),
-        schemas: registeredSchemas(source),
-        files: filesOf(source),
-      }
+      const known = opened.get(connection) ?? openShared(source, pinOf(connection, source))
       opened.set(connection, known)
-      return { client: known.client, files: known.files, schemas: await schemaSources(source, known.schemas) }
+      return { ...known, schemas: await schemaSources(source, known.schemas, known.formats) }
     },
     async *run(connection, clientId, work) {
       const source = get(connection)
@@ -116,14 +114,21 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
         source.localData === null ? undefined : () => securityOptions((sources.get(connection) ?? source).security).sasl
       const client = clientOf(source, clientId, pinOf(connection, source), sasl)
       try {
-        const schemas = await schemaSources(source, registeredSchemas(source))
-        yield* work({ client, schemas, files: filesOf(source) })
+        const formats = createTopicFormats(client)
+        const schemas = await schemaSources(source, registeredSchemas(source), formats)
+        yield* work({ client, schemas, formats, files: filesOf(source) })
       } finally {
         // Do not wait for the client to close.
         void closeQuietly(client)
       }
     },
   }
+}
+
+function openShared(source: GuardedSource, pin: ClusterPin): Opened {
+  const client = clientOf(source, 'brokerbench', pin)
+  const formats = createTopicFormats(client)
+  return { edition: source.edition, client, formats, schemas: registeredSchemas(source), files: filesOf(source) }
 }
 
 /** The main process passes a mismatch on to all other clients, as part of the connection's source. */

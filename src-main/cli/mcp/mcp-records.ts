@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { decodeFailures, recordView, browseRecords, type FilterOutcome } from '../own/records/browse-records.ts'
+import { describeHint } from '../own/records/command-decoding.ts'
 import { CommandFailure } from '../shell/failure.ts'
 import { truncateText, requireTopic, tool } from './mcp-tool.ts'
 import { parseSelection } from '../own/records/selection-options.ts'
@@ -39,7 +40,7 @@ export const readRecords = tool({
     if (given.offset !== undefined && given.from !== undefined) throw new CommandFailure('give `from` or `offset`, not both')
     if (given.offset !== undefined && given.partition === undefined && partitions.length > 1)
       throw new CommandFailure('name the partition, too: each has offsets of its own')
-    const decoding = context.decoders.decoding(given.topic, keyDecoder, valueDecoder)
+    const decoding = context.decoders.decoding({ topic: given.topic, client: () => client }, keyDecoder, valueDecoder)
     const failures = decodeFailures()
     const cut = (text: string | null) => truncateText(text, whole ? wholeCharactersMax : undefined)
     const rows: unknown[] = []
@@ -55,7 +56,7 @@ export const readRecords = tool({
       return rows.length < count
     })
     context.signal.throwIfAborted()
-    const warnings = [...filtering.notes, ...failures.notes()]
+    const warnings = [...filtering.notes, ...failures.notes(), ...decoding.hints().map(hint => describeHint(hint, 'argument'))]
     const customDecoders = context.decoders.customChoices()
     const about = {
       topic: given.topic,

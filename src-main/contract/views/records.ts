@@ -1,4 +1,4 @@
-import type { DecoderName } from '../decoders.ts'
+import type { DecoderInMenu, DecoderName } from '../decoders.ts'
 import type { TypedField } from '../text/value-types.ts'
 import type { SubjectVersion } from './registry.ts'
 
@@ -11,6 +11,17 @@ export interface Preview {
   /** Why this decoder: `starts with {`, `16 bytes, UUID version 4`, `chosen for this topic`. */
   readonly reason: string
   readonly sizeBytes: number
+  /** The same for all keys, or all values, of the topic. */
+  readonly hint?: FormatHint
+}
+
+/** Says that the automatic choice of a decoder is uncertain, or that another one shows more. */
+export interface FormatHint {
+  readonly part: 'key' | 'value'
+  readonly text: string
+  readonly current: DecoderInMenu
+  /** The decoders to offer instead. */
+  readonly choices: readonly (DecoderInMenu | `${string}>auto`)[]
 }
 
 export interface HeaderPreview {

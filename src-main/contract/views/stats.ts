@@ -1,3 +1,5 @@
+import type { FormatHint } from './records.ts'
+
 export type ValueType = 'string' | 'number' | 'boolean' | 'null' | 'object' | 'array'
 
 /** One value of a field. A whole key, value or header is a string. */
@@ -59,6 +61,8 @@ export interface FieldStats {
   readonly numbers: NumberStats | null
   /** Consecutive buckets by record timestamp, oldest first. */
   readonly overTime: { readonly bucketMs: number; readonly buckets: readonly TimeBucket[] }
+  /** Set if the field may have been read with the wrong decoder. */
+  readonly formatHint?: FormatHint
   /** The figures that are estimates. All others are exact. */
   readonly estimates: readonly ('distinct' | 'top' | 'percentiles')[]
   /** What the figures leave out. */

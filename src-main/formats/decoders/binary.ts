@@ -1,5 +1,6 @@
 import { dashedUuid, hexOf } from '../../base/hex.ts'
 import { DecodeError, checkShownChars, type Decoder } from './decoder.ts'
+import { hasControlBytes } from './text.ts'
 import { shortestFloat32 } from './value-text.ts'
 
 const bytesPerLine = 16
@@ -14,15 +15,11 @@ export const hex: Decoder = {
   name: 'hex',
   language: 'plaintext',
   recognise: bytes =>
-    hasControls(bytes.subarray(0, 1_024)) ? 'binary data' : 'binary data, or text in another encoding than UTF-8',
+    hasControlBytes(bytes.subarray(0, 1_024)) ? 'binary data' : 'binary data, or text in another encoding than UTF-8',
   decode: hexDump,
   decodeStart: (bytes, charsMax) => hexDump(bytes.subarray(0, Math.ceil(charsMax / lineChars) * bytesPerLine)),
   preview: bytes => spacedHex(bytes),
 }
-
-/** Except in UTF-16, text has no control characters other than tabs and line breaks. */
-const hasControls = (bytes: Uint8Array): boolean =>
-  bytes.some(byte => byte < 0x20 && byte !== 0x09 && byte !== 0x0a && byte !== 0x0d)
 
 export const uuidDecoder: Decoder = {
   name: 'uuid',
@@ -39,6 +36,8 @@ export const uuidDecoder: Decoder = {
   preview: bytes => uuidDecoder.decode(bytes),
 }
 
+/** Two bytes say too little on their own, so only a topic's sample chooses this. */
+export const int16Decoder: Decoder = { ...fixedNumber('int16', 2, view => String(view.getInt16(0))), recognise: () => undefined }
 export const int32Decoder = fixedNumber('int32', 4, view => String(view.getInt32(0)))
 export const int64Decoder = fixedNumber('int64', 8, view => String(view.getBigInt64(0)))
 export const float32: Decoder = {
@@ -50,7 +49,7 @@ export const float64Decoder: Decoder = {
   recognise: bytes => (bytes.length === 8 && isFloat64(viewOf(bytes)) ? '8 bytes, a common number as a float' : undefined),
 }
 
-function fixedNumber(name: 'int32' | 'int64' | 'float32' | 'float64', size: number, read: (view: DataView) => string): Decoder {
+function fixedNumber(name: Decoder['name'], size: number, read: (view: DataView) => string): Decoder {
   const decode = (bytes: Uint8Array) => {
     if (bytes.length !== size) throw new DecodeError(`${name} has ${size} bytes, not ${bytes.length}`)
     return read(viewOf(bytes))
@@ -91,7 +90,7 @@ function isFloat64(view: DataView): boolean {
 const isWithin = (value: number, from: number, to: number): boolean => Math.abs(value) >= from && Math.abs(value) < to
 
 /** Counts the significant digits. */
-const digitsOf = (value: number): number =>
+export const digitsOf = (value: number): number =>
   String(value)
     .replace(/e.*$|[-.]/g, '')
     .replace(/^0+|0+$/g, '').length

@@ -3,7 +3,7 @@ import { findDecoderInfo, decoders, type DecoderName } from '../../contract/deco
 import { otherEncodings, type TextEncoding } from '../../contract/text/decode-text.ts'
 import type { DecodedPart, Preview } from '../../contract/views/records.ts'
 import { avroContainer } from './avro/avro-container.ts'
-import { float32, float64Decoder, hex, int32Decoder, int64Decoder, uuidDecoder } from './binary.ts'
+import { float32, float64Decoder, hex, int16Decoder, int32Decoder, int64Decoder, uuidDecoder } from './binary.ts'
 import { bson } from './bson.ts'
 import { cbor } from './cbor.ts'
 import { DecodeError, languageOf, type Decoder } from './decoder.ts'
@@ -31,6 +31,7 @@ const formats: Readonly<Record<Exclude<DecoderName, 'empty' | 'internal' | TextE
   uuid: uuidDecoder,
   float32,
   float64: float64Decoder,
+  int16: int16Decoder,
   int32: int32Decoder,
   int64: int64Decoder,
   protobuf: protobufTree,

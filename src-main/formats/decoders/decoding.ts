@@ -1,6 +1,6 @@
 import { TextDecoder } from 'node:util'
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { DecodedPart, Preview } from '../../contract/views/records.ts'
+import type { DecodedPart, FormatHint, Preview } from '../../contract/views/records.ts'
 import { isChain, parseChain, formatSteps, runChain } from './chain.ts'
 import { decodeCompact, decodePart, decodeFormatted, detectDecoder, partSpans, decodePreview } from './decode.ts'
 import type { DecoderChoice } from './decode.ts'
@@ -17,6 +17,7 @@ import { framingOf, headerFraming, type Framing } from './schemas/framings.ts'
 import { glueKey, type SchemaKey } from './schemas/schema-keys.ts'
 import type { FindMessage } from './protobuf/protobuf-typed.ts'
 import { framedDecoder, isSchema as isRegistered, type SchemaLookup, type Schemas } from './schemas/schemas.ts'
+import { createTopicFormat, type PartFormat, type SampledRecord, type TopicFormat } from './topic-format/topic-format.ts'
 
 /** A part of a record. */
 export type Part = 'key' | 'value' | 'header'
@@ -24,7 +25,7 @@ export type Part = 'key' | 'value' | 'header'
 /** The parts of a record that decoding may need: in internal topics the key determines the value's type, and headers may name schemas. */
 export type RecordContext = Pick<LogRecord, 'key' | 'headers'>
 
-/** Decodes the records of one topic, with the decoders that the user chose. */
+/** Decodes the records of one topic, with the decoders that the user chose. Otherwise, `prepare` learns their format from the records. */
 export interface Decoding {
   /** When false, `prepare` has nothing to load. */
   readonly needsSchemas: boolean
@@ -42,6 +43,10 @@ export interface Decoding {
   isBinary(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
   /** True when the bytes can only be shown in hex. */
   isUnreadable(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
+  /** The doubts and suggestions about the format of the prepared records. */
+  hints(): readonly FormatHint[]
+  /** The sizes at which plain text may be shown as a number, as bits. */
+  numberSizes(part: 'key' | 'value'): number
 }
 
 /** The user's choice for the keys or values of a topic. */
@@ -62,6 +67,8 @@ export interface SchemaSources {
   readonly local?: LocalSchemas | undefined
   /** The user's own decoders. */
   readonly custom?: FindCustomDecoder | undefined
+  /** What is known about the formats of the connection's topics. Without it, only the prepared records are sampled. */
+  readonly topicFormat?: ((topic: string) => TopicFormat) | undefined
 }
 
 /** For a row, the steps of a decoder chain run only on values up to this size, and only up to this output. */
@@ -69,7 +76,32 @@ const rowBytesMax = 262_144
 const rowOutputBytesMax = 1_048_576
 
 export function newDecoding(choice: DecodingChoice): Decoding {
-  const readers = { key: partReader(choice, 'key'), value: partReader(choice, 'value'), header: partReader(choice, 'header') }
+  const format = choice.topicFormat?.(choice.topic) ?? createTopicFormat()
+  const sampled = (['key', 'value'] as const).filter(part => choice[part] === 'auto' && !hasInternalDecoder(choice.topic))
+  const readerOf = (part: 'key' | 'value') => partReader(choice, part, sampled.includes(part) ? format[part] : undefined)
+  const decoding = combineReaders(choice, {
+    key: readerOf('key'),
+    value: readerOf('value'),
+    header: partReader(choice, 'header'),
+  })
+  return {
+    ...decoding,
+    async prepare(given) {
+      const records = [...given]
+      const loaded = await decoding.prepare(records)
+      for (const part of sampled)
+        if (learnFormat(choice, part, format[part], records)) learnFormat(choice, part, format[part], await format.readMore())
+      return loaded
+    },
+    hints: () => sampled.flatMap(part => format[part].hint ?? []),
+    numberSizes: part => (sampled.includes(part) ? format[part].numberSizes : 0),
+  }
+}
+
+function combineReaders(
+  choice: DecodingChoice,
+  readers: Readonly<Record<Part, PartReader>>,
+): Omit<Decoding, 'hints' | 'numberSizes'> {
   const { topic, schemas, glue } = choice
   return {
     needsSchemas: schemas !== undefined || glue !== undefined,
@@ -99,6 +131,21 @@ export function newDecoding(choice: DecodingChoice): Decoding {
   }
 }
 
+/** The decoders that take the place of a schema which the registry doesn't have. */
+const fallbackNames: ReadonlySet<string> = new Set(['hex', 'int64', 'uuid'])
+
+/** Returns true if the records were too few to decide on. */
+function learnFormat(
+  choice: DecodingChoice,
+  part: 'key' | 'value',
+  format: PartFormat,
+  records: readonly SampledRecord[],
+): boolean {
+  return format.learn(records, (bytes, record) =>
+    extraDecoders(choice, part, bytes, record).some(({ name }) => !fallbackNames.has(name)),
+  )
+}
+
 export interface PartReader {
   /** The bytes that may name a schema: those after the steps of a chain. Undefined if no schema is needed. */
   framed(bytes: Uint8Array): Uint8Array | undefined
@@ -111,8 +158,9 @@ export interface PartReader {
   isUnreadable(bytes: Uint8Array, context: RecordContext | undefined): boolean
 }
 
-function partReader(choice: DecodingChoice, part: Part): PartReader {
+function partReader(choice: DecodingChoice, part: Part, format?: PartFormat): PartReader {
   const chosen = part === 'header' ? 'auto' : choice[part]
+  if (format !== undefined) return plainReader(choice, part, 'auto', format)
   if (!isChain(chosen)) return lastReader(choice, part, chosen)
   const { steps, last } = parseChain<SingleDecoder>(chosen)
   return chainedReader(lastReader(choice, part, last), steps)
@@ -125,18 +173,28 @@ const isCustom = (chosen: string): chosen is `custom:${string}` => chosen.starts
 const lastReader = (choice: DecodingChoice, part: Part, chosen: SingleDecoder): PartReader =>
   isCustom(chosen) ? customReader(choice, part, chosen) : plainReader(choice, part, chosen)
 
-function plainReader(choice: DecodingChoice, part: Part, chosen: Exclude<SingleDecoder, `custom:${string}`>): PartReader {
+function plainReader(
+  choice: DecodingChoice,
+  part: Part,
+  chosen: Exclude<SingleDecoder, `custom:${string}`>,
+  format?: PartFormat,
+): PartReader {
   const of = (): DecoderChoice => (isSchema(chosen) ? namedSchema(choice.local, chosen.slice('schema:'.length)) : chosen)
-  const extra = (bytes: Uint8Array, context: RecordContext | undefined) => extraDecoders(choice, part, bytes, context)
+  const extra = (bytes: Uint8Array, context: RecordContext | undefined) => {
+    const ofSchemas = extraDecoders(choice, part, bytes, context)
+    return format === undefined || format.decoders.length === 0 ? ofSchemas : [...ofSchemas, ...format.decoders]
+  }
+  const withHint = (preview: Preview): Preview => (format?.hint === undefined ? preview : { ...preview, hint: format.hint })
   const hasOwnSchema = () => part !== 'header' && choice.local?.ofTopic(choice.topic, part) !== undefined
   const isInternal = hasInternalDecoder(choice.topic)
   const isText = (bytes: Uint8Array, context: RecordContext | undefined) =>
     !isInternal &&
     !(chosen === 'auto' && (hasOwnSchema() || isNamedInHeaders(choice, part, context))) &&
+    format?.decoders.some(decoder => decoder.recognise(bytes, true) !== undefined) !== true &&
     isTextFormat(bytes, of())
   return {
     framed: bytes => bytes,
-    preview: (bytes, context) => decodePreview(bytes, of(), extra(bytes, context)),
+    preview: (bytes, context) => withHint(decodePreview(bytes, of(), extra(bytes, context))),
     whole: (bytes, context) => decodePart(bytes, of(), extra(bytes, context)),
     text: (bytes, context) => decodeFormatted(bytes, of(), extra(bytes, context)),
     spans: (bytes, context) => partSpans(bytes, of(), extra(bytes, context)),

@@ -39,6 +39,9 @@ function isPlain(bytes: Uint8Array, from: number, to: number): boolean {
 /** Tabs and line breaks are part of text. */
 const isControl = (byte: number): boolean => (byte < 0x20 ? byte !== 0x09 && byte !== 0x0a && byte !== 0x0d : byte === del)
 
+/** Except in UTF-16, text has no other control characters. */
+export const hasControlBytes = (bytes: Uint8Array): boolean => bytes.some(isControl)
+
 const strict = new TextDecoder('utf-8', { fatal: true })
 const lenient = new TextDecoder('utf-8')
 
@@ -117,4 +120,4 @@ export const oneLine = (characters: string): string => characters.replace(/\s+/g
 // oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
 const allControls = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F]/g
 
-export const hasControls = (characters: string): boolean => characters.search(allControls) >= 0
+const hasControls = (characters: string): boolean => characters.search(allControls) >= 0

@@ -15,6 +15,14 @@ export interface FilteredKeys {
   readonly counts: Readonly<Record<KeyState, number>>
 }
 
+/** The number of keys from which their format is learned. */
+const keysSampled = 1_000
+
+/** Prepares the decoding for keys that were read without it. */
+export async function prepareKeys({ table }: TopicKeys, decoding: Decoding): Promise<void> {
+  await decoding.prepare(Array.from({ length: Math.min(table.count, keysSampled) }, (_, id) => recordOfKey(table.key(id))))
+}
+
 /** Filters keys by search text and state, preserving their order. */
 export function filterKeys(keys: TopicKeys, all: Uint32Array, choice: KeysFilter, decoding: Decoding): FilteredKeys {
   const { table, changes } = keys

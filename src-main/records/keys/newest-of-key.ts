@@ -3,7 +3,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import { refused } from '../../base/failures.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { filterKeys } from './choose-keys.ts'
+import { filterKeys, prepareKeys } from './choose-keys.ts'
 import { keysMax, openKeys, type TopicKeys } from './read-keys.ts'
 
 export interface NewestOfKeyRequest {
@@ -38,6 +38,7 @@ export async function createNewestOfKeyFilter(
   const { table } = keys
   const isChosen = new Uint8Array(table.count)
   const all = Uint32Array.from({ length: table.count }, (_, id) => id)
+  await prepareKeys(keys, decoding)
   for (const id of filterKeys(keys, all, request.keys, decoding).ids) isChosen[id] = 1
   return (partition, { key, offset }) => {
     const id = table.find(partition, key)

@@ -5,7 +5,7 @@ import { notFound } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { KeyPage, KeysProgress } from '../../contract/views/keys.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
-import { filterKeys, sortKeys, type FilteredKeys } from './choose-keys.ts'
+import { filterKeys, prepareKeys, sortKeys, type FilteredKeys } from './choose-keys.ts'
 import { createKeyFilter, type KeyFilter } from './key-filter.ts'
 import { createKeyRows } from './key-rows.ts'
 import { openKeys, type TopicKeys } from './read-keys.ts'
@@ -129,6 +129,7 @@ function keyPages(
     return chosen
   }
   return async (pageRequest: ParsedOf<'keys.page'>): Promise<KeyPage> => {
+    await prepareKeys(keys, decoding)
     const { ids, counts } = chosenFor(pageRequest)
     const shown = [...ids.subarray(pageRequest.from, pageRequest.from + pageRequest.count)]
     return { rows: await rows.rows(shown, pageRequest.fields), total: ids.length, counts }

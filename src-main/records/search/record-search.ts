@@ -108,7 +108,8 @@ export class RecordSearch {
 
   async #matchAll(partition: number, records: readonly LogRecord[], listener: SearchListener): Promise<void> {
     const { decoding } = this.#options
-    if (decoding.needsSchemas) await decoding.prepare(records.filter(({ damage }) => damage === undefined))
+    // Also without a registry, because the topic's format is learned from the records.
+    await decoding.prepare(records.filter(({ damage }) => damage === undefined))
     for (const record of records) {
       if (record.damage !== undefined) this.damaged.add(partition, record)
       if (record.damage !== undefined || this.#matches(partition, record)) listener.found(record)
@@ -176,16 +177,17 @@ type NeedleCheck = (cursor: RecordCursor) => () => boolean
 
 type IsPlain = (from: number, to: number) => boolean
 
-const someText = new TextEncoder().encode('text')
+/** Its size is not that of a number. */
+const someText = new TextEncoder().encode('plain')
 
 /**
  * Rules out records by the raw bytes of their batch, which is much faster than materializing and decoding them. This only works for plain
  * text. Returns undefined if no record can be ruled out.
  */
-function needleCheck(needle: Needle | undefined, decoding: Pick<Decoding, 'isBinary' | 'needsSchemas'>): NeedleCheck | undefined {
+function needleCheck(needle: Needle | undefined, decoding: Decoding): NeedleCheck | undefined {
   if (needle === undefined || needle.decodedParts.some(part => decoding.isBinary(part, someText))) return undefined
   const searchIn = needleSearch(needle)
-  const plainIn = plainRecords(needle, decoding.needsSchemas)
+  const plainIn = plainRecords(needle, decoding)
   return cursor => {
     const search = searchIn(cursor.bytes)
     const isPlain = plainIn(cursor)
@@ -201,26 +203,33 @@ function needleCheck(needle: Needle | undefined, decoding: Pick<Decoding, 'isBin
 const mayBeBinary = /^[\da-f+-]*$|[^!-~]|\./i
 
 /** Creates a check for whether the decoded parts of the record at the cursor are plain text. */
-function plainRecords({ bytes, decodedParts }: Needle, needsSchemas: boolean): (cursor: RecordCursor) => () => boolean {
+function plainRecords({ bytes, decodedParts }: Needle, decoding: Decoding): (cursor: RecordCursor) => () => boolean {
   if (decodedParts.length === 0) return () => () => true
   const hasKey = decodedParts.includes('key')
   const hasValue = decodedParts.includes('value')
   // A header that names the schema of a key or value is never text.
-  const hasHeaders = needsSchemas || decodedParts.includes('header')
+  const hasHeaders = decoding.needsSchemas || decodedParts.includes('header')
   const text = Buffer.from(bytes).toString('latin1')
   const isWord = !mayBeBinary.test(text)
+  const mayBeNumber = /^[\de.+-]*$/i.test(text)
   return cursor => {
     const isPlain = createPlainTextTest(cursor.bytes)
     const isValuePlain = isWord ? plainJson(cursor.bytes, isPlain, text.includes('/')) : isPlain
     const numbers = new VarintReader(cursor.bytes, 0, cursor.bytes.length)
+    // The bytes of a number may be printable by chance.
+    const keySizes = hasKey && mayBeNumber ? decoding.numberSizes('key') : 0
+    const valueSizes = hasValue && mayBeNumber ? decoding.numberSizes('value') : 0
     return () => {
       const { keyAt, keyLength, valueAt, valueLength } = cursor
+      if (hasSize(keySizes, keyLength) || hasSize(valueSizes, valueLength)) return false
       if (hasKey && keyLength > 0 && !isPlain(keyAt, keyAt + keyLength)) return false
       if (hasValue && valueLength > 0 && !isValuePlain(valueAt, valueAt + valueLength)) return false
       return !hasHeaders || cursor.headerCount === 0 || areHeadersPlain(cursor, numbers, isPlain)
     }
   }
 }
+
+const hasSize = (sizes: number, length: number): boolean => length <= 8 && ((sizes >> length) & 1) === 1
 
 function areHeadersPlain({ headersAt, headerCount, end }: RecordCursor, numbers: VarintReader, isPlain: IsPlain): boolean {
   numbers.at = headersAt

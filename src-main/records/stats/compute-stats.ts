@@ -37,6 +37,7 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
   const offsetsTotal = countOffsets(selection.ranges)
 
   function summarize(state: FieldStats['state'], problem: string | null = null): FieldStats {
+    const formatHint = decoding.hints().find(({ part }) => request.field.startsWith(part))
     const figures = summary.summarize(request.top, state !== 'running')
     const offsetsDone = groups.flat().reduce((sum, { from, done }) => sum + done - from, 0)
     const damaged = search.damaged.summary()
@@ -50,6 +51,7 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
       problem,
       progress: offsetsTotal === 0 ? 1 : offsetsDone / offsetsTotal,
       recordsRead: search.scanned,
+      ...(formatHint === undefined ? {} : { formatHint }),
       ...figures,
       notes: [...notes.filter(note => note !== false), ...figures.notes, ...selection.notes],
       tookMs: Math.round(performance.now() - startMs),

@@ -39,7 +39,8 @@ export class TopicParts {
 
   constructor(topic: string, schemas: SchemaSources) {
     this.#choice = { ...schemas, topic, key: 'auto', value: 'auto' }
-    this.decoding = newDecoding(this.#choice)
+    // Only schemas are loaded with it, which needs no sample of the topic.
+    this.decoding = newDecoding({ ...this.#choice, key: 'hex', value: 'hex' })
   }
 
   /** Detects keys that are integers as Kafka's serializers write them. */

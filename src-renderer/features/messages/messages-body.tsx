@@ -2,6 +2,7 @@ import { useEffect, useMemo, useState } from 'react'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import { useComparePair } from '../../common/records/compare-pair.ts'
 import { useConnection, useReadOnlyReason } from '../../common/cluster/connections.ts'
+import { FormatHints } from '../../common/decoders/format-hints.tsx'
 import { type ShowStats, statsEntries } from '../../common/records/stats-target.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
@@ -57,6 +58,7 @@ export function MessagesBody({ messages: unsorted, onColumns, onStats, onCopyLin
   useEffect(() => onColumns({ all, choice }), [all, choice, onColumns])
   return (
     <>
+      <FormatHints connection={context.connection} topic={context.topic} rows={loaded} />
       <FieldFilterBar searching={messages.searching} />
       <NoteLine messages={messages} />
       <Rows

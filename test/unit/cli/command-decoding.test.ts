@@ -8,21 +8,23 @@ const leavingTrace = `require('node:fs').writeFileSync(__filename + '.ran', '');
 const withSaved = (decoders: readonly object[]) =>
   commandDecoders({}, { environment: () => undefined, readFile: () => Buffer.from(JSON.stringify({ version: 1, decoders })) })
 
+const source = { topic: 't', client: (): never => expect.unreachable() }
+
 it('runs a decoder file that the user named, but never treats a decoder name as a path', () => {
   const path = writeDecoderFiles({ 'size.cjs': leavingTrace })
   const decoders = withSaved([])
   for (const choice of [path, `custom:${path}`, `base64>custom:${path}`, 'custom:size'])
-    expect(() => decoders.decoding('t', 'auto', choice)).toThrow('there is no decoder')
+    expect(() => decoders.decoding(source, 'auto', choice)).toThrow('there is no decoder')
   expect(existsSync(`${path}.ran`)).toBe(false)
   expect(decoders.addFile(path)).toBe('custom:size')
-  expect(decoders.decoding('t', 'custom:size').compact('key', Uint8Array.of(1, 2))).toBe('2')
+  expect(decoders.decoding(source, 'custom:size').compact('key', Uint8Array.of(1, 2))).toBe('2')
 })
 
 it('offers the decoders that were added in the UI, and loads each one lazily', () => {
   const path = writeDecoderFiles({ 'size.cjs': leavingTrace })
   const decoders = withSaved([{ name: 'size', path }])
-  decoders.decoding('t').compact('value', Uint8Array.of(1))
+  decoders.decoding(source).compact('value', Uint8Array.of(1))
   expect([decoders.customChoices(), existsSync(`${path}.ran`)]).toEqual([['custom:size'], false])
-  decoders.decoding('t', 'auto', 'skip-1>custom:size')
+  decoders.decoding(source, 'auto', 'skip-1>custom:size')
   expect(existsSync(`${path}.ran`)).toBe(true)
 })

@@ -1,6 +1,6 @@
 import { decodeFailures, formatRecord, browseRecords } from './browse-records.ts'
 import { namedRegistry } from '../../connection/command-registry.ts'
-import { commandDecoders, schemaOptions } from './command-decoding.ts'
+import { commandDecoders, describeHint, schemaOptions } from './command-decoding.ts'
 import { command } from '../../shell/command.ts'
 import { OutputBuffer } from '../../shell/output-buffer.ts'
 import { parseSelection, parseTopic, selectDecoding, selectionOptions } from './selection-options.ts'
@@ -25,7 +25,8 @@ export const browse = command({
     const topic = parseTopic(context)
     const newest = given.newest ?? ((given.from ?? given.offsets) === undefined ? newestDefault : undefined)
     const selection = { topic, ...parseSelection({ ...given, newest }, { newestMin: 0 }) }
-    const decoding = selectDecoding(given, commandDecoders(given, io, await namedRegistry(context)), topic)
+    const decoders = commandDecoders(given, io, await namedRegistry(context))
+    const decoding = selectDecoding(given, decoders, { topic, client: () => client })
     const failures = decodeFailures()
     const client = await context.connect({ topics: [topic] })
     const output = new OutputBuffer(io)
@@ -37,6 +38,7 @@ export const browse = command({
       await output.flush()
       return true
     })
+    for (const hint of decoding.hints()) io.printError(`Note: ${describeHint(hint, 'flag')}`)
     for (const note of [...notes, ...failures.notes()]) io.printError(`Note: ${note}`)
     if (uncommitted > 0 && !given.json)
       io.printError(`Note: aborted or open transactions wrote ${uncommitted} of these records; --json marks them`)

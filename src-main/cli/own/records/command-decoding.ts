@@ -1,8 +1,13 @@
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
+import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { glue as glueSettings } from '../../../contract/calls/registry.ts'
 import { customNameOf, decodersInMenu, isValidChain } from '../../../contract/decoders.ts'
 import type { CustomDecoderFile } from '../../../contract/views/app.ts'
+import type { FormatHint } from '../../../contract/views/records.ts'
+import { shellText } from '../../../contract/text/shell-text.ts'
+import { createTopicFormat } from '../../../formats/decoders/topic-format/topic-format.ts'
+import { readFormatSample } from '../../../records/reading/topic-formats.ts'
 import { customDecoders, createDecoderLookup } from '../../../formats/decoders/custom/custom-decoder.ts'
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
 import { type ChosenDecoder, type Decoding, newDecoding } from '../../../formats/decoders/decoding.ts'
@@ -34,7 +39,20 @@ export interface CommandDecoders {
   /** The decoder names of the registered files, and of the files that were added in the UI. */
   customChoices(): readonly string[]
   /** Never interprets a decoder name as a path, because it may come from an MCP client. Throws CommandFailure. */
-  decoding(topic: string, key?: string, value?: string): Decoding
+  decoding(source: DecodedTopic, key?: string, value?: string): Decoding
+}
+
+export interface DecodedTopic {
+  readonly topic: string
+  /** Called only while records are being decoded, so that decoders can be checked before connecting. */
+  readonly client: () => KafkaClient
+}
+
+/** Formats a hint with the option that acts on it: a flag, or for MCP an argument. */
+export function describeHint({ part, text, choices }: FormatHint, style: 'flag' | 'argument'): string {
+  if (choices.length === 0) return style === 'flag' ? `${text} Use --${part}-decoder FILE.avsc` : text
+  const option = style === 'flag' ? `--${part}-decoder` : `${part}Decoder`
+  return `${text} Try ${choices.map(choice => `${option} ${style === 'flag' ? shellText(choice) : choice}`).join(' or ')}`
 }
 
 export function commandDecoders(
@@ -67,7 +85,10 @@ export function commandDecoders(
       named = withDecoderFile(named, path)
       return `custom:${named.find(file => file.path === path)?.name}`
     },
-    decoding: (topic, key, value) => newDecoding({ topic, key: chosen(key), value: chosen(value), schemas, glue, custom }),
+    decoding({ topic, client }, key, value) {
+      const topicFormat = () => createTopicFormat(() => readFormatSample(client(), topic))
+      return newDecoding({ topic, key: chosen(key), value: chosen(value), schemas, glue, custom, topicFormat })
+    },
   }
 }
 

@@ -129,7 +129,7 @@ async function createCopyContext(context: Context, request: CopyRequest): Promis
     other.configFile,
   )
   const decoders = commandDecoders(given, io, registry)
-  const decoding = selectDecoding(given, decoders, request.topic)
+  const decoding = selectDecoding(given, decoders, { topic: request.topic, client: () => source })
   setMaxListeners(0, io.signal)
   const copying = {
     source: { client: source, registry },

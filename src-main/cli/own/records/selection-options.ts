@@ -6,7 +6,7 @@ import type { RecordSelection } from '../../../records/search/record-selection.t
 import type { CommandContext } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { text, texts, integer } from '../../shell/options.ts'
-import { type CommandDecoders, decoderFilePattern } from './command-decoding.ts'
+import { type CommandDecoders, type DecodedTopic, decoderFilePattern } from './command-decoding.ts'
 
 /** The options with which `browse`, `copy` and `slice` select records. Resume files of `copy` depend on their order. */
 export const selectionOptions = {
@@ -89,9 +89,9 @@ function parseFilter(given: Given): Filter | null {
 }
 
 /** Applies `--key-decoder` and `--value-decoder`, which may be or end with the path of a decoder file. */
-export function selectDecoding(given: Given, decoders: CommandDecoders, topic: string): Decoding {
+export function selectDecoding(given: Given, decoders: CommandDecoders, source: DecodedTopic): Decoding {
   const loadFile = (choice: string | undefined) => choice?.replace(decoderFilePattern, path => decoders.addFile(path))
-  return decoders.decoding(topic, loadFile(given['key-decoder']), loadFile(given['value-decoder']))
+  return decoders.decoding(source, loadFile(given['key-decoder']), loadFile(given['value-decoder']))
 }
 
 /** Parses `--rate`, such as `500records` or `10MB`. A plain number is in `defaultUnit`, which differs between `copy` and `slice`. */

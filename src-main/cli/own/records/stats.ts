@@ -15,7 +15,7 @@ import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { integer, text } from '../../shell/options.ts'
 import { namedRegistry } from '../../connection/command-registry.ts'
-import { commandDecoders, schemaOptions } from './command-decoding.ts'
+import { commandDecoders, describeHint, schemaOptions } from './command-decoding.ts'
 import { readStats, usesRunningApp } from './read-stats.ts'
 import { parseSelection, parseTopic, selectDecoding, selectionOptions } from './selection-options.ts'
 
@@ -38,9 +38,10 @@ export const stats = command({
     if (field === undefined) throw new UsageFailure('name a field, such as --field value.city')
     const decoders = { keyDecoder: given['key-decoder'], valueDecoder: given['value-decoder'] }
     const request = { topic, field, top, ...parseSelection(given), ...decoders }
-    const result = await readStats(request, await openSource(context, topic), io.signal)
+    const { formatHint, ...result } = await readStats(request, await openSource(context, topic), io.signal)
     const lines = given.json ? [JSON.stringify(result)] : formatStats(result)
     await io.write(lines.map(line => `${withoutControls(line)}\n`).join(''))
+    if (formatHint !== undefined) io.printError(`Note: ${describeHint(formatHint, 'flag')}`)
     if (result.state === 'incomplete') throw new CommandFailure(`the statistics are incomplete: ${result.problem}`)
   },
 })
@@ -49,9 +50,11 @@ async function openSource(context: CommandContext<typeof options>, topic: string
   const { given, io } = context
   if (usesRunningApp(given)) return { app: await runningCluster(context, { data: given.data }) }
   if (given.data !== undefined) throw new UsageFailure('--data cannot be combined with an address, a registry or a decoder file')
-  const decoding = selectDecoding(given, commandDecoders(given, io, await namedRegistry(context)), topic)
+  const decoders = commandDecoders(given, io, await namedRegistry(context))
+  const decoding = selectDecoding(given, decoders, { topic, client: () => client })
   const isNamed = (given['bootstrap-server'] ?? given.connection ?? given['command-config']) !== undefined
-  return { client: await context.connect({ topics: [topic], ...(isNamed ? {} : { saved: 'local' }) }), decoding }
+  const client = await context.connect({ topics: [topic], ...(isNamed ? {} : { saved: 'local' }) })
+  return { client, decoding }
 }
 
 function formatStats(result: FieldStats): string[] {

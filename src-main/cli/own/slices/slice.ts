@@ -54,7 +54,7 @@ async function runSlice(context: SliceCommand, masking: Masking | undefined): Pr
         signal: io.signal,
         onProgress: progressPrinter(io),
         ...(masking && { maskFor: maskFor(context, source, masking) }),
-        ...(request.filter && { decodingOf: topic => selectDecoding(given, decoders, topic) }),
+        ...(request.filter && { decodingOf: topic => selectDecoding(given, decoders, { topic, client: () => source.client }) }),
       }
       return (await writeSlice(request, source, { path, overwrite: given.overwrite }, options)).report as SliceReport
     })

@@ -26,6 +26,7 @@ import {
   useReadingKeys,
   type ReadingKeys,
 } from './keys-request.ts'
+import { FormatHints } from '../../../common/decoders/format-hints.tsx'
 import { CancelReading, KeyStates, Progress } from './keys-strip.tsx'
 import { detectRemoval } from './keys-sentence.ts'
 import { KeysExport, KeysViewMenu } from './keys-toolbar.tsx'
@@ -103,6 +104,7 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
           onReadFound={() => setFilter({ kind: 'text', text: find, in: 'key' })}
         />
       )}
+      <FormatHints connection={connection} topic={topic} rows={[...(list?.rows.values() ?? [])].map(({ record }) => record)} />
       <Rows request={request} moments={moments} reading={reading} keys={keys} onInspect={onInspect} />
     </div>
   )

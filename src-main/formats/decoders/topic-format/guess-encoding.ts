@@ -1,0 +1,62 @@
+import { ChunkDecoder, type OtherEncoding } from '../../../contract/text/decode-text.ts'
+import { encodedText } from '../encoded-text.ts'
+import { hasControlBytes, readText } from '../text.ts'
+import { type Guess, isMarkup, isOtherBinary, type SampledValue } from './guess.ts'
+
+const matchShare = (text: string, pattern: RegExp): number => (text.match(pattern)?.length ?? 0) / Math.max(1, text.length)
+
+/** Tests of the non-ASCII characters of correctly decoded text. Chinese is last, because most pairs of bytes are Chinese characters. */
+const scripts: readonly (readonly [OtherEncoding, (text: string) => boolean])[] = [
+  ['shift_jis', text => matchShare(text, /[ぁ-ヶ]/g) >= 0.2],
+  ['euc-kr', text => text.length >= 12 && matchShare(text, /[가-힣]/g) >= 0.95],
+  ['windows-1251', text => text.length >= 8 && matchShare(text, /[а-яё]/g) >= 0.75],
+  ['gb18030', text => matchShare(text, /[一-龥、-】！-～]/g) >= 0.9],
+  ['big5', text => matchShare(text, /[一-龥、-】！-～]/g) >= 0.9],
+]
+
+/** The common characters of GBK, read as Latin-1. */
+const commonChinese = /^(?:[^\x80-\xff]|[\xa1-\xd7][\xa1-\xfe])*$/
+/** Polish and Czech letters of Windows-1250, read as Latin-1. */
+const centralEuropean = /[a-z][³¹¿¥£¾¼\x9c\x9f]|[³¹¥£ì\x8c][a-z]|ø[íá]/i
+
+/** Decides on the encoding of the distinct values that are not UTF-8 but could be text. `others` are the rest of the sample. */
+export function guessEncoding(candidates: readonly SampledValue[], others: readonly SampledValue[]): Guess {
+  // Some values of a binary format have no control characters by chance.
+  const isTextTopic = candidates.length > 4 * others.filter(isOtherBinary).length
+  const values = candidates.map(({ bytes }) => bytes).filter(bytes => isTextTopic || isMarkup(bytes))
+  if (values.length === 0) return {}
+  const [name, ...alternatives] = rankEncodings(values)
+  if (name === undefined) return {}
+  const reason = 'not UTF-8, like other text in this topic'
+  const recognise = (bytes: Uint8Array, isWhole: boolean) =>
+    readText(bytes, isWhole) === undefined && !hasControlBytes(bytes) && (isTextTopic || isMarkup(bytes)) ? reason : undefined
+  return {
+    decoder: { ...encodedText(name), recognise },
+    ...(alternatives.length > 0 && { doubt: { current: name, others: alternatives } }),
+  }
+}
+
+/** Returns the encodings that fit, the likeliest first; none if the values are not text. */
+function rankEncodings(values: readonly Buffer[]): OtherEncoding[] {
+  const raw = values.map(bytes => bytes.toString('latin1')).join('\n')
+  const valid = scripts.flatMap(([name, isScript]) => {
+    const text = values
+      .map(bytes => new ChunkDecoder(name).take(bytes))
+      .join('')
+      .replace(/\p{ASCII}/gu, '')
+    return /[\ufffd\p{Co}\p{Cc}]/u.test(text) ? [] : [{ name, isScript: isScript(text) }]
+  })
+  const likely = valid.filter(({ isScript }) => isScript).map(({ name }) => name)
+  const all = [...new Set([...likely, ...valid.map(({ name }) => name)])]
+  // Western words have one or two accented letters in a row. In other scripts, whole words consist of such bytes.
+  const isWestern =
+    !/[\x81\x8f\x90]/.test(raw) && matchShare(raw, /[\x80-\xff](?=[\x80-\xff]{2})/g) <= matchShare(raw, /[\x80-\xff]/g) / 8
+  const isChinese = commonChinese.test(raw) && likely.includes('gb18030')
+  const hasMarkup = values.some(isMarkup)
+  if (isWestern && (hasMarkup || matchShare(raw, /[\w ]/g) >= 0.5)) {
+    if (isChinese) return /[a-z][\x80-\xff]/i.test(raw) ? ['windows-1252', 'gb18030'] : ['gb18030', 'windows-1252']
+    return centralEuropean.test(raw) ? ['windows-1252', 'windows-1250'] : ['windows-1252']
+  }
+  if (hasMarkup || isChinese || (likely.length > 0 && raw.length >= 8)) return [...all, 'windows-1252']
+  return []
+}

@@ -1,0 +1,39 @@
+import type { DecoderName } from '../../../contract/decoders.ts'
+import type { Decoder } from '../decoder.ts'
+
+/** A key or value of a topic's sample. */
+export interface SampledValue {
+  /** Of a long value, only an excerpt. */
+  readonly bytes: Buffer
+  /** What the value would be taken for on its own. */
+  readonly format: DecoderName
+  /** Whether it could be text in another encoding than UTF-8. */
+  readonly isEncodedText: boolean
+}
+
+/** What a sample says about values that don't describe themselves. */
+export interface Guess {
+  /** Recognises the values that it applies to. Without one, they are detected one by one. */
+  readonly decoder?: Decoder
+  /** Set if the bytes are ambiguous. */
+  readonly doubt?: { readonly current: DecoderName; readonly others: readonly DecoderName[] }
+}
+
+const textFormats: ReadonlySet<DecoderName> = new Set(['json', 'xml', 'text'])
+const taggedFormats: ReadonlySet<DecoderName> = new Set(['avro', 'bson', 'cbor', 'msgpack', 'utf-16le', 'utf-16be'])
+
+export const isTextName = (format: DecoderName): boolean => textFormats.has(format)
+
+/** Whether the format can be told from one value, apart from coincidences. */
+export const isSelfDescribing = (format: DecoderName): boolean => textFormats.has(format) || taggedFormats.has(format)
+
+export const shareOf = <T>(items: readonly T[], test: (item: T) => boolean): number =>
+  items.filter(test).length / Math.max(1, items.length)
+
+/** A leading zero byte is a schema id or a small integer, both of which occur beside other formats. */
+export const isOtherBinary = ({ bytes, format, isEncodedText }: SampledValue): boolean =>
+  bytes[0] !== 0 && !isEncodedText && !isTextName(format)
+
+/** JSON and XML are text whatever else the topic contains. */
+export const isMarkup = (bytes: Uint8Array): boolean =>
+  /^\s*(?:(?:\[\s*)?\{\s*"|\[\s*"|<[?\w]{2})/.test(String.fromCharCode(...bytes.subarray(0, 16)))

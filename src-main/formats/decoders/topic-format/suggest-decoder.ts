@@ -1,0 +1,33 @@
+import type { FormatHint } from '../../../contract/views/records.ts'
+import { singleObjectFingerprint } from '../avro/avro-fingerprint.ts'
+
+const compressions = [
+  { name: 'gzip', step: 'gunzip', magic: Buffer.of(0x1f, 0x8b, 0x08) },
+  { name: 'zstd', step: 'zstd', magic: Buffer.of(0x28, 0xb5, 0x2f, 0xfd) },
+  { name: 'LZ4', step: 'lz4', magic: Buffer.of(0x04, 0x22, 0x4d, 0x18) },
+] as const
+
+const connectStart = /^\s*\{\s*"schema"\s*:\s*\{\s*"(?:type|fields|name|optional)"/
+
+/** Recognises formats that are not applied automatically, because field paths would change, or exports would lose the original bytes. */
+export function suggestDecoder(part: 'key' | 'value', value: Uint8Array): FormatHint | undefined {
+  const bytes = Buffer.from(value.buffer, value.byteOffset, value.length)
+  const compression = compressions.find(({ magic }) => bytes.length > 8 && magic.equals(bytes.subarray(0, magic.length)))
+  if (compression !== undefined)
+    return {
+      part,
+      text: `The ${part}s are compressed with ${compression.name}.`,
+      current: 'hex',
+      choices: [`${compression.step}>auto`],
+    }
+  if (connectStart.test(bytes.toString('latin1', 0, 64)) && bytes.includes('"payload"'))
+    return {
+      part,
+      text: `The ${part}s have Kafka Connect's envelope of schema and payload.`,
+      current: 'json',
+      choices: ['connect'],
+    }
+  if (singleObjectFingerprint(bytes) === undefined) return undefined
+  const text = `The ${part}s are in Avro's single-object encoding. Choose their .avsc file as the decoder.`
+  return { part, text, current: 'hex', choices: [] }
+}

@@ -1,0 +1,142 @@
+import { isUtf8 } from 'node:buffer'
+import { type DecoderInMenu, findDecoderInfo } from '../../../contract/decoders.ts'
+import type { FormatHint } from '../../../contract/views/records.ts'
+import type { LogRecord } from '../../log-record.ts'
+import { detectDecoder } from '../decode.ts'
+import type { Decoder } from '../decoder.ts'
+import { hasControlBytes } from '../text.ts'
+import { type Guess, isSelfDescribing, isTextName, type SampledValue } from './guess.ts'
+import { guessEncoding } from './guess-encoding.ts'
+import { type FixedSize, fixedSizes, guessFixedSize } from './guess-fixed-size.ts'
+import { suggestDecoder } from './suggest-decoder.ts'
+
+export type SampledRecord = Pick<LogRecord, 'key' | 'value' | 'headers'>
+
+/** The formats of a topic's keys and values. Decodings that share it show the same bytes in the same way. */
+export interface TopicFormat {
+  readonly key: PartFormat
+  readonly value: PartFormat
+  /** Reads some more records, at most once. Never rejects. */
+  readMore(): Promise<readonly SampledRecord[]>
+}
+
+export function createTopicFormat(readSample: () => Promise<readonly SampledRecord[]> = () => Promise.resolve([])): TopicFormat {
+  let sample: Promise<readonly SampledRecord[]> | undefined
+  return { key: new PartFormat('key'), value: new PartFormat('value'), readMore: () => (sample ??= readSample().catch(() => [])) }
+}
+
+/** A group of values that cannot be told apart one by one. Each is decided when its first value appears, which may be late in a scan. */
+type Group = FixedSize | 'encoding'
+const groups: readonly Group[] = [...fixedSizes, 'encoding']
+
+/** A group's guess is final after this many distinct values, or after `sampleMax` values. */
+const enoughValues = 16
+const sampleMax = 200
+const excerptBytes = 1_024
+
+/** Chooses the format of keys or values from the records that are read anyway. */
+export class PartFormat {
+  /** These are tried after schemas, and before the detection of single values. */
+  decoders: readonly Decoder[] = []
+  hint: FormatHint | undefined
+  readonly #part: 'key' | 'value'
+  readonly #guesses = new Map<Group, Guess>()
+  readonly #final = new Set<Group>()
+  readonly #counts = new Map<Group, number>()
+  readonly #sample = new Map<string, SampledValue>()
+  /** What each of the first values suggests. */
+  readonly #first: (FormatHint | undefined)[] = []
+
+  constructor(part: 'key' | 'value') {
+    this.#part = part
+  }
+
+  /** The sizes at which plain text may turn out to be a number, as bits. */
+  get numberSizes(): number {
+    const mayBeNumber = (size: FixedSize) => !this.#guesses.has(size) || this.#guesses.get(size)?.decoder !== undefined
+    return fixedSizes.reduce((bits, size) => (size < 16 && mayBeNumber(size) ? bits | (1 << size) : bits), 0)
+  }
+
+  /** Adds records to the sample, except those that a schema describes. Returns true if they were too few to decide on. */
+  learn(records: readonly SampledRecord[], hasSchema: (bytes: Uint8Array, record: SampledRecord) => boolean): boolean {
+    const open = new Set<Group>()
+    const context: Uint8Array[] = []
+    for (const record of records) {
+      const bytes = record[this.#part]
+      if (bytes === null || bytes.length === 0) continue
+      if (this.#first.length < enoughValues)
+        this.#first.push(hasSchema(bytes, record) ? undefined : suggestDecoder(this.#part, bytes))
+      const group = this.#findOpenGroup(bytes)
+      if (group === undefined) {
+        if (context.length < sampleMax / 2) context.push(bytes)
+      } else if (!hasSchema(bytes, record)) {
+        open.add(group)
+        this.#counts.set(group, (this.#counts.get(group) ?? 0) + 1)
+        this.#add(bytes)
+      }
+    }
+    if (open.size > 0) for (const bytes of context) if (this.#sample.size < 2 * sampleMax) this.#add(bytes)
+    // Text in another encoding may have the size of a number.
+    if (open.size > 0 && !this.#final.has('encoding')) open.add('encoding')
+    const needsMore = groups.filter(group => open.has(group)).map(group => this.#decide(group))
+    if (open.size > 0) this.decoders = groups.flatMap(group => this.#guesses.get(group)?.decoder ?? [])
+    const suggestions = this.#first.filter(it => it !== undefined)
+    this.hint = suggestions.length * 4 >= this.#first.length ? suggestions[0] : this.#describeDoubt()
+    return needsMore.includes(true)
+  }
+
+  #findOpenGroup(bytes: Uint8Array): Group | undefined {
+    const size = bytes.length as FixedSize
+    const isFixed = size <= 16 && fixedSizes.includes(size)
+    // Zero is the same in every type.
+    if (isFixed && this.#isOpen(size)) return bytes.some(byte => byte !== 0) ? size : undefined
+    if (isFixed && this.#guesses.get(size)?.decoder !== undefined) return undefined
+    return this.#isOpen('encoding') && mayBeEncodedText(bytes) ? 'encoding' : undefined
+  }
+
+  #isOpen = (group: Group): boolean => !this.#final.has(group) && (this.#counts.get(group) ?? 0) < sampleMax
+
+  #add(bytes: Uint8Array): void {
+    const excerpt = excerptOf(bytes)
+    const name = excerpt.toString('latin1')
+    if (this.#sample.has(name)) return
+    const format = detectDecoder(bytes)
+    const isOtherFormat = format === 'protobuf' || (isSelfDescribing(format) && !isTextName(format))
+    this.#sample.set(name, { bytes: excerpt, format, isEncodedText: !isOtherFormat && mayBeEncodedText(bytes) })
+  }
+
+  #decide(group: Group): boolean {
+    const isNumber = ({ bytes }: SampledValue) => this.#guesses.get(bytes.length as FixedSize)?.decoder !== undefined
+    const all = [...this.#sample.values()].filter(value => group !== 'encoding' || !isNumber(value))
+    const isMember = (value: SampledValue) => (group === 'encoding' ? value.isEncodedText : value.bytes.length === group)
+    const values = all.filter(value => isMember(value) && value.bytes.some(byte => byte !== 0))
+    const others = all.filter(value => !isMember(value))
+    const guess = group === 'encoding' ? guessEncoding(values, others) : guessFixedSize(group, values, others)
+    this.#guesses.set(group, guess)
+    if (values.length >= enoughValues) this.#final.add(group)
+    const count = this.#counts.get(group) ?? 0
+    // A few bytes can look like anything, unless they begin with zero.
+    const isTiny = group !== 'encoding' && count * group < 7 && values.every(({ bytes }) => bytes[0] !== 0)
+    return Math.max(count, values.length) < enoughValues && (guess.doubt !== undefined || isTiny)
+  }
+
+  #describeDoubt(): FormatHint | undefined {
+    const doubts = groups.flatMap(group => this.#guesses.get(group)?.doubt ?? [])
+    if (doubts[0] === undefined) return undefined
+    const { current } = doubts[0]
+    const choices = [...new Set(doubts.flatMap(({ others }) => others))]
+    const text = `The format of the ${this.#part}s is ambiguous. They are shown as ${findDecoderInfo(current)?.title}.`
+    return { part: this.#part, text, current: current as DecoderInMenu, choices: choices as DecoderInMenu[] }
+  }
+}
+
+/** The first byte rules out values with a schema id, which saves reading them. */
+const mayBeEncodedText = (bytes: Uint8Array): boolean => bytes[0] !== 0 && !isUtf8(bytes) && !hasControlBytes(bytes)
+
+/** Copies a value. Of a long one, it keeps the start and the part from the first non-ASCII byte on. */
+function excerptOf(bytes: Uint8Array): Buffer {
+  if (bytes.length <= excerptBytes) return Buffer.from(bytes)
+  const from = bytes.findIndex(byte => byte >= 0x80) - 16
+  if (from <= 16) return Buffer.from(bytes.subarray(0, excerptBytes))
+  return Buffer.concat([bytes.subarray(0, 16), bytes.subarray(from, from + excerptBytes)])
+}

@@ -1,0 +1,50 @@
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
+import { createTopicFormat, type TopicFormat } from '../../formats/decoders/topic-format/topic-format.ts'
+import type { LogRecord } from '../../formats/log-record.ts'
+import { kafkaSource } from './kafka-source.ts'
+
+const topicsMax = 32
+const partitionsMax = 8
+const recordsMax = 64
+/** Brokers send the first batch whole, so no further partition is read once this much has arrived. */
+const bytesMax = 16_384
+const timeoutMs = 2_000
+
+export interface TopicFormats {
+  readonly get: (topic: string) => TopicFormat
+  /** The topic will be sampled again. Decodings that exist keep their format. */
+  forget(topic: string): void
+}
+
+/** Remembers the formats of a client's topics, so that one record is shown like the page that it is on. */
+export function createTopicFormats(client: KafkaClient): TopicFormats {
+  const known = new Map<string, { readonly id: string | undefined; readonly format: TopicFormat }>()
+  return {
+    get(topic) {
+      const id = client.cluster().topics.get(topic)?.topicId
+      const last = known.get(topic)
+      const isKept = last !== undefined && (last.id ?? id) === id
+      const format = isKept ? last.format : createTopicFormat(() => readFormatSample(client, topic))
+      setNewest(known, topic, { id, format }, topicsMax)
+      return format
+    },
+    forget: topic => void known.delete(topic),
+  }
+}
+
+/** Reads the oldest records of the first partitions, which are the same for every view. */
+export async function readFormatSample(client: KafkaClient, topic: string): Promise<readonly LogRecord[]> {
+  const signal = AbortSignal.timeout(timeoutMs)
+  const { partitions } = await client.topic(topic, { signal })
+  const source = kafkaSource(client, topic, 'read-uncommitted')
+  const records: LogRecord[] = []
+  let bytes = 0
+  for (let partition = 0; partition < Math.min(partitions.length, partitionsMax); partition += 1) {
+    const read = await source.read(partition, 0, { bytesMax: bytesMax / 4, recordsMax, signal }).catch(() => undefined)
+    records.push(...(read?.records ?? []).filter(it => it.control === null && it.damage === undefined).slice(0, recordsMax))
+    bytes += read?.bytes ?? 0
+    if (records.length >= recordsMax || bytes >= bytesMax || signal.aborted) break
+  }
+  return records
+}

@@ -1,0 +1,36 @@
+import type { RecordRow } from '../../../src-main/contract/views/records.ts'
+import { Button } from '../../widgets/button.tsx'
+import { Banner } from '../../widgets/states.tsx'
+import { texts } from '../texts.ts'
+import { type DecoderChoice, decoderTitle, useDecoderChoices } from './decoder-choice.ts'
+
+interface FormatHintsProps {
+  readonly connection: string
+  readonly topic: string
+  readonly rows: readonly RecordRow[]
+}
+
+/** Offers other decoders if the format of these rows is ambiguous, or if one of them would show more. */
+export function FormatHints({ connection, topic, rows }: FormatHintsProps) {
+  const [choices, setChoices] = useDecoderChoices(connection, topic)
+  return (['key', 'value'] as const).map(part => {
+    const hint = rows.findLast(row => row[part]?.hint !== undefined)?.[part]?.hint
+    if (hint === undefined || choices[part] !== 'auto') return null
+    const button = (choice: DecoderChoice, label: string, tone?: 'quiet') => (
+      <Button key={choice} {...(tone && { tone })} onClick={() => setChoices({ ...choices, [part]: choice })}>
+        {label}
+      </Button>
+    )
+    const actions = [
+      ...hint.choices.map(choice =>
+        button(choice, choice.includes('>') ? texts.decoders.decompress : texts.decoders.showAs(decoderTitle(choice))),
+      ),
+      button(hint.current, texts.decoders.keep(decoderTitle(hint.current)), 'quiet'),
+    ]
+    return (
+      <Banner key={part} tone="info" actions={actions}>
+        {hint.text}
+      </Banner>
+    )
+  })
+}

@@ -1,0 +1,137 @@
+import { gzipSync } from 'node:zlib'
+import * as fc from 'fast-check'
+import { describe, expect, it, vi } from 'vitest'
+import type { DecoderInMenu } from '../../../../src-main/contract/decoders.ts'
+import type { OtherEncoding } from '../../../../src-main/contract/text/decode-text.ts'
+import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
+import { writeEncodedText } from '../../../../src-main/formats/decoders/encoded-text.ts'
+import { createTopicFormat } from '../../../../src-main/formats/decoders/topic-format/topic-format.ts'
+
+const hex = (digits: string) => Buffer.from(digits, 'hex')
+const latin1 = (text: string) => Buffer.from(text, 'latin1')
+const recordsOf = (values: readonly Uint8Array[]) => values.map(value => ({ key: null, value, headers: [] }))
+
+function packed(size: number, write: (bytes: Buffer) => void): Buffer {
+  const bytes = Buffer.alloc(size)
+  write(bytes)
+  return bytes
+}
+const int = (value: number) => packed(4, bytes => bytes.writeInt32BE(value))
+const float = (value: number) => packed(4, bytes => bytes.writeFloatBE(value))
+
+/** Opens a topic whose records are `rest`, and prepares `values` as a view does. */
+async function open(values: readonly Uint8Array[], rest: readonly Uint8Array[] = values) {
+  const readSample = vi.fn(() => Promise.resolve(recordsOf(rest)))
+  const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto', topicFormat: () => createTopicFormat(readSample) })
+  await decoding.prepare(recordsOf(values))
+  const formats = values.map(bytes => decoding.preview('value', bytes).decoder)
+  return {
+    decoding,
+    readSample,
+    formats,
+    texts: values.map(bytes => decoding.compact('value', bytes)),
+    hint: decoding.hints()[0],
+  }
+}
+
+const between = (min: number, max: number) => fc.noBias(fc.integer({ min, max }))
+const fraction = between(0, 2 ** 40).map(number => number / 2 ** 40)
+const long = (min: bigint, max: bigint) =>
+  fc.noBias(fc.bigInt({ min, max })).map(value => packed(8, it => it.writeBigInt64BE(value)))
+const double = (value: number) => packed(8, bytes => bytes.writeDoubleBE(value))
+const short = (value: number) => packed(2, bytes => bytes.writeInt16BE(value))
+const words = (list: string, encoding?: OtherEncoding) =>
+  fc.constantFrom(...list.split(' ')).map(text => (encoding ? writeEncodedText(encoding, text) : Buffer.from(text)))
+
+/** The decoder that reads the values, whether they must be read without a hint, and the values. */
+const topics: [string, DecoderInMenu, boolean, fc.Arbitrary<Uint8Array>][] = [
+  ['counters', 'int32', true, between(-5, 100_000).map(int)],
+  ['any integers', 'int32', false, between(-(2 ** 31), 2 ** 31 - 1).map(int)],
+  ['epoch seconds', 'int32', true, between(1.6e9, 1.8e9).map(int)],
+  ['ids above a billion', 'int32', false, between(1e9, 1e9 + 5_000).map(int)],
+  ['epoch milliseconds', 'int64', true, long(1_600_000_000_000n, 1_800_000_000_000n)],
+  ['any longs', 'int64', true, long(-(2n ** 63n), 2n ** 63n - 1n)],
+  ['prices', 'float32', true, between(0, 99_999).map(cents => float(cents / 100))],
+  ['temperatures', 'float32', false, fraction.map(part => float(20 + part))],
+  ['signed floats', 'float32', true, fraction.map(part => float(part * 200 - 100))],
+  ['doubles', 'float64', true, fraction.map(part => double(part ** 4 * 1e10))],
+  ['any shorts', 'int16', true, between(-32_768, 32_767).map(short)],
+  ['UUIDs', 'uuid', true, fc.noBias(fc.uuid({ version: 4 })).map(text => hex(text.replaceAll('-', '')))],
+  ['Latin-1', 'windows-1252', true, words('Köln Bonn München Nürnberg Zürich Orléans Málaga Århus São Besançon', 'windows-1252')],
+  ['Latin-1 JSON', 'windows-1252', true, words('{"city":"Köln"} {"city":"Bonn"} {"size":"Größe"}', 'windows-1252')],
+  ['GBK', 'gb18030', false, words('北京 上海 广州 深圳 哈尔滨 乌鲁木齐 订单已发货 {"sex":"男"}', 'gb18030')],
+  ['UTF-8', 'text', true, words('Köln 北京 EU k1 abcd user-123 Zürich 12345678')],
+]
+
+describe('the format of a topic', () => {
+  it.each(topics)('is right: %s', async (_name, decoder, isClear, arbitrary) => {
+    const chosen = newDecoding({ topic: 't', key: 'auto', value: decoder })
+    for (const size of [10, 60])
+      for (const values of fc.sample(fc.array(arbitrary, { minLength: size, maxLength: size }), { numRuns: 8, seed: size })) {
+        const { texts, hint } = await open(values)
+        expect(texts).toEqual(values.map(bytes => chosen.compact('value', bytes)))
+        if (isClear) expect(hint).toBeUndefined()
+      }
+  })
+
+  it('says that floats with all their digits could be ids', async () => {
+    const { hint } = await open([float(20 + 1 / 3), float(20 + 1 / 7)])
+    expect(hint).toMatchObject({ part: 'value', current: 'float32', choices: ['int32'] })
+  })
+
+  it.each([
+    ['41a065c9 41a40000 41486148 00000000 c0500000', '20.0497 20.5 12.52375 0 -3.25'],
+    [
+      '3cd203af9ee75616 4064da8f5c28f5c3 3fd3333333333334 423cbe991a14587e',
+      '1e-15 166.83 0.30000000000000004 123456789012.34567',
+    ],
+    ['41424344 6553f100 00000007 ffffffff 41a40000', '1094861636 1700000000 7 -1 1101266944'],
+    ['4142 fffe 012c', '16706 -2 300'],
+    ['4bf66c6e', 'Köln'],
+    ['b1b1bea9 c9cfbaa3', '北京 上海'],
+    ['cceef1eae2e0 cae0e7e0edfc', 'Москва Казань'],
+    ['82b182f182c982bf82cd 938c8b9e835e838f815b', 'こんにちは 東京タワー'],
+    ['bec8b3e7c7cfbcbcbfe4 bcadbfefc6afbab0bdc3 bacebbeab1a4bfaabdc3', '안녕하세요 서울특별시 부산광역시'],
+  ])('reads what Python has packed or encoded: %s', async (digits, text) => {
+    expect((await open(digits.split(' ').map(hex))).texts.join(' ')).toBe(text)
+  })
+
+  it('leaves records that describe themselves as they are', async () => {
+    const strays = [Buffer.from('oops'), Buffer.from('[12]'), Buffer.from('{"a":1}'), hex('81a16101')]
+    for (const numbers of [[1, 2, 3, 4].map(int), [1.5, 2.5, 20.1, 7].map(float)])
+      expect((await open([...strays, ...numbers])).formats.slice(0, 4)).toEqual(['text', 'json', 'json', 'msgpack'])
+    const { texts } = await open([Buffer.from('{"city":"Köln"}'), latin1('{"city":"Köln"}'), hex('82a161a162a163a164')])
+    expect(texts).toEqual(['{"city":"Köln"}', '{"city":"Köln"}', '{"a":"b","c":"d"}'])
+  })
+
+  it('finds neither numbers nor text in binary data of varying size', async () => {
+    const values = fc.sample(fc.noBias(fc.uint8Array({ minLength: 3, maxLength: 12, size: 'max' })), { numRuns: 300, seed: 1 })
+    const { formats, hint } = await open(values)
+    expect(formats.filter(name => /int|float|windows|gb/.test(name))).toEqual([])
+    expect(hint).toBeUndefined()
+  })
+
+  it('notices another encoding late in a scan, and late in a value', async () => {
+    const { decoding } = await open(Array.from({ length: 500 }, (_, id) => Buffer.from(`{"id":${id}}`)))
+    const text = `{"padding":"${'x'.repeat(5_000)}","city":"Köln"}`
+    await decoding.prepare(recordsOf([latin1(text)]))
+    expect(decoding.compact('value', latin1(text))).toBe(text)
+  })
+
+  it('reads more records only if those at hand are too few to decide on', async () => {
+    const temperatures = Array.from({ length: 20 }, (_, index) => float(20 + index / 21))
+    expect((await open([Buffer.from('AHaH')], temperatures)).formats).toEqual(['float32'])
+    for (const values of [temperatures, [int(7)], [Buffer.from('user-123')], [Buffer.from('{"a":1}')]])
+      expect((await open(values)).readSample).not.toHaveBeenCalled()
+  })
+
+  it.each([
+    [Buffer.from('{"schema":{"type":"int32"},"payload":1}'), 'json', ['connect']],
+    [gzipSync('{"a":1}'), 'hex', ['gunzip>auto']],
+    [hex('c301898720f958e30d6c0a4bc3b66c6e2a'), 'hex', []],
+    [Buffer.from('{"schema":"public","payload":1}'), 'json', undefined],
+  ])('suggests a decoder without applying it: %#', async (bytes, format, choices) => {
+    const { formats, hint } = await open([bytes])
+    expect([formats[0], hint?.choices]).toEqual([format, choices])
+  })
+})
