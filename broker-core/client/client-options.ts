@@ -55,6 +55,8 @@ export interface ClientOptions {
   readonly pin?: ClusterPin | undefined
   /** Sees every request that would change the cluster, and may reject it. Default: all are allowed. */
   readonly writeGuard?: WriteGuard
+  /** Called when a broker enforces a quota, with the time for which the client has to wait (KIP-219). */
+  readonly onThrottle?: (throttleTimeMs: number) => void
 }
 
 export type ClientSettings = Required<Omit<ClientOptions, 'tls' | 'sasl' | 'bootstrap' | 'pin'>> & {
@@ -83,6 +85,7 @@ export function clientSettings(options: ClientOptions): ClientSettings {
     logger: options.logger ?? null,
     pin: options.pin ?? memoryPin('If this is intended, create a new client.'),
     writeGuard: options.writeGuard ?? allowWrites,
+    onThrottle: options.onThrottle ?? (() => undefined),
   }
 }
 

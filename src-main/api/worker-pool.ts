@@ -34,6 +34,7 @@ export const getWorkerPool = oncePer((workbench: Workbench) => {
     crashing: crashingValues(tmpdir()),
     sourceOf: recordSources(workbench, schemaFolder),
     pinOf: workbench.pins.of,
+    onThrottle: (connection: string, throttleTimeMs: number) => workbench.clusters.quotaWaits.add(connection, throttleTimeMs),
     untilReplaced: workbench.clusters.untilReplaced,
   }
   const worker = sharedWorker(workerParts)

@@ -8,6 +8,7 @@ import type { ConnectionPins } from './connection-pins.ts'
 import { type Connections, localConnection } from './connections.ts'
 import { securityOptions, type ClientSecurity } from './authentication/credentials.ts'
 import { type ClusterReplaced, stoppedByReplacement } from '../base/cluster-replaced.ts'
+import { QuotaWaits } from './quota-waits.ts'
 
 /** `replaced` is undefined if the connection was only edited or removed. */
 type CloseListener = (connection: string, replaced: ClusterReplaced | undefined) => void
@@ -23,6 +24,7 @@ export interface Clusters {
   whileWritable(connection: string): AbortSignal
   /** A separate client with its own client id. The caller has to close it. */
   ownClient(connection: string, clientId: string): KafkaClient
+  readonly quotaWaits: QuotaWaits
   /** Whether any of these clients has used this client id. */
   isOwnClientId(clientId: string): boolean
   /** Calls the listener before a client is closed because its connection was removed or changed, or its cluster was replaced. */
@@ -82,6 +84,7 @@ export function openClusters(
   const clientIds = new Set<string>()
   const listeners = new Set<CloseListener>()
   const replacements = replacementSignals()
+  const quotaWaits = new QuotaWaits()
   const closeClient = async (id: string, replaced?: ClusterReplaced) => {
     const client = clients.get(id)
     clients.delete(id)
@@ -97,7 +100,8 @@ export function openClusters(
     const { kind, bootstrap } = connections.get(id)
     // Errors in a log directory are permanent, so there is no point in retrying.
     const retries = kind !== 'directory'
-    const options = { bootstrap: bootstrap.join(','), clientId, retries, pin: pins.of(id), writeGuard: getWriteGuard(id) }
+    const onThrottle = (throttleTimeMs: number) => quotaWaits.add(id, throttleTimeMs)
+    const options = { bootstrap: bootstrap.join(','), clientId, retries, onThrottle, pin: pins.of(id), writeGuard: getWriteGuard(id) }
     const security = () => securityOptions(securityOf(id))
     clientIds.add(clientId)
     // Clients of the local cluster survive when its plain listener starts or stops requiring SASL: only their credentials change.
@@ -117,6 +121,7 @@ export function openClusters(
     },
     whileWritable: connections.whileWritable,
     ownClient: newClient,
+    quotaWaits,
     isOwnClientId: clientId => clientIds.has(clientId),
     onClosed: listener => void listeners.add(listener),
     replace: closeClient,

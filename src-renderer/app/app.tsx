@@ -19,7 +19,7 @@ import { useLink } from '../bridge/bridge.ts'
 import { CompareDialog } from '../features/inspector/record-diff.tsx'
 import { KeyHistoryDialog } from '../features/inspector/key-history-dialog.tsx'
 import styles from './app.module.css'
-import { FaultBand, ReadOnlyBand, ConnectionLost } from './bands.tsx'
+import { FaultBand, QuotaBanner, ReadOnlyBand, ConnectionLost } from './bands.tsx'
 import { Palette } from './palette.tsx'
 import { ShortcutHelp } from './shortcut-help.tsx'
 import { StatusBar } from './status-bar.tsx'
@@ -98,6 +98,7 @@ export function App() {
         <ReadOnlyBand />
         <StableHeight>
           <ConnectionLost />
+          <QuotaBanner />
         </StableHeight>
         {isReady && <GettingStarted />}
         {isReady && <EntryTabs />}

@@ -18,6 +18,7 @@ import { ConfirmDialog } from '../widgets/confirm.tsx'
 import { toast } from '../widgets/toasts.ts'
 import styles from './app.module.css'
 import { endFaults, isOn, stopScenario, timeLeft, useFaults, useFaultSubscription } from '../common/faults/fault-state.ts'
+import { useLatest } from '../bridge/use-stream.ts'
 
 /** A banner shown while the cluster is unreachable, since the page keeps showing stale data. */
 export function ConnectionLost() {
@@ -51,6 +52,18 @@ export function ConnectionLost() {
     >
       <strong>{status.asOfMs > 0 ? texts.lost.since(formatTime(status.asOfMs, timeZone, 'minute')) : texts.lost.never}</strong>{' '}
       {status.asOfMs > 0 && texts.lost.lastAnswer} {why}
+    </Banner>
+  )
+}
+
+/** A banner shown while a quota is delaying the app's requests, whichever page has sent them. */
+export function QuotaBanner() {
+  const connection = useCurrentConnection()
+  const wait = useLatest('cluster.quotaWait', connection === null ? null : { connection }).data
+  if (wait === undefined || wait === null) return null
+  return (
+    <Banner tone="warn">
+      <strong>{texts.quota.throttled}</strong> {texts.quota.waiting(Math.ceil(wait.remainingMs / 1_000))}
     </Banner>
   )
 }

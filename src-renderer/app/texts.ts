@@ -59,6 +59,11 @@ export const texts = {
     check: 'Check the connection',
   },
 
+  quota: {
+    throttled: 'A quota on this cluster is throttling Brokerbench.',
+    waiting: (seconds: number) => (seconds > 1 ? `Loading continues in ${seconds} s.` : 'Pages load more slowly.'),
+  },
+
   tree: {
     label: 'This connection',
     showAll: 'Show all',

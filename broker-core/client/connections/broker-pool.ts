@@ -117,7 +117,9 @@ export class BrokerPool {
     const slot = this.#slots.get(this.#keyOf(endpoint, name))
     if (slot === undefined) return
     slot.usedAtMs = this.#env.clock.monotonicMs()
-    if (throttleTimeMs > 0) slot.sendAfterMs = slot.usedAtMs + Math.min(throttleTimeMs, throttleMaxMs)
+    if (throttleTimeMs <= 0) return
+    slot.sendAfterMs = slot.usedAtMs + Math.min(throttleTimeMs, throttleMaxMs)
+    this.#settings.onThrottle(throttleTimeMs)
   }
 
   /** Waits here, because the broker would not read the request before, and its timeout would already be running. */

@@ -51,6 +51,7 @@ export function clusterHandlers(sources: Workbench): HandlersOf<'cluster' | 'top
     },
     'cluster.status': ({ connection }, { signal }) =>
       untilClosed(monitors.of(connection), signal, (monitor, both) => watchStatus(connection, monitor, memoryBytes, both)),
+    'cluster.quotaWait': ({ connection }, { signal }) => clusters.quotaWaits.watch(connections.get(connection).id, signal),
     'cluster.rates': ({ connection }, { signal }) => untilClosed(monitors.of(connection), signal, watchRates),
     'cluster.events': ({ connection }, { signal }) =>
       untilClosed(monitors.of(connection), signal, (monitor, both) => snapshotThenUpdates(monitor.sampler.events, both)),

@@ -32,7 +32,7 @@ export interface DedicatedWorkers {
   prepare(): void
 }
 
-export interface DedicatedWorkerOptions extends Pick<LinkOptions, 'pinOf'> {
+export interface DedicatedWorkerOptions extends Pick<LinkOptions, 'pinOf' | 'onThrottle'> {
   readonly workers: WorkerStore
   readonly crashing: CrashingValues
   /** Throws NOT_FOUND. */
@@ -92,12 +92,12 @@ interface WorkerRun extends RunOptions {
 
 /** Borrows a worker for one run. It is reused afterwards, unless it is still busy or has run the user's JavaScript. */
 async function* withWorker<Item>(
-  { workers, sourceOf, pinOf, limits, untilReplaced }: DedicatedWorkerOptions,
+  { workers, sourceOf, pinOf, onThrottle, limits, untilReplaced }: DedicatedWorkerOptions,
   { guard, input, credits, onWorker, signal }: WorkerRun,
   run: (port: WorkerPort, signal: AbortSignal) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void> {
   const worker = workers.take()
-  const link = workerLink(worker, { guard, sourceOf, pinOf, limits: limits ?? limitsFor(input), credits })
+  const link = workerLink(worker, { guard, sourceOf, pinOf, onThrottle, limits: limits ?? limitsFor(input), credits })
   const port = link.port('run')
   onWorker?.(port)
   const replaced = AbortSignal.any(connectionsOf(input).flatMap(connection => untilReplaced?.(connection) ?? []))

@@ -66,6 +66,8 @@ export type FromWorker =
   | { readonly kind: 'cluster-id'; readonly connection: string; readonly edition: number; readonly clusterId: ClusterId }
   /** The worker has logged in to another cluster than that of this connection. */
   | { readonly kind: 'mismatch'; readonly connection: string; readonly edition: number; readonly mismatch: Mismatch }
+  /** A broker is enforcing a quota on one of the worker's clients. */
+  | { readonly kind: 'throttled'; readonly connection: string; readonly throttleTimeMs: number }
   /** The next step may take this long, and the worker cannot respond to pings until it is done. */
   | { readonly kind: 'busy'; readonly forMs: number }
   /** Stores a value for the worker that may replace this one. Null deletes it. */

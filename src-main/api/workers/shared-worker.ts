@@ -21,7 +21,7 @@ export interface SharedWorker {
   close(): void
 }
 
-export interface SharedOptions extends Pick<LinkOptions, 'pinOf'> {
+export interface SharedOptions extends Pick<LinkOptions, 'pinOf' | 'onThrottle'> {
   readonly workers: WorkerStore
   readonly crashing: CrashingValues
   /** Throws NOT_FOUND. */
@@ -30,7 +30,7 @@ export interface SharedOptions extends Pick<LinkOptions, 'pinOf'> {
 }
 
 /** Starts a worker on the first call, and stops it after five idle minutes. */
-export function sharedWorker({ workers, crashing, sourceOf, pinOf, limits = loadScaledLimits }: SharedOptions): SharedWorker {
+export function sharedWorker({ workers, crashing, sourceOf, pinOf, onThrottle, limits = loadScaledLimits }: SharedOptions): SharedWorker {
   const named = new Set<string>()
   const memory = new Map<string, unknown>()
   let current: { readonly link: WorkerLink; end(): void } | undefined
@@ -50,7 +50,7 @@ export function sharedWorker({ workers, crashing, sourceOf, pinOf, limits = load
       end()
       return new Lost(error, crashing.learn(guard))
     }
-    const link: WorkerLink = workerLink(worker, { guard, sourceOf, pinOf, named, memory, limits, lost })
+    const link: WorkerLink = workerLink(worker, { guard, sourceOf, pinOf, onThrottle, named, memory, limits, lost })
     return { link, end }
   }
   const close = () => {

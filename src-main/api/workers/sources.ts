@@ -1,3 +1,4 @@
+import type { ClientOptions } from '../../../broker-core/client/client-options.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { readOnlyError, type WriteGuard } from '../../../broker-core/client/write-guard.ts'
@@ -50,7 +51,7 @@ interface Opened extends Pick<OpenSource, 'client' | 'files' | 'formats'> {
   readonly schemas: Registries
 }
 
-type GuardedSource = RecordSource & { readonly writeGuard: WriteGuard }
+type GuardedSource = RecordSource & Required<Pick<ClientOptions, 'writeGuard' | 'onThrottle'>>
 type SaslOptions = ReturnType<typeof securityOptions>['sasl']
 type Registries = Pick<SchemaSources, 'schemas' | 'glue'>
 
@@ -82,7 +83,8 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
         if (isReadOnly()) throw readOnlyError(source.name)
       },
     }
-    return { ...source, writeGuard, registry: source.registry && { ...source.registry, writeGuard } }
+    const onThrottle = (throttleTimeMs: number) => send({ kind: 'throttled', connection, throttleTimeMs })
+    return { ...source, writeGuard, onThrottle, registry: source.registry && { ...source.registry, writeGuard } }
   }
   const schemaSources = async (source: RecordSource, registries: Registries, formats: TopicFormats): Promise<SchemaSources> => ({
     ...registries,
@@ -151,11 +153,11 @@ function createPin(
 }
 
 function clientOf(source: GuardedSource, clientId: string, pin: ClusterPin, sasl?: () => SaslOptions): KafkaClient {
-  const { bootstrap, security, directory, writeGuard } = source
+  const { bootstrap, security, directory, writeGuard, onThrottle } = source
   const env = nodeEnv()
   const network = directory === null ? tunneledNetwork(source.route) : createDirectoryNetwork(directory, env)
   // Errors in a log directory are permanent, so there is no point in retrying.
-  const options = { bootstrap, clientId, pin, writeGuard, retries: directory === null }
+  const options = { bootstrap, clientId, pin, writeGuard, onThrottle, retries: directory === null }
   return createClient({ ...options, ...securityOptions(security), ...(sasl && { sasl }) }, { ...env, network })
 }
 

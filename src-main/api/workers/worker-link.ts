@@ -36,6 +36,7 @@ export interface LinkOptions {
   readonly sourceOf: (connection: string) => RecordSource
   /** Receives the cluster id if the worker makes the first contact. */
   readonly pinOf?: ((connection: string) => ClusterPin) | undefined
+  readonly onThrottle?: ((connection: string, throttleTimeMs: number) => void) | undefined
   /** The connections that calls have used so far. They are sent to every new worker, because a call may continue an earlier one. */
   readonly named?: Set<string>
   /** The values that workers stored for their successors. */
@@ -72,6 +73,7 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
         receive(message.port, { kind: 'ok', id: message.id, value: new EncodedJson(message.text) })
       else if (message.kind === 'remember') remember(memory, message.name, message.value)
       else if (message.kind === 'cluster-id' || message.kind === 'mismatch') updatePin(message, options)
+      else if (message.kind === 'throttled') options.onThrottle?.(message.connection, message.throttleTimeMs)
       // A busy worker responds to pings, which keeps the credentials and mismatches of a long run up to date.
       else if (message.kind === 'pong' && [...named].some(it => needsUpdates(it, options))) sendSources({})
     }),

@@ -5,7 +5,7 @@ import type {
   ClusterFeatures,
   ClusterOverview,
   ClusterStatus,
-  RateSample,
+  QuotaWait, RateSample,
   SampleShopView,
 } from '../views/cluster.ts'
 import { call, onConnection, stream } from './common.ts'
@@ -17,6 +17,8 @@ export const clusterCalls = {
   'cluster.features': call<ClusterFeatures>()(onConnection, { writes: false }),
   'cluster.snippets': call<readonly ClientSnippet[]>()(onConnection, { writes: false }),
   'cluster.status': stream<ClusterStatus>()(onConnection, { writes: false }),
+  /** Null while no client is throttled. It is separate from the status, whose polls may have to wait too. */
+  'cluster.quotaWait': stream<QuotaWait | null>()(onConnection, { writes: false }),
   /** The first item has the samples of the last 15 minutes, and each later item one new sample. */
   'cluster.rates': stream<readonly RateSample[]>()(onConnection, { writes: false }),
 

@@ -122,6 +122,12 @@ export interface ClusterStatus {
   readonly memoryBytes: number
 }
 
+/** A broker is enforcing a quota on one of the app's clients. */
+export interface QuotaWait {
+  /** Until the client may send its next request, which may be throttled again. */
+  readonly remainingMs: number
+}
+
 /** A sample, about once a second. `cluster.rates` sends earlier ones first. */
 export interface RateSample {
   readonly atMs: number
