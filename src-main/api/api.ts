@@ -6,6 +6,7 @@ import type { Transport } from '../contract/calls/common.ts'
 import type { ApiContext, ApiOptions, Workbench } from './workbench.ts'
 import type { CallName } from '../contract/contract.ts'
 import { removeLocalHistory } from '../local-cluster/local-history.ts'
+import { PollingLeases } from '../sampling/polling-leases.ts'
 
 /** The implementation of the contract, shared by all transports. Nothing is loaded before the first operation that needs it. */
 export interface Api {
@@ -110,6 +111,7 @@ export function openApi(options: ApiOptions): Api {
           const prefix = name.slice(0, name.indexOf('.')) as Prefix
           return prefix === 'testCluster' ? (testCluster?.handlers ?? {}) : loaders[prefix](context)
         },
+        holdConnection: connection => context.leases.hold(connection, transport),
         guardWrite: write => guardWrite(context, write, testCluster?.after[write.name as CallName]),
       }),
     async startMonitoring() {
@@ -159,6 +161,7 @@ function createApiContext(options: ApiOptions): ApiContext {
   let runningChange: string | undefined
   const context: ApiContext = {
     ...options,
+    leases: new PollingLeases(() => performance.now()),
     state: { hasUi: false, emptiedGroups: new Set() },
     reportProblem: problem => options.notices.add('warning', 'Settings', problem),
     workbench: once(async () => (await import('./workbench.ts')).openWorkbench(context)),

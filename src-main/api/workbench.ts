@@ -31,6 +31,7 @@ import { openLagStore } from '../sampling/lag-store.ts'
 import { metadataDirectory } from '../storage/directories/known-directories.ts'
 import { createTimelines, type Timelines } from '../monitoring/timeline/timelines.ts'
 import type { ClusterReplaced } from '../base/cluster-replaced.ts'
+import type { PollingLeases } from '../sampling/polling-leases.ts'
 
 export interface ApiOptions {
   /** The local cluster. Undefined if the app has opened another cluster or a log directory instead. */
@@ -67,6 +68,7 @@ export interface ApiContext extends ApiOptions {
     /** Set by the workbench, which passes the event on to its services. */
     onReplaced?: (event: ClusterReplaced) => void
   }
+  readonly leases: PollingLeases
   readonly workbench: Once<Workbench>
   readonly auditLog: Once<AuditLog>
   readonly reportProblem: (problem: string) => void
@@ -143,7 +145,7 @@ function openThrottleStore(path: string, reportProblem: (problem: string) => voi
 
 /** Samples the clusters that are in use, and stores their lag history and timeline. */
 function watchClusters(
-  { host: cluster, dataDirectory, open: opened, state, reportProblem }: ApiContext,
+  { host: cluster, dataDirectory, open: opened, state, leases, reportProblem }: ApiContext,
   { clusters, connections }: { readonly clusters: Clusters; readonly connections: Connections },
 ): { readonly timelines: Timelines; readonly monitors: ConnectionMonitors } {
   const nowMs = Date.now
@@ -161,7 +163,8 @@ function watchClusters(
     lagStoreOf: connection => openLagStore(folderOf('lag-history', connection), nowMs, reportProblem),
     isStopped: connection => connection === localConnection && isStopped(cluster),
     hasFaults: connection => connection === localConnection && cluster?.faults.list().some(it => it.ended === null) === true,
-    isDirectory: connection => connections.get(connection).kind === 'directory',
+    connections,
+    leases,
     onBegin(connection, monitor) {
       timelines.begin(connection, monitor)
       if (connection === localConnection && cluster !== undefined)

@@ -6,6 +6,8 @@ import type { LagStore } from './lag-store.ts'
 import { createPollingClient } from './polling-client.ts'
 import { createDenialCache, type DenialCache } from './denial-cache.ts'
 import { createTopicDetailsCache, type TopicDetailsCache } from './topic-details-cache.ts'
+import type { Connections } from '../connections/connections.ts'
+import type { PollingLeases } from './polling-leases.ts'
 
 /** The clients, sampler and caches of a connection that is in use. */
 export interface ConnectionMonitor {
@@ -19,7 +21,7 @@ export interface ConnectionMonitor {
 }
 
 export interface ConnectionMonitors {
-  /** Starts sampling at the first call for a connection. Throws NOT_FOUND. */
+  /** Starts sampling the connection, unless that is already running. Throws NOT_FOUND. */
   of(connection: string): ConnectionMonitor
   /** Returns the monitor if it is already running. */
   find(connection: string): ConnectionMonitor | undefined
@@ -35,24 +37,27 @@ interface MonitorOptions {
   /** True while the user has stopped the cluster of this connection. */
   readonly isStopped: (connection: string) => boolean
   readonly hasFaults: (connection: string) => boolean
-  /** Whether it is a log directory, which has no configurations. */
-  readonly isDirectory: (connection: string) => boolean
+  readonly connections: Pick<Connections, 'get' | 'list'>
+  readonly leases: Pick<PollingLeases, 'isHeld'>
   /** Called when sampling starts for a connection. */
   readonly onBegin: (connection: string, monitor: ConnectionMonitor) => void
 }
 
+const demandCheckMs = 2_000
+
 export function createConnectionMonitors(options: MonitorOptions): ConnectionMonitors {
-  const { clusters, nowMs, lagStoreOf, isStopped, hasFaults, isDirectory, onBegin } = options
+  const { clusters, nowMs, lagStoreOf, isStopped, hasFaults, connections, onBegin } = options
   const monitors = new Map<string, ConnectionMonitor>()
   const leave = (connection: string) => {
     monitors.get(connection)?.sampler.stop()
     monitors.delete(connection)
   }
   clusters.onClosed(leave)
-  return {
+  const all: ConnectionMonitors = {
     of(connection) {
       const known = monitors.get(connection)
       if (known !== undefined) return known
+      const { kind } = connections.get(connection)
       const client = clusters.client(connection)
       const refusals = createDenialCache(nowMs)
       const polling = createPollingClient(client, refusals)
@@ -65,7 +70,7 @@ export function createConnectionMonitors(options: MonitorOptions): ConnectionMon
       })
       const lagStore = lagStoreOf(connection)
       sampler.onSample(lagStore.add)
-      const facts = createTopicDetailsCache(() => polling, nowMs, !isDirectory(connection))
+      const facts = createTopicDetailsCache(() => polling, nowMs, kind !== 'directory')
       const monitor = { client, polling, refusals, sampler, facts, lagStore }
       monitors.set(connection, monitor)
       onBegin(connection, monitor)
@@ -80,7 +85,34 @@ export function createConnectionMonitors(options: MonitorOptions): ConnectionMon
       }
     },
     close() {
+      clearInterval(timer)
       for (const connection of [...monitors.keys()]) leave(connection)
     },
+  }
+  const timer = setInterval(createDemandCheck(options, all, leave), demandCheckMs).unref()
+  return all
+}
+
+/**
+ * Another cluster is polled only while it is in use, or if it has background lag history. Its monitor is discarded in between, so that no
+ * rate or line can span the pause.
+ */
+function createDemandCheck(
+  { clusters, connections, leases }: MonitorOptions,
+  monitors: ConnectionMonitors,
+  leave: (connection: string) => void,
+): () => void {
+  // Retrying a wrong password unattended could lock the account.
+  const rejected = new Set<string>()
+  clusters.onClosed(connection => rejected.delete(connection))
+  return () => {
+    for (const { id, kind, backgroundLagHistory } of connections.list.value) {
+      const sample = monitors.find(id)?.sampler.now.value
+      if (sample?.failure?.kafkaError === 'SASL_AUTHENTICATION_FAILED') rejected.add(id)
+      else if (sample !== undefined && sample.asOfMs > 0) rejected.delete(id)
+      if (kind !== 'foreign' || leases.isHeld(id)) continue
+      if (backgroundLagHistory === true && !rejected.has(id)) monitors.of(id)
+      else leave(id)
+    }
   }
 }

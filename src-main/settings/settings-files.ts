@@ -13,6 +13,7 @@ const profile = z.object({
   name: z.string().min(1).max(100),
   bootstrap: z.array(z.string().max(300)).min(1).max(100),
   readOnly: z.boolean(),
+  backgroundLagHistory: z.boolean().optional(),
   colour: z.string().max(32).nullable(),
   security: security.nullable().default(null),
   registry: registry.nullable().default(null),

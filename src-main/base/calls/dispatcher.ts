@@ -4,6 +4,7 @@ import { cancelled, notFound, refused } from '../failures.ts'
 import { once } from '../once.ts'
 import type { CallContext, Dispatcher, Handlers } from './handlers.ts'
 import { FailureError } from '../../contract/failure.ts'
+import { isObject } from '../../contract/is-object.ts'
 
 /** Returns a promise for a call, and an async iterable for a stream. */
 export type AnyHandler = (input: unknown, context: CallContext) => unknown
@@ -22,6 +23,8 @@ export interface DispatcherOptions {
   loadHandlers(name: keyof Handlers): Partial<Handlers> | Promise<Partial<Handlers>>
   /** Called before every operation that writes. Throws to reject it, or returns a function that wraps its handler. */
   guardWrite?(write: Write): Promise<(handler: AnyHandler) => AnyHandler>
+  /** Called when an operation on a connection starts. The returned function is called when it has ended. */
+  holdConnection?(connection: string): () => void
 }
 
 /** Checks each request against the contract (name, transport, input, permission to write), and then runs its handler. */
@@ -36,15 +39,27 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
     if (handler === undefined) throw refused(`this process does not support ${name}`)
     return (context: CallContext) => (wrap?.(handler) ?? handler)(input, context)
   }
+  const hold = (input: unknown) =>
+    isObject(input) && typeof input.connection === 'string' ? options.holdConnection?.(input.connection) : undefined
   return {
     async call(name, input, context) {
       const run = await prepare('call', name, input)
       if (context.signal.aborted) throw cancelled(context.signal)
-      return await run(context)
+      const release = hold(input)
+      try {
+        return await run(context)
+      } finally {
+        release?.()
+      }
     },
     async *stream(name, input, context) {
       const run = await prepare('stream', name, input)
-      if (!context.signal.aborted) yield* run(context) as AsyncIterable<unknown>
+      const release = hold(input)
+      try {
+        if (!context.signal.aborted) yield* run(context) as AsyncIterable<unknown>
+      } finally {
+        release?.()
+      }
     },
   }
 }

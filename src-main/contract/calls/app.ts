@@ -91,6 +91,7 @@ export const newConnection = z.object({
   connect: connectSettings.nullable().optional(),
   glue: glue.nullable().optional(),
   route: route.nullable().optional(),
+  backgroundLagHistory: z.boolean().optional(),
   /** If false, the connection is dropped when the app ends. */
   isKept: z.boolean().default(true),
 })
@@ -99,6 +100,7 @@ export const changedConnection = z.object({
   connection,
   name: z.string().min(1).max(100).optional(),
   readOnly: z.boolean().optional(),
+  backgroundLagHistory: z.boolean().optional(),
   colour: z.string().max(32).nullable().optional(),
   bootstrap: z.array(hostAndPort).min(1).max(100).optional(),
   security: security.nullable().optional(),

@@ -98,6 +98,8 @@ export interface ConnectionView {
   readonly bootstrap: readonly string[]
   /** Connections to other clusters start out read-only. Calls that would change the cluster then fail with READ_ONLY. */
   readonly readOnly: boolean
+  /** If true, another cluster is also polled while nobody is using it, so that its lag history has no gaps. */
+  readonly backgroundLagHistory?: boolean | undefined
   /** The colour of the connection's band: the name of a design token. */
   readonly colour: string | null
   readonly security: ConnectionSecurity | null

@@ -23,6 +23,7 @@ export const dialogTexts = {
     bootstrap: 'Bootstrap servers',
     bootstrapPlaceholder: 'host:port, host:port',
     readOnly: 'Read-only: block all changes to the cluster',
+    backgroundLagHistory: 'Background lag history: keep polling while no window shows this cluster',
   },
 
   paste: {

@@ -54,6 +54,7 @@ export interface Draft extends SaslDraft, ServiceDraft, RegistryOauthDraft, Glue
   readonly verifyName: boolean
   readonly colour: string | null
   readonly readOnly: boolean
+  readonly backgroundLagHistory: boolean
   readonly password: SecretDraft
   readonly keyPem: SecretDraft
   /** Decrypts the entered private key. Never stored. */
@@ -94,6 +95,7 @@ export const blankDraft: Draft = {
   verifyName: true,
   colour: null,
   readOnly: true,
+  backgroundLagHistory: false,
   password: noSecret,
   keyPem: noSecret,
   keyPassword: '',
@@ -112,6 +114,7 @@ export function createConnectionDraft(view: ConnectionView): Draft {
     bootstrap: view.bootstrap.join(', '),
     colour: view.colour,
     readOnly: view.readOnly,
+    backgroundLagHistory: view.backgroundLagHistory === true,
     logicalCluster: view.registry?.logicalCluster ?? '',
     identityPool: view.registry?.identityPool ?? '',
     protocol: security?.protocol ?? 'plaintext',
@@ -264,6 +267,7 @@ export const buildAddInput = (draft: Draft): InputOf<'connections.add'> => ({
   bootstrap: parseAddresses(draft.bootstrap),
   colour: draft.colour,
   readOnly: draft.readOnly,
+  backgroundLagHistory: draft.backgroundLagHistory,
   security: buildSecurity(draft),
   secrets: buildSecrets(draft),
   route: buildTunnelOptions(draft),
@@ -283,6 +287,7 @@ export function buildUpdateInput(draft: Draft, view: ConnectionView): InputOf<'c
     security: buildSecurity(draft),
     route: buildTunnelOptions(draft),
     readOnly: draft.readOnly,
+    backgroundLagHistory: draft.backgroundLagHistory,
   }
 }
 
