@@ -101,7 +101,8 @@ export function openClusters(
     // Errors in a log directory are permanent, so there is no point in retrying.
     const retries = kind !== 'directory'
     const onThrottle = (throttleTimeMs: number) => quotaWaits.add(id, throttleTimeMs)
-    const options = { bootstrap: bootstrap.join(','), clientId, retries, onThrottle, pin: pins.of(id), writeGuard: getWriteGuard(id) }
+    const writeGuard = getWriteGuard(id)
+    const options = { bootstrap: bootstrap.join(','), clientId, retries, onThrottle, writeGuard, pin: pins.of(id) }
     const security = () => securityOptions(securityOf(id))
     clientIds.add(clientId)
     // Clients of the local cluster survive when its plain listener starts or stops requiring SASL: only their credentials change.

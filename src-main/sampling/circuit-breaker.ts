@@ -1,6 +1,7 @@
 import { KafkaClientError } from '../../broker-core/client/client-error.ts'
 import type { Destination, KafkaClient } from '../../broker-core/client/kafka-client.ts'
-import { connectionFor, withSend } from './polling-client.ts'
+import { withSend } from '../base/with-send.ts'
+import { connectionFor } from './polling-client.ts'
 
 /** The timeout is this plus twice the broker's last response time, so that a slow broker does not count as unresponsive. */
 const baseTimeoutMs = 1_000

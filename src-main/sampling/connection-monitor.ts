@@ -8,12 +8,15 @@ import { createDenialCache, type DenialCache } from './denial-cache.ts'
 import { createTopicDetailsCache, type TopicDetailsCache } from './topic-details-cache.ts'
 import type { Connections } from '../connections/connections.ts'
 import type { PollingLeases } from './polling-leases.ts'
+import { createBackgroundClients } from '../records/reading/background-reads.ts'
 
 /** The clients, sampler and caches of a connection that is in use. */
 export interface ConnectionMonitor {
   readonly client: KafkaClient
-  /** The client for repeated requests that may be partly denied. It caches denials instead of repeating them. */
+  /** The client for repeated requests that may be partly denied. It caches denials, and has a budget for Fetch requests. */
   readonly polling: KafkaClient
+  /** Has a smaller part of that budget. */
+  readonly histogramClient: KafkaClient
   readonly refusals: DenialCache
   readonly sampler: ClusterSampler
   readonly facts: TopicDetailsCache
@@ -60,7 +63,8 @@ export function createConnectionMonitors(options: MonitorOptions): ConnectionMon
       const { kind } = connections.get(connection)
       const client = clusters.client(connection)
       const refusals = createDenialCache(nowMs)
-      const polling = createPollingClient(client, refusals)
+      const background = kind === 'foreign' ? createBackgroundClients(client) : () => client
+      const polling = createPollingClient(background('monitoring'), refusals)
       const probe = createKafkaProbe(() => polling, refusals)
       const sampler = startSampler({
         probe,
@@ -71,7 +75,7 @@ export function createConnectionMonitors(options: MonitorOptions): ConnectionMon
       const lagStore = lagStoreOf(connection)
       sampler.onSample(lagStore.add)
       const facts = createTopicDetailsCache(() => polling, nowMs, kind !== 'directory')
-      const monitor = { client, polling, refusals, sampler, facts, lagStore }
+      const monitor = { client, polling, histogramClient: background('histogram'), refusals, sampler, facts, lagStore }
       monitors.set(connection, monitor)
       onBegin(connection, monitor)
       return monitor

@@ -5,6 +5,7 @@ import type { offsetFetch } from '../../broker-core/kafka/protocol/messages/09-o
 import type { describeConfigs } from '../../broker-core/kafka/protocol/messages/32-describe-configs.ts'
 import type { describeProducers } from '../../broker-core/kafka/protocol/messages/61-describe-producers.ts'
 import type { DenialCache } from './denial-cache.ts'
+import { withSend } from '../base/with-send.ts'
 
 /** Splits the requests of an API by resource, since a broker authorizes each resource separately. */
 interface ResourceSplitter<Req, Res> {
@@ -87,17 +88,6 @@ export function createPollingClient(client: KafkaClient, denials: DenialCache): 
     return splitter === undefined ? transmit(body) : sendSkippingDenied({ api, body, splitter, transmit }, denials)
   }
   return withSend(client, send)
-}
-
-/** Returns a proxy of the client with `send` replaced. */
-export function withSend(client: KafkaClient, send: KafkaClient['send']): KafkaClient {
-  return new Proxy(client, {
-    get(target, name) {
-      const member: unknown = Reflect.get(target, name)
-      // The methods of the client use its private fields, which a proxy does not have.
-      return name === 'send' ? send : typeof member === 'function' ? member.bind(target) : member
-    },
-  })
 }
 
 interface Sending<Req, Res> {

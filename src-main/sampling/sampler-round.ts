@@ -123,8 +123,11 @@ export async function sampleOnce(
       const round = { atMs, groups: sampled.groups, end: ends.end, partitionCount: ends.partitionCount, probe }
       await state.unread.fetchStarts({ ...round, signal })
       updateLags(state, atMs, sampled.groups, kept)
+      const isAgeKnown = (at: TopicPartition, offset: number) => ends.history(at)?.appendedAtMs(offset) !== undefined
       // Not awaited, because one unresponsive broker must not delay polling.
-      state.readingTimes ??= state.unread.readTimes({ ...round, signal: stop }).finally(() => (state.readingTimes = undefined))
+      state.readingTimes ??= state.unread
+        .readTimes({ ...round, signal: stop }, isAgeKnown)
+        .finally(() => (state.readingTimes = undefined))
     }
     // A cluster hides the topics that its user may not describe, and then also its controller.
     const isBlind = reported.size === 0 && (cluster.topics.size > 0 || controllerId === -1)

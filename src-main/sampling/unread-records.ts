@@ -2,6 +2,7 @@ import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import { mapConcurrently } from '../base/async.ts'
 import { findUncommitted } from './group-lag.ts'
 import { keyOf, type Committed, type Probe, type SampledGroup } from './probe.ts'
+import { BudgetExhausted } from '../records/reading/background-reads.ts'
 
 /** Fetches what end offsets cannot provide: start offsets, and the age of records that were produced before the app started. */
 export interface UnreadRecords {
@@ -14,7 +15,7 @@ export interface UnreadRecords {
   /** Fetches the start offsets of the partitions in which some group has lag, or no commit. */
   fetchStarts(round: Round): Promise<void>
   /** Fetches the timestamps of the records that groups consume next, a few per poll. */
-  readTimes(round: Round): Promise<void>
+  readTimes(round: Round, isAgeKnown?: (at: TopicPartition, offset: number) => boolean): Promise<void>
 }
 
 interface Round {
@@ -30,13 +31,17 @@ const startsMaxAgeMs = 10_000
 const partitionsMax = 5_000
 const readsPerRound = 32
 const readsAtOnce = 8
+/** How often to check whether an exhausted budget has been renewed. */
+const retryMs = 60_000
+/** A longer lag is assumed to contain records, not just transaction markers. */
+const markersMax = 50
 
 export function createUnreadRecords(): UnreadRecords {
   let starts: ReadonlyMap<string, number> = new Map()
   let requestedKeys: ReadonlySet<string> = new Set()
   let requestedAtMs = Number.NEGATIVE_INFINITY
   /** What follows an offset, by partition and offset. Empty if it could not be read. */
-  let times = new Map<string, { readonly timestampMs?: number; readonly markersUpTo?: number }>()
+  let times = new Map<string, { readonly timestampMs?: number; readonly markersUpTo?: number; readonly retryAtMs?: number }>()
   const recordKey = (at: TopicPartition, offset: number) => `${keyOf(at.topic, at.partition)} ${offset}`
   const nextOf = (at: Committed) => Math.max(at.offset, starts.get(keyOf(at.topic, at.partition)) ?? 0)
   return {
@@ -53,15 +58,23 @@ export function createUnreadRecords(): UnreadRecords {
       const found = await round.probe.starts([...partitions.values()], round.signal).catch(() => undefined)
       if (found !== undefined) starts = found
     },
-    async readTimes(round) {
+    async readTimes(round, isAgeKnown) {
       const unread = new Map(unreadIn(round).map(at => [recordKey(at, nextOf(at)), at]))
       // Keep only the entries for the groups' current offsets.
-      times = new Map([...times].filter(([key]) => unread.has(key)))
-      const unknown = [...unread].filter(([key]) => !times.has(key)).slice(0, readsPerRound)
+      times = new Map(
+        [...times].filter(([key, { retryAtMs }]) => unread.has(key) && (retryAtMs === undefined || retryAtMs > round.atMs)),
+      )
+      // A busy group has a new offset in every poll, and would use up the budget of its topics.
+      const isNeeded = (at: Committed) => (round.end(at) ?? 0) - nextOf(at) <= markersMax || isAgeKnown?.(at, nextOf(at)) !== true
+      const unknown = [...unread].filter(([key, at]) => !times.has(key) && isNeeded(at)).slice(0, readsPerRound)
       await mapConcurrently(unknown, readsAtOnce, async ([key, at]) => {
         const position = { ...at, offset: nextOf(at), endOffset: round.end(at) ?? 0 }
-        const time = await round.probe.timeOfNext(position, round.signal).catch(() => null)
-        times.set(key, time === null ? {} : time === 'no record' ? { markersUpTo: position.endOffset } : { timestampMs: time })
+        const time = await round.probe
+          .timeOfNext(position, round.signal)
+          .catch(error => (error instanceof BudgetExhausted ? 'later' : null))
+        if (time === 'later') times.set(key, { retryAtMs: round.atMs + retryMs })
+        else
+          times.set(key, time === null ? {} : time === 'no record' ? { markersUpTo: position.endOffset } : { timestampMs: time })
       })
     },
   }

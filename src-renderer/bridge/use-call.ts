@@ -38,6 +38,8 @@ export function useCall<N extends CallName>(
   const [cached, setCached] = useState<CachedResult<OutputOf<N>>>({ key, data: undefined, failure: undefined, asOfMs: 0 })
   const latest = useLatestValue({ name, input, key })
   const inFlight = useRef(0)
+  /** Aborts when the input changes or the component unmounts. */
+  const inputSignal = useRef<AbortSignal | undefined>(undefined)
   const paused = useRef({ key, untilMs: 0 })
 
   const load = useCallback(
@@ -66,6 +68,7 @@ export function useCall<N extends CallName>(
   useEffect(() => {
     if (key === '' || generation === 0) return undefined
     const abort = new AbortController()
+    inputSignal.current = abort.signal
     void load(abort.signal)
     return () => abort.abort()
   }, [key, generation, load])
@@ -85,7 +88,7 @@ export function useCall<N extends CallName>(
     }
   }, [key, generation, load, refreshMs, isActive])
 
-  const reload = useCallback(() => load(), [load])
+  const reload = useCallback(() => load(inputSignal.current), [load])
   const current = cached.key === key ? cached : { data: undefined, failure: undefined, asOfMs: 0 }
   return { data: current.data, failure: current.failure, asOfMs: current.asOfMs, reload }
 }

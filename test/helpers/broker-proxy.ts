@@ -22,6 +22,8 @@ export interface SeenRequest {
 export interface BrokerProxy {
   readonly port: number
   readonly seen: readonly SeenRequest[]
+  /** The bytes of all responses so far. */
+  responseBytes(): number
   /** `false`: from now on every password is wrong, and open connections are closed. `true`: passwords are right again. */
   setAdmits(admits: boolean): void
   /**
@@ -51,6 +53,7 @@ export async function openBrokerProxy(options: ProxyOptions): Promise<BrokerProx
   const seen: SeenRequest[] = []
   const sockets = new Set<Socket>()
   let admits = true
+  let responseBytes = 0
   let toLose: (Parameters<BrokerProxy['loseAnswer']>[0] & { readonly lost: () => void }) | undefined
   const server = listenWith(options.tls, client => {
     const broker = connect(options.brokerPort, '127.0.0.1')
@@ -67,6 +70,7 @@ export async function openBrokerProxy(options: ProxyOptions): Promise<BrokerProx
     const watched = new Set<number>()
     const responses = createResponseWriter(client, options.rewrites)
     broker.on('data', (bytes: Buffer) => {
+      responseBytes += bytes.length
       const isWatched = bytes.length >= 8 && watched.has(bytes.readInt32BE(4))
       if (toLose === undefined || !isWatched || !bytes.includes(Buffer.from(toLose.answerHas))) return responses.write(bytes)
       client.once('close', toLose.lost)
@@ -101,6 +105,7 @@ export async function openBrokerProxy(options: ProxyOptions): Promise<BrokerProx
   return {
     port: (server.address() as AddressInfo).port,
     seen,
+    responseBytes: () => responseBytes,
     setAdmits(admitted) {
       admits = admitted
       if (!admits) for (const socket of sockets) socket.destroy()

@@ -32,6 +32,7 @@ export interface WorkbenchInProcess {
   readonly folder: string
   call<N extends CallName>(name: N, input: InputOf<N>): Promise<OutputOf<N>>
   stream<N extends StreamName>(name: N, input: InputOf<N>, signal: AbortSignal): AsyncIterable<ItemOf<N>>
+  isPolling(): Promise<boolean>
   close(): Promise<void>
 }
 
@@ -178,5 +179,6 @@ function workbenchIn(
 }
 
 function inProcess(api: Api, connection: string, folder: string, close: () => Promise<void>): WorkbenchInProcess {
-  return { ...bridgeTo(api.dispatcher('ui'), 'test'), connection, folder, close }
+  const isPolling = async () => (await api.workbench)?.monitors.find(connection) !== undefined
+  return { ...bridgeTo(api.dispatcher('ui'), 'test'), connection, folder, isPolling, close }
 }

@@ -21,6 +21,7 @@ import { readPartition } from '../../../broker-core/client/reading/read-partitio
 import { partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import { mapConcurrently } from '../../base/async.ts'
+import { BudgetExhausted } from '../../records/reading/background-reads.ts'
 
 async function describeRows(
   client: KafkaClient,
@@ -213,8 +214,7 @@ async function waitingGroups(
 /** The offset after the last record that read_committed consumers can get, or `from` if there is no such record after it. */
 async function afterLastRecord(client: KafkaClient, ends: PartitionEnds, from: number, signal: AbortSignal): Promise<number> {
   const { topic, partition, lastStableOffset } = ends
-  const request = { topic, partition, offset: from, isolation: 'read_committed', bytesMax, signal } as const
-  const { batches, nextOffset } = await readPartition(client, request)
+  const { batches, nextOffset } = await readCommitted(client, { topic, partition, offset: from }, lastStableOffset, signal)
   if (nextOffset < lastStableOffset) return lastStableOffset
   const last = batches.findLast(hasRecords)
   return last === undefined ? from : last.lastOffset + 1
@@ -222,10 +222,33 @@ async function afterLastRecord(client: KafkaClient, ends: PartitionEnds, from: n
 
 type Batch = Awaited<ReturnType<typeof readPartition>>['batches'][number]
 
+/** Reads up to `end`, `bytesMax` or the end of the client's budget. A cached response may end earlier than a new one would. */
+async function readCommitted(
+  client: KafkaClient,
+  from: TopicPartition & { readonly offset: number },
+  end: number,
+  signal: AbortSignal,
+) {
+  const batches: Batch[] = []
+  let nextOffset = from.offset
+  try {
+    for (let bytes = 0; nextOffset < end && bytes < bytesMax; ) {
+      const read = await readPartition(client, { ...from, offset: nextOffset, isolation: 'read_committed', bytesMax, signal })
+      if (read.nextOffset === nextOffset) break
+      batches.push(...read.batches)
+      nextOffset = read.nextOffset
+      bytes += read.bytes
+    }
+  } catch (error) {
+    if (!(error instanceof BudgetExhausted)) throw error
+  }
+  return { batches, nextOffset }
+}
+
 const hasRecords = (batch: Batch): boolean => isDamaged(batch) || (!batchIsControl(batch.bytes, 0) && batch.outcome !== 'aborted')
 
 /**
- * Returns false if only markers and aborted records lie between the offset and `end`, and undefined if one fetch is not enough to decide.
+ * Returns false if only markers and aborted records lie between the offset and `end`, and undefined if `bytesMax` is not enough to decide.
  */
 export async function hasRecordsFrom(
   client: KafkaClient,
@@ -233,14 +256,7 @@ export async function hasRecordsFrom(
   end: number,
   signal: AbortSignal,
 ): Promise<boolean | undefined> {
-  const { batches, nextOffset } = await readPartition(client, {
-    topic,
-    partition,
-    offset,
-    isolation: 'read_committed',
-    bytesMax,
-    signal,
-  })
+  const { batches, nextOffset } = await readCommitted(client, { topic, partition, offset }, end, signal)
   return batches.some(hasRecords) ? true : nextOffset >= end ? false : undefined
 }
 

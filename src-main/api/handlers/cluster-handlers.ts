@@ -1,3 +1,4 @@
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterStatus, RateSample } from '../../contract/views/cluster.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
@@ -69,9 +70,7 @@ export function clusterHandlers(sources: Workbench): HandlersOf<'cluster' | 'top
       const summaries = listed.map(topic => summarizeTopic(topic, numbers)).sort(byName)
       return { asOfMs: nowMs(), topics: summaries, missing: monitor.facts.missing }
     },
-    async 'topics.names'({ connection }, { signal }) {
-      return [...(await clusters.client(connection).refresh(null, { signal, timeoutMs: 10_000 })).topics.keys()]
-    },
+    'topics.names': async ({ connection }, { signal }) => await fetchTopicNames(clusters.client(connection), signal),
     'topics.watch': ({ connection }, { signal }) => untilClosed(monitors.of(connection), signal, watchTopics),
     async 'topics.lags'({ connection }) {
       const { asOfMs, sample } = await loadConsumersSample(monitors.of(connection))
@@ -104,6 +103,10 @@ export function clusterHandlers(sources: Workbench): HandlersOf<'cluster' | 'top
       cancelReassignment(clusters.client(request.connection), request, signal),
     'topics.reassignments': ({ connection }, { signal }) => watchReassignments(clusters.client(connection), signal),
   }
+}
+
+async function fetchTopicNames(client: KafkaClient, signal: AbortSignal): Promise<string[]> {
+  return [...(await client.refresh(null, { signal, timeoutMs: 10_000 })).topics.keys()]
 }
 
 /** Triggers a poll after a change, so that the change is visible soon. */

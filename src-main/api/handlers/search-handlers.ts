@@ -27,7 +27,7 @@ type SearchHandlers = HandlersOf<'transfer'> & Pick<Handlers, `records.${'scan' 
 
 /** Handlers that read many records or run a filter. Each has its own worker process. */
 export function searchHandlers(workbench: Workbench): SearchHandlers {
-  const { clusters, connections, monitors } = workbench
+  const { connections, monitors } = workbench
   const { workers, pathOf } = getWorkerPool(workbench)
   const files = openUiFiles(workbench.dataDirectory)
   const enterJob = limitConcurrency(jobsMax, `${jobsMax} searches, imports, exports and copies are already running`)
@@ -47,8 +47,8 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
     async 'records.histogram'(request, { signal }) {
       // Report the markers that the histogram finds: leaders forget transactions after a day, but their markers still take up
       // offsets.
-      const { noteMarker } = monitors.of(request.connection).facts
-      const answer = await computeHistogram(clusters.client(request.connection), request, signal, noteMarker, histograms)
+      const { facts, histogramClient } = monitors.of(request.connection)
+      const answer = await computeHistogram(histogramClient, request, signal, facts.noteMarker, histograms)
       // A scan is likely to follow.
       workers.prepare()
       return answer

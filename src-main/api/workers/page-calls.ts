@@ -6,7 +6,7 @@ import type { RecordPage, RecordSession } from '../../contract/views/records.ts'
 import { damagedFileLocator, withDamagedFiles } from '../../records/messages/record-location.ts'
 import { createRecordDetails } from '../../records/messages/record-detail.ts'
 import { createRecordSessions } from '../../records/messages/record-sessions.ts'
-import { createRequestDecoding, type WorkerContext } from './worker-context.ts'
+import { createRequestDecoding, openSource, type WorkerContext } from './worker-context.ts'
 
 type OpenRequest = ParsedOf<'records.open'>
 
@@ -15,8 +15,8 @@ export const pageCalls = (context: WorkerContext) => {
   const { sources } = context
   const sessions = createRecordSessions(Date.now)
   const details = createRecordDetails()
-  const opened = async (request: { readonly connection: string; readonly topic: string }) => {
-    const { client, schemas, files } = await sources.open(request.connection)
+  const opened = async (request: Pick<OpenRequest, 'connection' | 'topic' | 'inBackground'>) => {
+    const { client, schemas, files } = await openSource(sources, request)
     /** Adds the file names and positions of damaged records. */
     const located = <T extends Parameters<typeof withDamagedFiles>[0][number]>(items: readonly T[]) =>
       withDamagedFiles(items, damagedFileLocator(client, request.topic, files))

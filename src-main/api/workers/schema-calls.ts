@@ -13,7 +13,7 @@ import { registrySchemas } from '../../connections/registry/registry-schemas.ts'
 import { schemaVersion } from '../../connections/registry/subjects.ts'
 import { topicSchemas } from '../../connections/registry/topic-schemas.ts'
 import type { CheckSources } from '../../records/schema-check/check-records.ts'
-import { autoDecoders, createRequestDecoding, type WorkerContext } from './worker-context.ts'
+import { autoDecoders, createRequestDecoding, openSource, type SourceRequest, type WorkerContext } from './worker-context.ts'
 
 /** Enough records to see which schema producers are currently using. */
 const recordsForSubject = 20
@@ -28,13 +28,14 @@ export const schemaCalls = (context: WorkerContext) => {
     if (registry === null) throw badInput('the connection has no schema registry', 'Add one in the connection settings.')
     return registry
   }
-  const checkSources = async (connection: string): Promise<CheckSources> => {
-    const { client, schemas } = await sources.open(connection)
-    const address = registryOf(connection)
+  const checkSources = async (request: SourceRequest): Promise<CheckSources> => {
+    const { client, schemas } = await openSource(sources, request)
+    const address = registryOf(request.connection)
     return { client, schemas: schemas.schemas ?? registrySchemas(address), registry: registryClient(address) }
   }
-  const newestTexts = async ({ connection, topic, part, records }: ParsedOf<'records.inferSchemas'>, signal: AbortSignal) => {
-    const { client, schemas } = await sources.open(connection)
+  const newestTexts = async (request: ParsedOf<'records.inferSchemas'> & SourceRequest, signal: AbortSignal) => {
+    const { topic, part, records } = request
+    const { client, schemas } = await openSource(sources, request)
     const newest = await sampleNewestRecords(client, topic, { count: records, signal })
     return await decodeTexts(newest, part, createRequestDecoding(context, autoDecoders(topic), schemas))
   }
@@ -42,7 +43,7 @@ export const schemaCalls = (context: WorkerContext) => {
     async 'records.topicSchemas'({ connection, topic }, { signal }) {
       const { registry } = sources.get(connection)
       if (registry === null) return null
-      const { client, schemas } = await sources.open(connection)
+      const { client, schemas } = await openSource(sources, { connection, inBackground: true })
       const newest = () => sampleNewestRecords(client, topic, { count: recordsForSubject, signal })
       return await topicSchemas(registry, topic, {
         decoding: createRequestDecoding(context, autoDecoders(topic), schemas),
@@ -51,7 +52,8 @@ export const schemaCalls = (context: WorkerContext) => {
     },
     'records.inferSchemas': async (request, { signal }) =>
       inferSchemas(await newestTexts(request, signal), request.topic) ?? null,
-    'records.usualTypes': async (request, { signal }) => usualTypes(await newestTexts(request, signal)),
+    'records.usualTypes': async (request, { signal }) =>
+      usualTypes(await newestTexts({ ...request, inBackground: true }, signal)),
     'records.sample': async request => await createSubjectSample(registryOf(request.connection), request, Date.now()),
     // The schema checks are loaded on first use.
     async 'registry.fit'(request, { signal }) {
@@ -61,7 +63,7 @@ export const schemaCalls = (context: WorkerContext) => {
         autoDecoders(request.topic),
         (await sources.open(request.connection)).schemas,
       )
-      return await checkRecords({ ...(await checkSources(request.connection)), decoding }, request, signal)
+      return await checkRecords({ ...(await checkSources(request)), decoding }, request, signal)
     },
     async 'registry.outlines'({ connection, subject, versions }, { signal }) {
       const client = registryClient(registryOf(connection))
@@ -80,7 +82,7 @@ export const schemaCalls = (context: WorkerContext) => {
     },
     async 'registry.uses'(request, { signal }) {
       const { findSchemaUses } = await import('../../records/schema-check/schema-uses.ts')
-      return await findSchemaUses(await checkSources(request.connection), request, signal)
+      return await findSchemaUses(await checkSources(request), request, signal)
     },
   } satisfies Partial<Handlers>
 }

@@ -30,7 +30,14 @@ export interface SharedOptions extends Pick<LinkOptions, 'pinOf' | 'onThrottle'>
 }
 
 /** Starts a worker on the first call, and stops it after five idle minutes. */
-export function sharedWorker({ workers, crashing, sourceOf, pinOf, onThrottle, limits = loadScaledLimits }: SharedOptions): SharedWorker {
+export function sharedWorker({
+  workers,
+  crashing,
+  sourceOf,
+  pinOf,
+  onThrottle,
+  limits = loadScaledLimits,
+}: SharedOptions): SharedWorker {
   const named = new Set<string>()
   const memory = new Map<string, unknown>()
   let current: { readonly link: WorkerLink; end(): void } | undefined

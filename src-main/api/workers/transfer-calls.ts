@@ -29,7 +29,7 @@ import { type TakeOptions, writeSlice } from '../../transfer/slices/take-slice.t
 import { exportKeys } from './export-keys.ts'
 import { loadSourceSecret } from './masking-calls.ts'
 import type { OpenSource } from './sources.ts'
-import { autoDecoders, createRequestDecoding, newSeed, scanClientId, type WorkerContext } from './worker-context.ts'
+import { autoDecoders, createRequestDecoding, newSeed, scanClientId, openSource, type WorkerContext } from './worker-context.ts'
 
 /** Handlers that write records or files. The main process checks whether that is allowed, and passes absolute paths. */
 export const transferCalls = (context: WorkerContext) => {
@@ -184,7 +184,8 @@ export const deadLetterCalls = (context: WorkerContext) => {
   const journalOf = async (connection: string, reading: TopicReader) =>
     new ReplayJournal(await journalPath(sources.get(connection).sentLetters, reading))
   return {
-    'deadLetters.probe': async (request, { signal }) => await probeDeadLetters(await opened(request, signal)),
+    'deadLetters.probe': async ({ connection, topic }, { signal }) =>
+      await probeDeadLetters({ client: (await openSource(sources, { connection, inBackground: true })).client, topic, signal }),
     'deadLetters.detail': async (request, { signal }) => await describeDeadLetter(await opened(request, signal), request.letter),
     'deadLetters.sent': async (request, { signal }) =>
       (await journalOf(request.connection, await opened(request, signal))).entries(),

@@ -6,11 +6,14 @@ import {
   newDecoding,
 } from '../../formats/decoders/decoding.ts'
 import type { DecodeGuard } from './decode-guard.ts'
-import type { Sources } from './sources.ts'
+import type { OpenSource, Sources } from './sources.ts'
 import { createHash } from 'node:crypto'
 import { openSync, writeSync } from 'node:fs'
 import { decodePart, decodePreview } from '../../formats/decoders/decode.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { oncePer } from '../../base/once.ts'
+import { createBackgroundClients } from '../../records/reading/background-reads.ts'
 
 /** The state that the handlers of a worker process share. */
 export interface WorkerContext {
@@ -59,6 +62,21 @@ export function createRequestDecoding(
 }
 
 export const autoDecoders = (topic: string): DecoderSelection => ({ topic, keyDecoder: 'auto', valueDecoder: 'auto' })
+
+const backgroundClientOf = oncePer((client: KafkaClient) => createBackgroundClients(client)('worker'))
+
+export interface SourceRequest {
+  readonly connection: string
+  /** For reads that the user did not ask for. On another cluster, their client has a budget for Fetch requests. */
+  readonly inBackground?: boolean | undefined
+}
+
+export async function openSource(sources: Sources, { connection, inBackground }: SourceRequest): Promise<OpenSource> {
+  const { localData, directory } = sources.get(connection)
+  const source = await sources.open(connection)
+  const hasBudget = inBackground === true && localData === null && directory === null
+  return hasBudget ? { ...source, client: backgroundClientOf(source.client) } : source
+}
 
 /** The client id for long runs. */
 export const scanClientId = 'brokerbench-scan'

@@ -5,7 +5,8 @@ import type {
   ClusterFeatures,
   ClusterOverview,
   ClusterStatus,
-  QuotaWait, RateSample,
+  QuotaWait,
+  RateSample,
   SampleShopView,
 } from '../views/cluster.ts'
 import { call, onConnection, stream } from './common.ts'

@@ -70,3 +70,6 @@ export function stream<Item>() {
     ...policy,
   })
 }
+
+/** Marks a read that the user did not ask for. On another cluster, it leaves out what does not fit into the topic's download budget. */
+export const inBackground = z.boolean().optional()

@@ -14,7 +14,7 @@ import type {
 } from '../views/records.ts'
 import type { InferredSchemas, TopicSchemas } from '../views/registry.ts'
 import type { RecordLocation } from '../views/storage.ts'
-import { call, connection, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
+import { inBackground, call, connection, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
 
 const decoderName = z.enum(['auto', ...decodersInMenu])
 
@@ -76,6 +76,7 @@ const openRecords = onTopic.extend({
   valueDecoder: decoder.default('auto'),
   /** Includes the first page in the response, with at most this many rows. Null leaves it out. */
   firstRows: z.number().int().min(1).max(1_000).nullable().default(null),
+  inBackground,
 })
 
 const session = z.string().min(1).max(64)
@@ -95,6 +96,7 @@ const recordLocation = z.object(oneRecord)
 
 const recordDetail = z.object({
   ...oneRecord,
+  inBackground,
   keyDecoder: decoder.default('auto'),
   valueDecoder: decoder.default('auto'),
   fields,

@@ -12,7 +12,7 @@ import type {
   SubjectDetail,
   SubjectList,
 } from '../views/registry.ts'
-import { call, onConnection, topicName } from './common.ts'
+import { inBackground, call, onConnection, topicName } from './common.ts'
 import { pem } from './authentication.ts'
 
 const cloudId = z.string().regex(/^[!-~]{1,1000}$/, 'must be an id such as lsrc-1 or pool-2, without spaces')
@@ -121,6 +121,7 @@ const findUses = onSubject.extend({
   /** Null means any version. */
   version: version.nullable().default(null),
   topics: z.array(topicName).max(200),
+  inBackground,
 })
 /** A null level resets a subject to the level of the registry, and the registry to its default. */
 const setLevel = onConnection.extend({

@@ -99,6 +99,8 @@ export interface Histogram {
   readonly missing: readonly string[]
   /** Set if some partitions have out-of-order timestamps, so that their records were only sampled. */
   readonly isEstimate?: boolean
+  /** Set if the budget for automatic downloads did not cover all samples. Out-of-order records may then be in the wrong buckets. */
+  readonly isOverBudget?: boolean
   /** With `withOffsets`: the offset at each bucket boundary, for each partition whose timestamps are in order. */
   readonly offsets?: readonly { readonly partition: number; readonly edges: readonly number[] }[]
   /** Why there are no buckets although there are records. */

@@ -22,6 +22,7 @@ import { rowColumns, type RowColumns } from './row-columns.ts'
 import { lookAhead } from '../reading/row-order.ts'
 import { resolvePartitions, resolveStart } from '../reading/start-offsets.ts'
 import { inTimeRange } from '../reading/time-range.ts'
+import { BatchCache } from '../reading/batch-cache.ts'
 
 const sessionsMax = 256
 const sessionsPerCallerMax = 64
@@ -37,6 +38,8 @@ const forwardPages = 3
 interface Session {
   readonly caller: string
   readonly source: PartitionSource
+  /** The batches of the current page, whose cursors may read one batch in several steps. */
+  readonly batches: BatchCache
   readonly partitions: readonly number[]
   readonly include: (record: LogRecord) => boolean
   readonly decoding: Decoding
@@ -103,10 +106,11 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
         timestampTypeOf(client, request.topic, signal),
       ])
       evictIfFull(sessions, caller.id)
-      const source = rangedSource(kafkaSource(client, request.topic, request.isolation), ranges)
+      const batches = new BatchCache(client)
+      const source = rangedSource(kafkaSource(batches.wrap(), request.topic, request.isolation), ranges)
       const include = createRecordPredicate(request)
       const anchor = request.start.kind === 'time' || request.untilMs !== null ? undefined : start.anchor
-      const reading = { source, partitions, include, decoding, columns, anchor }
+      const reading = { source, batches, partitions, include, decoding, columns, anchor }
       const session = { caller: caller.id, ...reading, bounds: [...start.partitions] }
       sessions.set(id, newSession(session, nowMs()))
       forgetWhenGone(caller)
@@ -162,7 +166,7 @@ async function pageOf(
   const bytesMax = Math.min(cursorBytesMax, Math.max(cursorBytesMin, Math.floor(readBytesMax / cursors.length)))
   const { anchor, decoding, columns } = session
   const pageRequest = { ...request, read: { bytesMax, signal }, ...(anchor === undefined ? {} : { anchor }) }
-  const page = await readPage(cursors, pageRequest, decoding, columns)
+  const page = await readPage(cursors, pageRequest, decoding, columns).finally(() => session.batches.clear())
   for (const [index, cursor] of cursors.entries()) session.bounds[index] = cursor.bounds
   const cut = request.direction === 'forward' ? page.end : page.start
   session.lastCursors.set(request.direction, { cursors, cut })

@@ -1,7 +1,8 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { kafkaSource } from './kafka-source.ts'
 
-const readBytes = 16_384
+/** A broker returns the first batch whatever its size. */
+const readBytes = 2_048
 const readsMax = 5
 /** Several transaction markers may precede the next record. */
 const recordsMax = 64

@@ -1,4 +1,5 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { mapConcurrently } from '../../base/async.ts'
 import { nextRecordTime } from './next-record-time.ts'
 
@@ -19,33 +20,51 @@ export interface SampledTime {
 const readsMax = 240
 const readsAtOnce = 8
 
-/** Reads up to `samples` evenly spaced records per partition, or none if there are too many partitions. */
+interface SampleOptions {
+  readonly samples: number
+  readonly signal: AbortSignal
+  readonly onError?: (error: unknown) => void
+}
+
+/** Reads up to about `samples` evenly spaced records per partition, or none if there are too many partitions. */
 export async function sampleTimestamps(
   client: KafkaClient,
   topic: string,
   parts: readonly PartitionPart[],
-  { samples, signal }: { readonly samples: number; readonly signal: AbortSignal },
+  { samples, signal, onError }: SampleOptions,
 ): Promise<ReadonlyMap<number, readonly SampledTime[]>> {
   const each = Math.min(samples, Math.floor(readsMax / Math.max(1, parts.length)))
-  const positions = parts.flatMap(part => samplePositions(part, each))
-  const times = await mapConcurrently(positions, readsAtOnce, async position => ({
-    ...position,
-    timestampMs: await nextRecordTime(client, { topic, ...position }, signal).catch(() => null),
-  }))
+  // The coarsest samples come first, so that they span the partitions even if the client's budget runs out.
+  const positions = parts.flatMap(part => samplePositions(part, each)).sort((a, b) => b.spacing - a.spacing)
+  const times = await mapConcurrently(positions, readsAtOnce, async position => {
+    const timestampMs = await nextRecordTime(client, { topic, ...position }, signal).catch(error => void onError?.(error))
+    return timestampMs === null || timestampMs === undefined ? [] : [{ ...position, timestampMs }]
+  })
   signal.throwIfAborted()
-  const found = new Map<number, SampledTime[]>()
-  for (const { partition, timestampMs, offsets } of times)
-    if (timestampMs !== null) found.set(partition, [...(found.get(partition) ?? []), { timestampMs, offsets }])
-  return found
+  const found = groupedBy(
+    times.flat().sort((a, b) => a.offset - b.offset),
+    it => it.partition,
+  )
+  return new Map(
+    [...found].map(([partition, some]) => [
+      partition,
+      some.map(({ timestampMs, offset, endOffset }, index) => ({
+        timestampMs,
+        offsets: (some[index + 1]?.offset ?? endOffset) - offset,
+      })),
+    ]),
+  )
 }
 
+/** The start, and the multiples of a power of two. While a partition grows, they stay in batches that have already been fetched. */
 function samplePositions({ partition, start, end }: PartitionPart, samples: number) {
-  const count = Math.min(samples, end - start)
-  const offsetOf = (index: number) => start + Math.floor((index * (end - start)) / count)
-  return Array.from({ length: count }, (_, index) => {
-    const offset = offsetOf(index)
-    return { partition, offset, endOffset: end, offsets: offsetOf(index + 1) - offset }
-  })
+  if (samples === 0) return []
+  const step = 2 ** Math.max(0, Math.ceil(Math.log2((end - start) / samples)))
+  const positions = [{ partition, offset: start, endOffset: end, spacing: Number.MAX_SAFE_INTEGER }]
+  if (samples === 1) return positions
+  for (let index = Math.floor(start / step) + 1; index * step < end; index += 1)
+    positions.push({ partition, offset: index * step, endOffset: end, spacing: index & -index })
+  return positions
 }
 
 /** Whether the samples ascend. `toleranceMs` allows for the small inversions that concurrent producers cause. */

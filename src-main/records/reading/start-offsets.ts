@@ -124,7 +124,7 @@ const remaindersOf = (whole: readonly SessionPartition[], ranges: ReadonlyMap<nu
     .map(({ partition, endOffset: end }) => ({ partition, start: ranges.get(partition)?.to ?? end, end }))
     .filter(({ start, end }) => start < end)
 
-const remainderSamples = 4
+const remainderSamples = 6
 
 /**
  * Finds the partitions whose remainder may contain records of the time range: either their maximum timestamp is far from their end, or a

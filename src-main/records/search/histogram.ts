@@ -1,10 +1,13 @@
 import { listOffsets, type OffsetAnswer, type OffsetSpec } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { once } from '../../base/once.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { Histogram } from '../../contract/views/search.ts'
 import { roundDurationsMs } from '../../contract/time-units.ts'
 import { detectOddTime } from '../../contract/text/record-time.ts'
+import { BudgetExhausted } from '../reading/background-reads.ts'
+import { BatchCache } from '../reading/batch-cache.ts'
 import { kafkaSource } from '../reading/kafka-source.ts'
 import { backwardCursor, forwardCursor, type PartitionCursor } from '../reading/partition-cursor.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
@@ -23,7 +26,7 @@ const lookupsMax = 4_000
 /** Larger than a typical batch, yet small enough to fetch many partitions at once. */
 const readBytes = 20_000
 /** Samples per partition: to check whether timestamps ascend, and to draw the histogram if they don't. */
-const samples = { toCheck: 8, toDraw: 60 }
+const samples = { toCheck: 12, toDraw: 96 }
 /** The number of reads allowed for finding an undamaged record. */
 const readsMax = 20
 
@@ -61,7 +64,7 @@ export async function computeHistogram(
     onMarker: () => onMarker(topic),
   }
   const key = JSON.stringify([request, topic.topicId, log.starts, log.endOffsets, [...missing]])
-  return await cache(key, () => countBuckets(client, request, log, missing))
+  return await cache(key, () => countBuckets(new BatchCache(client).wrap(), request, log, missing))
 }
 
 /** `missing` has what could not be read until now, and `lookUp` adds to it. */
@@ -75,7 +78,9 @@ async function countBuckets(
   const parts = partitions
     .map((partition, at) => ({ partition, start: starts[at] ?? 0, end: endOffsets[at] ?? 0 }))
     .filter(({ start, end }) => start < end)
-  const checked = await sampleTimestamps(client, request.topic, parts, { samples: samples.toCheck, signal })
+  let isOverBudget = false
+  const sampling = { signal, onError: (error: unknown) => void (isOverBudget ||= error instanceof BudgetExhausted) }
+  const checked = await sampleTimestamps(client, request.topic, parts, { ...sampling, samples: samples.toCheck })
   const range = await timeRange(client, request, { ...log, sampled: [...checked.values()].flat(), nowMs: Date.now() })
   if (range === undefined || 'reason' in range)
     return { fromMs: 0, toMs: 0, bucketMs: 0, counts: [], total: 0, missing: [...missing], ...range }
@@ -84,7 +89,7 @@ async function countBuckets(
   const { fromMs, bucketMs, count: bucketCount } = buckets
   const unordered = parts.filter(({ partition }) => !areTimestampsAscending(checked.get(partition) ?? [], 2 * bucketMs))
   const isLookedUp = partitions.map(partition => unordered.every(it => it.partition !== partition))
-  const drawn = await sampleTimestamps(client, request.topic, unordered, { samples: samples.toDraw, signal })
+  const drawn = await sampleTimestamps(client, request.topic, unordered, { ...sampling, samples: samples.toDraw })
   const edges = await Promise.all(
     Array.from({ length: bucketCount + 1 }, async (_, index) => {
       const responses = await lookUp({ timestampMs: fromMs + index * bucketMs })
@@ -107,6 +112,7 @@ async function countBuckets(
     total,
     missing: [...missing],
     ...(unordered.length === 0 ? {} : { isEstimate: true }),
+    ...(isOverBudget ? { isOverBudget } : {}),
     ...(request.withOffsets ? { offsets } : {}),
   }
 }
@@ -198,14 +204,31 @@ async function timeRange(
     const options = { partition, source, bounds, include: ({ damage }: LogRecord) => damage === undefined }
     return { first: forwardCursor(options, start, 1), last: backwardCursor(options, end, 1) }
   })
-  const timeOf = async (cursor: PartitionCursor) => {
-    const record = await firstOf(cursor, { bytesMax: readBytes, signal: edges.signal })
-    if (record !== undefined && record.control !== null) edges.onMarker()
-    return record?.timestampMs
+  const readTimes = (some: readonly PartitionCursor[], fallback: OffsetSpec) => {
+    const lookUpTimes = once(() => findTimestamps(client, request.topic, edges, fallback))
+    return Promise.all(
+      some.map(async cursor => {
+        try {
+          const record = await firstOf(cursor, { bytesMax: readBytes, signal: edges.signal })
+          if (record !== undefined && record.control !== null) edges.onMarker()
+          return record?.timestampMs
+        } catch (error) {
+          if (!(error instanceof BudgetExhausted)) throw error
+          // Brokers before Kafka 3.0 cannot look up the maximum timestamp.
+          return (await lookUpTimes()).get(cursor.partition) ?? (fallback === 'maxTimestamp' ? edges.nowMs : undefined)
+        }
+      }),
+    )
   }
   const [firsts, lasts] = await Promise.all([
-    Promise.all(cursors.map(({ first }) => timeOf(first))),
-    Promise.all(cursors.map(({ last }) => timeOf(last))),
+    readTimes(
+      cursors.map(it => it.first),
+      { timestampMs: 0 },
+    ),
+    readTimes(
+      cursors.map(it => it.last),
+      'maxTimestamp',
+    ),
   ])
   // If a partition starts with invalid timestamps, a lookup by timestamp finds the first valid one.
   const found = firsts.every(isDate) ? [] : await edges.lookUp({ timestampMs: earliestDateMs })
@@ -222,6 +245,14 @@ async function timeRange(
     toMs: toMs ?? Math.max(from + 1, range.toMs),
     hasOtherTimes: fromMs === null && toMs === null && range.hasOtherTimes,
   }
+}
+
+/** Finds a timestamp in each partition without fetching records. */
+async function findTimestamps(client: KafkaClient, topic: string, { partitions, signal }: EdgeOffsets, at: OffsetSpec) {
+  const positions = partitions.map(partition => ({ topic, partition, at }))
+  const found = await listOffsets(client, positions, { signal, timeoutMs: 5_000 }).catch(() => [])
+  signal.throwIfAborted()
+  return new Map(found.filter(it => it.timestampMs >= 0).map(it => [it.partition, it.timestampMs]))
 }
 
 /** Timestamps of the first and last record of each partition (undefined if not read), and of records that were found by time. */

@@ -32,6 +32,7 @@ import {
 } from './dead-letter-records.ts'
 import { countOffsets, readRange } from '../../records/search/record-selection.ts'
 import { rootCause } from '../../contract/text/stack-trace.ts'
+import { BudgetExhausted } from '../../records/reading/background-reads.ts'
 
 const probeLimits = { partitions: 3, offsets: 10, bytesMax: 16_384 }
 
@@ -42,7 +43,12 @@ export async function probeDeadLetters(source: TopicReader): Promise<OutputOf<'d
   for (const { partition, fromOffset, toOffset } of filled.slice(0, probeLimits.partitions)) {
     const offset = Math.max(fromOffset, toOffset - probeLimits.offsets)
     const request = { topic, partition, offset, bytesMax: probeLimits.bytesMax, signal, isolation: 'read_committed' } as const
-    for (const records of recordsIn(client, (await readPartition(client, request)).batches, offset))
+    const { batches } = await readPartition(client, request).catch((error: unknown) => {
+      // One partition is enough to judge by.
+      if (error instanceof BudgetExhausted && partition !== filled[0]?.partition) return { batches: [] }
+      throw error
+    })
+    for (const records of recordsIn(client, batches, offset))
       if (records.some(({ headers }) => parseDeadLetter(headers) !== undefined)) return 'letters'
   }
   return filled.length === 0 ? 'empty' : 'others'

@@ -166,7 +166,13 @@ function AllOptions({
         <ColourChoice value={draft.colour} onChange={colour => change({ colour })} />
       </div>
       {isReachable && <Checkbox label={words.readOnly} checked={draft.readOnly} onChange={readOnly => change({ readOnly })} />}
-      {isReachable && <Checkbox label={words.backgroundLagHistory} checked={draft.backgroundLagHistory} onChange={backgroundLagHistory => change({ backgroundLagHistory })} />}
+      {isReachable && (
+        <Checkbox
+          label={words.backgroundLagHistory}
+          checked={draft.backgroundLagHistory}
+          onChange={backgroundLagHistory => change({ backgroundLagHistory })}
+        />
+      )}
       {isReachable && <TunnelFields {...fields} />}
       {isReachable && <SecurityFields {...fields} />}
       {hasServices && <Services {...fields} />}

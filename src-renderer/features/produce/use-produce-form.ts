@@ -23,18 +23,16 @@ export function useProduceForm(connection: string, topic: string) {
   const [isShown, setShown] = useState(false)
   const wantsNewest = useRef(true)
   useEffect(() => {
-    let isUnmounted = false
+    const abort = new AbortController()
     const begin = async () => {
-      const newest = await newestRecord(connection, topic).catch(() => undefined)
-      if (isUnmounted || !wantsNewest.current) return
+      const newest = await newestRecord(connection, topic, abort.signal).catch(() => undefined)
+      if (abort.signal.aborted || !wantsNewest.current) return
       const first = newest === undefined ? emptyProduceForm : formFromRecord(newest)
       setStart(first)
       setForm(before => (before === emptyProduceForm ? first : before))
     }
     void begin()
-    return () => {
-      isUnmounted = true
-    }
+    return () => abort.abort()
   }, [connection, topic])
 
   const isUntouched = form === emptyProduceForm || form === start
@@ -59,18 +57,20 @@ export function useProduceForm(connection: string, topic: string) {
 const bytesMax = 65_536
 
 /** The draft of the newest record of the topic, or undefined if there is none to read. */
-async function newestRecord(connection: string, topic: string): Promise<ProduceDraft | undefined> {
-  const { firstPage, session } = await bridge.call('records.open', {
+async function newestRecord(connection: string, topic: string, signal: AbortSignal): Promise<ProduceDraft | undefined> {
+  const request = {
     connection,
     topic,
     partitions: null,
     start: { kind: 'newest' },
     isolation: 'read-committed',
     firstRows: 20,
-  })
+  } as const
+  const { firstPage, session } = await bridge.call('records.open', { ...request, inBackground: true }, signal)
   void bridge.call('records.close', { session }).catch(() => undefined)
   const row = firstPage?.rows.findLast(one => one.damage === undefined && one.value !== null && one.sizeBytes <= bytesMax)
   if (row === undefined) return undefined
   const record = { connection, topic, partition: row.partition, offset: row.offset }
-  return await loadDraft(record, await bridge.call('records.detail', record), { key: 'auto', value: 'auto' })
+  const detail = await bridge.call('records.detail', { ...record, inBackground: true }, signal)
+  return await loadDraft(record, detail, { key: 'auto', value: 'auto' })
 }

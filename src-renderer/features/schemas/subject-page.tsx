@@ -169,9 +169,10 @@ function useOutline(input: InputOf<'registry.outlines'>, keepsPrevious: boolean)
 /** Loads the versions that the newest records of the subject's topic use. */
 function useUses(connection: string, subject: string) {
   const topic = useSubjectTopic(connection, subject)?.topic
-  const request = topic === undefined ? null : { connection, subject, topics: [topic] }
+  const request = topic === undefined ? null : { connection, subject, topics: [topic], inBackground: true }
   const { data, asOfMs } = useCall('registry.uses', request, { refreshMs })
-  return { topic, uses: data?.uses, asOfMs }
+  // The newest record may be in a partition that was not read.
+  return { topic, uses: data?.missing.length === 0 ? data.uses : undefined, asOfMs }
 }
 
 interface VersionViewProps extends Pick<SubjectDetail, 'versions'> {

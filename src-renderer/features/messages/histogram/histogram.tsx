@@ -71,6 +71,11 @@ function Histogram(props: HistogramProps) {
         <span className={styles.step}>{stepText(data.bucketMs)}</span>
       </div>
       <Bars axis={data} buckets={buckets} inView={inView} chosen={props.chosen} onChoose={props.onChoose} />
+      {data.isOverBudget === true && (
+        <span className={styles.note} title={words.overBudget}>
+          {words.approximate}
+        </span>
+      )}
     </div>
   )
 }

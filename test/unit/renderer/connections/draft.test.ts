@@ -90,6 +90,7 @@ describe('the connection form', () => {
     expect(connectionToTest.parse(buildTestInput(secure, 'x'))).toMatchObject({ connection: 'x', secrets: { password: 'p' } })
     expect(changedConnection.parse(buildUpdateInput(createConnectionDraft(view), view))).toEqual({
       connection: 'x',
+      backgroundLagHistory: false,
       glue: null,
       route: null,
       name: 'staging',
