@@ -1,7 +1,7 @@
 import { noMetadata } from '../../broker-core/client/metadata/cluster-metadata.ts'
-import type { Failure } from '../contract/failure.ts'
 import type { ClusterEvent, RateSample } from '../contract/views/cluster.ts'
 import type { LagItem } from '../contract/views/groups.ts'
+import { unknownLag } from '../contract/lag.ts'
 import { feed, watched, type Feed, type Watched } from '../base/watch.ts'
 import { createEndOffsets, type EndOffsets } from './end-offsets.ts'
 import type { GroupLagTracker } from './group-lag.ts'
@@ -24,6 +24,7 @@ const emptySample: ClusterSample = {
   controllerId: -1,
   groups: [],
   groupsFailure: null,
+  lag: unknownLag,
   recordsInPerSecond: null,
 }
 
@@ -87,7 +88,7 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     memberCount: group => state.rebalances.memberCount(group),
     description: state.rebalances.description,
     describeSoon: state.rebalances.describeSoon,
-    end: (topic, partition) => ends.end({ topic, partition }),
+    end: ends.lastKnownEnd,
     topicRate: topic => ends.topicRate(topic),
     topicRates: () => ends.topicRates(),
     ignoreGrowth: ends.ignoreGrowth,
@@ -138,18 +139,15 @@ interface LagSource {
 async function* lagItems(source: LagSource): AsyncGenerator<LagItem, void> {
   let partitions: unknown
   let lastMs = -1
-  let failure: Failure | null = null
-  for await (const sample of source.now.read(source.signal)) {
-    if (sample.failure !== null && sample.failure !== failure)
-      yield { kind: 'failure', failure: sample.failure, atMs: sample.asOfMs }
-    failure = sample.failure
+  for await (const { failure, asOfMs } of source.now.read(source.signal)) {
     const history = source.tracker()?.history
     const newest = history?.samples.at(-1)
-    if (history === undefined || newest === undefined || newest.atMs === lastMs) continue
-    lastMs = newest.atMs
-    if (history.partitions === partitions) yield { kind: 'sample', sample: newest }
-    else yield { kind: 'history', history }
-    partitions = history.partitions
+    if (history !== undefined && newest !== undefined && newest.atMs !== lastMs) {
+      yield history.partitions === partitions ? { kind: 'sample', sample: newest } : { kind: 'history', history }
+      lastMs = newest.atMs
+      partitions = history.partitions
+    }
+    if (failure !== null) yield { kind: 'failure', failure, atMs: asOfMs }
   }
 }
 

@@ -46,6 +46,8 @@ export function createRateHistories(): RateHistories {
 const historiesMax = 5_000
 
 export interface EndOffsets extends Ends {
+  /** Unlike `end`, which only has the results of the last poll, this may be outdated. */
+  lastKnownEnd(topic: string, partition: number): number | undefined
   add(atMs: number, cluster: ClusterMetadata, reported: ReadonlyMap<string, number>, groups: readonly SampledGroup[]): void
   byBroker(): RateSample['brokers']
   topicRate(topic: string): number | null
@@ -143,8 +145,8 @@ export function createEndOffsets(): EndOffsets {
       topicRates.add(atMs, topicTrends)
     },
     partitionCount: topic => topics.get(topic)?.partitions.length ?? 0,
-    isCurrent: at => lastReported.has(keyOf(at.topic, at.partition)),
-    end: at => now.get(keyOf(at.topic, at.partition)),
+    end: at => lastReported.get(keyOf(at.topic, at.partition)),
+    lastKnownEnd: (topic, partition) => now.get(keyOf(topic, partition)),
     history: at => histories.get(keyOf(at.topic, at.partition)),
     topicRate: topic => (unreported.has(topic) ? null : (topicTrends.get(topic)?.trend.perSecond() ?? null)),
     topicRates: topicRates.now,

@@ -1,6 +1,7 @@
 import { groupedBy } from '../../broker-core/kafka/base/grouped-by.ts'
 import { type TopicPartition, comparePartitions } from '../../broker-core/kafka/model/ids.ts'
 import type { LagHistory, LagSample, PastEnd } from '../contract/views/groups.ts'
+import { type Lag, knownRecords, secondsToCatchUp, sumLags, toLag, unknownLag } from '../contract/lag.ts'
 import type { OffsetHistory } from './offset-history.ts'
 import { type OffsetReset, createResetDetector, type ResetDetector } from './offset-resets.ts'
 import { keyOf, type Committed } from './probe.ts'
@@ -37,7 +38,7 @@ const gapAlwaysMs = 60_000
 
 export interface PartitionLag extends Committed {
   readonly endOffset: number | null
-  /** The number of unconsumed records that still exist. Never negative: see `recordsPastEnd`. */
+  /** The number of unconsumed records that still exist. Null if the end offset is unknown, or if the commit is past it. */
   readonly lag: number | null
   /** False if the lag consists of transaction markers. */
   readonly isBehind: boolean
@@ -52,8 +53,9 @@ export interface GroupLag {
   readonly partitions: readonly PartitionLag[]
   /** The other partitions of its topics, unless they are empty. Their lag is unknown. */
   readonly uncommitted: readonly TopicPartition[]
-  /** The sum of the known lags. */
-  readonly totalLag: number | null
+  readonly lag: Lag
+  /** True if the last poll could not read the group. `partitions` then has the last known committed offsets. */
+  readonly isMissed: boolean
   readonly lagMs: number | null
   readonly worst: PartitionLag | undefined
   readonly committedPerSecond: number | null
@@ -78,14 +80,15 @@ export interface GroupLagTracker {
    * history.
    */
   add(atMs: number, committed: readonly Committed[], ends: Ends): LagSample | undefined
+  /** Adds a sample in which the committed offsets could not be read. */
+  miss(atMs: number): void
 }
 
 export interface Ends {
+  /** Must have been read after the committed offsets. An older end offset would make the lag too small. */
   end(at: TopicPartition): number | undefined
   history(at: TopicPartition): OffsetHistory | undefined
   readonly partitionCount?: ((topic: string) => number) | undefined
-  /** False if the last poll did not return the partition, so that its end offset is stale. */
-  readonly isCurrent?: (at: TopicPartition) => boolean
   readonly unread?: Pick<UnreadRecords, 'startOffset' | 'timestampMs' | 'pastMarkers'>
 }
 
@@ -99,6 +102,11 @@ export function createGroupLagTracker(group: string, samplesMax: number): GroupL
   const resets = createResetDetector()
   /** The net distance by which resets have moved the offsets. It is excluded from the consume rate. */
   let moved = 0
+  const record = (atMs: number): LagSample => {
+    const sample = { ...sampleOf(atMs, now), ...gapBefore(atMs, samples) }
+    samples = [...samples.slice(-(samplesMax - 1)), sample]
+    return sample
+  }
   return {
     expectReset: resets.expect,
     get now() {
@@ -124,18 +132,24 @@ export function createGroupLagTracker(group: string, samplesMax: number): GroupL
       rates.appended.add(atMs, sum(lags.map(it => it.endOffset ?? it.offset)))
       if (reset !== null) rates.byTopic.clear()
       addByTopic(rates.byTopic, atMs, lags)
-      now = { ...lagNow(lags, rates), reset, uncommitted: findUncommitted(lags, ends) }
-      const sample = { ...sampleOf(atMs, now), ...gapBefore(atMs, samples) }
-      samples = [...samples.slice(-(samplesMax - 1)), sample]
+      now = { ...lagNow(lags, findUncommitted(lags, ends), rates), reset }
+      const sample = record(atMs)
       return isChanged ? undefined : sample
+    },
+    miss(atMs) {
+      now = { ...noLag, isMissed: true, partitions: now.partitions.map(it => partitionLag(atMs, it, noEnds)) }
+      record(atMs)
     },
   }
 }
 
+const noEnds: Ends = { end: () => undefined, history: () => undefined }
+
 const noLag: GroupLag = {
   partitions: [],
   uncommitted: [],
-  totalLag: null,
+  lag: unknownLag,
+  isMissed: false,
   lagMs: null,
   worst: undefined,
   committedPerSecond: null,
@@ -162,9 +176,8 @@ export function findUncommitted(
   })
 }
 
-/** A sum of 0 would claim that everything is consumed, so it is unknown if some partitions have no commit. Other sums are lower bounds. */
-export const knownLag = (sumOfKnown: number | null, uncommitted: number): number | null =>
-  sumOfKnown === 0 && uncommitted > 0 ? null : sumOfKnown
+export const sumGroupLag = (committed: readonly PartitionLag[], uncommitted: readonly TopicPartition[]): Lag =>
+  sumLags([...committed.map(it => toLag(it.lag)), ...uncommitted.map(() => unknownLag)])
 
 function gapBefore(atMs: number, samples: readonly LagSample[]): Pick<LagSample, 'gapSinceMs'> {
   const last = samples.at(-1)
@@ -202,7 +215,8 @@ function partitionLag(atMs: number, committed: Committed, ends: Ends): Partition
   const endOffset = ends.end(committed) ?? null
   const distanceToEnd = endOffset === null ? null : endOffset - committed.offset
   const next = Math.max(committed.offset, ends.unread?.startOffset(committed) ?? 0)
-  const lag = endOffset === null ? null : Math.max(0, Math.min(endOffset - next, committed.shareLag ?? Number.POSITIVE_INFINITY))
+  const isKnown = endOffset !== null && endOffset >= committed.offset
+  const lag = isKnown ? Math.max(0, Math.min(endOffset - next, committed.shareLag ?? Number.POSITIVE_INFINITY)) : null
   const firstRecord = ends.unread?.pastMarkers(committed, next) ?? next
   const isBehind = lag !== null && lag > 0 && firstRecord < (endOffset ?? 0)
   const writtenAtMs = isBehind ? ends.unread?.timestampMs(committed, next) : undefined
@@ -213,8 +227,7 @@ function partitionLag(atMs: number, committed: Committed, ends: Ends): Partition
     lag,
     isBehind,
     lagMs: lag !== null && !isBehind ? 0 : appendedAtMs === undefined ? null : Math.max(0, atMs - appendedAtMs),
-    // Commits may be newer than a stale end offset.
-    recordsPastEnd: distanceToEnd === null || ends.isCurrent?.(committed) === false ? 0 : Math.max(0, -distanceToEnd),
+    recordsPastEnd: distanceToEnd === null ? 0 : Math.max(0, -distanceToEnd),
     removed: distanceToEnd === null ? 0 : Math.max(0, Math.min(next, committed.offset + distanceToEnd) - committed.offset),
   }
 }
@@ -232,23 +245,25 @@ export function pastEndOf(partitions: readonly (TopicPartition & { readonly reco
   return { topic, partition, records, partitionCount: past.length }
 }
 
-function lagNow(lags: readonly PartitionLag[], rates: Rates): Omit<GroupLag, 'reset' | 'uncommitted'> {
+function lagNow(lags: readonly PartitionLag[], uncommitted: readonly TopicPartition[], rates: Rates): Omit<GroupLag, 'reset'> {
   const known = lags.filter(it => it.lag !== null)
   const committedPerSecond = rates.committed.perSecond()
-  const appendedPerSecond = rates.appended.perSecond()
-  const totalLag = known.length === 0 ? null : sum(known.map(it => it.lag ?? 0))
+  const appendedPerSecond = lags.some(it => it.endOffset === null) ? null : rates.appended.perSecond()
+  const lag = sumGroupLag(lags, uncommitted)
   const growthPerSecond =
     committedPerSecond === null || appendedPerSecond === null ? null : appendedPerSecond - committedPerSecond
   return {
     partitions: lags,
-    totalLag,
-    lagMs: lagMsOf(known),
+    uncommitted,
+    lag,
+    isMissed: false,
+    lagMs: lag.kind === 'unknown' ? null : lagMsOf(known),
     worst: known.reduce<PartitionLag | undefined>((worst, it) => ((it.lag ?? 0) > (worst?.lag ?? -1) ? it : worst), undefined),
     committedPerSecond,
     committedByTopic: ratesByTopic(rates.byTopic),
     appendedPerSecond,
     growthPerSecond,
-    secondsToCatchUp: secondsToCatchUp(totalLag, growthPerSecond),
+    secondsToCatchUp: secondsToCatchUp(lag, growthPerSecond),
     pastEnd: pastEndOf(lags),
     removed: sum(lags.map(it => it.removed)),
   }
@@ -260,15 +275,10 @@ function lagMsOf(known: readonly PartitionLag[]): number | null {
   return Math.max(...known.map(it => it.lagMs ?? 0))
 }
 
-export function secondsToCatchUp(totalLag: number | null, growthPerSecond: number | null): number | null {
-  if (totalLag === 0) return 0
-  if (totalLag === null || growthPerSecond === null || growthPerSecond >= -0.01) return null
-  return totalLag / -growthPerSecond
-}
-
 const sampleOf = (atMs: number, now: GroupLag): LagSample => ({
   atMs,
-  totalLag: now.totalLag ?? 0,
+  lag: now.lag,
+  totalLag: knownRecords(now.lag),
   lagMs: now.lagMs,
   committedPerSecond: now.committedPerSecond,
   appendedPerSecond: now.appendedPerSecond,

@@ -1,20 +1,41 @@
 import type { GroupLagLine } from '../contract/views/groups.ts'
+import type { TimelineLag } from '../contract/views/timeline.ts'
+import { type Lag, isCaughtUp, knownRecords, sumLags, toLag, unknownLag } from '../contract/lag.ts'
 
 /** A group that had lag and has no sample for this long no longer exists, or its offsets could not be read. */
 const staleMs = 120_000
 
-export interface TotalLag {
-  readonly atMs: number
-  readonly totalLag: number
+export type TotalLag = TimelineLag['samples'][number]
+
+/** Matches the start of a stored sample. A long period has a million samples, and JSON.parse takes five times as long. */
+const sampleLine = /^\{"t":(\d+),"g":("(?:[^"\\]|\\.)*"),"l":\[([^\]]*)\],"a":(null|[\d.e+]+)(?:,"u":(\d+))?(,"m":)?/
+const totalLine = /^\{"t":(\d+),"total":\{"kind":"(exact|at-least|unknown)"(?:,"records":(\d+))?\}/
+
+/** The lag of a stored sample. `hasUncommitted` is true if the group had more partitions, without a committed offset. */
+export const sumStoredLags = (lags: readonly (number | null)[], hasUncommitted: boolean): Lag =>
+  sumLags([...lags.map(toLag), ...(hasUncommitted ? [unknownLag] : [])])
+
+/** Returns undefined for other lines of the lag history. The group's name is still encoded as JSON. */
+export function parseSampleLine(line: string): (Sample & { readonly groupJson: string }) | undefined {
+  const [, time, groupJson, listed = '', age, gap, uncommitted] = sampleLine.exec(line) ?? []
+  if (groupJson === undefined) return undefined
+  const lags = listed.split(',').map(it => (it === 'null' ? null : Number(it)))
+  return {
+    groupJson,
+    atMs: Number(time),
+    lag: sumStoredLags(lags, uncommitted !== undefined),
+    lagMs: age === 'null' ? null : Number(age),
+    gapSinceMs: gap === undefined ? undefined : Number(gap),
+  }
 }
 
-/**
- * The beginning of a sample: its time, its group as JSON, and the lag of each partition. There can be a million of them, and this
- * takes a fifth of the time of parsing the whole line.
- */
-const sampleLinePrefix = /^\{"t":(\d+),"g":("(?:[^"\\]|\\.)*"),"l":\[([^\]]*)\]/
+/** Orders lags by size, with unknown ones first. */
+const sizeOf = (lag: Lag): number => knownRecords(lag) ?? -1
 
-/** Adds up the lag of several groups over time. Samples must be added in chronological order. */
+/**
+ * Collects the sampler's totals over time. For the history of earlier releases, which stored none, it adds up the groups. Lines must be
+ * added in chronological order.
+ */
 export function createTotalLagCollector({
   fromMs,
   toMs,
@@ -24,38 +45,43 @@ export function createTotalLagCollector({
   readonly toMs: number
   readonly max: number
 }): {
-  /** Adds a line of the lag history. Ignores lines that are not samples and, unless `only` is null, all other groups. */
+  /** Adds a line of the lag history. Ignores lines that have no lag and, unless `only` is null, all other groups. */
   addLine(line: string, only: string | null): void
   samples(): TotalLag[]
 } {
   const stepMs = Math.max(1, (toMs - fromMs) / max)
-  const groups = new Map<string, { readonly atMs: number; readonly lag: number }>()
+  const groups = new Map<string, { readonly atMs: number; readonly lag: Lag }>()
   const highest = new Map<number, TotalLag>()
   let atMs = Number.NEGATIVE_INFINITY
+  let stored: Lag | undefined
 
   /** All groups are sampled at the same times, so the sum is known when the next time comes. */
   function sumUp(): void {
     if (atMs < fromMs || atMs > toMs) return
-    let sum = 0
-    for (const [group, last] of groups)
-      if (last.lag > 0 && atMs - last.atMs > staleMs) groups.delete(group)
-      else sum += last.lag
+    for (const [group, last] of groups) if (!isCaughtUp(last.lag) && atMs - last.atMs > staleMs) groups.delete(group)
+    const lag = stored ?? sumLags([...groups.values()].map(it => it.lag))
     const step = Math.min(max - 1, Math.floor((atMs - fromMs) / stepMs))
-    if (sum >= (highest.get(step)?.totalLag ?? 0)) highest.set(step, { atMs, totalLag: sum })
+    if (sizeOf(lag) >= sizeOf(highest.get(step)?.lag ?? unknownLag)) highest.set(step, { atMs, lag, totalLag: knownRecords(lag) })
+  }
+
+  function advanceTo(nextMs: number): void {
+    if (nextMs === atMs) return
+    sumUp()
+    atMs = nextMs
+    stored = undefined
   }
 
   return {
     addLine(line, only) {
-      const [, time, group, lags] = sampleLinePrefix.exec(line) ?? []
-      if (time === undefined || group === undefined || lags === undefined) return
-      if (only !== null && group !== JSON.stringify(only)) return
-      const sampledAtMs = Number(time)
-      if (sampledAtMs !== atMs) sumUp()
-      atMs = sampledAtMs
-      let lag = 0
-      // Partitions without committed offsets are null.
-      for (const one of lags.split(',')) lag += Number.parseInt(one, 10) || 0
-      groups.set(group, { atMs, lag })
+      const sample = parseSampleLine(line)
+      if (sample !== undefined && (only === null || sample.groupJson === JSON.stringify(only))) {
+        advanceTo(sample.atMs)
+        groups.set(sample.groupJson, sample)
+      }
+      const [, time, kind, records] = (only === null && totalLine.exec(line)) || []
+      if (time === undefined) return
+      advanceTo(Number(time))
+      stored = kind === 'exact' || kind === 'at-least' ? { kind, records: Number(records) } : unknownLag
     },
     samples() {
       sumUp()
@@ -78,17 +104,15 @@ interface Period {
 
 interface Sample {
   readonly atMs: number
-  readonly lag: number
+  readonly lag: Lag
   readonly lagMs: number | null
   readonly gapSinceMs?: number | undefined
 }
 
-type Point = Omit<Sample, 'lag'> & { readonly lag: number | null }
-
 /** Collects the lag of several groups over time, keeping the maximum of each interval. A group's samples must be added in order. */
 export function createLagCollector({ fromMs, toMs, max }: Period) {
   const stepMs = Math.max(1, (toMs - fromMs) / max)
-  const lines = new Map<string, { last: Sample; points: Point[] }>()
+  const lines = new Map<string, { last: Sample; points: Sample[] }>()
   let restartMs = Number.NEGATIVE_INFINITY
   return {
     /** Marks a restart: the app was not running between the samples before and after this call. */
@@ -103,18 +127,19 @@ export function createLagCollector({ fromMs, toMs, max }: Period) {
       if (line.last !== sample) line.points.push(...pointsBetween(line.last, sample, restartMs))
       const before = line.points.at(-1)
       const isSameStep = before !== undefined && Math.floor(before.atMs / stepMs) === Math.floor(atMs / stepMs)
-      if (!isSameStep || before.lag === null) line.points.push(sample)
-      else if (sample.lag > before.lag) line.points.splice(-1, 1, sample)
+      const isGapEdge = (before?.lag.kind === 'unknown') !== (sample.lag.kind === 'unknown')
+      if (!isSameStep || isGapEdge) line.points.push(sample)
+      else if (sizeOf(sample.lag) > sizeOf(before.lag)) line.points.splice(-1, 1, sample)
       line.last = sample
     },
     /** The groups with the highest lag first, at most `groupsMax`. */
     lines(groupsMax: number): GroupLagLine[] {
       const all = [...lines].map(([group, { last, points }]) => {
         const inside = withStart(points, fromMs)
-        const isStill = last.lag === 0 && last.atMs < toMs
-        return { group, points: isStill ? [...inside, { atMs: toMs, lag: 0, lagMs: 0 }] : inside }
+        const isStill = isCaughtUp(last.lag) && last.atMs < toMs
+        return { group, points: isStill ? [...inside, { atMs: toMs, lag: last.lag, lagMs: 0 }] : inside }
       })
-      const greatest = (points: readonly Point[]) => points.reduce((most, { lag }) => Math.max(most, lag ?? 0), 0)
+      const greatest = (points: readonly Sample[]) => points.reduce((most, { lag }) => Math.max(most, sizeOf(lag)), 0)
       return all
         .map(line => ({ ...line, most: greatest(line.points) }))
         .sort((a, b) => b.most - a.most || (a.group < b.group ? -1 : 1))
@@ -122,7 +147,8 @@ export function createLagCollector({ fromMs, toMs, max }: Period) {
         .map(({ group, points }) => ({
           group,
           atMs: points.map(it => it.atMs),
-          lags: points.map(it => it.lag),
+          lags: points.map(it => knownRecords(it.lag)),
+          lowerBounds: points.flatMap((it, index) => (it.lag.kind === 'at-least' ? [index] : [])),
           ages: points.map(it => it.lagMs),
         }))
     },
@@ -130,17 +156,17 @@ export function createLagCollector({ fromMs, toMs, max }: Period) {
 }
 
 /** Fills in the zeros that were not stored, and a gap if the group was not being sampled. */
-function pointsBetween(last: Sample, next: Sample, restartMs: number): Point[] {
-  const zeroAt = (atMs: number): Point[] => (last.lag === 0 && atMs > last.atMs ? [{ atMs, lag: 0, lagMs: 0 }] : [])
+function pointsBetween(last: Sample, next: Sample, restartMs: number): Sample[] {
+  const zeroAt = (atMs: number): Sample[] => (isCaughtUp(last.lag) && atMs > last.atMs ? [{ atMs, lag: last.lag, lagMs: 0 }] : [])
   const stepMs = next.atMs - last.atMs
-  const isUnwatched = restartMs > last.atMs || (last.lag > 0 && stepMs > unwatchedMs)
+  const isUnwatched = restartMs > last.atMs || (!isCaughtUp(last.lag) && stepMs > unwatchedMs)
   const gapSinceMs = isUnwatched ? last.atMs : next.gapSinceMs
-  if (gapSinceMs !== undefined) return [...zeroAt(gapSinceMs), { atMs: gapSinceMs + 1, lag: null, lagMs: null }]
+  if (gapSinceMs !== undefined) return [...zeroAt(gapSinceMs), { atMs: gapSinceMs + 1, lag: unknownLag, lagMs: null }]
   return stepMs > 2 * storedEveryMs ? zeroAt(next.atMs - storedEveryMs) : []
 }
 
 /** The points of the period, and the last one before it, so that the line starts at the left edge. */
-function withStart(points: readonly Point[], fromMs: number): readonly Point[] {
+function withStart(points: readonly Sample[], fromMs: number): readonly Sample[] {
   const first = points.findIndex(({ atMs }) => atMs >= fromMs)
   return first === -1 ? points.slice(-1) : points.slice(Math.max(0, first - 1))
 }

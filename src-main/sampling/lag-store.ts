@@ -5,10 +5,11 @@ import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import { tryParseJson } from '../contract/text/try-parse-json.ts'
 import type { GroupLagLine, LagHistory, LagSample, Stall } from '../contract/views/groups.ts'
 import type { GroupLagTracker } from './group-lag.ts'
-import { createLagCollector, createTotalLagCollector, type TotalLag } from './lag-series.ts'
+import { createLagCollector, createTotalLagCollector, parseSampleLine, sumStoredLags, type TotalLag } from './lag-series.ts'
 import { createStallTracker } from './stall-tracker.ts'
 import { keyOf } from './probe.ts'
 import { dayMs } from '../contract/time-units.ts'
+import { type Lag, isCaughtUp, knownRecords, unknownLag } from '../contract/lag.ts'
 
 const writeIntervalMs = 15_000
 const daysKept = 14
@@ -22,6 +23,7 @@ function createLagWriter(folder: string, reportProblem: (problem: string) => voi
   let lastMs = Number.NEGATIVE_INFINITY
   let day = ''
   let isBroken = false
+  let totalWritten = JSON.stringify(unknownLag)
   const partitionsWritten = new Map<string, string>()
   const withoutLag = new Set<string>()
   const append = (atMs: number, text: string) => {
@@ -53,16 +55,15 @@ function createLagWriter(folder: string, reportProblem: (problem: string) => voi
       )
       append(atMs, `${lines.join('\n')}\n`)
     },
-    add(atMs: number, groups: ReadonlyMap<string, GroupLagTracker>) {
+    add(atMs: number, groups: ReadonlyMap<string, GroupLagTracker>, total: Lag) {
       if (atMs - lastMs < writeIntervalMs && ![...groups.values()].some(it => endsGap(it, atMs))) return
       lastMs = atMs
       beginDay(atMs)
       if (sizeOf(join(folder, `${day}.jsonl`)) > sizeLimitAt(atMs)) return
       let text = ''
-      // A group whose offsets could not be read has only an old sample.
-      for (const [group, lagTracker] of groups)
-        if (lagTracker.history.samples.at(-1)?.atMs === atMs)
-          text += groupLines(group, lagTracker, { partitionsWritten, withoutLag })
+      for (const [group, lagTracker] of groups) text += groupLines(group, lagTracker, { partitionsWritten, withoutLag })
+      if (text !== '' || JSON.stringify(total) !== totalWritten) text += `${JSON.stringify({ t: atMs, total })}\n`
+      totalWritten = JSON.stringify(total)
       if (text !== '') append(atMs, text)
     },
   }
@@ -86,7 +87,7 @@ function groupLines(group: string, lagTracker: GroupLagTracker, written: Written
   const { partitions, samples } = lagTracker.history
   const sample = samples.at(-1)
   if (sample === undefined || partitions.length === 0) return ''
-  const hasNoLag = sample.totalLag === 0
+  const hasNoLag = isCaughtUp(sample.lag)
   if (hasNoLag && written.withoutLag.has(group) && sample.gapSinceMs === undefined) return ''
   if (hasNoLag) written.withoutLag.add(group)
   else written.withoutLag.delete(group)
@@ -94,7 +95,8 @@ function groupLines(group: string, lagTracker: GroupLagTracker, written: Written
   const head = written.partitionsWritten.get(group) === partitionList ? '' : `${partitionList}\n`
   written.partitionsWritten.set(group, partitionList)
   const { atMs, lags, lagMs, committedPerSecond, appendedPerSecond, gapSinceMs } = sample
-  return `${head}${JSON.stringify({ t: atMs, g: group, l: lags, a: rounded(lagMs), u: gapSinceMs, c: rounded(committedPerSecond), e: rounded(appendedPerSecond) })}\n`
+  const uncommitted = lagTracker.now.uncommitted.length || undefined
+  return `${head}${JSON.stringify({ t: atMs, g: group, l: lags, a: rounded(lagMs), u: gapSinceMs, m: uncommitted, c: rounded(committedPerSecond), e: rounded(appendedPerSecond) })}\n`
 }
 
 const rounded = (value: number | null): number | null => (value === null ? null : Math.round(value * 100) / 100)
@@ -130,11 +132,11 @@ const samplesMax = 2_000
  * Stores the lag history of one connection for 14 days, with one file of JSON lines per day and at most 8 MiB each. A line
  * contains one sample of one group. Its partitions are listed in a line of their own, at the start of each file and whenever they
  * change. While a group has no lag, only its first sample is written. Each stall has a line too, and the
- * first sample after a gap is always written.
+ * first sample after a gap is always written. The samples of one poll are followed by a line with the total.
  */
 export interface LagStore {
   /** Called with every sample, but writes only every 15 s. */
-  add(atMs: number, groups: ReadonlyMap<string, GroupLagTracker>): void
+  add(atMs: number, groups: ReadonlyMap<string, GroupLagTracker>, total: Lag): void
   read(group: string, fromMs: number, toMs: number): Promise<LagHistory>
   /** The lag of one group or of all groups, downsampled to the maximum of each of at most `max` intervals. */
   total(group: string | null, period: Range & { readonly max: number }): Promise<TotalLag[]>
@@ -160,6 +162,7 @@ const line = z.union([
     c: z.number().nullable(),
     e: z.number().nullable(),
     u: z.number().optional(),
+    m: z.number().optional(),
   }),
 ])
 
@@ -168,8 +171,8 @@ export function openLagStore(folder: string, nowMs: () => number, reportProblem:
   const tracker = createStallTracker()
   writer.start(nowMs())
   return {
-    add(atMs, groups) {
-      writer.add(atMs, groups)
+    add(atMs, groups, total) {
+      writer.add(atMs, groups, total)
       writer.addStalls(atMs, tracker.add(groups))
     },
     currentWaits: tracker.now,
@@ -177,13 +180,9 @@ export function openLagStore(folder: string, nowMs: () => number, reportProblem:
       const collected = createLagCollector(period)
       for await (const lines of linesOf(folder, period))
         for (const text of lines) {
-          const [, time, group, lags, age, gap] = sampleLine.exec(text) ?? []
           if (text.startsWith(startPrefix)) collected.restart(Number.parseInt(text.slice(startPrefix.length), 10))
-          if (group === undefined) continue
-          const lag = (lags ?? '').split(',').reduce((sum, one) => sum + (Number.parseInt(one, 10) || 0), 0)
-          const lagMs = age === 'null' ? null : Number(age)
-          const gapSinceMs = gap === undefined ? undefined : Number(gap)
-          collected.add(JSON.parse(group) as string, { atMs: Number(time), lag, lagMs, gapSinceMs })
+          const sample = parseSampleLine(text)
+          if (sample !== undefined) collected.add(JSON.parse(sample.groupJson) as string, sample)
         }
       return collected.lines(groupsMax)
     },
@@ -210,8 +209,6 @@ export function openLagStore(folder: string, nowMs: () => number, reportProblem:
 }
 
 const startPrefix = '{"start":'
-/** Matches the time, group, lags, age and gap of a sample. A long period has a million samples, and JSON.parse takes five times as long. */
-const sampleLine = /^\{"t":(\d+),"g":("(?:[^"\\]|\\.)*"),"l":\[([^\]]*)\],"a":(null|[\d.e+]+)(?:,"u":(\d+))?/
 
 function parseStall(text: string): Stall | undefined {
   const parsed = stallLine.safeParse(tryParseJson(text))
@@ -264,13 +261,14 @@ function historyReader(group: string, range: Range) {
         for (const [topic, partition] of parsed.p) partitionList.set(keyOf(topic, partition), { topic, partition })
       } else if (parsed.t >= range.fromMs && parsed.t <= range.toMs) {
         const lags = new Map(keys.map((key, index) => [key, parsed.l[index] ?? null]))
-        const totalLag = parsed.l.reduce<number>((sum, lag) => sum + (lag ?? 0), 0)
+        const lag = sumStoredLags(parsed.l, parsed.m !== undefined)
         const gap = parsed.u === undefined ? {} : { gapSinceMs: parsed.u }
         samples.push({
           sample: {
             ...gap,
             atMs: parsed.t,
-            totalLag,
+            lag,
+            totalLag: knownRecords(lag),
             lagMs: parsed.a,
             committedPerSecond: parsed.c,
             appendedPerSecond: parsed.e,
@@ -282,8 +280,11 @@ function historyReader(group: string, range: Range) {
     history(): LagHistory {
       const order = [...partitionList.keys()].sort()
       const step = Math.max(1, Math.ceil(samples.length / samplesMax))
+      const isUnknown = (index: number) => samples[index]?.sample.lag.kind === 'unknown'
+      const isGapEdge = (index: number) => isUnknown(index) !== isUnknown(index + 1)
       const kept = samples.filter(
-        ({ sample }, index) => index % step === 0 || sample.gapSinceMs !== undefined || index === samples.length - 1,
+        ({ sample }, index) =>
+          index % step === 0 || sample.gapSinceMs !== undefined || isGapEdge(index) || index === samples.length - 1,
       )
       return {
         group,

@@ -4,12 +4,14 @@ import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import type { Failure } from '../contract/failure.ts'
 import { liveHistoryMs } from '../contract/limits.ts'
 import type { ClusterEvent, RateSample } from '../contract/views/cluster.ts'
+import { type Lag, knownRecords, sumLags, unknownLag } from '../contract/lag.ts'
 import { toFailure } from '../base/failures.ts'
 import { mapConcurrently } from '../base/async.ts'
 import type { Feed, Watched } from '../base/watch.ts'
 import { diffCluster, clusterStopped } from './cluster-changes.ts'
 import type { EndOffsets } from './end-offsets.ts'
 import { createGroupLagTracker, type GroupLagTracker } from './group-lag.ts'
+import { findOfflineCoordinators } from './offline-coordinators.ts'
 import type { NoticedReset } from './offset-resets.ts'
 import type { Probe, SampledGroup, SampledGroups } from './probe.ts'
 import type { RebalanceTracker } from './rebalance-tracker.ts'
@@ -47,7 +49,7 @@ const lagNumbersMax = 2_000_000
 /** The latest sample of a cluster, taken at `asOfMs`. While that is 0, only `cluster` may be known. */
 export interface ClusterSample {
   readonly asOfMs: number
-  /** Why the last poll failed, or null. The other fields are from the last successful poll. */
+  /** Why the last poll failed, or null. The other fields, except `lag`, are from the last successful poll. */
   readonly failure: Failure | null
   readonly cluster: ClusterMetadata
   /** The leader of the metadata quorum, or -1 if it is not known. Without a quorum, the controller that the cluster metadata names. */
@@ -55,6 +57,8 @@ export interface ClusterSample {
   readonly groups: readonly SampledGroup[]
   /** Why `groups` are from an earlier poll, or null. */
   readonly groupsFailure: Failure | null
+  /** The total of all groups. */
+  readonly lag: Lag
   readonly recordsInPerSecond: number | null
 }
 
@@ -69,7 +73,7 @@ export interface SamplerOptions {
   readonly pause?: (ms: number, signal: AbortSignal) => Promise<void>
 }
 
-export type OnSample = (atMs: number, groups: ReadonlyMap<string, GroupLagTracker>) => void
+export type OnSample = (atMs: number, groups: ReadonlyMap<string, GroupLagTracker>, total: Lag) => void
 
 /** The state of one sampler. Only its polls change it. */
 export interface SamplerState {
@@ -96,12 +100,12 @@ export async function sampleOnce(
   { probe, nowMs, isStopped }: SamplerOptions,
   stop: AbortSignal,
 ): Promise<void> {
-  const { now, ends, rates } = state
+  const { now, ends } = state
   const signal = AbortSignal.any([stop, AbortSignal.timeout(roundTimeoutMs)])
   // Every request of the poll adds a listener. This disables Node's warning about a leak.
   setMaxListeners(0, signal)
   try {
-    const [cluster, sampled, controllerId] = await Promise.all([
+    const [cluster, listed, controllerId] = await Promise.all([
       probe.metadata(signal).then(cluster => {
         // The first poll is slow with thousands of topics, so publish their names early.
         if (now.value.asOfMs === 0 && now.value.failure === null) now.set({ ...now.value, cluster })
@@ -115,11 +119,13 @@ export async function sampleOnce(
     ])
     const reported = await probe.ends(partitionsOf(cluster), signal)
     const atMs = nowMs()
-    // Keep the previous values of the groups that could not be read in this poll.
+    const sampled = 'code' in listed ? listed : withOfflineCoordinators(listed, cluster)
+    // Keep listing the groups that could not be read in this poll.
     const kept = 'code' in sampled ? now.value.groups : groupsOfSilentBrokers(now.value.groups, sampled)
     const groups = 'code' in sampled ? kept : kept.length === 0 ? sampled.groups : [...sampled.groups, ...kept].sort(byGroup)
     ends.add(atMs, cluster, reported, groups)
-    if (!('code' in sampled)) {
+    if ('code' in sampled) updateLags(state, atMs, [], kept)
+    else {
       const round = { atMs, groups: sampled.groups, end: ends.end, partitionCount: ends.partitionCount, probe }
       await state.unread.fetchStarts({ ...round, signal })
       updateLags(state, atMs, sampled.groups, kept)
@@ -131,41 +137,47 @@ export async function sampleOnce(
     }
     // A cluster hides the topics that its user may not describe, and then also its controller.
     const isBlind = reported.size === 0 && (cluster.topics.size > 0 || controllerId === -1)
-    const unread = [...kept, ...groups.filter(it => it.error !== null)]
-    rates.push({ atMs, brokers: isBlind ? [] : ends.byBroker(), ...currentTotals(state.trackers, unread) })
+    const groupsFailure = 'code' in sampled ? sampled : silentBrokersFailure(sampled)
+    const lag = sumClusterLag(state.trackers, groupsFailure === null)
+    recordTotals(state, { atMs, lag, brokers: isBlind ? [] : ends.byBroker() })
     publish(state, atMs, {
       asOfMs: atMs,
       failure: null,
       cluster,
       controllerId: controllerId ?? cluster.controllerId,
       groups,
-      groupsFailure: 'code' in sampled ? sampled : silentBrokersFailure(sampled),
+      groupsFailure,
+      lag,
       recordsInPerSecond: isBlind ? null : ends.total(),
     })
     if (!('code' in sampled)) state.describing ??= describeGroups(state, probe, { atMs, sampled: sampled.groups, stop })
   } catch (error) {
     if (stop.aborted) return
     const failure = isStopped?.() === true ? clusterStopped : signal.aborted ? tooSlow : describePollFailure(error)
-    publish(state, nowMs(), { ...now.value, failure })
+    const atMs = nowMs()
+    updateLags(state, atMs, [], now.value.groups)
+    if (now.value.asOfMs > 0) recordTotals(state, { atMs, lag: unknownLag, brokers: [] })
+    publish(state, atMs, { ...now.value, failure, lag: unknownLag })
   }
 }
 
-/** Groups that could not be read in this poll have no rate, and make the total lag unknown. */
-function currentTotals(trackers: SamplerState['trackers'], unread: readonly SampledGroup[]): ReturnType<typeof totalsOf> {
-  const names = new Set(unread.map(it => it.group))
-  const totals = totalsOf([...trackers].filter(([name]) => !names.has(name)).map(([, tracker]) => tracker))
-  const isLagUnknown = unread.some(it => (trackers.get(it.group)?.now.totalLag ?? null) !== null)
-  return isLagUnknown ? { ...totals, lagTotal: null } : totals
+/** A group without committed offsets, such as that of Kafka Connect's workers, does not count. */
+function sumClusterLag(trackers: SamplerState['trackers'], areAllListed: boolean): Lag {
+  const groups = [...trackers.values()].filter(({ now }) => now.partitions.length > 0 || now.isMissed)
+  return sumLags([...groups.map(({ now }) => now.lag), ...(areAllListed ? [] : [unknownLag])])
 }
 
-/** The total consume rate and lag of the groups. */
-export function totalsOf(
+function recordTotals({ rates, trackers, listeners }: SamplerState, sample: Pick<RateSample, 'atMs' | 'lag' | 'brokers'>): void {
+  for (const listener of listeners) listener(sample.atMs, trackers, sample.lag)
+  rates.push({ ...sample, lagTotal: knownRecords(sample.lag), ...sumConsumeRates([...trackers.values()]) })
+}
+
+export function sumConsumeRates(
   groups: readonly (GroupLagTracker | undefined)[],
-): Required<Pick<RateSample, 'recordsOutPerSecond' | 'recordsReadPerSecond' | 'lagTotal'>> {
+): Required<Pick<RateSample, 'recordsOutPerSecond' | 'recordsReadPerSecond'>> {
   return {
     recordsOutPerSecond: total(groups.map(group => group?.now?.committedPerSecond ?? null)),
     recordsReadPerSecond: readPerSecond(groups),
-    lagTotal: total(groups.map(group => group?.now?.totalLag ?? null)),
   }
 }
 
@@ -220,7 +232,7 @@ async function describeGroups(
 }
 
 function updateLags(
-  { trackers, ends, unread, listeners, resets }: SamplerState,
+  { trackers, ends, unread, resets }: SamplerState,
   atMs: number,
   sampled: readonly SampledGroup[],
   kept: readonly SampledGroup[],
@@ -231,12 +243,15 @@ function updateLags(
   for (const it of sampled) {
     const tracker = trackers.get(it.group) ?? createGroupLagTracker(it.group, samplesFor(sampled))
     trackers.set(it.group, tracker)
-    if (it.error !== null) continue
+    if (it.error !== null) {
+      tracker.miss(atMs)
+      continue
+    }
     const sinceMs = tracker.history.samples.at(-1)?.atMs ?? atMs
     tracker.add(atMs, it.committed, known)
     if (tracker.now.reset !== null) resets.push({ ...tracker.now.reset, group: it.group, atMs, sinceMs })
   }
-  for (const listener of listeners) listener(atMs, trackers)
+  for (const { group } of kept) trackers.get(group)?.miss(atMs)
 }
 
 /** Keeps fewer samples for each group when there are many groups or partitions. */
@@ -250,6 +265,11 @@ function partitionsOf(cluster: ClusterMetadata): TopicPartition[] {
   for (const topic of cluster.topics.values())
     for (const { partition, leaderId } of topic.partitions) if (leaderId >= 0) all.push({ topic: topic.name, partition })
   return all
+}
+
+function withOfflineCoordinators({ groups, silent }: SampledGroups, cluster: ClusterMetadata): SampledGroups {
+  const offline = findOfflineCoordinators(cluster).map(brokerId => [brokerId, 'it is offline'] as const)
+  return { groups, silent: new Map([...offline, ...silent]) }
 }
 
 /** Returns the previous values of the groups whose coordinator did not respond in this poll. */

@@ -43,7 +43,6 @@ export function createStallTracker(): StallTracker {
       for (const [group, { history, now }] of groups) {
         const before = known.get(group)
         const sample = history.samples.at(-1)
-        // A group whose offsets could not be read keeps its last sample.
         if (sample === undefined || sample.atMs === before?.atMs) continue
         const seen = { group, atMs: sample.atMs, isAfterGap: sample.gapSinceMs !== undefined }
         const partitions = new Map<string, PartitionWait>()
@@ -74,6 +73,8 @@ interface SampleContext {
 function advance(watched: PartitionWait, at: PartitionLag, { group, atMs, isAfterGap }: SampleContext): Stall | undefined {
   const { topic, partition, offset, isBehind } = at
   const { wait, waitsMs } = watched
+  // A sample in which the lag is unknown neither extends a wait nor ends it.
+  if (at.lag === null && offset === watched.offset && !isAfterGap) return undefined
   if (wait?.offset === offset && isBehind && !isAfterGap) {
     watched.wait = { ...wait, untilMs: atMs }
     return undefined

@@ -51,12 +51,16 @@ export function createUnreadRecords(): UnreadRecords {
     async fetchStarts(round) {
       const uncommitted = round.groups.flatMap(it => findUncommitted(it.committed, round)).slice(0, partitionsMax)
       const partitions = new Map([...unreadIn(round), ...uncommitted].map(at => [keyOf(at.topic, at.partition), at]))
-      const isNew = [...partitions.keys()].some(key => !requestedKeys.has(key))
+      // A start offset beyond the end belongs to a log that has since been replaced.
+      const isNew = [...partitions].some(
+        ([key, at]) => !requestedKeys.has(key) || (starts.get(key) ?? 0) > (round.end(at) ?? Infinity),
+      )
       if (partitions.size === 0 || (!isNew && round.atMs - requestedAtMs < startsMaxAgeMs)) return
       requestedKeys = new Set(partitions.keys())
       requestedAtMs = round.atMs
       const found = await round.probe.starts([...partitions.values()], round.signal).catch(() => undefined)
-      if (found !== undefined) starts = found
+      const earlier = [...starts].filter(([key]) => partitions.has(key))
+      if (found !== undefined) starts = new Map([...earlier, ...found])
     },
     async readTimes(round, isAgeKnown) {
       const unread = new Map(unreadIn(round).map(at => [recordKey(at, nextOf(at)), at]))

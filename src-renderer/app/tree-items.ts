@@ -4,7 +4,7 @@ import type { GroupSummary } from '../../src-main/contract/views/groups.ts'
 import type { TopicSummary } from '../../src-main/contract/views/topics.ts'
 import { entriesFor, entryOf, plainRoute } from '../navigation/entries.ts'
 import { type ConnectionKind, pageOf, type Route } from '../navigation/pages.ts'
-import { formatCountShort } from '../../src-main/contract/text/numbers.ts'
+import { formatLag, knownRecords } from '../../src-main/contract/lag.ts'
 import { texts } from './texts.ts'
 
 const words = texts.tree
@@ -106,7 +106,7 @@ function groupItems({ connection, groups = [], currentKey }: TreeInput): TreeIte
       key: `group ${group.group}`,
       label: group.group,
       icon: isShareGroup(group) ? Split : pageOf('group').icon,
-      lag: (group.totalLag ?? 0) > 0 ? formatCountShort(group.totalLag ?? 0) : '!',
+      lag: (knownRecords(group.lag) ?? 0) > 0 ? formatLag(group.lag, 'short') : '!',
       route: { kind: 'group', connection, group: group.group },
     }),
   )

@@ -1,4 +1,5 @@
 import type { RateSample } from '../../src-main/contract/views/cluster.ts'
+import { toLagPoint } from './lag-points.ts'
 import type { ChartPoint, ChartSeries } from './series.ts'
 
 /** A cluster's produce rate, consume rate and lag over time. */
@@ -14,7 +15,7 @@ const smoothingWindow = 5
 export const flowOf = (samples: readonly RateSample[]): Flow => ({
   written: smooth(samples.map(sample => ({ atMs: sample.atMs, value: produceRate(sample) }))),
   read: smooth(samples.map(({ atMs, recordsReadPerSecond }) => ({ atMs, value: recordsReadPerSecond ?? null }))),
-  behind: samples.map(({ atMs, lagTotal }) => ({ atMs, value: lagTotal ?? null })),
+  behind: samples.map(toLagPoint),
 })
 
 /** Whether the charts would show nothing but flat lines at zero. */
@@ -25,15 +26,15 @@ export const isIdle = ({ written, read, behind }: Flow): boolean =>
 const storedGapMs = 160_000
 
 /** Prepends the stored lag history to the live samples. A long stretch without stored points becomes a gap, not a slope. */
-export function withStoredLag(flow: Flow, stored: readonly ChartPoint[]): Flow {
-  const liveFromMs = flow.behind[0]?.atMs ?? Number.POSITIVE_INFINITY
+export function withStoredLag(live: readonly ChartPoint[], stored: readonly ChartPoint[]): readonly ChartPoint[] {
+  const liveFromMs = live[0]?.atMs ?? Number.POSITIVE_INFINITY
   const older = stored.filter(({ atMs }) => atMs < liveFromMs)
   const steps = older.slice(1).map(({ atMs }, at) => atMs - (older[at]?.atMs ?? atMs))
   const gapMs = Math.max(storedGapMs, 4 * (steps.sort((a, b) => a - b)[steps.length >> 2] ?? 0))
   const withGaps = older.flatMap((point, at) =>
     (older[at + 1]?.atMs ?? liveFromMs) - point.atMs > gapMs ? [point, { atMs: point.atMs + 1, value: null }] : [point],
   )
-  return { ...flow, behind: [...withGaps, ...flow.behind] }
+  return [...withGaps, ...live]
 }
 
 export const produceRate = ({ brokers }: RateSample): number | null =>

@@ -2,6 +2,8 @@
 export interface ChartPoint {
   readonly atMs: number
   readonly value: number | null
+  /** The true value may be higher. The line is dashed there. */
+  readonly isLowerBound?: boolean
 }
 
 /** One line of a chart, with its points in order of time. */

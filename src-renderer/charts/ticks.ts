@@ -87,10 +87,10 @@ export function valueTicks(greatest: number, unit: ValueUnit = 'number'): readon
 }
 
 function decimalStep(top: number): number {
-  // Counts are whole numbers, so smaller steps would get repeated labels.
+  // Counts are whole numbers, so steps such as 0.5 or 2.5 would get rounded labels.
   if (top <= 5) return 1
   const power = 10 ** Math.floor(Math.log10(top / 4))
-  return (decimalSteps.find(step => top / (step * power) <= 5) ?? 10) * power
+  return decimalSteps.map(step => step * power).find(step => Number.isInteger(step) && top / step <= 5) ?? 10 * power
 }
 
 const durationStep = (top: number): number =>

@@ -13,7 +13,7 @@ import {
 import { ComposedChart, Line, Tooltip, XAxis, YAxis, Curve } from 'recharts'
 import { useTimeZone } from '../preferences/use-appearance.ts'
 import { TimeTicks, ValueTicks, MarkRow } from './axes.tsx'
-import { chartRows, valueKey, type ChartRow } from './chart-rows.ts'
+import { chartRows, lowerBoundKey, valueKey, type ChartRow } from './chart-rows.ts'
 import { greatestValue, type ChartMark, type ChartSeries, type TimeRange, type PlotBox } from './series.ts'
 import { valueTicks, type ValueUnit } from './ticks.ts'
 import { useWidth } from '../widgets/use-width.ts'
@@ -182,12 +182,18 @@ function Lines({ series, rows, top, plot }: LinesProps) {
       {series.map(({ id, colour, isArea = false }, index) => {
         const key = valueKey(index)
         const points = rows.map(row => ({ x: roundToTenth(row.x * plot.width), y: yOf(row[key] ?? null, top, plot) }))
+        const isLowerBound = (at: number) => rows[at]?.[lowerBoundKey(index)] === true
+        const exact = points.map((point, at) => (isLowerBound(at) ? { ...point, y: null } : point))
+        const className = (isArea ? styles.total : styles.line) ?? ''
         return (
           <g key={id} data-line={id} style={{ stroke: colour }}>
             {isArea && (
               <Curve type="linear" points={points} baseLine={base} className={styles.area ?? ''} style={{ fill: colour }} />
             )}
-            <Curve type="linear" points={points} className={(isArea ? styles.total : styles.line) ?? ''} />
+            {points.some((_, at) => isLowerBound(at)) && (
+              <Curve type="linear" points={points} className={className} strokeDasharray="3 4" />
+            )}
+            <Curve type="linear" points={exact} className={className} />
           </g>
         )
       })}
@@ -218,7 +224,7 @@ function ChartTip({ series, formatValue, hint, onPoint, active = false, payload 
   useEffect(() => onPoint(row?.atMs ?? null), [row?.atMs, onPoint])
   if (row === undefined) return null
   const lines = series
-    .map((one, index) => ({ ...one, value: row[valueKey(index)] ?? null }))
+    .map((one, index) => ({ ...one, value: row[valueKey(index)] ?? null, prefix: row[lowerBoundKey(index)] ? '≥ ' : '' }))
     .sort((a, b) => Number(b.isArea ?? false) - Number(a.isArea ?? false) || (b.value ?? -1) - (a.value ?? -1))
   return (
     <div className={styles.tip} role="status">
@@ -227,7 +233,7 @@ function ChartTip({ series, formatValue, hint, onPoint, active = false, payload 
         <div key={line.id} className={styles.tipLine}>
           <span className={styles.swatch} style={{ background: line.colour }} aria-hidden />
           <span className="grow cut">{line.name}</span>
-          <span className="mono">{line.value === null ? unknownText : formatValue(line.value)}</span>
+          <span className="mono">{line.value === null ? unknownText : line.prefix + formatValue(line.value)}</span>
         </div>
       ))}
       {hint !== undefined && <div className="faint">{hint}</div>}

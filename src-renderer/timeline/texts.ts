@@ -1,6 +1,7 @@
 import type { ShownKind } from '../../src-main/contract/views/timeline.ts'
 import type { TrackName } from '../common/monitoring/timeline-kinds.ts'
 import { formatCount, plural } from '../../src-main/contract/text/numbers.ts'
+import { formatLag, type Lag } from '../../src-main/contract/lag.ts'
 
 /** Texts of the time axis, wherever it is shown. */
 export const texts = {
@@ -49,7 +50,7 @@ export const texts = {
   events: (count: number) => plural(count, 'event'),
   withOthers: (text: string, others: number) => `${text}, and ${formatCount(others)} more`,
   lag: 'Lag',
-  lagOf: (records: number) => `lag ${formatCount(records)}`,
+  lagOf: (lag: Lag) => `lag ${formatLag(lag)}`,
   goesOn: 'ongoing',
 
   recent: {

@@ -234,8 +234,8 @@ export async function walkSampleShop({ call, stream, connection }: WorkbenchInPr
   await expect.poll(hasCommitted, { interval: 100 }).toBe(true)
   await call('sampleShop.read', { connection, isReading: false })
   for await (const item of stream('groups.lag', { connection, group: 'fulfilment' }, abort.signal)) {
-    if (item.kind === 'history') lags.push(...item.history.samples.map(sample => sample.totalLag))
-    else if (item.kind === 'sample') lags.push(item.sample.totalLag)
+    if (item.kind === 'history') lags.push(...item.history.samples.map(sample => sample.totalLag ?? 0))
+    else if (item.kind === 'sample') lags.push(item.sample.totalLag ?? 0)
     if (lags.some(lag => lag > 100)) abort.abort()
   }
   expect(Math.max(...lags)).toBeGreaterThan(100)

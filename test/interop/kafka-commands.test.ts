@@ -74,7 +74,7 @@ if (!records)
     const offsets = Buffer.from('{"version":1,"partitions":[{"topic":"purged","partition":0,"offset":4}]}')
     await run('delete-records', '--offset-json-file offsets.json', '', { readFile: () => offsets })
     const lag = JSON.parse((await run('lag', '--group nightly --json')).stdout) as unknown
-    expect(lag).toEqual([{ group: 'nightly', topic: 'purged', lag: 1, partitions: 1, removed: 3 }])
+    expect(lag).toEqual([{ group: 'nightly', topic: 'purged', lag: 1, lagKind: 'exact', partitions: 1, removed: 3 }])
     expect((await run('lag', '--group nigthly')).stderr).toBe('Group nigthly not found.\n')
 
     const [ending, lines] = [new AbortController(), [] as string[]]

@@ -2,14 +2,16 @@ import { describeGroup, type GroupDescription } from '../../../broker-core/clien
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
-import { type TopicPartition, comparePartitions } from '../../../broker-core/kafka/model/ids.ts'
+import { type TopicPartition, comparePartitions, partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import type { GroupDetail, GroupMember, GroupPartition, GroupSummary, Stall, GroupSetting } from '../../contract/views/groups.ts'
 import { reasonOf, brokerFailure } from '../../base/failures.ts'
-import { knownLag, pastEndOf, type GroupLagTracker } from '../../sampling/group-lag.ts'
+import { pastEndOf, type GroupLagTracker } from '../../sampling/group-lag.ts'
 import { fetchShareOffsets } from '../../sampling/kafka-probe.ts'
 import { keyOf, type Committed, type DescribedMember, type SampledGroup } from '../../sampling/probe.ts'
 import { alterConfigs, type ConfigChange, describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
+import { knownRecords, secondsToCatchUp, sumLags, toPartitionLag, unknownLag } from '../../contract/lag.ts'
+import { formatList } from '../../contract/text/lists.ts'
 
 /** Reads a group's configs, including those that only apply to other group types. */
 export async function fetchGroupSettings(client: KafkaClient, group: string, signal: AbortSignal): Promise<GroupSetting[]> {
@@ -39,7 +41,7 @@ export function summarizeGroup(
   const lag = lagTracker?.now
   const worst = lag?.worst
   const uncommitted = lag?.uncommitted.length ?? 0
-  const totalLag = knownLag(lag?.totalLag ?? null, uncommitted)
+  const total = lag?.lag ?? unknownLag
   return {
     group: group.group,
     state: group.state === '' ? 'Unknown' : group.state,
@@ -48,12 +50,13 @@ export function summarizeGroup(
     memberCount,
     coordinatorId: group.coordinatorId,
     topics: [...new Set(group.committed.map(it => it.topic))].sort(),
-    totalLag,
+    lag: total,
+    totalLag: knownRecords(total),
     ...(uncommitted > 0 && { uncommittedPartitions: uncommitted }),
     worstLag: worst === undefined ? null : { topic: worst.topic, partition: worst.partition, lag: worst.lag ?? 0 },
     lagGrowthPerSecond: lag?.growthPerSecond ?? null,
-    lagMs: totalLag === null ? null : (lag?.lagMs ?? null),
-    secondsToCatchUp: totalLag === null ? null : (lag?.secondsToCatchUp ?? null),
+    lagMs: lag?.lagMs ?? null,
+    secondsToCatchUp: lag?.secondsToCatchUp ?? null,
     committedPerSecond: lag?.committedPerSecond ?? null,
     pastEnd: lag?.pastEnd ?? null,
     removed: lag?.removed ?? 0,
@@ -80,10 +83,14 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
   const offsetsAt = async (at: 'earliest' | 'latest') => {
     if (partitionsOfGroup.length === 0) return new Map<string, number>()
     const queries = partitionsOfGroup.map(({ topic, partition }) => ({ topic, partition, at }))
+    const what = `${at === 'latest' ? 'end' : 'start'} offsets`
     const results = await listOffsets(client, queries, { signal, timeoutMs: 3_000 }).catch((error: unknown) => {
-      missing.push(`${at === 'latest' ? 'end' : 'start'} offsets (${reasonOf(error)})`)
+      missing.push(`${what} (${reasonOf(error)})`)
       return []
     })
+    const failed = results.filter(it => it.error !== 'NONE')
+    const names = formatList(failed.map(it => partitionName(it.topic, it.partition)))
+    if (failed[0] !== undefined && at === 'latest') missing.push(`${what} of ${names} (${failed[0].error})`)
     return new Map(results.filter(it => it.error === 'NONE').map(it => [keyOf(it.topic, it.partition), it.offset]))
   }
   const [starts, ends] = await Promise.all([offsetsAt('earliest'), offsetsAt('latest')])
@@ -166,16 +173,18 @@ function summarizeFreshGroup(
     undefined,
   )
   const uncommitted = partitions.filter(it => it.committed === null && it.endOffset !== it.startOffset).length
-  const totalLag = knownLag(known.length === 0 ? null : known.reduce((sum, it) => sum + nonNegativeLag(it), 0), uncommitted)
+  const lag = partitions.some(it => it.committed !== null) ? sumLags(partitions.map(toPartitionLag)) : unknownLag
   return {
     ...sampled,
     ...(uncommitted > 0 && { uncommittedPartitions: uncommitted }),
-    ...(totalLag === null && { lagMs: null, secondsToCatchUp: null }),
+    lagMs: lag.kind === 'unknown' ? null : sampled.lagMs,
+    secondsToCatchUp: secondsToCatchUp(lag, sampled.lagGrowthPerSecond),
     pastEnd: pastEndOf(known.map(it => ({ ...it, recordsPastEnd: Math.max(0, -(it.lag ?? 0)) }))),
     removed: known.reduce((sum, it) => sum + Math.max(0, nextOffset(it) - (it.committed ?? 0)), 0),
     memberCount: description.members.length,
     topics: [...new Set(partitions.map(it => it.topic))],
-    totalLag,
+    lag,
+    totalLag: knownRecords(lag),
     worstLag: worst === undefined ? null : { topic: worst.topic, partition: worst.partition, lag: nonNegativeLag(worst) },
   }
 }

@@ -2,7 +2,8 @@ import { groupByTopic } from '../../../broker-core/client/admin/group-by-topic.t
 import type { RecordClients } from '../../contract/views/applications.ts'
 import type { PartitionPosition } from '../../contract/views/findings.ts'
 import type { TopicConsumer, TopicLags, TopicReader } from '../../contract/views/topics.ts'
-import { type GroupLag, type GroupLagTracker, knownLag, type PartitionLag } from '../../sampling/group-lag.ts'
+import { type Lag, knownRecords } from '../../contract/lag.ts'
+import { type GroupLag, type GroupLagTracker, type PartitionLag, sumGroupLag } from '../../sampling/group-lag.ts'
 import type { SampledGroup } from '../../sampling/probe.ts'
 
 export interface ConsumersSample {
@@ -16,17 +17,19 @@ export function listTopicConsumers(topic: string, { groups, lagTracker }: Consum
     const lags = (lagTracker(group.group)?.now.partitions ?? []).filter(it => it.topic === topic)
     return lags.length === 0 ? [] : [consumerOf(group, lags, lagTracker(group.group)?.now)]
   })
-  return readers.sort((a, b) => (b.totalLag ?? -1) - (a.totalLag ?? -1) || (a.group < b.group ? -1 : 1))
+  return readers.sort((a, b) => (knownRecords(b.lag) ?? -1) - (knownRecords(a.lag) ?? -1) || (a.group < b.group ? -1 : 1))
 }
 
 function consumerOf(group: SampledGroup, lags: readonly PartitionLag[], now: GroupLag | undefined): TopicConsumer {
+  const total = sumTopicLag(lags, now)
   return {
     group: group.group,
     state: group.state === '' ? 'Unknown' : group.state,
     type: group.type,
-    totalLag: totalOf(lags, now),
+    lag: total,
+    totalLag: knownRecords(total),
     worstLag: lags.reduce<number | null>((worst, { lag }) => (lag === null ? worst : Math.max(worst ?? 0, lag)), null),
-    lagMs: ageOf(lags),
+    lagMs: total.kind === 'unknown' ? null : ageOf(lags),
     partitions: lags.map(({ partition, offset, endOffset, lag, lagMs }) => ({
       partition,
       committed: offset,
@@ -37,10 +40,12 @@ function consumerOf(group: SampledGroup, lags: readonly PartitionLag[], now: Gro
   }
 }
 
-/** The sum of the known lags of one topic. See `knownLag`. */
-function totalOf(lags: readonly PartitionLag[], now: GroupLag | undefined): number | null {
-  const sum = lags.reduce<number | null>((total, { lag }) => (lag === null ? total : (total ?? 0) + lag), null)
-  return knownLag(sum, now?.uncommitted.filter(it => it.topic === lags[0]?.topic).length ?? 0)
+const sumTopicLag = (lags: readonly PartitionLag[], now: GroupLag | undefined): Lag =>
+  sumGroupLag(lags, now?.uncommitted.filter(it => it.topic === lags[0]?.topic) ?? [])
+
+function toTopicReader(group: string, lags: readonly PartitionLag[], now: GroupLag | undefined): TopicReader {
+  const total = sumTopicLag(lags, now)
+  return { group, total, lag: knownRecords(total), lagMs: total.kind === 'unknown' ? null : ageOf(lags) }
 }
 
 /** The greatest age; null if one is unknown. */
@@ -56,7 +61,7 @@ export function computeTopicLags({ groups, lagTracker }: ConsumersSample): Topic
     for (const [topic, lags] of groupByTopic(lagTracker(group)?.now.partitions ?? [])) {
       const readers = topics.get(topic) ?? []
       topics.set(topic, readers)
-      readers.push({ group, lag: totalOf(lags, lagTracker(group)?.now), lagMs: ageOf(lags) })
+      readers.push(toTopicReader(group, lags, lagTracker(group)?.now))
     }
   }
   return [...topics].map(([topic, all]) => {
@@ -78,7 +83,7 @@ export const listGroupProgress = ({ groups, lagTracker }: ConsumersSample): Grou
     const now = lagTracker(group)?.now
     return groupByTopic(now?.partitions ?? []).map(([topic, lags]) => {
       const perSecond = now?.committedByTopic.get(topic) ?? null
-      return { group, topic, lag: totalOf(lags, now), lagMs: ageOf(lags), perSecond }
+      return { ...toTopicReader(group, lags, now), topic, perSecond }
     })
   })
 

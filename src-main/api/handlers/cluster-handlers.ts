@@ -1,5 +1,6 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterStatus, RateSample } from '../../contract/views/cluster.ts'
+import { knownRecords } from '../../contract/lag.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { snapshotThenUpdates } from '../../base/watch.ts'
@@ -7,7 +8,7 @@ import { fetchClusterFeatures } from '../../admin/cluster/features.ts'
 import { fetchClusterOverview, computeClusterHealth } from '../../admin/cluster/overview.ts'
 import { securedTarget } from '../../admin/brokers/secured-clients.ts'
 import { clientSnippets } from '../../local-cluster/snippets/client-snippets.ts'
-import { totalsOf } from '../../sampling/sampler-round.ts'
+import { sumConsumeRates } from '../../sampling/sampler-round.ts'
 import {
   addPartitions,
   alterTopicConfig,
@@ -156,7 +157,9 @@ async function* watchStatus(
       health: computeClusterHealth(cluster.topics.values(), monitor.facts),
       controllerId: sample.controllerId,
       recordsInPerSecond: sample.recordsInPerSecond,
-      ...totalsOf(groups.map(({ group }) => monitor.sampler.group(group))),
+      ...sumConsumeRates(groups.map(({ group }) => monitor.sampler.group(group))),
+      lag: sample.lag,
+      lagTotal: knownRecords(sample.lag),
       memoryBytes: memoryBytes(),
     }
   }

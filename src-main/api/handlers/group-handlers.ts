@@ -3,6 +3,7 @@ import { fetchGroupDetail, summarizeGroup, changeGroupSetting, fetchGroupSetting
 import { localConnection } from '../../connections/connections.ts'
 import type { Handlers, HandlersOf } from '../../base/calls/handlers.ts'
 import { liveHistoryMs } from '../../contract/limits.ts'
+import { judgeTrend } from '../../monitoring/diagnosis/groups/lag-trend.ts'
 import { createLagCollector } from '../../sampling/lag-series.ts'
 import { snapshotThenUpdates } from '../../base/watch.ts'
 import { loadStoredRebalances } from '../../monitoring/timeline/group-events.ts'
@@ -20,9 +21,11 @@ export function groupHandlers(sources: Workbench): HandlersOf<'groups'> {
       const { groups, groupsFailure, asOfMs, ...sample } = sampler.now.value
       const failure = sample.failure ?? groupsFailure
       const silent = groups.filter(group => group.error !== null).map(group => `${group.group} (${group.error})`)
+      const summaries = groups.map(group => summarizeGroup(group, sampler.group(group.group), sampler.memberCount(group.group)))
       return {
         asOfMs,
-        groups: groups.map(group => summarizeGroup(group, sampler.group(group.group), sampler.memberCount(group.group))),
+        groups: summaries.map(it => ({ ...it, trend: judgeTrend(it, it.lagGrowthPerSecond) })),
+        lag: sample.lag,
         missing: [...(failure === null ? [] : [failure.message]), ...silent],
       }
     },
@@ -43,10 +46,10 @@ export function groupHandlers(sources: Workbench): HandlersOf<'groups'> {
       if (fromMs !== null || toMs !== null)
         return await lagStore.lines({ fromMs: fromMs ?? 0, toMs: toMs ?? now, max, groupsMax: linesMax })
       const lines = createLagCollector({ fromMs: now - liveHistoryMs, toMs: now, max })
-      // Before its first commit, the lag of a group is unknown.
-      for (const { group } of sampler.now.value.groups)
-        for (const { atMs, totalLag: lag, lagMs, lags, gapSinceMs } of sampler.group(group)?.history.samples ?? [])
-          if (lags.some(it => it !== null)) lines.add(group, { atMs, lag, lagMs, gapSinceMs })
+      for (const { group } of sampler.now.value.groups) {
+        const { partitions = [], samples = [] } = sampler.group(group)?.history ?? {}
+        if (partitions.length > 0) for (const sample of samples) lines.add(group, sample)
+      }
       return lines.lines(linesMax)
     },
     'groups.stands': ({ connection, group, ...range }) => monitors.of(connection).lagStore.stalls(group, range),

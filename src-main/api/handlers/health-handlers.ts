@@ -5,6 +5,7 @@ import { emitted } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import type { Failure } from '../../contract/failure.ts'
 import type { ClusterFigures, ConnectionHealth } from '../../contract/views/cluster.ts'
+import { knownRecords } from '../../contract/lag.ts'
 import { listedBrief } from '../../monitoring/diagnosis/cluster/brief.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { computeClusterHealth } from '../../admin/cluster/overview.ts'
@@ -97,7 +98,9 @@ function figuresOf({ brokers, topics }: ClusterMetadata, monitor: ConnectionMoni
 
 function sampledOf({ sampler }: ConnectionMonitor): ClusterFigures['sampled'] {
   const { groups, recordsInPerSecond } = sampler.now.value
-  const behind = groups.map(group => summarizeGroup(group, sampler.group(group.group))).filter(it => (it.totalLag ?? 0) > 0)
+  const behind = groups
+    .map(group => summarizeGroup(group, sampler.group(group.group)))
+    .filter(it => (knownRecords(it.lag) ?? 0) > 0)
   const samples = sampler.rates.items
   const rates = Array.from({ length: Math.ceil(samples.length / samplesPerPoint) }, (_, point) => {
     const part = samples.slice(point * samplesPerPoint, (point + 1) * samplesPerPoint)

@@ -10,9 +10,10 @@ import { describeGroup } from '../../../broker-core/client/admin/describe-group.
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import { toPublicFinding } from '../../contract/views/findings.ts'
+import { knownRecords } from '../../contract/lag.ts'
 import { registryClient } from '../../connections/registry/client.ts'
 import { CommandFailure } from '../shell/failure.ts'
-import { GroupDiagnoses, formatVerdict, fetchLags, totalLagOf } from '../own/lag/group-diagnoses.ts'
+import { GroupDiagnoses, formatVerdict, fetchLags, sumPartitionLags } from '../own/lag/group-diagnoses.ts'
 import type { CommandDecoders } from '../own/records/command-decoding.ts'
 import { readRecords } from './mcp-records.ts'
 import { fieldStats } from './mcp-stats.ts'
@@ -178,20 +179,22 @@ const listGroupsTool = tool({
 
 const groupLag = tool({
   name: 'group_lag',
-  description: 'How far a group is behind in each partition, who reads it, and why it may be behind.',
+  description:
+    'How far a group is behind in each partition, who reads it, and why it may be behind. lagKind says whether the total is exact, a lower bound (at-least) or unknown.',
   input: { group: z.string().describe('name of the group') },
   effect: 'reads',
   async run(given, context) {
     const client = await context.client()
     const group = await describeGroup(client, given.group)
     const offsets = await fetchLags(client, group)
-    const lag = totalLagOf(offsets)
+    const lag = sumPartitionLags(offsets)
     const diagnoses = new GroupDiagnoses(client, await context.running().catch(() => undefined))
     const about = {
       group: given.group,
       state: group.state,
       members: group.members.length,
-      lag,
+      lag: knownRecords(lag),
+      lagKind: lag.kind,
       reason: formatVerdict(await diagnoses.watchedVerdictOn(given.group, context.signal)),
     }
     const rows = offsets.map(({ topic: name, partition, committed, end, lag: behind, removed, member }) => ({

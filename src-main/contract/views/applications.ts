@@ -1,3 +1,5 @@
+import type { Lag } from '../lag.ts'
+
 /** A consumer group with its members or, for clients outside groups, all clients with the same client id. */
 export interface Application {
   /** Unique, and stable for as long as the application is observed. */
@@ -17,6 +19,8 @@ export interface TopicUse {
   /** The recent rate in records per second; null if unknown. */
   readonly perSecond: number | null
   /** Null unless the application is a group with committed offsets for the topic. */
+  readonly total: Lag | null
+  /** @deprecated Does not tell a lower bound from an exact lag. */
   readonly lag: number | null
   /** When an idle producer last produced; null for all others. */
   readonly idleSinceMs: number | null

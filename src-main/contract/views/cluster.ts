@@ -1,5 +1,6 @@
 import type { Failure } from '../failure.ts'
 import type { GroupSummary } from './groups.ts'
+import type { Lag } from '../lag.ts'
 
 export interface ClusterOverview {
   readonly connection: string
@@ -117,6 +118,8 @@ export interface ClusterStatus {
   readonly recordsOutPerSecond: number | null
   /** Like `recordsOutPerSecond`, but counts each topic once, as the mean of its groups. */
   readonly recordsReadPerSecond?: number | null
+  readonly lag: Lag
+  /** @deprecated Does not tell a lower bound from an exact lag. */
   readonly lagTotal: number | null
   /** The app's resident memory. */
   readonly memoryBytes: number
@@ -136,7 +139,9 @@ export interface RateSample {
   readonly recordsOutPerSecond?: number | null
   /** Like `recordsOutPerSecond`, but counts each topic once, as the mean of its groups. */
   readonly recordsReadPerSecond?: number | null
-  /** The total lag of all groups; null while unknown. */
+  /** The total of all groups. */
+  readonly lag: Lag
+  /** @deprecated Does not tell a lower bound from an exact lag. */
   readonly lagTotal?: number | null
 }
 

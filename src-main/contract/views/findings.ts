@@ -1,4 +1,6 @@
 import type { ClusterBrief } from './cluster.ts'
+import type { LagTrend } from './groups.ts'
+import type { Lag } from '../lag.ts'
 
 /** `problem`: the brokers observed harm. `risk`: harm is possible, or inferred from timing. `hint`: only wastes resources. */
 export type FindingLevel = 'problem' | 'risk' | 'hint'
@@ -111,6 +113,11 @@ export interface GroupDiagnosis {
   /** Most severe first. */
   readonly findings: readonly Finding[]
   readonly members: readonly MemberState[]
+  /** The lag that the verdict and the findings refer to. */
+  readonly lag: Lag
+  readonly trend: LagTrend
+  /** The names of the partitions whose records are merely awaiting the next commit. */
+  readonly keepingUp: readonly string[]
   /** The partitions in which an open transaction blocks the group. */
   readonly held: readonly PartitionPosition[]
   /** The partitions that have been stalled for longer than the group's commit interval explains, whatever the cause. */

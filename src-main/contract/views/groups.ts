@@ -1,4 +1,5 @@
 import type { Failure } from '../failure.ts'
+import type { Lag } from '../lag.ts'
 
 export interface GroupSummary {
   readonly group: string
@@ -11,14 +12,15 @@ export interface GroupSummary {
   readonly memberCount: number | null
   readonly coordinatorId: number | null
   readonly topics: readonly string[]
-  /** A lower bound if some partitions have no commit, and null instead of 0 in that case. */
+  readonly lag: Lag
+  /** @deprecated Does not tell a lower bound from an exact lag. */
   readonly totalLag: number | null
   /** The partitions of its topics that have records but no committed offset. Absent if there are none. */
   readonly uncommittedPartitions?: number
   readonly worstLag: { readonly topic: string; readonly partition: number; readonly lag: number } | null
   /** Records per second. Positive if the group is falling behind; null while unknown. */
   readonly lagGrowthPerSecond: number | null
-  /** The estimated age of the oldest unread record; null while unknown. */
+  /** The estimated age of the oldest unread record, in the partitions whose lag is known; null while unknown. */
   readonly lagMs: number | null
   /** At the current rates; null if unknown or if it will never catch up. */
   readonly secondsToCatchUp: number | null
@@ -42,9 +44,14 @@ export interface PastEnd {
   readonly partitionCount: number
 }
 
+/** `keeping-up`: the lag consists of records that are merely awaiting the next commit. */
+export type LagTrend = 'caught-up' | 'keeping-up' | 'steady' | 'growing' | 'shrinking' | 'unknown'
+
 export interface GroupList {
   readonly asOfMs: number
-  readonly groups: readonly GroupSummary[]
+  readonly groups: readonly (GroupSummary & { readonly trend: LagTrend })[]
+  /** The sampler's total of all groups. */
+  readonly lag: Lag
   readonly missing: readonly string[]
 }
 
@@ -95,11 +102,13 @@ export interface GroupSetting {
 /** One sample of one group. */
 export interface LagSample {
   readonly atMs: number
-  readonly totalLag: number
+  readonly lag: Lag
+  /** @deprecated Does not tell a lower bound from an exact lag. */
+  readonly totalLag: number | null
   readonly lagMs: number | null
   readonly committedPerSecond: number | null
   readonly appendedPerSecond: number | null
-  /** In the order of `LagHistory.partitions`; null if nothing is committed. */
+  /** In the order of `LagHistory.partitions`; null where it is unknown. */
   readonly lags: readonly (number | null)[]
   /** Set after a gap: the group was not sampled between this time and `atMs`. */
   readonly gapSinceMs?: number
@@ -113,12 +122,14 @@ export interface LagHistory {
   readonly restartsAtMs: readonly number[]
 }
 
-/** The lag of one group over time. The three lists have the same length. */
+/** The lag of one group over time. `atMs`, `lags` and `ages` have the same length. */
 export interface GroupLagLine {
   readonly group: string
   readonly atMs: readonly number[]
-  /** In records. Null where the group was not sampled. */
+  /** In records. Null where the lag is unknown, or the group was not sampled. */
   readonly lags: readonly (number | null)[]
+  /** The indexes of the `lags` that are lower bounds. A `Lag` for each point would triple the size of the response. */
+  readonly lowerBounds: readonly number[]
   /** The age of the oldest unread record; null if unknown. */
   readonly ages: readonly (number | null)[]
 }

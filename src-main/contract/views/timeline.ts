@@ -1,4 +1,5 @@
 import type { Notice } from './app.ts'
+import type { Lag } from '../lag.ts'
 
 /**
  * - `cluster`: the cluster started, stopped or was unreachable, or its controller changed
@@ -77,5 +78,10 @@ export interface TimelineWindow {
  * sample, so only the first of consecutive zeros is stored.
  */
 export interface TimelineLag {
-  readonly samples: readonly { readonly atMs: number; readonly totalLag: number }[]
+  readonly samples: readonly {
+    readonly atMs: number
+    readonly lag: Lag
+    /** @deprecated Does not tell a lower bound from an exact lag. */
+    readonly totalLag: number | null
+  }[]
 }

@@ -1,4 +1,5 @@
 import type { Failure } from '../failure.ts'
+import type { Lag } from '../lag.ts'
 
 /** One partition of a plan: its current replicas, and the planned ones. */
 export interface ReassignmentMove {
@@ -161,6 +162,8 @@ export interface TopicConsumer {
   readonly state: string
   readonly type: string
   /** For the partitions of this topic only. */
+  readonly lag: Lag
+  /** @deprecated Does not tell a lower bound from an exact lag. */
   readonly totalLag: number | null
   readonly worstLag: number | null
   readonly lagMs: number | null
@@ -191,6 +194,8 @@ export interface TopicLags {
 export interface TopicReader {
   readonly group: string
   /** Its total lag on this topic. */
+  readonly total: Lag
+  /** @deprecated Does not tell a lower bound from an exact lag. */
   readonly lag: number | null
   /** The age of its oldest unread record. */
   readonly lagMs: number | null

@@ -3,6 +3,7 @@ import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 import { perRecentSecond, recentMs } from '../../../broker-core/traffic/tally.ts'
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
 import type { Application, ApplicationMap, TopicUse } from '../../contract/views/applications.ts'
+import { knownRecords } from '../../contract/lag.ts'
 import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
 import type { GroupProgress } from '../../admin/topics/topic-consumers.ts'
 
@@ -30,8 +31,8 @@ export function buildApplicationMap({
   traffic,
 }: MapSources): Pick<ApplicationMap, 'applications' | 'uses'> {
   const map = new UseList(topics)
-  for (const { group, topic, lag, perSecond } of groupProgress)
-    Object.assign(map.use(map.group(group), 'reads', topic), { lag, perSecond })
+  for (const { group, topic, total, perSecond } of groupProgress)
+    Object.assign(map.use(map.group(group), 'reads', topic), { total, lag: knownRecords(total), perSecond })
   if (traffic === undefined) return map.result()
   const clients = new Map([...traffic.all.clients, ...traffic.recent.clients].map(client => [client.key, client]))
   const seen = { ...traffic, clients, groupsOf: groupsOfClients(traffic, groupProgress) }
@@ -133,7 +134,15 @@ class UseList {
 
   use({ id: application }: Draft, does: Use['does'], topic: string): Use {
     const key = `${topic} ${does} ${application}`
-    const use = this.#uses.get(key) ?? { application, topic, does, perSecond: null, lag: null, idleSinceMs: null }
+    const use: Use = this.#uses.get(key) ?? {
+      application,
+      topic,
+      does,
+      perSecond: null,
+      total: null,
+      lag: null,
+      idleSinceMs: null,
+    }
     this.#uses.set(key, use)
     return use
   }

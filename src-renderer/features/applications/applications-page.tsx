@@ -26,6 +26,7 @@ import { texts } from './texts.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { openPage } from '../../navigation/tabs.ts'
 import { formatCount } from '../../../src-main/contract/text/numbers.ts'
+import { formatLag, knownRecords } from '../../../src-main/contract/lag.ts'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { StableHeight } from '../../widgets/stable-height.tsx'
@@ -111,8 +112,8 @@ const buildColumns = ({ connection, findingsByApp, nowMs }: UsageTableProps): re
     id: 'lag',
     title: texts.columns.lag,
     widthPx: 80,
-    value: use => use.lag,
-    render: ({ does, lag }) => does === 'reads' && formatCount(lag),
+    value: ({ total }) => total && knownRecords(total),
+    render: ({ does, total }) => does === 'reads' && (total === null ? formatCount(null) : formatLag(total)),
   },
 ]
 

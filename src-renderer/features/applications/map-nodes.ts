@@ -1,4 +1,5 @@
 import type { ApplicationMap, TopicUse } from '../../../src-main/contract/views/applications.ts'
+import { sumLags, unknownLag } from '../../../src-main/contract/lag.ts'
 
 export type Side = 'writers' | 'topics' | 'readers'
 
@@ -13,7 +14,7 @@ export interface MapNode {
 }
 
 /** The combined traffic between two nodes. */
-export interface MapArrow extends Pick<TopicUse, 'does' | 'perSecond' | 'lag' | 'idleSinceMs'> {
+export interface MapArrow extends Pick<TopicUse, 'does' | 'perSecond' | 'total' | 'idleSinceMs'> {
   readonly application: MapNode
   readonly topic: MapNode
 }
@@ -58,7 +59,7 @@ const sum = (one: number | null, other: number | null) => (one === null || other
 const addUse = (arrow: MapArrow, use: TopicUse): MapArrow => ({
   ...arrow,
   perSecond: sum(arrow.perSecond, use.perSecond),
-  lag: sum(arrow.lag, use.lag),
+  total: (arrow.total ?? use.total) && sumLags([arrow.total ?? unknownLag, use.total ?? unknownLag]),
   idleSinceMs: arrow.idleSinceMs === null || use.idleSinceMs === null ? null : Math.max(arrow.idleSinceMs, use.idleSinceMs),
 })
 

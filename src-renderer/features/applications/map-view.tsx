@@ -1,6 +1,7 @@
 import { useId, useMemo, useState } from 'react'
 import type { Application, ApplicationMap } from '../../../src-main/contract/views/applications.ts'
 import type { Finding } from '../../../src-main/contract/views/findings.ts'
+import { isCaughtUp } from '../../../src-main/contract/lag.ts'
 import { applicationName, applicationRoute } from '../../common/monitoring/applications.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { FindingBadge } from './application-findings.tsx'
@@ -103,7 +104,7 @@ function Arrows({ arrows, columns, isHighlighted, nowMs }: ArrowsProps) {
       ))}
       {arrows.map(positioned => {
         const { arrow, atApplicationPx } = positioned
-        const { does, lag, perSecond } = arrow
+        const { does, total, perSecond } = arrow
         return (
           <g
             key={`${arrow.topic.id} ${arrow.application.id}`}
@@ -114,7 +115,7 @@ function Arrows({ arrows, columns, isHighlighted, nowMs }: ArrowsProps) {
             <path d={pathOf(positioned, columns)} markerEnd={`url(#${id}${does})`} />
             <text x={does === 'writes' ? nodePx + 8 : leftPx.readers - 12} y={atApplicationPx - 6}>
               {texts.rate(arrow, nowMs)}
-              {lag !== null && lag > 0 && <tspan> · {texts.behind(lag)}</tspan>}
+              {total !== null && !isCaughtUp(total) && <tspan> · {texts.behind(total)}</tspan>}
             </text>
           </g>
         )
@@ -220,7 +221,7 @@ const describeArrows = (node: MapNode, { arrows }: CollapsedMap, nowMs: number):
   arrows
     .filter(({ application, topic }) => application === node || topic === node)
     .map(arrow => {
-      const behind = arrow.lag !== null && arrow.lag > 0 ? `, ${texts.behind(arrow.lag)}` : ''
+      const behind = arrow.total !== null && !isCaughtUp(arrow.total) ? `, ${texts.behind(arrow.total)}` : ''
       return `${nodeName(arrow.application)} ${arrow.does} ${nodeName(arrow.topic)}, ${texts.rate(arrow, nowMs)}${behind}`
     })
     .join('. ')

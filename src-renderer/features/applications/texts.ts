@@ -1,5 +1,6 @@
 import type { TopicUse } from '../../../src-main/contract/views/applications.ts'
-import { formatAgo, formatCountShort, formatRate, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatAgo, formatRate, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatLag, type Lag } from '../../../src-main/contract/lag.ts'
 import type { Side } from './map-nodes.ts'
 
 const nouns = { writers: 'application', topics: 'topic', readers: 'application' } as const
@@ -39,7 +40,7 @@ export const texts = {
   findingsOf: (count: number, name: string) => `${plural(count, 'finding')} about ${name}`,
   rate: ({ perSecond, idleSinceMs }: Pick<TopicUse, 'perSecond' | 'idleSinceMs'>, nowMs: number) =>
     idleSinceMs === null ? formatRate(perSecond) : formatAgo(idleSinceMs, nowMs),
-  behind: (lag: number) => `lag ${formatCountShort(lag)}`,
+  behind: (lag: Lag) => `lag ${formatLag(lag, 'short')}`,
   table: { name: 'Producers and consumers', rowNoun: 'row' },
   columns: { application: 'Application', does: 'Role', topic: 'Topic', rate: 'Records', lag: 'Lag', kind: 'Type' },
   rateHint: 'Recent records per second, or when an idle producer was last active',

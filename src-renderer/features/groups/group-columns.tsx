@@ -1,16 +1,17 @@
 import { liveHistoryMs } from '../../../src-main/contract/limits.ts'
 import type { Finding } from '../../../src-main/contract/views/findings.ts'
-import type { GroupLagLine, GroupSummary } from '../../../src-main/contract/views/groups.ts'
+import type { GroupLagLine, GroupSummary, LagTrend } from '../../../src-main/contract/views/groups.ts'
 import { Sparkline } from '../../charts/sparkline.tsx'
 import { formatCount, unknownText } from '../../../src-main/contract/text/numbers.ts'
+import { formatLag, knownRecords } from '../../../src-main/contract/lag.ts'
+import { toLinePoints } from '../../charts/lag-points.ts'
 import { Status, type Tone } from '../../widgets/marks.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import {
   catchUpSortKey,
   formatGroupCatchUp,
-  computeLagTrend,
+  formatLagTrend,
   memberCountOf,
-  effectiveLag,
   formatGroupState,
   formatTimeLag,
   formatPartitionLag,
@@ -21,6 +22,7 @@ import { texts } from './texts.ts'
 const words = texts.groups.columns
 
 export interface GroupRow extends GroupSummary {
+  readonly trend: LagTrend
   /** The most severe finding. Null if there is none, and undefined until the cluster has been diagnosed. */
   readonly finding: Finding | null | undefined
 }
@@ -41,7 +43,7 @@ export function groupColumns(lines: readonly GroupLagLine[]): readonly Column<Gr
     value: () => null,
     render({ group }) {
       const line = byGroup.get(group)
-      const points = line?.atMs.map((atMs, at) => ({ atMs, value: line.lags[at] ?? null }))
+      const points = line && toLinePoints(line)
       return (
         points && (
           <Sparkline points={points} range={{ fromMs: toMs - liveHistoryMs, toMs }} colour="var(--behind)" heightPx={18} isArea />
@@ -108,11 +110,11 @@ const columns: readonly Column<GroupRow>[] = [
   {
     id: 'totalLag',
     title: words.lag,
-    widthPx: 76,
+    widthPx: 84,
     align: 'end',
     mono: true,
-    value: ({ totalLag }) => totalLag,
-    render: row => <span className={toneOf(row)}>{formatCount(row.totalLag)}</span>,
+    value: ({ lag }) => knownRecords(lag),
+    render: row => <span className={toneOf(row)}>{row.topics.length === 0 ? unknownText : formatLag(row.lag)}</span>,
     hint: words.lagHint,
   },
   {
@@ -133,7 +135,7 @@ const columns: readonly Column<GroupRow>[] = [
     align: 'end',
     mono: true,
     value: ({ lagMs }) => lagMs,
-    render: row => formatTimeLag(row.totalLag, row.lagMs),
+    render: row => formatTimeLag(row.lag, row.lagMs),
     hint: words.lagInTimeHint,
   },
   {
@@ -141,8 +143,8 @@ const columns: readonly Column<GroupRow>[] = [
     title: words.trend,
     widthPx: 122,
     spare: 7,
-    value: group => computeLagTrend(effectiveLag(group), group.lagGrowthPerSecond, group.lagMs).text,
-    render: group => <LagTrend totalLag={effectiveLag(group)} growthPerSecond={group.lagGrowthPerSecond} lagMs={group.lagMs} />,
+    value: group => formatLagTrend(group.trend, group.lagGrowthPerSecond).text,
+    render: group => <TrendText trend={group.trend} growthPerSecond={group.lagGrowthPerSecond} />,
   },
   {
     id: 'catchUp',
@@ -176,12 +178,8 @@ function WorstPartition({ group: { worstLag, pastEnd } }: { readonly group: Grou
   return worstLag === null || worstLag.lag === 0 ? unknownText : formatPartitionLag(worstLag)
 }
 
-export function LagTrend(props: {
-  readonly totalLag: number | null
-  readonly growthPerSecond: number | null
-  readonly lagMs: number | null
-}) {
-  const { arrow, text } = computeLagTrend(props.totalLag, props.growthPerSecond, props.lagMs)
+export function TrendText({ trend, growthPerSecond }: { readonly trend: LagTrend; readonly growthPerSecond: number | null }) {
+  const { arrow, text } = formatLagTrend(trend, growthPerSecond)
   return (
     <span>
       {arrow !== '' && <span aria-hidden>{arrow} </span>}

@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'react'
 import { RefreshCw } from 'lucide-react'
-import type { GroupSummary } from '../../../src-main/contract/views/groups.ts'
+import type { GroupList, GroupSummary } from '../../../src-main/contract/views/groups.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useMayBeLimited, useReadOnlyReason } from '../../common/cluster/connections.ts'
 import { useGroupFindings } from '../../common/monitoring/group-findings.tsx'
@@ -100,7 +100,7 @@ export function GroupsPage({ connection }: { readonly connection: string }) {
   )
 }
 
-function useRows(connection: string, groups: readonly GroupSummary[] | undefined): readonly GroupRow[] {
+function useRows(connection: string, groups: GroupList['groups'] | undefined): readonly GroupRow[] {
   const findings = useGroupFindings(connection)
   return useMemo(
     () => groups?.map(it => ({ ...it, finding: findings && (findings.get(it.group) ?? null) })) ?? [],

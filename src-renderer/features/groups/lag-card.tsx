@@ -1,6 +1,7 @@
 import { useMemo, useRef, useState, type ReactNode } from 'react'
 import { Download } from 'lucide-react'
 import { hourMs, minuteMs } from '../../../src-main/contract/time-units.ts'
+import { toLagPoint } from '../../charts/lag-points.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { ChartLegend, linesMax, noChoice, type SeriesChoice } from '../../charts/chart-legend.tsx'
 import { PictureButton, RangeTools } from '../../charts/chart-tools.tsx'
@@ -147,7 +148,7 @@ function useSeries(merged: MergedLag, { unit, range, choice }: SeriesOptions) {
     )
     const total =
       all.length === 1
-        ? all.map(one => ({ ...one, colour: 'var(--behind)', isArea: true }))
+        ? all.map(({ id, name }) => ({ ...totalSeries(merged), id, name }))
         : [
             totalSeries(merged),
             ...withDistinctColours(
@@ -219,7 +220,7 @@ const totalSeries = ({ moments }: MergedLag): ChartSeries => ({
   name: texts.lag.total,
   colour: 'var(--behind)',
   isArea: true,
-  points: pointsOf(moments, ({ totalLag, lags }) => (lags.some(lag => lag !== null) ? totalLag : null)),
+  points: moments.map(moment => ('isGap' in moment ? { atMs: moment.atMs, value: null } : toLagPoint(moment))),
 })
 
 /** Builds one series with the age of the oldest unconsumed record. The sampler does not record ages per partition. */
@@ -229,6 +230,8 @@ const ageSeries = ({ moments }: MergedLag): readonly ChartSeries[] => [
     name: texts.lag.oldestLine,
     colour: 'var(--behind)',
     isArea: true,
-    points: pointsOf(moments, ({ lagMs }) => lagMs),
+    points: moments.map(moment =>
+      'isGap' in moment ? { atMs: moment.atMs, value: null } : { ...toLagPoint(moment), value: moment.lagMs },
+    ),
   },
 ]

@@ -1,4 +1,5 @@
 import type { LagHistory, LagItem, LagSample } from '../../../src-main/contract/views/groups.ts'
+import { isCaughtUp, knownRecords } from '../../../src-main/contract/lag.ts'
 import type { TimeRange } from '../../charts/series.ts'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { csvCell } from '../../widgets/table/copy-rows.ts'
@@ -13,6 +14,7 @@ export function formatLagAsCsv({ partitions, moments }: MergedLag): string {
     'committed_per_second',
     'appended_per_second',
     ...partitions.map(partitionName),
+    'lag_kind',
   ]
   const lines = moments.flatMap(moment =>
     'isGap' in moment
@@ -21,11 +23,12 @@ export function formatLagAsCsv({ partitions, moments }: MergedLag): string {
           [
             new Date(moment.atMs).toISOString(),
             moment.atMs,
-            moment.totalLag,
+            knownRecords(moment.lag),
             moment.lagMs,
             moment.committedPerSecond,
             moment.appendedPerSecond,
             ...moment.lags,
+            moment.lag.kind,
           ],
         ],
   )
@@ -107,10 +110,10 @@ function fillGap(
   after: LagSample,
   { gapMs, restartsAtMs }: { readonly gapMs: number; readonly restartsAtMs: readonly number[] },
 ): readonly Moment[] {
-  const zeroAt = (atMs: number): Moment[] => (before.totalLag === 0 && atMs > before.atMs ? [{ ...before, atMs }] : [])
+  const zeroAt = (atMs: number): Moment[] => (isCaughtUp(before.lag) && atMs > before.atMs ? [{ ...before, atMs }] : [])
   const isFar = after.atMs - before.atMs > gapMs
   const isRestart = restartsAtMs.some(atMs => atMs > before.atMs && atMs <= after.atMs)
-  const gapSinceMs = isRestart || (isFar && before.totalLag > 0) ? before.atMs : after.gapSinceMs
+  const gapSinceMs = isRestart || (isFar && !isCaughtUp(before.lag)) ? before.atMs : after.gapSinceMs
   if (gapSinceMs !== undefined) return [...zeroAt(gapSinceMs), { atMs: gapSinceMs + 1, isGap: true }]
   return isFar ? zeroAt(after.atMs - storedEveryMs) : []
 }

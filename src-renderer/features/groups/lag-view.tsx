@@ -2,20 +2,21 @@ import { useMemo } from 'react'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import type { GroupDiagnosis, PartitionPosition } from '../../../src-main/contract/views/findings.ts'
 import type { GroupDetail } from '../../../src-main/contract/views/groups.ts'
-import { formatCount, formatRate } from '../../../src-main/contract/text/numbers.ts'
+import { formatRate } from '../../../src-main/contract/text/numbers.ts'
 import { Figure, Figures, Scroll } from '../../widgets/layout.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { EmptyState } from '../../widgets/states.tsx'
 import { StableHeight } from '../../widgets/stable-height.tsx'
-import { LagTrend } from './group-columns.tsx'
+import { TrendText } from './group-columns.tsx'
 import { LagCard } from './lag-card.tsx'
 import { computePartitionGrowth, type LagFeed } from './lag-feed.ts'
-import { effectiveLag, formatTimeLag } from './lag-text.ts'
+import { formatTimeLag } from './lag-text.ts'
 import { alarmTone } from '../../common/monitoring/group-findings.tsx'
 import { GroupHead } from './group-head.tsx'
 import { MemberCards } from './members-view.tsx'
 import { partitionLagColumns, buildPartitionRows, sharePartitionColumns } from './partition-columns.tsx'
 import { isShareGroup } from '../../../src-main/contract/text/member-name.ts'
+import { formatLag, isCaughtUp, type Lag } from '../../../src-main/contract/lag.ts'
 import { texts } from './texts.ts'
 import styles from './groups.module.css'
 
@@ -89,7 +90,8 @@ function LagFigures({ detail, diagnosis }: Pick<LagViewProps, 'detail' | 'diagno
   const read = diagnosis?.readPerSecond ?? null
   const written = diagnosis?.writtenPerSecond ?? null
   const { summary, partitions } = detail
-  const totalLag = summary.totalLag
+  // The detail is fetched separately, so its lag could contradict the headline.
+  const lag = diagnosis?.lag ?? summary.lag
   const growth = read === null || written === null ? null : written - read
   const oldest = partitions.reduce<(typeof partitions)[number] | undefined>(
     (worst, it) => ((it.lagMs ?? 0) > (worst?.lagMs ?? 0) ? it : worst),
@@ -101,22 +103,22 @@ function LagFigures({ detail, diagnosis }: Pick<LagViewProps, 'detail' | 'diagno
       <Figure
         label={words.records}
         swatch={{ colour: 'behind', isArea: true }}
-        value={formatCount(totalLag)}
+        value={formatLag(lag)}
         tone={alarmTone(diagnosis?.findings[0])}
-        note={growth !== null && <LagTrend totalLag={effectiveLag(summary)} growthPerSecond={growth} lagMs={lagMs} />}
+        note={growth !== null && diagnosis !== undefined && <TrendText trend={diagnosis.trend} growthPerSecond={growth} />}
       />
       <Figure
         label={words.oldest}
-        value={totalLag === 0 ? words.nothingUnread : formatTimeLag(totalLag, lagMs)}
-        note={effectiveLag(summary) !== null && oldestNote(totalLag, lagMs, oldest)}
+        value={isCaughtUp(lag) ? words.nothingUnread : formatTimeLag(lag, lagMs)}
+        note={lag.kind !== 'unknown' && oldestNote(lag, lagMs, oldest)}
       />
       <Figure label={words.rates} value={`${perSecond(read)} / ${perSecond(written)}`} note={words.ratesNote} />
     </Figures>
   )
 }
 
-function oldestNote(totalLag: number | null, lagMs: number | null, oldest: GroupDetail['partitions'][number] | undefined) {
-  if (totalLag === 0) return words.allRead
+function oldestNote(lag: Lag, lagMs: number | null, oldest: GroupDetail['partitions'][number] | undefined) {
+  if (isCaughtUp(lag)) return words.allRead
   if (lagMs === null) return words.unknownAge
   return oldest === undefined ? '' : partitionName(oldest)
 }

@@ -9,6 +9,7 @@ import { DataTable } from '../../widgets/table/data-table.tsx'
 import { texts } from './texts.ts'
 import styles from './groups.module.css'
 import { formatDuration, plural } from '../../../src-main/contract/text/numbers.ts'
+import { knownRecords, sumLags, toLag, toPartitionLag } from '../../../src-main/contract/lag.ts'
 
 const seconds = (ms: number): string => formatDuration(Math.max(1, Math.round(ms / 1_000)) * 1_000)
 
@@ -158,11 +159,12 @@ export function MemberCards(props: MembersProps) {
   const cards = buildMemberRows(props).map(row => ({
     ...row,
     name: memberName(members, row.memberId),
-    hasUnknownLag: partitions.some(it => it.memberId === row.memberId && it.lag === null && it.endOffset !== it.startOffset),
-    lag: partitions.reduce((sum, it) => sum + (it.memberId === row.memberId ? Math.max(0, it.lag ?? 0) : 0), 0),
+    lag: sumLags([toLag(0), ...partitions.filter(it => it.memberId === row.memberId).map(toPartitionLag)]),
   }))
   const problemsFirst = (a: MemberRow, b: MemberRow) => Number(b.problem !== '') - Number(a.problem !== '')
-  const worst = cards.toSorted((a, b) => problemsFirst(a, b) || b.lag - a.lag).slice(0, cardsMax)
+  const worst = cards
+    .toSorted((a, b) => problemsFirst(a, b) || (knownRecords(b.lag) ?? 0) - (knownRecords(a.lag) ?? 0))
+    .slice(0, cardsMax)
   return (
     <ul className={styles.members} aria-label={words.name}>
       {worst
@@ -174,8 +176,7 @@ export function MemberCards(props: MembersProps) {
             </Status>
             <Assigned {...card} />
             <p className="muted">
-              <MemberHealth {...card} />{' '}
-              {!isShareGroup(summary) && (card.lag === 0 && card.hasUnknownLag ? 'The lag is unknown.' : words.behind(card.lag))}
+              <MemberHealth {...card} /> {!isShareGroup(summary) && words.behind(card.lag)}
             </p>
           </li>
         ))}

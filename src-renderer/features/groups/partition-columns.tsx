@@ -5,10 +5,11 @@ import { Sparkline } from '../../charts/sparkline.tsx'
 import { formatCount } from '../../../src-main/contract/text/numbers.ts'
 import { PartitionBadge, partitionColour, type Tone } from '../../widgets/marks.tsx'
 import type { Column } from '../../widgets/table/column.ts'
-import { formatCatchUp, hasConsumers, normalLagMs, formatTimeLag } from './lag-text.ts'
+import { formatCatchUp, hasConsumers, formatTimeLag } from './lag-text.ts'
 import { alarmTone } from '../../common/monitoring/group-findings.tsx'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { consumerNames } from '../../../src-main/contract/text/member-name.ts'
+import { secondsToCatchUp, toLag } from '../../../src-main/contract/lag.ts'
 import { texts } from './texts.ts'
 
 const words = texts.partitions
@@ -17,6 +18,7 @@ export interface PartitionRow extends GroupPartition {
   readonly member: string | null
   readonly growthPerSecond: number | null
   readonly secondsToCatchUp: number | null
+  readonly isKeepingUp: boolean
   readonly hasConsumer: boolean
   readonly hasProblem: boolean
   /** Set if the diagnosis found the partition stalled or blocked. */
@@ -30,9 +32,6 @@ export interface PartitionRow extends GroupPartition {
 
 const recentMs = 300_000
 
-/** Lag that shrinks more slowly than this does not count as catching up. */
-const catchingUpPerSecond = 0.01
-
 /** Sorts lagging partitions first, highest lag on top. The others keep their order, so that a healthy group's rows don't move. */
 export const buildPartitionRows = (
   detail: GroupDetail,
@@ -44,13 +43,15 @@ export const buildPartitionRows = (
   const { recentOf, recentPeak } = recentLags(history)
   const tone = alarmTone(diagnosis?.findings[0])
   const stopped = new Set([...(diagnosis?.standing ?? []), ...(diagnosis?.held ?? [])].map(partitionName))
+  const keepingUp = new Set(diagnosis?.keepingUp)
+  // An offset past the end counts as lag.
+  const sortLagOf = (it: GroupPartition) => (keepingUp.has(partitionName(it)) ? 0 : Math.abs(it.lag ?? 0))
   return partitions
     .toSorted((a, b) => sortLagOf(b) - sortLagOf(a))
     .map(it => {
       const readers = consumerNames(detail, it)
       const growthPerSecond = growth.get(`${it.topic}/${it.partition}`) ?? null
       const isStopped = stopped.has(partitionName(it))
-      const isCatchingUp = it.lag !== null && growthPerSecond !== null && growthPerSecond < -catchingUpPerSecond
       return {
         ...it,
         member: readers.length === 0 ? null : readers.join(', '),
@@ -60,15 +61,13 @@ export const buildPartitionRows = (
         tone: isStopped ? tone : undefined,
         // A group without members may still have consumers that commit.
         hasConsumer: readers.length > 0 || (members.length === 0 && hasConsumers(summary)),
-        secondsToCatchUp: isCatchingUp ? (it.lag ?? 0) / -growthPerSecond : null,
+        secondsToCatchUp: secondsToCatchUp(toLag(it.lag), growthPerSecond),
+        isKeepingUp: keepingUp.has(partitionName(it)),
         recent: () => recentOf(it),
         recentPeak,
       }
     })
 }
-
-/** The lag used for sorting: 0 if the next commit is merely pending. An offset past the end counts as lag. */
-const sortLagOf = ({ lag, lagMs }: GroupPartition): number => (lagMs !== null && lagMs < normalLagMs ? 0 : Math.abs(lag ?? 0))
 
 function recentLags(history: LagHistory | null) {
   const samples = history?.samples.slice(-recentMs / 1_000) ?? []
@@ -130,7 +129,7 @@ export const partitionLagColumns: readonly Column<PartitionRow>[] = [
     align: 'end',
     mono: true,
     value: ({ lag, lagMs }) => (lag === 0 ? null : lagMs),
-    render: ({ lag, lagMs }) => (lag === 0 || lagMs === null ? '—' : formatTimeLag(lag, lagMs)),
+    render: ({ lag, lagMs }) => (lag === 0 || lagMs === null ? '—' : formatTimeLag(toLag(lag), lagMs)),
     hint: words.ageHint,
   },
   {
@@ -141,7 +140,7 @@ export const partitionLagColumns: readonly Column<PartitionRow>[] = [
     align: 'end',
     value: ({ lag, secondsToCatchUp, growthPerSecond }) =>
       lag === 0 ? 0 : (secondsToCatchUp ?? (growthPerSecond === null ? null : Number.MAX_SAFE_INTEGER)),
-    render: row => (row.lag === 0 ? '—' : formatCatchUp(row)),
+    render: row => (row.lag === 0 ? '—' : formatCatchUp({ ...row, lag: toLag(row.lag), isPastEnd: (row.lag ?? 0) < 0 })),
     hint: words.catchUpHint,
   },
 ]

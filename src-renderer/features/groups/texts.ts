@@ -1,4 +1,5 @@
 import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatLag, type Lag } from '../../../src-main/contract/lag.ts'
 
 /** UI text for the group pages, in display order. */
 export const texts = {
@@ -49,7 +50,7 @@ export const texts = {
     growing: (rate: string) => `growing ${rate}`,
     shrinking: (rate: string) => `shrinking ${rate}`,
     pastEnd: 'past the end',
-    noConsumer: 'no consumer',
+    noConsumer: 'no members',
     keepingUp: 'keeping up',
     never: 'not at this rate',
     notCommitted: 'no commits',
@@ -89,8 +90,8 @@ export const texts = {
     chartOf: (group: string) => `Lag of ${group}`,
     unitTexts: { count: 'records', time: 'oldest' },
     total: 'Total',
-    totalNote: (summed: number, all: number) =>
-      summed === all ? 'all groups' : `${summed.toLocaleString('en-US')} of ${all.toLocaleString('en-US')} groups`,
+    totalNote: 'all groups',
+    unlisted: (count: number) => `${plural(count, 'more group')} on the Groups page`,
     deleted: 'deleted',
     dragHint: 'Drag over a peak to see what happened.',
     overview: 'Visible range',
@@ -195,7 +196,8 @@ export const texts = {
     partitions: 'Partitions',
     assigned: 'Assigned',
     memberId: 'Member ID',
-    behind: (records: number) => (records === 0 ? 'No lag.' : `Lag of ${plural(records, 'record')}.`),
+    behind: (lag: Lag) =>
+      lag.kind === 'unknown' ? 'The lag is unknown.' : lag.records === 0 ? 'No lag.' : `Lag of ${formatLag(lag, 'sentence')}.`,
     seen: 'Last seen',
     seenHint: 'Heartbeats are visible only on the local cluster',
     noneAssigned: 'none: more members than partitions, or a rebalance is in progress',

@@ -5,6 +5,7 @@ import { useFinding } from '../../common/monitoring/diagnosis.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { classes } from '../../widgets/classes.ts'
 import { formatCount, formatRate, unknownText } from '../../../src-main/contract/text/numbers.ts'
+import { formatLag, knownRecords, type Lag } from '../../../src-main/contract/lag.ts'
 import type { Column } from '../../widgets/table/column.ts'
 import { summarizeConnectorState, pluginName, connectorStateText, connectorStateTone } from './connector-state.ts'
 import type { WorkerLoad } from './connector-state.ts'
@@ -75,9 +76,9 @@ export const connectorColumns = (connection: string): readonly Column<ConnectorR
     align: 'end',
     mono: true,
     hint: texts.sinksOnly,
-    value: ({ group }) => group?.totalLag ?? null,
+    value: ({ group }) => (group === undefined ? null : knownRecords(group.lag)),
     render: ({ group }) =>
-      group === undefined ? unknownText : <SinkLag connection={connection} group={group.group} lag={group.totalLag} />,
+      group === undefined ? unknownText : <SinkLag connection={connection} group={group.group} lag={group.lag} />,
   },
   {
     id: 'state',
@@ -140,15 +141,7 @@ export const pluginColumns: readonly Column<ConnectorPlugin>[] = [
 ]
 
 /** A sink's lag, highlighted as a warning while its consumer group has a finding. */
-function SinkLag({
-  connection,
-  group,
-  lag,
-}: {
-  readonly connection: string
-  readonly group: string
-  readonly lag: number | null
-}) {
+function SinkLag({ connection, group, lag }: { readonly connection: string; readonly group: string; readonly lag: Lag }) {
   const finding = useFinding(
     connection,
     ({ about, level }) => level !== 'hint' && about.kind === 'group' && about.group === group,
@@ -156,7 +149,7 @@ function SinkLag({
   return (
     <span className={classes(finding !== undefined && 'warn')}>
       <PageLink route={{ kind: 'group', connection, group }} title={finding?.sentence ?? group}>
-        {formatCount(lag)}
+        {formatLag(lag)}
       </PageLink>
     </span>
   )

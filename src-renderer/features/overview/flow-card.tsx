@@ -2,11 +2,9 @@ import { useMemo, useRef } from 'react'
 import { liveHistoryMs } from '../../../src-main/contract/limits.ts'
 import type { RateSample } from '../../../src-main/contract/views/cluster.ts'
 import type { GroupSummary } from '../../../src-main/contract/views/groups.ts'
-import { minuteMs } from '../../../src-main/contract/time-units.ts'
-import { useCall } from '../../bridge/use-call.ts'
 import { PictureButton, RangeTools } from '../../charts/chart-tools.tsx'
 import { flowOf, flowSeries, isIdle, withStoredLag, type Flow } from '../../charts/flow.ts'
-import { newestRange, type ChartPoint, type TimeRange } from '../../charts/series.ts'
+import { newestRange } from '../../charts/series.ts'
 import { presetZoom, useShownRange } from '../../charts/shown-range.ts'
 import { formatChartCount } from '../../charts/ticks.ts'
 import { TimeChart } from '../../charts/time-chart.tsx'
@@ -15,7 +13,9 @@ import { routeId } from '../../navigation/route.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { useRebalanceMarks } from '../../timeline/use-rebalance-marks.ts'
 import { formatCount } from '../../../src-main/contract/text/numbers.ts'
-import { useLast } from '../../widgets/use-debounced.ts'
+import { formatLag, knownRecords } from '../../../src-main/contract/lag.ts'
+import { useStoredTotalLag } from '../../common/monitoring/use-stored-lag.ts'
+import { fromLagPoint } from '../../charts/lag-points.ts'
 import { Figure, Figures } from '../../widgets/layout.tsx'
 import { StableHeight } from '../../widgets/stable-height.tsx'
 import findingStyles from './findings.module.css'
@@ -44,9 +44,12 @@ export function FlowCard({ connection, samples, groups, isCurrent }: FlowCardPro
   const firstMs = samples[0]?.atMs ?? 0
   const whole = useMemo(() => newestRange(newestMs ?? 0, spanMs, firstMs), [newestMs, spanMs, firstMs])
   const isLong = spanMs > liveHistoryMs
-  const stored = useStoredLag(connection, isLong && newestMs !== undefined ? whole : null)
+  const stored = useStoredTotalLag(connection, isLong && newestMs !== undefined ? whole : null)
   const flow = useMemo(() => flowOf(samples), [samples])
-  const [rates, lag] = useMemo(() => flowSeries(isLong ? withStoredLag(flow, stored) : flow), [flow, isLong, stored])
+  const [rates, lag] = useMemo(
+    () => flowSeries(isLong ? { ...flow, behind: withStoredLag(flow.behind, stored) } : flow),
+    [flow, isLong, stored],
+  )
   const range = zoom ?? whole
   const marks = useRebalanceMarks(connection, null, range)
   const charts = useRef<HTMLDivElement>(null)
@@ -108,11 +111,12 @@ export function FlowCard({ connection, samples, groups, isCurrent }: FlowCardPro
 /** The latest values, which double as the legend. Unknown values are spelled out, because a dash would look like a legend line. */
 function FlowFigures({ flow, groups, isCurrent }: { readonly flow: Flow } & Pick<FlowCardProps, 'groups' | 'isCurrent'>) {
   const figure = (name: keyof Flow, unit: string) => {
-    const value = isCurrent ? (flow[name].at(-1)?.value ?? null) : null
+    const point = flow[name].at(-1)
+    const value = isCurrent ? (point?.value ?? null) : null
     const unknown = name !== 'written' && groups?.length === 0 ? words.noGroups : words.notKnown
     return {
       label: words[name],
-      value: value === null ? '\u200b' : formatCount(value),
+      value: value === null ? '\u200b' : name === 'behind' ? formatLag(fromLagPoint({ ...point, value })) : formatCount(value),
       note: value === null ? unknown : unit,
       swatch: { colour: name, isArea: name !== 'read' },
     }
@@ -121,15 +125,7 @@ function FlowFigures({ flow, groups, isCurrent }: { readonly flow: Flow } & Pick
     <Figures>
       <Figure {...figure('written', words.perSecond)} />
       <Figure {...figure('read', words.perSecond)} hint={words.readHint} />
-      <Figure {...figure('behind', words.inGroups(groups?.filter(group => (group.totalLag ?? 0) > 0).length ?? 0))} />
+      <Figure {...figure('behind', words.inGroups(groups?.filter(group => (knownRecords(group.lag) ?? 0) > 0).length ?? 0))} />
     </Figures>
   )
-}
-
-/** Loads the stored total lag. The period is rounded to minutes, so that it isn't reloaded with every sample. */
-function useStoredLag(connection: string, period: TimeRange | null): readonly ChartPoint[] {
-  const rounded = (atMs: number) => Math.max(0, Math.ceil(atMs / minuteMs) * minuteMs)
-  const input = period && { connection, group: null, fromMs: rounded(period.fromMs), toMs: rounded(period.toMs), max: 600 }
-  const samples = useLast(useCall('timeline.lag', input).data)?.samples
-  return useMemo(() => (samples ?? []).map(({ atMs, totalLag }) => ({ atMs, value: totalLag })), [samples])
 }

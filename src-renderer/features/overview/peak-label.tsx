@@ -3,10 +3,11 @@ import { ChevronRight } from 'lucide-react'
 import { useCall } from '../../bridge/use-call.ts'
 import type { ChartPoint, TimeRange } from '../../charts/series.ts'
 import { axisPx } from '../../charts/time-chart.tsx'
-import { formatCount } from '../../../src-main/contract/text/numbers.ts'
 import { useLast } from '../../widgets/use-debounced.ts'
 import styles from './findings.module.css'
 import type { GroupLagLine } from '../../../src-main/contract/views/groups.ts'
+import { formatLag } from '../../../src-main/contract/lag.ts'
+import { fromLagPoint, toLinePoints } from '../../charts/lag-points.ts'
 
 /** Lag forms a sawtooth between commits. A peak must stand out from the lower quartile of those teeth. */
 const peakMin = { records: 100, factor: 2.5 }
@@ -29,11 +30,13 @@ export function findLargestPeak(points: readonly ChartPoint[], { fromMs, toMs }:
 
 /** Returns the group with the highest lag around that time, and that lag. */
 export function findPeakGroup(lines: readonly GroupLagLine[], atMs: number, withinMs: number) {
-  const highest = lines.map(({ group, atMs: times, lags }) => ({
-    group,
-    lag: Math.max(0, ...lags.map((lag, at) => (Math.abs((times[at] ?? 0) - atMs) <= withinMs ? (lag ?? 0) : 0))),
-  }))
-  return highest.filter(({ lag }) => lag > 0).sort((a, b) => b.lag - a.lag)[0]
+  const near = lines.flatMap(line =>
+    toLinePoints(line).flatMap(point =>
+      Math.abs(point.atMs - atMs) <= withinMs && (point.value ?? 0) > 0 ? { ...point, group: line.group } : [],
+    ),
+  )
+  const [highest] = near.sort((a, b) => (b.value ?? 0) - (a.value ?? 0))
+  return highest && { group: highest.group, lag: fromLagPoint(highest) }
 }
 
 /** A growing peak moves with every sample, so its group is looked up at most once per this interval. */
@@ -70,7 +73,7 @@ function Label({ connection, points, range, onOpen, atMs }: PeakLabelProps & { r
   return (
     <div className={styles.peakPlot} style={{ right: axisPx }}>
       <button type="button" className={styles.peak} style={position} onClick={() => onOpen(atMs)}>
-        <b className="cut">{most.group}</b> <b>reached a lag of {formatCount(most.lag)}.</b>{' '}
+        <b className="cut">{most.group}</b> <b>reached a lag of {formatLag(most.lag)}.</b>{' '}
         <span className="accent">What happened</span>
         <ChevronRight size={12} className="accent" aria-hidden />
       </button>

@@ -1,4 +1,4 @@
-import { useState, type FormEvent } from 'react'
+import { useState, type SyntheticEvent } from 'react'
 import { parseTime } from '../../../src-main/contract/text/parse-time.ts'
 import type { PartitionStorage, SeekTarget } from '../../../src-main/contract/views/storage.ts'
 import type { StoragePart } from '../../navigation/storage-part.ts'
@@ -79,7 +79,7 @@ function SeekForm({ offset, onSeek }: { readonly offset: number | undefined; rea
   }
   const [problem, setProblem] = useState<string | undefined>(undefined)
   const timeZone = useTimeZone()
-  const submit = (event: FormEvent) => {
+  const submit = (event: SyntheticEvent) => {
     event.preventDefault()
     const parsed = kind === 'offset' ? parseOffsetInput(text) : parseTimeInput(text, timeZone)
     setProblem('problem' in parsed ? parsed.problem : undefined)

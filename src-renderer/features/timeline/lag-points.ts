@@ -1,6 +1,7 @@
 import { useMemo, useState } from 'react'
 import { firstAtOrAfter, type ChartPoint, type TimeRange } from '../../charts/series.ts'
 import type { TimelineLag } from '../../../src-main/contract/views/timeline.ts'
+import { toLagPoint } from '../../charts/lag-points.ts'
 import { useCall } from '../../bridge/use-call.ts'
 
 const refreshMs = 5_000
@@ -22,7 +23,7 @@ export function useLag(connection: string, group: string | null, { fromMs, toMs 
   const [cached, setCached] = useState<{ readonly response: TimelineLag; readonly asOfMs: number } | undefined>(undefined)
   if (state.data !== undefined && state.data !== cached?.response) setCached({ response: state.data, asOfMs: state.asOfMs })
   return useMemo(() => {
-    const points = (cached?.response.samples ?? []).map(({ atMs, totalLag }) => ({ atMs, value: totalLag }))
+    const points = (cached?.response.samples ?? []).map(toLagPoint)
     return { points, parts: splitLagAtGaps(points, cached?.asOfMs ?? 0) }
   }, [cached])
 }
@@ -40,11 +41,11 @@ export type LagPoints = readonly ChartPoint[]
 const gapSteps = 5
 const gapMinMs = 30_000
 
-/** Returns the lag at a time, or null if it is unknown. */
-export function lagAt(points: LagPoints, atMs: number): number | null {
+/** Returns the sample that applies at a time, or undefined if the lag is unknown. */
+export function lagAt(points: LagPoints, atMs: number): ChartPoint | undefined {
   const at = firstAtOrAfter(points, atMs)
   const last = points[at]?.atMs === atMs ? points[at] : points[at - 1]
-  return last !== undefined && (last.value === 0 || atMs - last.atMs <= gapMinMs) ? last.value : null
+  return last !== undefined && last.value !== null && (last.value === 0 || atMs - last.atMs <= gapMinMs) ? last : undefined
 }
 
 /** Splits the line at its gaps, and extends it to the present. */
@@ -55,14 +56,14 @@ export function splitLagAtGaps(points: LagPoints, nowMs: number): readonly LagPo
   const parts: ChartPoint[][] = []
   let before: ChartPoint | undefined
   for (const point of [...points, { atMs: nowMs, value: null }]) {
-    const isGap = before === undefined || (before.value !== 0 && point.atMs - before.atMs > gapMs)
+    const isGap = before === undefined || before.value === null || (before.value !== 0 && point.atMs - before.atMs > gapMs)
     const part = parts.at(-1)
     if (part !== undefined && !isGap && (before?.value === 0 || point.value === null))
       part.push({ atMs: point.atMs, value: before?.value ?? null })
-    if (point.value === null) break
+    before = point
+    if (point.value === null) continue
     if (part === undefined || isGap) parts.push([point])
     else part.push(point)
-    before = point
   }
   return parts
 }
@@ -72,8 +73,10 @@ export function findLagGrowth(
   points: LagPoints,
   { atMs, withinMs }: { readonly atMs: number; readonly withinMs: number },
 ): { readonly before: number; readonly highest: number } | null {
-  const before = lagAt(points, atMs)
-  if (before === null) return null
+  const start = lagAt(points, atMs)
+  // Growth from a lower bound may only be partitions that have become readable again.
+  if (start === undefined || start.isLowerBound === true) return null
+  const before = start.value ?? 0
   const later = points.filter(point => point.atMs > atMs && point.atMs <= atMs + withinMs)
   const highest = later.reduce((most, { value }) => Math.max(most, value ?? 0), 0)
   return highest > before ? { before, highest } : null

@@ -2,6 +2,7 @@ import { useCallback, useEffect, useMemo, useRef, useState, type KeyboardEvent }
 import { useStore } from 'zustand'
 import { createStore, type StoreApi } from 'zustand/vanilla'
 import type { TimelineEvent, ShownKind } from '../../../src-main/contract/views/timeline.ts'
+import { fromLagPoint } from '../../charts/lag-points.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { useAxisPointer, type Point } from '../../charts/axis-pointer.ts'
 import { axisRangeOf, timesOf } from '../../charts/time-view.ts'
@@ -192,7 +193,7 @@ function Tip({ view, point, widthPx, lag, markAt }: TipProps) {
     const atMs = fromMs + (point.x / widthPx) * (toMs - fromMs)
     const lagNow = lagAt(lag, atMs)
     const shown = formatTime(atMs, timeZone, 'time').slice(0, (toMs - fromMs) / widthPx < preciseMs ? undefined : 8)
-    time.current.textContent = lagNow === null ? shown : `${shown} · ${axisTexts.lagOf(lagNow)}`
+    time.current.textContent = lagNow === undefined ? shown : `${shown} · ${axisTexts.lagOf(fromLagPoint(lagNow))}`
   })
   return (
     <>

@@ -5,6 +5,7 @@ import { useMayBeLimited } from '../../common/cluster/connections.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { GroupTone } from '../../common/monitoring/group-findings.tsx'
 import { formatCount, formatDuration } from '../../../src-main/contract/text/numbers.ts'
+import { formatLag, knownRecords } from '../../../src-main/contract/lag.ts'
 import { Page } from '../../widgets/layout.tsx'
 import { EmptyState, Loaded } from '../../widgets/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
@@ -84,11 +85,11 @@ const buildColumns = (connection: string): readonly Column<TopicConsumer>[] => [
     widthPx: 110,
     align: 'end',
     mono: true,
-    value: row => row.totalLag,
+    value: row => knownRecords(row.lag),
     hint: words.lagHint,
     render: row => (
       <GroupTone connection={connection} group={row.group}>
-        {formatCount(row.totalLag)}
+        {formatLag(row.lag)}
       </GroupTone>
     ),
   },

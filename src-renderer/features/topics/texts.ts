@@ -1,4 +1,5 @@
-import { formatCount, formatCountShort, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatLag, type Lag } from '../../../src-main/contract/lag.ts'
 
 /** UI text for a topic's producers and consumers. */
 export const clientTexts = {
@@ -78,7 +79,7 @@ export const texts = {
     visibleGroupsHint: 'Groups with committed offsets for this topic that this user is authorized to describe',
     noReader: 'no group',
     noVisibleReader: 'no visible group',
-    behind: (lag: number) => `lag ${formatCountShort(lag)}`,
+    behind: (lag: Lag) => `lag ${formatLag(lag, 'short')}`,
     moreReaders: (count: number) => `${formatCount(count)} more`,
     lagHint: 'Lag of the slowest group',
     healths: { ok: 'healthy', 'under-replicated': 'under-replicated', offline: 'offline' },

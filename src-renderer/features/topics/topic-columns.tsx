@@ -8,6 +8,7 @@ import { GroupTone } from '../../common/monitoring/group-findings.tsx'
 import type { Marks } from '../../common/topics/topic-marks.ts'
 import { recordsCell, recordsText, sizeText } from '../../common/topics/topic-amounts.ts'
 import { formatBytes, formatCount, formatRate, unknownText } from '../../../src-main/contract/text/numbers.ts'
+import { formatLag, knownRecords } from '../../../src-main/contract/lag.ts'
 import { Status, type Tone } from '../../widgets/marks.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import styles from './topic-list.module.css'
@@ -71,7 +72,7 @@ function recentColumn(rates: TopicRates | undefined): Column<TopicRow> {
   }
 }
 
-const worstLagOf = ({ readers }: TopicRow): number | null => readers[0]?.lag ?? null
+const worstLagOf = ({ readers }: TopicRow): number | null => (readers[0] === undefined ? null : knownRecords(readers[0].total))
 
 const lagColumn = (connection: string): Column<TopicRow> => ({
   ...number('lag', titles.lag, 78, worstLagOf, formatCount),
@@ -82,7 +83,7 @@ const lagColumn = (connection: string): Column<TopicRow> => ({
     ) : (
       <GroupTone connection={connection} group={worst.group}>
         <PageLink route={{ kind: 'group', connection, group: worst.group }} title={worst.group}>
-          {formatCount(worst.lag)}
+          {formatLag(worst.total)}
         </PageLink>
       </GroupTone>
     ),
@@ -91,14 +92,14 @@ const lagColumn = (connection: string): Column<TopicRow> => ({
 /** The most groups to name in a row. */
 const namedMax = 2
 
-const ConsumerLink = ({ connection, group, lag }: TopicReader & { readonly connection: string }) => (
+const ConsumerLink = ({ connection, group, total }: TopicReader & { readonly connection: string }) => (
   <span className={styles.reader}>
     <span className="cut">
       <PageLink route={{ kind: 'group', connection, group }}>{group === '' ? texts.consumers.noId : group}</PageLink>
     </span>
-    {lag !== null && lag > 0 && (
+    {(knownRecords(total) ?? 0) > 0 && (
       <GroupTone connection={connection} group={group} className={classes('muted', styles.usualLag)}>
-        {words.behind(lag)}
+        {words.behind(total)}
       </GroupTone>
     )}
   </span>

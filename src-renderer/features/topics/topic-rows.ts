@@ -1,4 +1,5 @@
 import type { TopicLags, TopicReader, TopicSummary } from '../../../src-main/contract/views/topics.ts'
+import { formatLag } from '../../../src-main/contract/lag.ts'
 
 /** A topic with its consumer groups. */
 export interface TopicRow {
@@ -28,4 +29,7 @@ export function buildTopicRows(topics: readonly TopicSummary[], lags: TopicLags 
 
 const areSame = (a: readonly TopicReader[], b: readonly TopicReader[]): boolean =>
   a.length === b.length &&
-  a.every(({ group, lag, lagMs }, at) => group === b[at]?.group && lag === b[at].lag && lagMs === b[at].lagMs)
+  a.every(
+    ({ group, total, lagMs }, at) =>
+      group === b[at]?.group && formatLag(total) === formatLag(b[at].total) && lagMs === b[at].lagMs,
+  )

@@ -8,6 +8,7 @@ import { expectAccessible } from '../accessibility.ts'
 import { commitOffsets, createTopics, createTestKafka, quickConsumer } from '../kafka-client.ts'
 import { test } from '../shared-serve.ts'
 import { goTo, messagesInCorner, openWorkbench, workbench } from '../workbench.ts'
+import type { GroupList } from '../../../src-main/contract/views/groups.ts'
 
 const topic = 'parcels'
 const partitions = 3
@@ -319,7 +320,7 @@ async function joined(groupId: string): Promise<Consumer> {
   return consumer
 }
 
-test('says how many groups the total covers if the Lag page cannot list them all', async ({ page }) => {
+test('includes all groups in the total if the Lag page cannot list them all', async ({ page }) => {
   const names = Array.from({ length: 51 }, (_, index) => `many-${index}`)
   const moves = [{ topic, partition: 0, from: null, to: 1 }]
   const app = await connectWorkbench(server.workbench)
@@ -327,7 +328,13 @@ test('says how many groups the total covers if the Lag page cannot list them all
     await Promise.all(names.map(group => app.call('groups.applyReset', { connection: 'local', group, moves })))
     await openWorkbench(page, server.workbench)
     await goTo(page, 'Lag')
-    await expect(page.getByText(/^\d+ of 5\d groups$/)).toBeVisible()
+    const legend = page.getByRole('group', { name: 'Groups in the chart' })
+    await expect(legend.getByText(/^\d more groups? on the Groups page$/)).toBeVisible()
+    await expect(async () => {
+      const { groups } = (await app.call('groups.list', { connection: 'local' })) as GroupList
+      const total = groups.reduce((sum, it) => sum + (it.totalLag ?? 0), 0)
+      await expect(legend).toContainText(`${total.toLocaleString('en-US')}all groups`, { timeout: 2_000 })
+    }).toPass()
   } finally {
     app.close()
   }

@@ -4,6 +4,7 @@ import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { NetworkError } from '../../../broker-core/kafka/env/network.ts'
 import { pauseAfter, startSampler } from '../../../src-main/sampling/cluster-sampler.ts'
 import type { Probe, SampledGroup } from '../../../src-main/sampling/probe.ts'
+import { formatLag, toLag, unknownLag } from '../../../src-main/contract/lag.ts'
 
 const partition = {
   partition: 0,
@@ -72,7 +73,7 @@ describe('the sampler', () => {
     await sampler.nextRound(2_000)
     expect(sampler.now.value).toMatchObject({ asOfMs: 5_000, failure: null, controllerId: 3 })
     expect(sampler.end('orders', 0)).toBe(42)
-    expect(sampler.group('g')?.now.totalLag).toBe(2)
+    expect(sampler.group('g')?.now.lag).toEqual(toLag(2))
     const abort = new AbortController()
     const items = sampler.lag('g', abort.signal)
     expect((await items.next()).value).toMatchObject({
@@ -95,6 +96,7 @@ describe('the sampler', () => {
     await sampler.nextRound(3_000)
     expect(sampler.now.value.failure).toMatchObject({ code: 'UNREACHABLE' })
     expect(sampler.now.value.cluster.topics.has('orders')).toBe(true)
+    expect([sampler.group('g')?.now.lag, sampler.rates.items.at(-1)?.lag]).toEqual([unknownLag, unknownLag])
     sampler.stop()
   })
 
@@ -133,7 +135,7 @@ describe('the sampler', () => {
     sampler.stop()
   })
 
-  it('keeps the groups of an unresponsive broker, with their lag, and reports it', async () => {
+  it('keeps the groups of an unresponsive broker, with an unknown lag, and reports it', async () => {
     let round = 0
     const results = [
       { groups: [groupOf('a', 1), groupOf('b', 2), groupOf('gone', 1)], silent: new Map<number, string>() },
@@ -146,8 +148,9 @@ describe('the sampler', () => {
     await sampler.nextRound(3_000)
     expect(sampler.now.value.groups.map(it => it.group)).toEqual(['a', 'b'])
     expect(sampler.now.value.groupsFailure?.message).toContain('broker 2 (TIMED_OUT)')
-    expect(['a', 'b', 'gone'].map(it => sampler.group(it)?.now.totalLag)).toEqual([2, 2, undefined])
-    expect(sampler.group('b')?.history.samples).toHaveLength(1)
+    expect(['a', 'b', 'gone'].map(it => sampler.group(it)?.now.lag)).toEqual([toLag(2), unknownLag, undefined])
+    expect(sampler.group('b')?.history.samples.map(it => it.lags)).toEqual([[2], [null]])
+    expect(formatLag(sampler.now.value.lag)).toBe('≥ 2')
     sampler.stop()
   })
 })

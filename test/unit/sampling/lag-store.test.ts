@@ -2,9 +2,10 @@ import { appendFileSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { createGroupLagTracker } from '../../../src-main/sampling/group-lag.ts'
+import { createGroupLagTracker, type GroupLagTracker } from '../../../src-main/sampling/group-lag.ts'
 import { openLagStore } from '../../../src-main/sampling/lag-store.ts'
 import { mergeLagHistory } from '../../../src-renderer/features/groups/lag-feed.ts'
+import { formatLag, type Lag, sumLags } from '../../../src-main/contract/lag.ts'
 
 const noon = Date.parse('2026-11-21T12:00:00Z')
 const dayMs = 86_400_000
@@ -22,12 +23,16 @@ function groups(atMs: number, lags: readonly number[], group = 'g') {
   return new Map([[group, book]])
 }
 
-const open = (atMs = noon, problems: string[] = []) =>
-  openLagStore(
+function open(atMs = noon, problems: string[] = []) {
+  const store = openLagStore(
     folder,
     () => atMs,
     problem => problems.push(problem),
   )
+  const add = (sampledAtMs: number, trackers: ReadonlyMap<string, GroupLagTracker>, total?: Lag) =>
+    store.add(sampledAtMs, trackers, total ?? sumLags([...trackers.values()].map(it => it.now.lag)))
+  return { ...store, add }
+}
 
 describe('the lag history on disk', () => {
   it('is kept across a restart, which is marked', async () => {
@@ -77,6 +82,26 @@ describe('the lag history on disk', () => {
     expect((await store.lines({ ...period, max: 100, groupsMax: 1 }))[0]?.lags).toEqual(line)
     const { moments } = mergeLagHistory(await store.read('g', period.fromMs, period.toMs), null)
     expect(moments.map(it => ('isGap' in it ? null : it.totalLag))).toEqual(line)
+  })
+
+  it('keeps lower bounds and unknown lags apart from exact ones, in every way of reading it', async () => {
+    const tracker = createGroupLagTracker('g', 10)
+    const store = open()
+    const committed = [{ topic: 'orders', partition: 0, offset: 5, metadata: null }]
+    const polls = [[5], [undefined], [8, 1], [5, 1], [9]]
+    for (const [index, ends] of polls.entries()) {
+      const atMs = noon + index * 15_000
+      tracker.add(atMs, committed, { end: at => ends[at.partition], history: () => undefined, partitionCount: () => ends.length })
+      store.add(atMs, new Map([['g', tracker]]), index === 4 ? { kind: 'at-least', records: 4 } : undefined)
+    }
+    const period = { fromMs: noon, toMs: noon + 60_000, max: 100 }
+    const expected = ['0', 'unknown', '≥ 3', 'unknown', '4']
+    const format = (samples: readonly { readonly lag: Lag }[]) => samples.map(it => formatLag(it.lag))
+    expect(format((await store.read('g', period.fromMs, period.toMs)).samples)).toEqual(expected)
+    expect(format(await store.total('g', period))).toEqual(expected)
+    expect(format(await store.total(null, period))).toEqual(expected.with(4, '≥ 4'))
+    const [line] = await store.lines({ ...period, groupsMax: 1 })
+    expect(line).toMatchObject({ lags: [0, null, null, 3, null, 4], lowerBounds: [3] })
   })
 
   it('can be read after a crash cut off the last line', async () => {

@@ -1,7 +1,8 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { createGroupLagTracker, secondsToCatchUp, createTrend } from '../../../src-main/sampling/group-lag.ts'
+import { createGroupLagTracker, createTrend } from '../../../src-main/sampling/group-lag.ts'
 import { createOffsetHistory } from '../../../src-main/sampling/offset-history.ts'
+import { formatLag, secondsToCatchUp, toLag, unknownLag } from '../../../src-main/contract/lag.ts'
 
 describe('the age of an offset', () => {
   it('is interpolated between two samples', () => {
@@ -65,7 +66,7 @@ describe('lag of a group', () => {
     book.add(0, committed, lateEnds)
     ends = [60, 1_000_000]
     book.add(1_000, committed, lateEnds)
-    expect(book.now).toMatchObject({ totalLag: 999_960, growthPerSecond: null })
+    expect(book.now).toMatchObject({ lag: toLag(999_960), growthPerSecond: null })
     ends = [70, 1_000_000]
     book.add(2_000, committed, lateEnds)
     expect(book.now.growthPerSecond).toBe(10)
@@ -77,28 +78,26 @@ describe('lag of a group', () => {
   it('counts records after the committed offsets and estimates when the group will have caught up', () => {
     const book = createGroupLagTracker('g', 100)
     for (let second = 0; second <= 10; second += 1) book.add(second * 1_000, [committed(second * 30)], ends(1_000 + second * 10))
-    expect(book.now).toMatchObject({ totalLag: 800, committedPerSecond: 30, appendedPerSecond: 10, growthPerSecond: -20 })
+    expect(book.now).toMatchObject({ lag: toLag(800), committedPerSecond: 30, appendedPerSecond: 10, growthPerSecond: -20 })
     expect(book.now.secondsToCatchUp).toBe(40)
     expect(book.history.samples).toHaveLength(11)
   })
 
-  it('reports commits past the end, unless the end offset is outdated', () => {
+  it('reports commits past the end, whose lag is unknown', () => {
     const book = createGroupLagTracker('g', 5)
     book.add(0, [committed(90), committed(7, 1), committed(12, 2)], ends(10))
     expect(book.now).toMatchObject({
-      totalLag: 3,
+      lag: { kind: 'at-least', records: 3 },
       pastEnd: { topic: 'orders', partition: 0, records: 80, partitionCount: 2 },
     })
-    expect(book.history.samples[0]?.lags).toEqual([0, 3, 0])
-    book.add(1_000, [committed(90)], { ...ends(10), isCurrent: () => false })
-    expect(book.now.pastEnd).toBeNull()
+    expect(book.history.samples[0]?.lags).toEqual([null, 3, null])
   })
 
   it('has no estimate while the group falls behind', () => {
-    expect(secondsToCatchUp(10, 5)).toBeNull()
-    expect(secondsToCatchUp(10, 0)).toBeNull()
-    expect(secondsToCatchUp(0, 5)).toBe(0)
-    expect(secondsToCatchUp(null, -5)).toBeNull()
+    expect(secondsToCatchUp(toLag(10), 5)).toBeNull()
+    expect(secondsToCatchUp(toLag(10), 0)).toBeNull()
+    expect(secondsToCatchUp(toLag(0), 5)).toBe(0)
+    expect(secondsToCatchUp(toLag(null), -5)).toBeNull()
   })
 
   it('keeps the history of a partition when others are added, and reports that the list has changed', () => {
@@ -120,10 +119,26 @@ describe('lag of a group', () => {
     expect(book.history.samples.map(sample => sample.totalLag)).toEqual([45, 46, 47, 48, 49])
   })
 
+  it('is exact only if every partition is known, and otherwise never above the true lag, nor 0', () => {
+    const partition = fc.record({ offset: fc.nat(5), unread: fc.nat(2), hasCommit: fc.boolean(), hasEnd: fc.boolean() })
+    fc.assert(
+      fc.property(fc.array(partition, { minLength: 1, maxLength: 4 }), all => {
+        const book = createGroupLagTracker('g', 5)
+        const commits = all.flatMap((it, index) => (it.hasCommit ? committed(it.offset, index) : []))
+        const endOffsets = all.map(it => (it.hasEnd ? it.offset + it.unread : undefined))
+        book.add(0, commits, { end: at => endOffsets[at.partition], history: () => undefined, partitionCount: () => all.length })
+        const known = all.reduce((sum, it) => sum + (it.hasCommit && it.hasEnd ? it.unread : 0), 0)
+        const isExact = commits.length > 0 && all.every((it, index) => it.hasEnd && (it.hasCommit || endOffsets[index] === 0))
+        expect(formatLag(book.now.lag)).toBe(isExact ? `${known}` : known === 0 ? 'unknown' : `≥ ${known}`)
+        expect(book.history.samples[0]?.totalLag).toBe(isExact || known > 0 ? known : null)
+      }),
+    )
+  })
+
   it('is unknown for a partition without an end offset', () => {
     const book = createGroupLagTracker('g', 5)
     book.add(0, [committed(0)], { end: () => undefined, history: () => undefined })
-    expect(book.now.totalLag).toBeNull()
+    expect(book.now.lag).toEqual(unknownLag)
     expect(book.history.samples[0]?.lags).toEqual([null])
   })
 })

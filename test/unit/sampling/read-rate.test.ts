@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { createGroupLagTracker } from '../../../src-main/sampling/group-lag.ts'
-import { totalsOf } from '../../../src-main/sampling/sampler-round.ts'
+import { sumConsumeRates } from '../../../src-main/sampling/sampler-round.ts'
 
 /** A group that has committed this many records of each topic within a second. */
 function groupThatRead(records: Readonly<Record<string, number>>) {
@@ -19,7 +19,10 @@ function groupThatRead(records: Readonly<Record<string, number>>) {
 
 it('counts each topic once, so that the consume rate equals the produce rate unless a group falls behind', () => {
   const billing = groupThatRead({ orders: 20, payments: 5 })
-  expect(totalsOf([billing, groupThatRead({ orders: 20 })])).toMatchObject({ recordsReadPerSecond: 25, recordsOutPerSecond: 45 })
-  expect(totalsOf([billing, groupThatRead({ orders: 0 })]).recordsReadPerSecond).toBe(15)
-  expect(totalsOf([undefined]).recordsReadPerSecond).toBeNull()
+  expect(sumConsumeRates([billing, groupThatRead({ orders: 20 })])).toMatchObject({
+    recordsReadPerSecond: 25,
+    recordsOutPerSecond: 45,
+  })
+  expect(sumConsumeRates([billing, groupThatRead({ orders: 0 })]).recordsReadPerSecond).toBe(15)
+  expect(sumConsumeRates([undefined]).recordsReadPerSecond).toBeNull()
 })

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { createGroupLagTracker } from '../../../src-main/sampling/group-lag.ts'
 import { createLagCollector } from '../../../src-main/sampling/lag-series.ts'
 import { createStallTracker } from '../../../src-main/sampling/stall-tracker.ts'
+import { toLag } from '../../../src-main/contract/lag.ts'
 
 const second = 1_000
 
@@ -45,7 +46,7 @@ it.each<[string, readonly Sample[], readonly string[]]>([
 
 it('keeps the peaks of each group, the zeros that were not stored, and gaps in the sampling', () => {
   const lines = createLagCollector({ fromMs: 0, toMs: 1_000 * second, max: 100 })
-  const add = (atS: number, lag: number) => lines.add('g', { atMs: atS * second, lag, lagMs: null })
+  const add = (atS: number, lag: number) => lines.add('g', { atMs: atS * second, lag: toLag(lag), lagMs: null })
   for (const [atS, lag] of [
     [0, 5],
     [3, 9],
@@ -56,7 +57,7 @@ it('keeps the peaks of each group, the zeros that were not stored, and gaps in t
     [510, 0],
   ] as const)
     add(atS, lag)
-  lines.add('quiet', { atMs: 0, lag: 0, lagMs: 0 })
+  lines.add('quiet', { atMs: 0, lag: toLag(0), lagMs: 0 })
   const [first, second_] = lines.lines(9)
   expect(first?.atMs.map((atMs, at) => [atMs / second, first.lags[at]])).toEqual([
     [3, 9],

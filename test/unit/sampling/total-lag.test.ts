@@ -34,7 +34,7 @@ describe('the total lag of all groups', () => {
       line(5, name, [7]),
     ])
       total.addLine(text, name)
-    expect(total.samples()).toEqual([{ atMs: 5, totalLag: 7 }])
+    expect(total.samples()).toEqual([{ atMs: 5, lag: { kind: 'exact', records: 7 }, totalLag: 7 }])
   })
 
   it('keeps the maximum of each interval, and includes groups last sampled before the period', () => {

@@ -28,7 +28,7 @@ it('the lag counts only records that still exist, and the age of the oldest is k
   expect(asked).toEqual([{ ...committed[0], offset: 990, endOffset: 1_000 }])
   const tracker = createGroupLagTracker('nightly', 10)
   tracker.add(100_000, committed, { end, history: () => undefined, unread })
-  expect(tracker.now).toMatchObject({ totalLag: 10, removed: 890, lagMs: 60_000 })
+  expect(tracker.now).toMatchObject({ lag: { kind: 'exact', records: 10 }, removed: 890, lagMs: 60_000 })
 })
 
 it('transaction markers count as lag, but have no age, and do not make the next record look old', async () => {

@@ -6,7 +6,7 @@ import {
 import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topic.ts'
 import { committedOffsets } from '../../../../broker-core/client/admin/group-offsets.ts'
 import { listOffsets } from '../../../../broker-core/client/admin/offsets.ts'
-import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
+import type { KafkaClient, RetryOptions } from '../../../../broker-core/client/kafka-client.ts'
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { missing, row, widthOf } from '../../shell/columns.ts'
 import { selectGroups, type GroupsContext } from './consumer-groups.ts'
@@ -49,7 +49,11 @@ export interface GroupOffset extends TopicPartition {
 }
 
 /** Partitions with a member first, in the order of the members, then those that only have an offset. */
-export async function fetchGroupOffsets(client: KafkaClient, group: GroupDescription): Promise<readonly GroupOffset[]> {
+export async function fetchGroupOffsets(
+  client: KafkaClient,
+  group: GroupDescription,
+  endOptions: RetryOptions = {},
+): Promise<readonly GroupOffset[]> {
   const committed = new Map(
     (await committedOffsets(client, group.groupId)).map(it => [partitionName(it.topic, it.partition), it]),
   )
@@ -64,6 +68,7 @@ export async function fetchGroupOffsets(client: KafkaClient, group: GroupDescrip
   const ends = await listOffsets(
     client,
     all.map(({ topic, partition }) => ({ topic, partition, at: 'latest' as const })),
+    endOptions,
   )
   return all.map((topicPartition, index) => {
     const found = committed.get(partitionName(topicPartition.topic, topicPartition.partition))

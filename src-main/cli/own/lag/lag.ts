@@ -7,8 +7,10 @@ import { runningCluster } from '../../connection/running-cluster.ts'
 import { row, widthOf } from '../../shell/columns.ts'
 import { command } from '../../shell/command.ts'
 import { listConsumerGroups } from '../../kafka/groups/consumer-groups.ts'
-import { GroupDiagnoses, formatVerdict, fetchLags, totalLagOf } from './group-diagnoses.ts'
+import { GroupDiagnoses, formatVerdict, fetchLags, sumPartitionLags } from './group-diagnoses.ts'
 import { flag, texts, integer } from '../../shell/options.ts'
+import { formatLag, isCaughtUp, knownRecords, type Lag } from '../../../contract/lag.ts'
+import { findOfflineCoordinators } from '../../../sampling/offline-coordinators.ts'
 
 const defaultIntervalMs = 2_000
 const concurrentDiagnosesMax = 8
@@ -25,7 +27,7 @@ export const lag = command({
   async run(context) {
     const { given, io } = context
     const client = await context.connect()
-    const before = new Map<string, number | null>()
+    const before = new Map<string, Lag>()
     const running = given.json ? undefined : await runningCluster(context, { client }).catch(() => undefined)
     const diagnoses = new GroupDiagnoses(client, running)
     const fetchRows = async () => {
@@ -46,11 +48,14 @@ export const lag = command({
       )
       if (denied.length > 0 && before.size === 0)
         io.printError(`not shown, because this user may not describe them: ${denied.sort().join(', ')}`)
+      const offline = given.group.length > 0 ? [] : findOfflineCoordinators(await client.refresh(null))
+      for (const brokerId of offline) io.printError(`not shown: the groups of broker ${brokerId}, which is offline`)
       return rows.flat()
     }
     do {
       const rows = await fetchRows()
-      if (given.json) await io.write(`${JSON.stringify(given.watch ? { time: new Date().toISOString(), lag: rows } : rows)}\n`)
+      const json = rows.map(it => ({ ...it, lag: knownRecords(it.lag), lagKind: it.lag.kind }))
+      if (given.json) await io.write(`${JSON.stringify(given.watch ? { time: new Date().toISOString(), lag: json } : json)}\n`)
       else await io.write(`${given.watch && io.isTerminal ? clearScreen : ''}${tableOf(rows, before)}`)
       for (const { group, topic, removed } of before.size === 0 && !given.json ? rows : [])
         if (removed !== undefined) io.printError(`${group} never consumed ${removed} records of ${topic} that have been removed`)
@@ -64,8 +69,7 @@ export const lag = command({
 interface TopicLag {
   readonly group: string
   readonly topic: string
-  /** A lower bound if the lag of some partitions is unknown, and null instead of 0 in that case. */
-  readonly lag: number | null
+  readonly lag: Lag
   readonly unknownPartitions?: number
   readonly partitions: number
   /** Unread records that retention has removed. */
@@ -80,7 +84,7 @@ function lagOf(group: string, offsets: Awaited<ReturnType<typeof fetchLags>>): r
     return {
       group,
       topic,
-      lag: totalLagOf(some),
+      lag: sumPartitionLags(some),
       partitions: some.length,
       ...(unknownPartitions > 0 && { unknownPartitions }),
       ...(removed > 0 && { removed }),
@@ -92,7 +96,7 @@ function lagOf(group: string, offsets: Awaited<ReturnType<typeof fetchLags>>): r
 async function reasonsFor(rows: readonly TopicLag[], diagnoses: GroupDiagnoses, signal: AbortSignal): Promise<string[]> {
   diagnoses.keepOnly(new Set(rows.map(it => it.group)))
   const troubled = await diagnoses.troubled()
-  const groups = [...new Set(rows.filter(it => it.lag !== 0 || troubled.has(it.group)).map(it => it.group))]
+  const groups = [...new Set(rows.filter(it => !isCaughtUp(it.lag) || troubled.has(it.group)).map(it => it.group))]
   const lines = await mapConcurrently(groups, concurrentDiagnosesMax, async group => {
     const verdict = await diagnoses.verdictOn(group, signal).catch(() => undefined)
     return verdict === undefined ? [] : [`${group}: ${formatVerdict(verdict)}`]
@@ -100,14 +104,14 @@ async function reasonsFor(rows: readonly TopicLag[], diagnoses: GroupDiagnoses, 
   return lines.flat()
 }
 
-function tableOf(rows: readonly TopicLag[], before: ReadonlyMap<string, number | null>): string {
+function tableOf(rows: readonly TopicLag[], before: ReadonlyMap<string, Lag>): string {
   const widths = [widthOf(rows.map(it => it.group)), widthOf(rows.map(it => it.topic)), 10, 15]
   const change = (it: TopicLag) => {
-    const difference = it.lag === null ? 0 : it.lag - (before.get(`${it.group} ${it.topic}`) ?? it.lag)
+    const earlier = before.get(`${it.group} ${it.topic}`)
+    const difference = it.lag.kind === 'exact' && earlier?.kind === 'exact' ? it.lag.records - earlier.records : 0
     return difference > 0 ? `+${difference}` : difference < 0 ? String(difference) : ''
   }
-  const lagText = (it: TopicLag) => (it.lag === null ? 'unknown' : `${it.unknownPartitions === undefined ? '' : '>='}${it.lag}`)
-  const cells = rows.map(it => [it.group, it.topic, it.partitions, lagText(it), change(it)])
+  const cells = rows.map(it => [it.group, it.topic, it.partitions, formatLag(it.lag, 'plain'), change(it)])
   return [['GROUP', 'TOPIC', 'PARTITIONS', 'LAG', before.size === 0 ? '' : 'CHANGE'], ...cells]
     .map(it => `${row(it, widths).trimEnd()}\n`)
     .join('')

@@ -52,7 +52,4 @@ export interface ReplicaState {
   readonly isr: readonly number[]
 }
 
-export type GroupStatus = Pick<
-  GroupSummary,
-  'group' | 'state' | 'protocolType' | 'totalLag' | 'lagMs' | 'pastEnd' | 'uncommittedPartitions'
->
+export type GroupStatus = Pick<GroupSummary, 'group' | 'state' | 'protocolType' | 'topics' | 'lag' | 'lagMs'>

@@ -7,6 +7,7 @@ import { findPartitionProblems } from './partitions.ts'
 import { type Draft, plainVerdict, verdictOf, toFinding, rankDrafts, levelOf, isAdvice } from '../finding.ts'
 import { countWithVerb } from '../wording.ts'
 import { formatList } from '../../../contract/text/lists.ts'
+import { formatLag, knownRecords } from '../../../contract/lag.ts'
 
 /** What the diagnoses of groups and clients have found. */
 export interface OtherFindings {
@@ -58,7 +59,7 @@ function healthyClusterVerdict({ brokers, groups, isPartial, local }: ClusterSta
   const running = `${countWithVerb(count, 'broker', 'is', 'are')} running`
   if (groups === null) return plainVerdict('good', inSync, `${running}. The state of the groups is not known yet.`)
   // Other groups, such as that of Kafka Connect's workers, only elect a leader.
-  const consumers = groups.filter(it => it.totalLag !== null || ['consumer', 'share', 'streams'].includes(it.protocolType))
+  const consumers = groups.filter(it => it.topics.length > 0 || ['consumer', 'share', 'streams'].includes(it.protocolType))
   const consuming = describeGroups(consumers)
   const rest = `${running}${consuming === '' ? '' : `, and ${consuming}`}.`
   const doubt = lateGroup(consumers, hints) ?? ageIsUnknown(consumers) ?? lagIsUnknown(consumers)
@@ -70,7 +71,7 @@ function healthyClusterVerdict({ brokers, groups, isPartial, local }: ClusterSta
 
 /** A lagging group may raise no alarm, for example because it was stopped or is catching up. It still prevents "All good". */
 function lateGroup(groups: readonly TopicGroup[], hints: readonly Draft[]): Verdict | undefined {
-  const late = groups.filter(it => (it.totalLag ?? 0) > 0 && (it.lagMs ?? 0) >= lateMs)
+  const late = groups.filter(it => recordsOf(it) > 0 && (it.lagMs ?? 0) >= lateMs)
   const hint = hints.find(({ about }) => about.kind === 'group' && late.some(it => it.group === about.group))
   if (hint !== undefined) return verdictOf(toFinding(hint))
   return late.length === 0 ? undefined : plainVerdict('good', inSync, `${describeLag(late)}.`)
@@ -78,29 +79,28 @@ function lateGroup(groups: readonly TopicGroup[], hints: readonly Draft[]): Verd
 
 /** A group whose lag has an unknown age may be late, so the verdict cannot be "All good" yet. */
 function ageIsUnknown(groups: readonly TopicGroup[]): Verdict | undefined {
-  const [most] = groups
-    .filter(it => (it.totalLag ?? 0) > 0 && it.lagMs === null)
-    .sort((a, b) => (b.totalLag ?? 0) - (a.totalLag ?? 0))
-  return most && plainVerdict('good', inSync, `${most.group} has a lag of ${plural(most.totalLag ?? 0, 'record')}.`)
+  const [most] = groups.filter(it => recordsOf(it) > 0 && it.lagMs === null).sort((a, b) => recordsOf(b) - recordsOf(a))
+  return most && plainVerdict('good', inSync, `${most.group} has a lag of ${formatLag(most.lag, 'sentence')}.`)
 }
 
 function lagIsUnknown(groups: readonly TopicGroup[]): Verdict | undefined {
-  const unknown = groups.filter(it => it.totalLag === null && (it.state !== 'Empty' || (it.uncommittedPartitions ?? 0) > 0))
-  if (unknown.length === 0) return undefined
-  return plainVerdict('good', inSync, `The lag of ${formatList(unknown.map(it => it.group))} is unknown.`)
+  const inexact = groups.filter(it => it.lag.kind !== 'exact' && (it.state !== 'Empty' || it.topics?.length !== 0))
+  if (inexact.length === 0) return undefined
+  const partly = inexact.some(it => it.lag.kind === 'at-least') ? 'partly ' : ''
+  return plainVerdict('good', inSync, `The lag of ${formatList(inexact.map(it => it.group))} is ${partly}unknown.`)
 }
 
 /** Undefined if no group has significant lag. */
 function describeLag(groups: readonly TopicGroup[]): string | undefined {
-  const [worst] = groups.filter(it => (it.totalLag ?? 0) > 0).sort((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))
+  const [worst] = groups.filter(it => recordsOf(it) > 0).sort((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))
   return worst !== undefined && (worst.lagMs ?? 0) >= keepsUpMs
     ? `${worst.group} is ${formatDuration(worst.lagMs)} behind`
     : undefined
 }
 
-/** Empty if no group has a known lag. */
+/** Empty if no group has an exact lag. */
 function describeGroups(groups: readonly GroupStatus[]): string {
-  const known = groups.filter(it => it.totalLag !== null && (it.pastEnd ?? null) === null)
+  const known = groups.filter(it => it.lag.kind === 'exact')
   if (known.length === 0) return ''
   if (known.length === groups.length)
     return describeLag(known) ?? `${known.length === 1 ? 'the group' : 'every group'} is keeping up`
@@ -110,7 +110,9 @@ function describeGroups(groups: readonly GroupStatus[]): string {
   )
 }
 
-type TopicGroup = Pick<GroupStatus, 'group' | 'state' | 'totalLag' | 'lagMs' | 'uncommittedPartitions'>
+type TopicGroup = Pick<GroupStatus, 'group' | 'state' | 'lag' | 'lagMs'> & Partial<Pick<GroupStatus, 'topics'>>
+
+const recordsOf = ({ lag }: TopicGroup): number => knownRecords(lag) ?? 0
 
 /** What is known about a topic besides its replicas. */
 export interface TopicUse {

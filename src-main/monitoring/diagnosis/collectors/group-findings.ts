@@ -3,6 +3,7 @@ import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
 import type { GroupDetail, GroupPartition } from '../../../contract/views/groups.ts'
+import { knownRecords, type Lag, unknownLag } from '../../../contract/lag.ts'
 import { examineGroup } from '../groups/diagnose-group.ts'
 import type { ShareGroupActivity, Rebalance } from '../groups/group-input.ts'
 import { GroupProgress, isRebalancing } from '../groups/progress.ts'
@@ -126,11 +127,11 @@ export class GroupFindings {
   #isSuspect({ group, state }: SampledGroup, { rebalances }: Round): boolean {
     const lag = this.#sources.sampler.group(group)?.now
     if (lag === undefined) return false
-    const isLate = (lag.totalLag ?? 0) > 0 && (lag.lagMs ?? lateMs) >= lateMs
+    const isLate = (knownRecords(lag.lag) ?? 0) > 0 && (lag.lagMs ?? lateMs) >= lateMs
     return isLate || lag.removed > 0 || lag.pastEnd !== null || state === 'PreparingRebalance' || rebalances.has(group)
   }
 
-  /** Records each sample once. A group whose offsets could not be read keeps its previous lag, which is not recorded again. */
+  /** Records each sample once. Samples in which a group's offsets could not be read are skipped. */
   #follow(sample: ClusterSample): void {
     const { asOfMs: atMs, failure, groups } = sample
     if (failure !== null || sample === this.#followed) return
@@ -140,7 +141,7 @@ export class GroupFindings {
     for (const { group, state, coordinatorId } of groups) {
       const known = before.get(group) ?? { progress: new GroupProgress(), lag: undefined }
       const lag = this.#sources.sampler.group(group)?.now
-      if (lag !== undefined && lag !== known.lag)
+      if (lag !== undefined && lag !== known.lag && !lag.isMissed)
         known.progress.add({ atMs, state, coordinatorId, partitions: lag.partitions, isReset: lag.reset !== null })
       known.lag = lag
       this.#progress.set(group, known)
@@ -197,8 +198,8 @@ export class GroupFindings {
     const description = group.state === 'Empty' ? { state: 'Empty', members: [] } : this.#sources.sampler.description(group.group)
     const { members, state = '' } = description ?? {}
     if (members === undefined || (members.length === 0 && group.state === 'Stable'))
-      return unknown(sample, 'Its members are not known yet.')
-    const markers = this.#sources.sampler.group(group.group)?.now.partitions.filter(it => it.lag !== 0 && !it.isBehind) ?? []
+      return unknown(sample, 'Its members are not known yet.', this.#sources.sampler.group(group.group)?.now.lag)
+    const markers = this.#sources.sampler.group(group.group)?.now.partitions.filter(it => (it.lag ?? 0) > 0 && !it.isBehind) ?? []
     const hasOnlyMarkers = (at: TopicPartition) => markers.some(it => it.topic === at.topic && it.partition === at.partition)
     return examineGroup({
       // A description from the middle of a rebalance names no owners, so the rebalance lasts until the next one.
@@ -222,11 +223,8 @@ export class GroupFindings {
       const ends = { startOffset: facts.startOffset(topic, partition) ?? 0, endOffset: sampler.end(topic, partition) ?? null }
       return { topic, partition, ...ends, committed: null, lag: null, lagMs: null, memberId: null, metadata: null }
     }
-    for (const { topic, partition, offset: committed, lag, lagMs } of tracker?.now.partitions ?? []) {
-      // The sampler keeps the last end of a partition that has lost its leader.
-      const known = hasLeader(sample, { topic, partition }) ? { lag, lagMs } : { endOffset: null }
-      partitions.set(keyOf(topic, partition), { ...uncommitted(topic, partition), committed, ...known })
-    }
+    for (const { topic, partition, offset: committed, endOffset, lag, lagMs } of tracker?.now.partitions ?? [])
+      partitions.set(keyOf(topic, partition), { ...uncommitted(topic, partition), committed, endOffset, lag, lagMs })
     for (const { topic, partition } of tracker?.now.uncommitted ?? [])
       partitions.set(keyOf(topic, partition), uncommitted(topic, partition))
     for (const { memberId, assignment } of group.type === 'share' ? [] : members)
@@ -268,13 +266,16 @@ function findTroubledGroups(activity: ClientActivity | undefined): Set<string> {
 const hasLeader = ({ cluster }: ClusterSample, { topic, partition }: TopicPartition): boolean =>
   (cluster.topics.get(topic)?.partitions[partition]?.leaderId ?? -1) >= 0
 
-const unknown = ({ asOfMs }: ClusterSample, why: string): Examined => ({
+const unknown = ({ asOfMs }: ClusterSample, why: string, lag: Lag = unknownLag): Examined => ({
   drafts: [],
   diagnosis: {
     asOfMs,
     verdict: plainVerdict('muted', 'The state of the group is unknown.', why),
     findings: [],
     members: [],
+    lag,
+    trend: 'unknown',
+    keepingUp: [],
     held: [],
     standing: [],
     readPerSecond: null,

@@ -2,7 +2,7 @@ import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { type MemberContext, type GroupContext, waitingIn, type MemberActivity } from './group-context.ts'
 import { type Draft } from '../finding.ts'
-import { formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
+import { asSentence, formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
 import { groupDraft, formatWaiting } from './group-draft.ts'
 import { formatList } from '../../../contract/text/lists.ts'
 
@@ -116,9 +116,9 @@ function describeHandover(
   const endMs = sessionEndOf((absences[0] as Absence).activity)
   const when = endMs === null ? 'When the session expires,' : `In ${formatSeconds(endMs - nowMs)},`
   if (names.size === 0) return `${when} the coordinator will update the group.`
-  const waiting = waitingIn(partitions.filter(it => names.has(it.name)))
+  const owned = partitions.filter(it => names.has(it.name))
   return joinSentences(
     `${when} another member ${hasOtherMembers ? 'will' : 'can'} take over ${formatList([...names])}.`,
-    waiting > 0 && `${formatWaiting(waiting)} there.`,
+    waitingIn(owned) > 0 && asSentence(`${formatWaiting(owned)} there`),
   )
 }

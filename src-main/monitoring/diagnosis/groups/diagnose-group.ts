@@ -13,7 +13,8 @@ import {
   checkTransactions,
   checkUnassigned,
 } from './offsets.ts'
-import { checkLag, verdictWithoutFindings } from './pace.ts'
+import { isAwaitingCommit, judgeTrend } from './lag-trend.ts'
+import { checkLag, isKeepingUp, verdictWithoutFindings } from './pace.ts'
 import { checkDrops, checkShareGroup } from './share-groups.ts'
 import { type PartitionState, type MemberContext, type GroupContext, buildGroupContext } from './group-context.ts'
 import {
@@ -138,15 +139,26 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
   const held = findBlockedPartitions(context).map(positionOf)
   const stalled = members.flatMap(it => it.standing)
   const hasStopped = held.length + stalled.length > 0 || (members.length === 0 && !commitsWithoutMembers(context))
-  const diagnosis = {
+  const { summary } = context.detail
+  // Once commits stop, the rate between the last ones is stale.
+  const readPerSecond = hasStopped ? (summary.committedPerSecond ?? null) : context.consumeRate
+  const trend = judgeTrend(
+    summary,
+    readPerSecond === null || context.produceRate === null ? null : context.produceRate - readPerSecond,
+  )
+  // A group that commits rarely keeps up although its lag grows most of the time.
+  const keepsUp = worst === undefined && !hasStopped && isKeepingUp(context)
+  const diagnosis: GroupDiagnosis = {
     asOfMs: context.nowMs,
     verdict: worst === undefined ? verdictWithDeleted(context) : verdictOf(worst),
     findings,
     members,
+    lag: summary.lag,
+    trend: keepsUp && trend !== 'caught-up' ? 'keeping-up' : trend,
+    keepingUp: context.partitions.filter(it => keepsUp || isAwaitingCommit(it)).map(it => it.name),
     held,
     standing: stalled,
-    // Once commits stop, the rate between the last ones is stale.
-    readPerSecond: hasStopped ? (context.detail.summary.committedPerSecond ?? null) : context.consumeRate,
+    readPerSecond,
     writtenPerSecond: context.produceRate,
   }
   return { diagnosis, drafts }

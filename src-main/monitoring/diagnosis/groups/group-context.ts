@@ -142,7 +142,9 @@ function progressOf(details: readonly GroupDetail[]): GroupProgress {
 }
 
 export function toOffsetSample({ asOfMs: atMs, summary, partitions }: GroupDetail): OffsetSample {
-  const committed = partitions.flatMap(it => (it.committed === null ? [] : [{ ...it, offset: it.committed, lag: lagOf(it) }]))
+  const committed = partitions.flatMap(it =>
+    it.committed === null ? [] : [{ ...it, offset: it.committed, lag: it.lag && lagOf(it) }],
+  )
   return { atMs, state: summary.state, coordinatorId: summary.coordinatorId, partitions: committed }
 }
 

@@ -1,10 +1,20 @@
 import { formatCount, formatRate } from '../../../contract/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
+import { formatLag, knownRecords, type Lag, sumLags, toLag, toPartitionLag, unknownLag } from '../../../contract/lag.ts'
 import type { Basis, Draft, DraftContent } from '../finding.ts'
-import { countWithVerb, distinct } from '../wording.ts'
+import { distinct } from '../wording.ts'
 import type { GroupContext, MemberContext, PartitionState } from './group-context.ts'
 
-export const formatWaiting = (records: number): string => `${countWithVerb(records, 'record', 'is', 'are')} waiting`
+/** The records that are waiting in these partitions, without transaction markers. */
+const sumWaiting = (partitions: readonly PartitionState[]): Lag =>
+  sumLags(partitions.map(it => (it.waiting === 0 && toPartitionLag(it).kind === 'unknown' ? unknownLag : toLag(it.waiting))))
+
+/** For example `3 records are waiting`, or `at least 1 record is waiting`. */
+export function formatWaiting(partitions: readonly PartitionState[], state = 'waiting'): string {
+  const waiting = sumWaiting(partitions)
+  return `${formatLag(waiting, 'sentence')} ${knownRecords(waiting) === 1 ? 'is' : 'are'} ${state}`
+}
+
 export const formatRecordRate = (rate: number): string => formatRate(rate).replace('/s', rate === 1 ? ' record/s' : ' records/s')
 
 export const positionOf = ({ topic, partition, nextOffset }: PartitionState): PartitionPosition => ({

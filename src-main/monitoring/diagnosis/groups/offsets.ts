@@ -2,13 +2,14 @@ import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { isShareGroup, consumerNames } from '../../../contract/text/member-name.ts'
 import { formatDuration, plural } from '../../../contract/text/numbers.ts'
 import { isRebalancing } from './progress.ts'
-import { type PartitionState, type GroupContext, waitingIn } from './group-context.ts'
+import { type PartitionState, type GroupContext } from './group-context.ts'
 import { overdueAfterMs, minStallThresholdMs } from './stalled-partitions.ts'
 import { type Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
-import { formatSeconds, nameOrCount, distinct, countWithVerb } from '../wording.ts'
+import { asSentence, formatSeconds, nameOrCount, distinct, countWithVerb } from '../wording.ts'
 import { groupDraft, formatWaiting } from './group-draft.ts'
 import { formatList } from '../../../contract/text/lists.ts'
+import { toPartitionLag } from '../../../contract/lag.ts'
 
 /** Most transactions end sooner. */
 const transactionMinMs = 5_000
@@ -126,8 +127,7 @@ export const commitsWithoutMembers = ({ detail, nowMs, partitions, progress, uno
   progress.commits >= 2 &&
   partitions.some(it => nowMs - (it.progress?.movedMs ?? 0) < overdueAfterMs({ ...unowned, isCommitIntervalKnown: true }))
 
-const withUnknownLag = (partitions: readonly PartitionState[]) =>
-  partitions.filter(it => it.lag === null && (it.endOffset === null || it.endOffset !== it.startOffset))
+const withUnknownLag = (partitions: readonly PartitionState[]) => partitions.filter(it => toPartitionLag(it).kind === 'unknown')
 export const hasUnknownLag = (partitions: readonly PartitionState[]): boolean => withUnknownLag(partitions).length > 0
 
 export function describeUnknownLag(partitions: readonly PartitionState[]): string {
@@ -142,7 +142,7 @@ export function describeBacklog({ detail, partitions, waiting }: GroupContext): 
   if (waiting === 0) return hasUnknownLag(partitions) ? describeUnknownLag(partitions) : 'No record is waiting.'
   const ages = partitions.flatMap(it => (it.waiting > 0 && it.lagMs !== null ? [it.lagMs] : []))
   const ageMs = ages.length === 0 ? detail.summary.lagMs : ages.reduce((most, ms) => Math.max(most, ms))
-  return `${formatWaiting(waiting)}${ageMs === null ? '' : `, the oldest for ${formatDuration(ageMs)}`}.`
+  return asSentence(`${formatWaiting(partitions)}${ageMs === null ? '' : `, the oldest for ${formatDuration(ageMs)}`}`)
 }
 
 /** Clusters are full of abandoned groups, so a group is only reported if its topics still receive records. */
@@ -152,12 +152,13 @@ export function checkStopped(context: GroupContext): Draft[] {
   const limitMs = detail.summary.protocolType === '' ? overdueAfterMs(unowned) : minStallThresholdMs
   const stalled = partitions.filter(it => it.stalledMs >= limitMs)
   if (members.length > 0 || commitsWithoutMembers(context) || !isProducedTo(context, stalled)) return []
+  const isArriving = context.produceRate !== 0
   return [
     groupDraft(context, {
       id: 'group-stopped',
       level: 'hint',
       role: 'symptom',
-      sentence: `${context.name} has no consumers, but records keep arriving.`,
+      sentence: `${context.name} has no consumers, but records ${isArriving ? 'keep arriving' : 'have arrived recently'}.`,
       evidence: describeBacklog(context),
       cure: 'Start its consumers, or delete the group if it is no longer needed.',
     }),
@@ -184,7 +185,7 @@ export function checkUnassigned(context: GroupContext, minMs = unassignedMinMs):
         unread.map(it => it.name),
         'partition',
       )}.`,
-      evidence: `${formatWaiting(waitingIn(unread))} in ${formatList(unread.map(it => it.name))}.`,
+      evidence: `${formatWaiting(unread)} in ${formatList(unread.map(it => it.name))}.`,
       cure: 'Subscribe to the topic again, or delete these offsets if the group no longer needs them.',
     }),
   ]

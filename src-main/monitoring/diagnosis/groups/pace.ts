@@ -1,12 +1,13 @@
 import { isShareGroup, consumerNames } from '../../../contract/text/member-name.ts'
 import { formatRate, plural } from '../../../contract/text/numbers.ts'
 import type { Verdict } from '../../../contract/views/findings.ts'
+import { formatLag } from '../../../contract/lag.ts'
 import { commitsWithoutMembers, describeBacklog, describeUnknownLag, hasUnknownLag, checkUnassigned } from './offsets.ts'
 import { fewRecords, isRebalancing } from './progress.ts'
 import { mostWaitingFirst, type Owner, type PartitionState, type GroupContext, waitingIn } from './group-context.ts'
 import { fetchStatus, minStallThresholdMs } from './stalled-partitions.ts'
 import { type Draft, plainVerdict } from '../finding.ts'
-import { formatSeconds, joinSentences } from '../wording.ts'
+import { asSentence, formatSeconds, joinSentences } from '../wording.ts'
 import { type GroupDraft, groupDraft, formatWaiting, formatRecordRate } from './group-draft.ts'
 
 /** A lag of fewer records than are produced in this time is normal. */
@@ -22,6 +23,9 @@ type Rule = (context: GroupContext) => Verdict | undefined
 
 const rules: readonly Rule[] = [noOffsets, noConsumers, keepsUp, rebalancing, unassigned, withoutMembers, notCommitted, catchesUp]
 
+/** Sentences state the same lag as the figure below them. */
+const describeLag = ({ detail }: GroupContext): string => formatLag(detail.summary.lag, 'sentence')
+
 /** The verdict for a group without findings. */
 export function verdictWithoutFindings(context: GroupContext): Verdict {
   for (const rule of rules) {
@@ -29,9 +33,9 @@ export function verdictWithoutFindings(context: GroupContext): Verdict {
     if (verdict !== undefined) return verdict
   }
   const slow = slowness(context)
-  return slow === undefined
-    ? plainVerdict('info', `The lag is ${plural(context.waiting, 'record')}.`, 'The consume rate is not known yet.')
-    : plainVerdict('info', slow.sentence, slow.evidence)
+  if (slow !== undefined) return plainVerdict('info', slow.sentence, slow.evidence)
+  const rest = hasUnknownLag(context.partitions) ? describeUnknownLag(context.partitions) : 'The consume rate is not known yet.'
+  return plainVerdict('info', `The lag is ${describeLag(context)}.`, rest)
 }
 
 /** Only reports a group that has been lagging for a while, since every group lags after a burst. */
@@ -81,6 +85,8 @@ function noConsumers(context: GroupContext): Verdict | undefined {
     : plainVerdict(context.waiting === 0 ? 'muted' : 'info', 'The group has no consumers.', describeBacklog(context))
 }
 
+export const isKeepingUp = (context: GroupContext): boolean => keepsUp(context)?.tone === 'good'
+
 /** Whether its last commit covered all waiting records, and the next one is not overdue. */
 const commitsOnSchedule = ({ partitions, commitIntervalMs }: Owner): boolean =>
   partitions.every(
@@ -101,32 +107,32 @@ function keepsUp(context: GroupContext): Verdict | undefined {
   const isUsual =
     isLittle || (waiting <= (produceRate ?? 0) * (commitIntervalMs / 1_000 + normalLagSeconds) && owners.every(commitsOnSchedule))
   if (!isUsual && !(isRare && partitions.every(it => it.stalledMs <= 2 * commitIntervalMs))) return undefined
-  if (waiting === 0 && hasUnknownLag(partitions))
-    return plainVerdict('info', 'The lag is partly unknown.', describeUnknownLag(partitions))
-  // The lag of a busy group changes with every commit, so a figure here would contradict the one below it.
+  if (hasUnknownLag(partitions)) return partlyUnknown(context)
   const rest = joinSentences(
     consumeRate !== null && consumeRate > 0
       ? `It consumes ${formatRecordRate(consumeRate)}.`
       : waiting === 0
         ? `It has consumed all records of ${plural(partitions.length, 'partition')}.`
-        : `Its lag is only ${plural(waiting, 'record')}.`,
+        : `Its lag is only ${describeLag(context)}.`,
     isRare &&
       !isShareGroup(context.detail.summary) &&
       lastWaitMs >= rareMinMs &&
       waiting > 0 &&
       `Records count as lag until they are committed, which last took ${formatSeconds(lastWaitMs)}.`,
     waiting === 0 && partitions.some(it => (it.lag ?? 0) > 0) && 'Its lag consists of transaction markers or aborted records.',
-    hasUnknownLag(partitions) && describeUnknownLag(partitions),
   )
   return plainVerdict('good', 'The group is keeping up.', rest)
 }
 
-function rebalancing({ detail, waiting }: GroupContext): Verdict | undefined {
+const partlyUnknown = ({ partitions }: GroupContext): Verdict =>
+  plainVerdict('info', 'The lag is partly unknown.', describeUnknownLag(partitions))
+
+function rebalancing({ detail, partitions }: GroupContext): Verdict | undefined {
   if (!isRebalancing(detail.summary.state)) return undefined
   return plainVerdict(
     'info',
     'The group is rebalancing.',
-    `Partitions that move are not consumed meanwhile. ${formatWaiting(waiting)}.`,
+    `Partitions that move are not consumed meanwhile. ${asSentence(formatWaiting(partitions))}`,
   )
 }
 
@@ -135,15 +141,15 @@ function unassigned(context: GroupContext): Verdict | undefined {
   return found && plainVerdict('info', found.sentence, found.evidence)
 }
 
-function withoutMembers({ consumeRate, members, waiting }: GroupContext): Verdict | undefined {
+function withoutMembers({ consumeRate, members, partitions }: GroupContext): Verdict | undefined {
   if (members.length > 0 || consumeRate === null) return undefined
-  const rest = `A client commits ${formatRecordRate(consumeRate)} without joining, and ${formatWaiting(waiting)}.`
+  const rest = `A client commits ${formatRecordRate(consumeRate)} without joining, and ${formatWaiting(partitions)}.`
   return plainVerdict('info', 'The group has no members, but its offsets are advancing.', rest)
 }
 
 /** A pause in commits that is too short for an alarm. */
 function notCommitted(context: GroupContext): Verdict | undefined {
-  const { nowMs, partitions, members, waiting, produceRate } = context
+  const { nowMs, partitions, members, produceRate } = context
   const pauseMs = partitions.reduce(
     (least, it) => Math.min(least, nowMs - (it.progress?.movedMs ?? 0)),
     partitions.reduce((most, it) => Math.max(most, it.stalledMs), 0),
@@ -154,22 +160,26 @@ function notCommitted(context: GroupContext): Verdict | undefined {
     return plainVerdict(
       'info',
       `The start offset has not advanced for ${formatSeconds(pauseMs)}.`,
-      `${plural(waiting, 'record')} ${waiting === 1 ? 'is' : 'are'} not accepted yet.`,
+      asSentence(formatWaiting(partitions, 'not accepted yet')),
     )
   const rest =
     members.every(it => fetchStatus(context, it) !== 'stopped') && members.some(it => fetchStatus(context, it) === 'active')
       ? 'Its members are still fetching, so they may just commit rarely.'
       : 'Either its members commit rarely, or they are blocked.'
-  const count = `${plural(waiting, 'record')} ${waiting === 1 ? 'is' : 'are'} not committed${produceRate === 0 ? ', and nothing is being produced' : ''}.`
+  const count = asSentence(
+    `${formatWaiting(partitions, 'not committed')}${produceRate === 0 ? ', and nothing is being produced' : ''}`,
+  )
   return plainVerdict('info', `No commit was seen for ${formatSeconds(pauseMs)}.`, `${count} ${rest}`)
 }
 
-function catchesUp({ consumeRate, waiting, produceRate }: GroupContext): Verdict | undefined {
+function catchesUp(context: GroupContext): Verdict | undefined {
+  const { consumeRate, partitions, waiting, produceRate } = context
   if (consumeRate === null || produceRate === null || consumeRate <= produceRate * sameRate) return undefined
+  if (hasUnknownLag(partitions)) return partlyUnknown(context)
   return plainVerdict(
     'good',
     'The group is catching up.',
-    `Its lag of ${plural(waiting, 'record')} will be gone in about ${formatSeconds((waiting / (consumeRate - produceRate)) * 1_000)}.`,
+    `Its lag of ${describeLag(context)} will be gone in about ${formatSeconds((waiting / (consumeRate - produceRate)) * 1_000)}.`,
   )
 }
 
@@ -180,7 +190,7 @@ const percent = (share: number): string => `${Math.round(share * 100)}%`
 type Slowness = Pick<GroupDraft, 'sentence' | 'evidence' | 'cure' | 'members'>
 
 function slowness(context: GroupContext): Slowness | undefined {
-  const { consumeRate, members, waiting, produceRate } = context
+  const { consumeRate, members, produceRate } = context
   const [worst] = mostWaitingFirst(context.partitions)
   if (consumeRate === null || produceRate === null || worst === undefined) return undefined
   const cure =
@@ -191,11 +201,11 @@ function slowness(context: GroupContext): Slowness | undefined {
     consumeRate * sameRate >= produceRate
       ? {
           sentence: `${context.name} is not catching up.`,
-          evidence: `It consumes only as fast as records arrive, ${formatRecordRate(consumeRate)}, with a lag of ${plural(waiting, 'record')}.`,
+          evidence: `It consumes only as fast as records arrive, ${formatRecordRate(consumeRate)}, with a lag of ${describeLag(context)}.`,
         }
       : {
           sentence: `${context.name} is falling behind.`,
-          evidence: `It consumes ${formatRate(consumeRate).replace('/s', '')} of ${formatRecordRate(produceRate)}, with a lag of ${plural(waiting, 'record')}.`,
+          evidence: `It consumes ${formatRate(consumeRate).replace('/s', '')} of ${formatRecordRate(produceRate)}, with a lag of ${describeLag(context)}.`,
         }
   return slowMember(context, worst) ?? hotPartition(context, worst) ?? { ...ofAll, cure, members }
 }

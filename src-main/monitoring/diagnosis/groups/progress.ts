@@ -20,6 +20,7 @@ export interface PartitionProgress {
   offset: number
   /** The offset plus the lag. */
   end: number
+  isEndKnown: boolean
   /** When records began waiting at the current offset; null if there is no lag. */
   waitingSinceMs: number | null
   /** The end offset when that wait began. */
@@ -99,10 +100,14 @@ export class GroupProgress {
       const known = before.get(name)
       // After a reset to an earlier offset, only the commit intervals remain valid.
       const continues = known !== undefined && !isInterrupted && offset >= known.offset
-      const progress = continues ? known : initialProgress(offset, offset + (lag ?? 0), known?.waits ?? [])
-      isComparable &&= continues
+      // An end offset that is unknown has not moved, and one that is known for the first time has not grown.
+      const end = lag === null ? Math.max(offset, continues ? known.end : 0) : offset + lag
+      const progress = continues ? known : initialProgress(offset, end, known?.waits ?? [])
+      if (!progress.isEndKnown) progress.end = progress.endThen = end
+      isComparable &&= continues && progress.isEndKnown && lag !== null
+      progress.isEndKnown ||= lag !== null
       hasMoved ||= offset > progress.offset
-      advance(progress, offset, offset + (lag ?? 0), atMs)
+      advance(progress, offset, end, atMs)
       this.#partitions.set(name, progress)
     }
     if (hasMoved) this.commits += 1
@@ -160,6 +165,7 @@ export class GroupProgress {
 const initialProgress = (offset: number, end: number, waits: Wait[]): PartitionProgress => ({
   offset,
   end,
+  isEndKnown: false,
   waitingSinceMs: null,
   endThen: end,
   isRecord: false,

@@ -1,14 +1,7 @@
 import { isShareGroup } from '../../../contract/text/member-name.ts'
 import { plural } from '../../../contract/text/numbers.ts'
 import { identifyLibrary } from '../libraries.ts'
-import {
-  mostWaitingFirst,
-  type Owner,
-  type PartitionState,
-  type MemberContext,
-  type GroupContext,
-  waitingIn,
-} from './group-context.ts'
+import { mostWaitingFirst, type Owner, type PartitionState, type MemberContext, type GroupContext } from './group-context.ts'
 import { type Draft } from '../finding.ts'
 import { formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
 import { groupDraft, formatWaiting, positionOf, formatPosition } from './group-draft.ts'
@@ -90,7 +83,7 @@ export function describeStuckMembers(context: GroupContext, stuck: readonly Stuc
         'partition',
       )}.`,
       evidence: joinSentences(
-        `No commits from ${formatList(members.map(it => it.name))} for ${formatSeconds(stalledMs)}, and ${formatWaiting(waitingIn(stalled))}.`,
+        `No commits from ${formatList(members.map(it => it.name))} for ${formatSeconds(stalledMs)}, and ${formatWaiting(stalled)}.`,
         describeLiveness(context, first.consumer),
       ),
       cure: `Check what the application is doing with ${formatList(records.map(formatPosition))}. It may have processed more than it has committed.`,

@@ -4,7 +4,8 @@ import type { ChartPoint, ChartSeries, TimeRange } from '../../../charts/series.
 import { Sparkline } from '../../../charts/sparkline.tsx'
 import { GroupTone } from '../../../common/monitoring/group-findings.tsx'
 import { PageLink } from '../../../navigation/page-link.tsx'
-import { formatCount } from '../../../../src-main/contract/text/numbers.ts'
+import { unknownText } from '../../../../src-main/contract/text/numbers.ts'
+import { formatLag, type Lag } from '../../../../src-main/contract/lag.ts'
 import { texts } from '../texts.ts'
 import type { LagLine } from './use-lag-lines.ts'
 import styles from './lag.module.css'
@@ -22,6 +23,8 @@ interface GroupLegendProps {
   readonly onToggle: (group: string) => void
   /** Undefined if a sum would be meaningless. */
   readonly total: ChartSeries | undefined
+  /** The sampler's total, which includes the groups that have no line. */
+  readonly totalNow: Lag
   readonly isTotalShown: boolean
   readonly onToggleTotal: () => void
 }
@@ -31,7 +34,8 @@ export function GroupLegend(props: GroupLegendProps) {
   const { connection, lines, range, deleted, colours, total } = props
   const summaries = new Map(props.groups.map(it => [it.group, it]))
   const rankOf = ({ group }: LagLine) => (deleted.has(group) ? 1 : 0)
-  const lags = lines.flatMap(({ group }) => summaries.get(group)?.totalLag ?? [])
+  const listed = new Set(lines.map(it => it.group))
+  const unlisted = props.groups.filter(it => it.topics.length > 0 && !listed.has(it.group)).length
   return (
     <div className={styles.ticks} role="group" aria-label={words.groups}>
       <div className={styles.ticksHead}>
@@ -41,8 +45,8 @@ export function GroupLegend(props: GroupLegendProps) {
       {total !== undefined && (
         <LegendEntry
           name={total.name}
-          note={words.totalNote(lags.length, summaries.size)}
-          lag={formatCount(lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag, 0))}
+          note={words.totalNote}
+          lag={formatLag(props.totalNow)}
           points={total.points}
           range={range}
           colour={props.isTotalShown ? total.colour : undefined}
@@ -63,7 +67,7 @@ export function GroupLegend(props: GroupLegendProps) {
               note={deleted.has(group) ? words.deleted : (summary?.topics.join(', ') ?? '')}
               lag={
                 <GroupTone connection={connection} group={group}>
-                  {formatCount(summary?.totalLag ?? null)}
+                  {summary === undefined ? unknownText : formatLag(summary.lag)}
                 </GroupTone>
               }
               points={records}
@@ -75,6 +79,7 @@ export function GroupLegend(props: GroupLegendProps) {
             </LegendEntry>
           )
         })}
+      {unlisted > 0 && <PageLink route={{ kind: 'groups', connection }}>{words.unlisted(unlisted)}</PageLink>}
     </div>
   )
 }

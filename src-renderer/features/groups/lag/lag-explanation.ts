@@ -3,6 +3,8 @@ import type { TimelineEvent } from '../../../../src-main/contract/views/timeline
 import { firstAtOrAfter, greatestValue, type ChartPoint, type TimeRange } from '../../../charts/series.ts'
 import { partitionName } from '../../../common/topics/partition-name.ts'
 import { formatCount, formatDuration, plural } from '../../../../src-main/contract/text/numbers.ts'
+import { formatLag } from '../../../../src-main/contract/lag.ts'
+import { fromLagPoint } from '../../../charts/lag-points.ts'
 import type { Tone } from '../../../widgets/marks.tsx'
 
 interface ExplanationStep {
@@ -65,8 +67,9 @@ export function explainLag({ group, range, records, ...observed }: LagObservatio
   )
   const longestWait = longest === undefined ? '' : `, for up to ${formatDuration(durationOf(longest))}`
   const unwatched = inside.some(it => it.value === null) ? ' No data is available for the gaps in the chart.' : ''
+  const withoutPeak = inside.length > 0 && unwatched === '' ? `${group} had no lag` : `No lag was measured for ${group}`
   return {
-    title: peak === undefined ? `${group} had no lag` : `The lag of ${group} peaked at ${plural(peak.value ?? 0, 'record')}`,
+    title: peak === undefined ? withoutPeak : `The lag of ${group} peaked at ${formatLag(fromLagPoint(peak), 'sentence')}`,
     about: `${stalledPartitions.size === 0 ? 'No stalled partitions were detected.' : `${plural(stalledPartitions.size, 'partition')} stalled${longestWait}.`}${unwatched}`,
     steps: [...buildStallSteps(stalls), ...buildEventSteps(events), ...buildPeakSteps(inside, peak, events)].sort(
       (a, b) => a.atMs - b.atMs,
@@ -114,10 +117,13 @@ function buildPeakSteps(
 ): ExplanationStep[] {
   if (peak === undefined) return []
   const most = peak.value ?? 0
-  const end = points.find(({ atMs, value }) => atMs > peak.atMs && value !== null && value <= most * caughtUpShare)
+  const end = points.find(
+    ({ atMs, value, isLowerBound }) =>
+      atMs > peak.atMs && value !== null && isLowerBound !== true && value <= most * caughtUpShare,
+  )
   const top: ExplanationStep = {
     atMs: peak.atMs,
-    title: `Lag of ${plural(most, 'record')}`,
+    title: `Lag of ${formatLag(fromLagPoint(peak), 'sentence')}`,
     note: 'the peak in this period',
     tone: 'bad',
   }

@@ -1,5 +1,10 @@
 import { useMemo, useRef, useState } from 'react'
 import type { GroupSummary } from '../../../../src-main/contract/views/groups.ts'
+import { unknownLag } from '../../../../src-main/contract/lag.ts'
+import { useStoredTotalLag } from '../../../common/monitoring/use-stored-lag.ts'
+import { useRates } from '../../../bridge/use-rates.ts'
+import { withStoredLag } from '../../../charts/flow.ts'
+import { toLagPoint } from '../../../charts/lag-points.ts'
 import { useCall } from '../../../bridge/use-call.ts'
 import { useMayBeLimited } from '../../../common/cluster/connections.ts'
 import { alarmTone, levelTones, useGroupFindings } from '../../../common/monitoring/group-findings.tsx'
@@ -19,7 +24,7 @@ import { texts } from '../texts.ts'
 import { useGroupColours } from './group-colours.ts'
 import { GroupLegend } from './group-legend.tsx'
 import { LagCharts } from './lag-charts.tsx'
-import { buildGroupSeries, sumLagLines, findLaggiestGroups, type LagUnit } from './lag-lines.ts'
+import { buildGroupSeries, findLaggiestGroups, type LagUnit } from './lag-lines.ts'
 import { LagOverview } from './lag-overview.tsx'
 import { LagExplanationPanel } from './lag-explanation-panel.tsx'
 import { useLagLines, type LagLine } from './use-lag-lines.ts'
@@ -128,10 +133,7 @@ function useChart(connection: string, { spanMs, zoom }: ShownRange, unit: LagUni
   const [isTotalShown, setTotalShown] = useRemembered('lag.total', false, isBoolean)
   const selectedGroups = useMemo(() => chosen ?? findLaggiestGroups(lines, range, deleted), [chosen, lines, range, deleted])
   const colours = useGroupColours(connection, selectedGroups)
-  const total = useMemo((): ChartSeries | undefined => {
-    if (unit !== 'count' || lines.length < 2) return undefined
-    return { id: totalId, name: words.total, colour: 'var(--muted)', points: sumLagLines(lines, range, deleted) }
-  }, [unit, lines, range, deleted])
+  const total = useTotalSeries(connection, unit === 'count' && lines.length > 1 ? range : null)
   const series = useMemo(
     () => [...(isTotalShown && total !== undefined ? [total] : []), ...buildGroupSeries(lines, colours, unit)],
     [isTotalShown, total, lines, colours, unit],
@@ -140,7 +142,18 @@ function useChart(connection: string, { spanMs, zoom }: ShownRange, unit: LagUni
     setChosen(selectedGroups.includes(group) ? selectedGroups.filter(it => it !== group) : [...selectedGroups, group])
   const onToggleTotal = () => setTotalShown(!isTotalShown)
   const legend = { lines, range, groups: list?.groups ?? [], deleted, colours, onToggle, total, isTotalShown, onToggleTotal }
-  return { state, nowMs, series, legend }
+  return { state, nowMs, series, legend: { ...legend, totalNow: list?.lag ?? unknownLag } }
+}
+
+/** The sampler's total of all groups, as on Overview. The page only has the lines of the groups with the highest lag. */
+function useTotalSeries(connection: string, range: TimeRange | null): ChartSeries | undefined {
+  const live = useRates(connection)
+  const stored = useStoredTotalLag(connection, range)
+  const series = useMemo(
+    () => ({ id: totalId, name: words.total, colour: 'var(--muted)', points: withStoredLag(live.map(toLagPoint), stored) }),
+    [live, stored],
+  )
+  return range === null ? undefined : series
 }
 
 interface PeakExplanationProps {

@@ -1,6 +1,7 @@
 import { useMemo, useState } from 'react'
 import { minuteMs } from '../../../../src-main/contract/time-units.ts'
 import type { GroupLagLine } from '../../../../src-main/contract/views/groups.ts'
+import { toLinePoints } from '../../../charts/lag-points.ts'
 import { useCall, type CallState } from '../../../bridge/use-call.ts'
 import type { ChartPoint, TimeRange } from '../../../charts/series.ts'
 
@@ -53,4 +54,4 @@ export function mergeLagLines(stored: readonly GroupLagLine[], live: readonly Gr
 }
 
 const pointsOf = (line: GroupLagLine | undefined, key: 'lags' | 'ages'): ChartPoint[] =>
-  line === undefined ? [] : line.atMs.map((atMs, at) => ({ atMs, value: line[key][at] ?? null }))
+  line === undefined ? [] : toLinePoints(line, key)

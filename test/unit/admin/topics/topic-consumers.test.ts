@@ -48,7 +48,7 @@ it('a topic lists the groups that consume it, highest lag first', () => {
 })
 
 it('the list shows the number of groups and the highest lag for every consumed topic', () => {
-  expect(computeTopicLags(sample)).toEqual([
+  expect(computeTopicLags(sample)).toMatchObject([
     {
       topic: 'orders',
       groupCount: 3,

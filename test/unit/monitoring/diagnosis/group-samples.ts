@@ -1,5 +1,6 @@
 import type { GroupDetail, GroupMember, GroupSummary } from '../../../../src-main/contract/views/groups.ts'
 import type { HeldPartition } from '../../../../src-main/contract/views/transactions.ts'
+import { sumLags, toPartitionLag } from '../../../../src-main/contract/lag.ts'
 import type { GroupInput } from '../../../../src-main/monitoring/diagnosis/groups/group-input.ts'
 
 export const startMs = 10_000_000
@@ -37,6 +38,7 @@ export function reading(seconds: number, given: readonly Given[], summary: Parti
     worstLag: null,
     lagMs: null,
     secondsToCatchUp: null,
+    lag: sumLags(partitions.map(toPartitionLag)),
     totalLag: partitions.reduce((sum, it) => sum + (it.lag ?? 0), 0),
     lagGrowthPerSecond: null,
   }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import type { DroppedRecords, PartitionInFlight, RecordRun } from '../../../../broker-core/kafka/model/records-in-flight.ts'
 import type { GroupDetail } from '../../../../src-main/contract/views/groups.ts'
+import { toLag } from '../../../../src-main/contract/lag.ts'
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
 import { type GroupInput, LockHistory } from '../../../../src-main/monitoring/diagnosis/groups/group-input.ts'
 import { ShareGroupCollector } from '../../../../src-main/monitoring/diagnosis/collectors/share-group-collector.ts'
@@ -14,7 +15,15 @@ function reading(asOfMs = nowMs, names = ['a', 'b', 'c', 'd'], endOffset = 15): 
   const lag = endOffset - 10
   const unknown = { worstLag: null, lagMs: null, secondsToCatchUp: null, lagGrowthPerSecond: null }
   const kind = { group: 'g', type: 'share', protocolType: 'share', state: names.length === 0 ? 'Empty' : 'Stable' }
-  const summary = { ...kind, ...unknown, memberCount: names.length, coordinatorId: 1, topics: ['t'], totalLag: lag }
+  const summary = {
+    ...kind,
+    ...unknown,
+    memberCount: names.length,
+    coordinatorId: 1,
+    topics: ['t'],
+    lag: toLag(lag),
+    totalLag: lag,
+  }
   const partition = {
     topic: 't',
     partition: 0,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { GroupSummary } from '../../../../src-main/contract/views/groups.ts'
 import type { TopicSummary } from '../../../../src-main/contract/views/topics.ts'
+import { toLag } from '../../../../src-main/contract/lag.ts'
 import { itemKeyOf, namesMax, treeItems } from '../../../../src-renderer/app/tree-items.ts'
 import type { TreeInput } from '../../../../src-renderer/app/tree-items.ts'
 
@@ -27,6 +28,7 @@ const group = (name: string, totalLag: number, lagMs: number | null): GroupSumma
   memberCount: 1,
   coordinatorId: 1,
   topics: [],
+  lag: toLag(totalLag),
   totalLag,
   worstLag: null,
   lagGrowthPerSecond: 0,

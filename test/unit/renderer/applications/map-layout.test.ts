@@ -8,7 +8,7 @@ type Line = readonly [application: string, does: TopicUse['does'], topic: string
 
 function mapOf(lines: readonly Line[], perSecond: (at: number) => number = () => 1) {
   const applications = [...new Set(lines.map(([name]) => name))].map(name => ({ id: name, name, isGroup: false, clients: [] }))
-  const unknown = { lag: null, idleSinceMs: null }
+  const unknown = { total: null, lag: null, idleSinceMs: null }
   const uses = lines.map(([application, does, topic], at) => ({ application, does, topic, perSecond: perSecond(at), ...unknown }))
   return buildCollapsedMap({ applications, uses })
 }

@@ -43,6 +43,14 @@ describe('valueTicks', () => {
     expect(valueTicks(0)).toEqual([0, 1, 2, 3, 4])
   })
 
+  it('are whole numbers, and the same for the top of their own axis', () => {
+    for (let greatest = 1; greatest <= 300; greatest += 1) {
+      const ticks = valueTicks(greatest)
+      expect(ticks.filter(it => !Number.isInteger(it))).toEqual([])
+      expect(valueTicks(ticks.at(-1) ?? 0)).toEqual(ticks)
+    }
+  })
+
   it('are round durations for times', () => {
     expect(valueTicks(252_000, 'milliseconds')).toEqual([0, 60_000, 120_000, 180_000, 240_000, 300_000])
     expect(valueTicks(0, 'milliseconds').at(-1)).toBe(1_000)

@@ -29,6 +29,6 @@ it('treats a cluster as idle only if it has no traffic and no lag', () => {
 
 it('leaves a gap in the stored lag where nothing was sampled', () => {
   const stored = [0, 15_000, 30_000, 900_000, 915_000].map(atMs => ({ atMs, value: 5 }))
-  const { behind } = withStoredLag({ written: [], read: [], behind: [{ atMs: 910_000, value: 7 }] }, stored)
+  const behind = withStoredLag([{ atMs: 910_000, value: 7 }], stored)
   expect(behind.map(({ value }) => value)).toEqual([5, 5, 5, null, 5, 7])
 })

@@ -66,6 +66,7 @@ it('merges the stored history with the more detailed live samples', () => {
     group,
     atMs,
     lags: atMs.map(() => value),
+    lowerBounds: [],
     ages: atMs.map(() => null),
   })
   const joined = mergeLagLines([line('a', [1, 5, 9], 1), line('old', [1], 3)], [line('a', [5, 6], 2)])

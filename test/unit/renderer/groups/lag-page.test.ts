@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import type { RebalanceEvent } from '../../../../src-main/contract/views/groups.ts'
+import { toLag } from '../../../../src-main/contract/lag.ts'
 import { formatTimeLag } from '../../../../src-renderer/features/groups/lag-text.ts'
 import { assignColours } from '../../../../src-renderer/features/groups/lag/group-colours.ts'
-import { sumLagLines, findLaggiestGroups } from '../../../../src-renderer/features/groups/lag/lag-lines.ts'
+import { findLaggiestGroups } from '../../../../src-renderer/features/groups/lag/lag-lines.ts'
 import { applyMeasuredDurations } from '../../../../src-renderer/features/groups/rebalances-view.tsx'
 import { someEvent } from '../timeline/some-event.ts'
 
@@ -18,13 +19,6 @@ describe('the lines of the Lag page', () => {
     const lines = [line('gone', 900), line('a', 1), line('b', 2)]
     expect(findLaggiestGroups(lines, range, new Set(['gone']))).toEqual(['b', 'a'])
     expect(findLaggiestGroups(lines.slice(0, 1), range, new Set(['gone']))).toEqual(['gone'])
-  })
-
-  it("end the total where an existing group's samples end, but continue it after a deleted group's", () => {
-    const lines = [line('late', 500, 500), line('idle', 0, 0, 0)]
-    const values = (deleted: string[]) => sumLagLines(lines, range, new Set(deleted)).map(({ value }) => value)
-    expect(values([])).toEqual([500, 500])
-    expect(values(['late'])).toEqual([500, 500, 0])
   })
 })
 
@@ -58,7 +52,7 @@ it.each([
   [24, 0, '< 1 s'],
   [0, 0, '0 s'],
   [24, 12_000, '12 s'],
-])('formats a lag of %i records and %i ms as %s', (lag, lagMs, text) => expect(formatTimeLag(lag, lagMs)).toBe(text))
+])('formats a lag of %i records and %i ms as %s', (lag, lagMs, text) => expect(formatTimeLag(toLag(lag), lagMs)).toBe(text))
 
 it.each([
   [[9_300], 233],

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { GroupDetail, LagHistory, LagSample } from '../../../../src-main/contract/views/groups.ts'
+import { sumLags, toLag } from '../../../../src-main/contract/lag.ts'
+import type { GroupDiagnosis } from '../../../../src-main/contract/views/findings.ts'
 import {
   formatLagAsCsv,
   liveSamplesMax,
@@ -10,10 +12,11 @@ import {
   rankPartitionsByLag,
 } from '../../../../src-renderer/features/groups/lag-feed.ts'
 import { buildPartitionRows } from '../../../../src-renderer/features/groups/partition-columns.tsx'
-import { formatCatchUp, computeLagTrend, formatGroupState } from '../../../../src-renderer/features/groups/lag-text.ts'
+import { formatCatchUp, formatGroupState } from '../../../../src-renderer/features/groups/lag-text.ts'
 
 const sample = (atMs: number, ...lags: (number | null)[]): LagSample => ({
   atMs,
+  lag: sumLags(lags.map(toLag)),
   totalLag: lags.reduce<number>((sum, lag) => sum + (lag ?? 0), 0),
   lagMs: null,
   committedPerSecond: null,
@@ -32,30 +35,26 @@ const history = (
 })
 
 describe('lag text', () => {
-  it('describes the trend', () => {
-    expect(computeLagTrend(3_411, 18.2)).toEqual({ kind: 'growing', arrow: '↗', text: 'growing 18/s' })
-    expect(computeLagTrend(3_411, -18.2).text).toBe('shrinking 18/s')
-    expect(computeLagTrend(3_411, 0.4).text).toBe('steady')
-    expect(computeLagTrend(0, 0).text).toBe('caught up')
-    expect(computeLagTrend(null, 3).text).toBe('—')
-    expect(computeLagTrend(100_000_000, 100).text).toBe('steady')
-    // The group keeps up, so its lag does not grow.
-    expect(computeLagTrend(12, 2.6, 800).text).toBe('steady')
-  })
-
   it('gives the time to catch up, if known', () => {
-    const base = { lag: 100, lagMs: 60_000, secondsToCatchUp: null, growthPerSecond: null, hasProblem: true }
+    const base = {
+      lag: toLag(100),
+      isPastEnd: false,
+      isKeepingUp: false,
+      secondsToCatchUp: null,
+      growthPerSecond: null,
+      hasProblem: true,
+    }
     expect(formatCatchUp(base)).toBe('—')
     expect(formatCatchUp({ ...base, growthPerSecond: 1 })).toBe('not at this rate')
     expect(formatCatchUp({ ...base, growthPerSecond: 0, committedPerSecond: 0 })).toBe('no commits')
     // A healthy group that commits once a minute.
     expect(formatCatchUp({ ...base, growthPerSecond: 5, committedPerSecond: 0, hasProblem: false })).toBe('—')
     expect(formatCatchUp({ ...base, growthPerSecond: -1, secondsToCatchUp: 100 })).toBe('1 min 40 s')
-    expect(formatCatchUp({ ...base, lag: 0 })).toBe('caught up')
-    expect(formatCatchUp({ ...base, lagMs: 800, growthPerSecond: 1 })).toBe('keeping up')
-    expect(formatCatchUp({ ...base, lag: null })).toBe('—')
-    expect(formatCatchUp({ ...base, lagMs: 800, hasConsumer: false })).toBe('no consumer')
-    expect(formatCatchUp({ ...base, lag: -80 })).toBe('past the end')
+    expect(formatCatchUp({ ...base, lag: toLag(0) })).toBe('caught up')
+    expect(formatCatchUp({ ...base, isKeepingUp: true, growthPerSecond: 1 })).toBe('keeping up')
+    expect(formatCatchUp({ ...base, lag: { kind: 'at-least', records: 3 }, isKeepingUp: true })).toBe('—')
+    expect(formatCatchUp({ ...base, isKeepingUp: true, hasConsumer: false })).toBe('no members')
+    expect(formatCatchUp({ ...base, isPastEnd: true })).toBe('past the end')
   })
 
   it('separates the words of group states', () => {
@@ -124,9 +123,9 @@ it('exports one line per sample, without gaps, and empty cells for unknown value
   const csv = formatLagAsCsv(mergeLagHistory(history([sample(0, 5, null), sample(3_600_000, 1, 2)], [0, 1]), null))
   expect(csv).toBe(
     [
-      'time,time_ms,lag,lag_ms,committed_per_second,appended_per_second,t-0,t-1',
-      '1970-01-01T00:00:00.000Z,0,5,,,1,5,',
-      '1970-01-01T01:00:00.000Z,3600000,3,,,1,1,2',
+      'time,time_ms,lag,lag_ms,committed_per_second,appended_per_second,t-0,t-1,lag_kind',
+      '1970-01-01T00:00:00.000Z,0,5,,,1,5,,at-least',
+      '1970-01-01T01:00:00.000Z,3600000,3,,,1,1,2,exact',
       '',
     ].join('\r\n'),
   )
@@ -149,6 +148,7 @@ describe('partitions with the highest lag come first', () => {
     ] as const
     const partitions = lags.map(([lag, lagMs], partition) => ({ topic: 't', partition, lag, lagMs, memberId: null }))
     const detail = { partitions, members: [], summary: { type: 'classic' } } as unknown as GroupDetail
-    expect(buildPartitionRows(detail, new Map(), null).map(it => it.partition)).toEqual([3, 2, 0, 1])
+    const diagnosis = { findings: [], keepingUp: ['t-0', 't-1'] } as unknown as GroupDiagnosis
+    expect(buildPartitionRows(detail, new Map(), null, diagnosis).map(it => it.partition)).toEqual([3, 2, 0, 1])
   })
 })

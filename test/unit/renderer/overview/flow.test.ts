@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest'
 import { flowOf } from '../../../../src-renderer/charts/flow.ts'
 import { findPeakGroup, findLargestPeak } from '../../../../src-renderer/features/overview/peak-label.tsx'
+import { toLag, unknownLag } from '../../../../src-main/contract/lag.ts'
 
 it('sums the produce rates of all brokers, and leaves gaps where they are unknown', () => {
   const brokers = [1, 2].map(brokerId => ({ brokerId, recordsInPerSecond: 10 * brokerId, bytesInPerSecond: null }))
   const flow = flowOf([
-    { atMs: 1, brokers, recordsReadPerSecond: 12, lagTotal: 5 },
-    { atMs: 2, brokers: [] },
+    { atMs: 1, brokers, recordsReadPerSecond: 12, lag: toLag(5) },
+    { atMs: 2, brokers: [], lag: unknownLag },
   ])
   expect([flow.written, flow.read, flow.behind].map(line => line.map(({ value }) => value))).toEqual([
     [30, null],
@@ -16,7 +17,7 @@ it('sums the produce rates of all brokers, and leaves gaps where they are unknow
 })
 
 it('smooths the history, but shows the current rate as the status bar does', () => {
-  const samples = [0, 10, 80].map((recordsReadPerSecond, atMs) => ({ atMs, brokers: [], recordsReadPerSecond }))
+  const samples = [0, 10, 80].map((recordsReadPerSecond, atMs) => ({ atMs, brokers: [], lag: unknownLag, recordsReadPerSecond }))
   expect(flowOf(samples).read.map(({ value }) => value)).toEqual([0, 5, 80])
 })
 
@@ -29,9 +30,9 @@ it('finds a peak that stands out from the sawtooth between commits, and the grou
     findLargestPeak(withPeak, all)?.atMs,
     findLargestPeak(withPeak, { ...all, toMs: 50_000 }),
   ]).toEqual([undefined, 60_000, undefined])
-  const line = (group: string, lags: number[]) => ({ group, atMs: [0, 60_000], lags, ages: [] })
+  const line = (group: string, lags: number[]) => ({ group, atMs: [0, 60_000], lags, lowerBounds: [1], ages: [] })
   expect(findPeakGroup([line('earlier', [9_000, 400]), line('billing', [0, 4_600])], 60_000, 5_000)).toEqual({
     group: 'billing',
-    lag: 4_600,
+    lag: { kind: 'at-least', records: 4_600 },
   })
 })

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { FeatureView } from '../../../../src-main/contract/views/cluster.ts'
 import type { RetireProgress } from '../../../../src-main/contract/views/local-cluster.ts'
+import { unknownLag } from '../../../../src-main/contract/lag.ts'
 import { brokerActions, unavailableReason } from '../../../../src-renderer/features/overview/broker-actions.ts'
 import {
   describeFeature,
@@ -43,8 +44,8 @@ describe('the rate of the sample shop', () => {
 describe('rates', () => {
   const broker = (brokerId: number, recordsInPerSecond: number) => ({ brokerId, recordsInPerSecond, bytesInPerSecond: null })
   const samples = [
-    { atMs: 1_000, brokers: [broker(2, 5), broker(1, 3)] },
-    { atMs: 2_000, brokers: [broker(1, 4)] },
+    { atMs: 1_000, lag: unknownLag, brokers: [broker(2, 5), broker(1, 3)] },
+    { atMs: 2_000, lag: unknownLag, brokers: [broker(1, 4)] },
   ]
   it('are ignored if they are too old', () => {
     expect(currentRates(samples, 3_000, 1_000)).toEqual([broker(1, 4)])

@@ -53,7 +53,16 @@ describe('the lag', () => {
         [902, 7],
       ],
     ])
-    expect([5_000, 7_000, 100_000, 700_000, 901_000, -1].map(atMs => lagAt(measured, atMs))).toEqual([2, 2, null, 0, 7, null])
+    expect([5_000, 7_000, 100_000, 700_000, 901_000, -1].map(atMs => lagAt(measured, atMs)?.value ?? null)).toEqual([
+      2,
+      2,
+      null,
+      0,
+      7,
+      null,
+    ])
+    const withUnknown = [2, null, 3].map((value, at) => ({ atMs: at * 1_000, value }))
+    expect(splitLagAtGaps(withUnknown, 2_000).map(part => part[0]?.value)).toEqual([2, 3])
     expect(splitLagAtGaps([], 0)).toEqual([])
   })
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { TopicSummary } from '../../../../src-main/contract/views/topics.ts'
+import { toLag } from '../../../../src-main/contract/lag.ts'
 import { buildTopicRows } from '../../../../src-renderer/features/topics/topic-rows.ts'
 
 const topic = (name: string, internal = false): TopicSummary => ({
@@ -24,10 +25,12 @@ describe('topic list rows', () => {
     expect(buildTopicRows(topics, undefined, false).map(row => [row.topic.name, row.groupCount])).toEqual([['a', null]])
     const lags = {
       asOfMs: 1,
-      topics: [{ topic: 'a', groupCount: 2, worstLag: 7, worstGroup: 'g', readers: [{ group: 'g', lag: 7, lagMs: 0 }] }],
+      topics: [
+        { topic: 'a', groupCount: 2, worstLag: 7, worstGroup: 'g', readers: [{ group: 'g', total: toLag(7), lag: 7, lagMs: 0 }] },
+      ],
     }
     expect(buildTopicRows(topics, lags, true).map(row => [row.topic.name, row.groupCount, row.readers])).toEqual([
-      ['a', 2, [{ group: 'g', lag: 7, lagMs: 0 }]],
+      ['a', 2, [{ group: 'g', total: toLag(7), lag: 7, lagMs: 0 }]],
       ['__consumer_offsets', 0, []],
     ])
   })
@@ -44,8 +47,8 @@ describe('topic list rows', () => {
     const topics = [topic('a')]
     const rowWith = (lag: number) => {
       const readers = [
-        { group: 'slow', lag: 9, lagMs: 0 },
-        { group: 'quick', lag, lagMs: 0 },
+        { group: 'slow', total: toLag(9), lag: 9, lagMs: 0 },
+        { group: 'quick', total: toLag(lag), lag, lagMs: 0 },
       ]
       return buildTopicRows(
         topics,

@@ -8,6 +8,7 @@ import type {
   TopicState,
 } from '../../../../../src-main/monitoring/diagnosis/cluster/cluster-state.ts'
 import type { FindingId } from '../../../../../src-main/contract/text/finding-ids.ts'
+import { toLag } from '../../../../../src-main/contract/lag.ts'
 import type { Draft } from '../../../../../src-main/monitoring/diagnosis/finding.ts'
 import { Harm } from '../../../../../src-main/monitoring/diagnosis/harm.ts'
 import { clusterStateOf } from '../../../../../src-main/local-cluster/cluster-host.ts'
@@ -42,7 +43,8 @@ export const group = (
   group: name,
   state: 'Stable',
   protocolType: 'consumer',
-  totalLag,
+  topics: totalLag === null ? [] : ['orders'],
+  lag: toLag(totalLag),
   lagMs,
   ...more,
 })
