@@ -182,7 +182,7 @@ export class CompactionRun {
         // If the first batch has more keys than the map can hold, add what fits. The other keys stay unknown, and their records
         // are kept.
         if (!this.#map.put(bytes, keyAt, keyAt + keyLength, offset)) return false
-        // PROD-14: an offset delta may point beyond its batch.
+        // PROD-14: an offset delta may point beyond its batch, which would make the cleaner run forever.
         this.#map.latestOffset = Math.min(offset, batchLastOffset(batch, 0))
       }
       this.#output.keysRead?.(batch, this.#map.count)

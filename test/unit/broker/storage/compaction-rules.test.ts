@@ -5,6 +5,7 @@ import {
   batchRecordCount,
   readBatchHeader,
 } from '../../../../broker-core/kafka/records/batch-header.ts'
+import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import { encodeTransactionMarker } from '../../../../broker-core/kafka/records/control-records.ts'
 import { groupSegments, judgeCleanable, type CleanableLog } from '../../../../broker-core/broker/storage/compaction/cleanable.ts'
 import { OffsetMap } from '../../../../broker-core/broker/storage/compaction/offset-map.ts'
@@ -67,6 +68,20 @@ describe('compaction, rule by rule', () => {
       [59, 'same', 's29'],
     ])
     expect(log.sizeBytes).toBeLessThan(before / 2)
+  })
+
+  it('PROD-14: an offset delta that points beyond its batch does not exempt later records from compaction', () => {
+    const { directory, log } = createTestLog(testStorage(), config)
+    append(log, [{ key: 'a', value: 'old' }])
+    const records = [{ key: text('b'), value: text('odd'), timestampMs: start, offsetDelta: 5 }]
+    log.appendAsLeader(encodeBatch({ records, lastOffsetDelta: 0 }, codecs), { leaderEpoch: 0, origin: 'client' })
+    // Begins a new segment, so that the odd batch is the last one that the first run sees.
+    append(log, [{ key: 'a', value: 'new'.repeat(160) }])
+    log.advanceHighWatermark(log.logEndOffset)
+    directory.runCompaction()
+    seal(log)
+    directory.runCompaction()
+    expect(readAll(log).flatMap(({ key, offset }) => (key === 'a' ? [offset] : []))).toEqual([2])
   })
 
   it('CLEAN-03: records without a key, which an earlier leader may have accepted, are removed', () => {
