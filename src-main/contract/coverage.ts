@@ -6,7 +6,7 @@ export interface Coverage {
   readonly gaps: readonly Gap[]
 }
 
-export type GapReason =
+type GapReason =
   /** A partition has no leader, or its leader failed or did not respond. */
   | 'unreachable'
   | 'throttled'
@@ -62,7 +62,7 @@ function describeGap({ reason, partitions, records, detail }: GapFields): string
     case 'schema':
       return `the schema of ${count} could not be fetched: ${detail}`
     case 'undecodable':
-      return `${count} could not be decoded: ${detail}`
+      return `${count} could not be decoded, first in ${detail}`
     case 'filter-failed':
       return `the filter failed on ${count}: ${detail}`
     case 'limit':
@@ -100,7 +100,7 @@ const combineGaps = (first: Gap, second: Gap): Gap =>
 export function findLastingGaps({ gaps }: Coverage, resumed: readonly { readonly partition: number }[]): Gap[] {
   const retried = new Set(resumed.map(it => it.partition))
   return gaps.flatMap(gap => {
-    if (gap.reason !== 'unreachable' && gap.reason !== 'throttled' && gap.reason !== 'limit') return [gap]
+    if (!isFailedRead(gap) && gap.reason !== 'limit') return [gap]
     // Reading resumes where it stopped, but it still ends with the range. Such a limit names no partitions.
     if (gap.partitions.length === 0) return gap.reason === 'limit' ? [gap] : []
     const partitions = gap.partitions.filter(partition => !retried.has(partition))
@@ -108,4 +108,10 @@ export function findLastingGaps({ gaps }: Coverage, resumed: readonly { readonly
   })
 }
 
+/** Whether the gap comes from a failed request, so that repeating the request may close it. */
+export const isFailedRead = ({ reason }: Gap): boolean => reason === 'unreachable' || reason === 'throttled'
+
 export const listGaps = ({ gaps }: Coverage): string[] => gaps.map(gap => gap.message)
+
+export const toSentence = (clause: string): string =>
+  `${clause.slice(0, 1).toUpperCase()}${clause.slice(1)}${clause.endsWith('.') ? '' : '.'}`

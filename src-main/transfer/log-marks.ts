@@ -2,11 +2,12 @@ import { offsetRanges } from '../../broker-core/client/admin/offsets.ts'
 import { KafkaClientError } from '../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { isDamaged } from '../../broker-core/client/reading/fetched-batch.ts'
-import { type FetchedChunk, readRanges } from '../../broker-core/client/reading/read-ranges.ts'
+import type { FetchedChunk } from '../../broker-core/client/reading/read-ranges.ts'
 import { refused } from '../base/failures.ts'
 import { formatCount } from '../contract/text/numbers.ts'
 import type { ImportPosition } from '../contract/views/transfer.ts'
 import { readRange } from '../records/search/record-selection.ts'
+import { TopicReader } from '../records/reading/topic-reader.ts'
 
 /** Identifies the batch that held an offset: a log that was rolled back continues with a higher epoch, and without our producer. */
 type LogMark = { readonly partition: number; readonly offset: number } & (
@@ -59,7 +60,7 @@ async function findReplaced({ client, topic, signal }: MarkedTopic, marks: reado
   }
   const ranges = marks.map(({ partition, offset }) => readRange({ partition, fromOffset: offset, toOffset: offset + 1 }))
   try {
-    await readRanges({ client, topic, isolation: 'read_uncommitted', ranges, known: { id: undefined }, signal, onChunk })
+    await new TopicReader(client, { topic, isolation: 'read-uncommitted' }).readRanges({ ranges, signal, onChunk })
   } catch (error) {
     // For a user who may only produce, the end offsets are all there is to check.
     if (!(error instanceof KafkaClientError) || error.code !== 'TOPIC_AUTHORIZATION_FAILED') throw error

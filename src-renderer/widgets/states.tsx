@@ -112,10 +112,14 @@ export function StaleBanner(props: {
 /** Names the parts that could not be loaded. */
 export const MissingBanner = ({ missing, onRetry }: MissingProps) =>
   missing.length === 0 ? null : (
-    <Banner tone="warn" actions={<Retry onRetry={onRetry && (() => clearDenialsAndRetry(onRetry))} />}>
+    <Banner tone="warn" actions={<RetryButton onRetry={onRetry} />}>
       {texts.partlyMissing(missing.join(' · '))}
     </Banner>
   )
+
+export const RetryButton = ({ onRetry }: Pick<MissingProps, 'onRetry'>) => (
+  <Retry onRetry={onRetry && (() => clearDenialsAndRetry(onRetry))} />
+)
 
 /** Clears the cached authorization failures first, which would otherwise delay the retry. */
 const clearDenialsAndRetry = (retry: () => void): void => void bridge.call('access.forgetRefusals', undefined).then(retry, retry)

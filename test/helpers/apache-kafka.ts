@@ -1,6 +1,6 @@
 import { execFile, spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePortRun } from './free-ports.ts'
@@ -12,6 +12,8 @@ const startTimeoutMs = 90_000
 export interface ApacheKafka {
   /** `host:port`, comma separated. */
   readonly bootstrap: string
+  /** Ends one node with SIGKILL. */
+  kill(nodeId: number): void
   close(): void
 }
 
@@ -48,6 +50,7 @@ export async function startApacheKafka(
   if (bootstrap === undefined) throw new Error(`Apache Kafka printed no address: ${output}`)
   return {
     bootstrap,
+    kill: nodeId => void process.kill(Number(readFileSync(join(folder, `node-${nodeId}`, 'pid'), 'utf8')), 'SIGKILL'),
     close() {
       spawnSync(join(peers, 'stop'), [folder])
       if (at?.folder === undefined) rmSync(folder, { recursive: true, force: true })

@@ -47,6 +47,16 @@ describe('imports', () => {
     expect(outside).toEqual([])
   })
 
+  it('only the topic reader scans or follows a topic, so that no feature loses records without a gap', () => {
+    const readers = sourceFiles(['src-main']).filter(file => /(?<![.\w])(?:readRanges|tailPartitions)\(/.test(file.text))
+    expect(readers.map(file => file.path).sort()).toEqual([
+      // These two return no records: one decodes the transaction log, the other times its own records.
+      'src-main/admin/transactions/transaction-steps.ts',
+      'src-main/cli/kafka/load/e2e-latency.ts',
+      'src-main/records/reading/topic-reader.ts',
+    ])
+  })
+
   it('only src-main/desktop imports electron', () => {
     const files = sourceFiles(['src-main', 'src-renderer', 'broker-core']).filter(file => importsOf(file).includes('electron'))
     expect(

@@ -44,6 +44,7 @@ export interface PartitionAnswer {
   readonly startOffset: number
   /** The end of the readable records, exclusive: the high watermark, or the last stable offset with read_committed. */
   readonly endOffset: number
+  readonly highWatermark: number
   /** The number of bytes received. */
   readonly bytes: number
 }
@@ -62,7 +63,15 @@ export async function readPartition(client: KafkaClient, request: PartitionReque
   const { topic, partition, isolation, offset } = request
   const [range] = await offsetRanges(client, [{ topic, partition }], { isolation, ...limitsOf(request) })
   const { startOffset = 0, endOffset = 0 } = range ?? {}
-  const empty = { batches: [], fromOffset: offset, nextOffset: offset, startOffset, endOffset, bytes: 0 }
+  const empty = {
+    batches: [],
+    fromOffset: offset,
+    nextOffset: offset,
+    startOffset,
+    endOffset,
+    highWatermark: endOffset,
+    bytes: 0,
+  }
   if (offset >= startOffset) return empty
   return (await readAt(client, { ...request, offset: startOffset })) ?? empty
 }
@@ -90,6 +99,7 @@ async function readAt(client: KafkaClient, request: PartitionRequest): Promise<P
     nextOffset: Math.max(request.offset, (batches.at(-1)?.lastOffset ?? -1) + 1),
     startOffset: Math.max(0, fetched.logStartOffset),
     endOffset,
+    highWatermark: fetched.highWatermark,
     bytes: fetched.records.length,
   }
 }

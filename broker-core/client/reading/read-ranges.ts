@@ -4,7 +4,7 @@ import { isCurable, KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { type FetchedPartition, fetchPartitions } from './fetch-partitions.ts'
 import { type AnswerBatch, isDamaged, readAnswer } from './fetched-batch.ts'
-import { isOtherTopic, type KnownTopic, topicRecreated, readPartition } from './read-partition.ts'
+import { isOtherTopic, type KnownTopic, type PartitionAnswer, topicRecreated, readPartition } from './read-partition.ts'
 import type { SpareBatches } from './spare-batches.ts'
 
 /** A range of offsets of one partition. `next` moves from `from` to `to`. */
@@ -41,6 +41,8 @@ export interface RangeReading {
   readonly signal: CancelSignal
   /** Called in order of offsets within each partition. Returning false ends the reading. */
   readonly onChunk: (chunk: FetchedChunk) => boolean | Promise<boolean>
+  /** Called for offsets of a range that are no longer in the log, because they were deleted or truncated. `to` is exclusive. */
+  readonly onDeleted?: (partition: number, from: number, to: number) => void
   /** The reading fails after this time without progress. Default: 30 s. */
   readonly idleTimeoutMs?: number
 }
@@ -69,7 +71,9 @@ export async function readRanges(reading: RangeReading): Promise<void> {
   const isStalled = () => clock.monotonicMs() - state.progressAtMs > idleTimeoutMs
   let refusal: Error | undefined
   try {
-    for (const range of ranges) if (range.spare?.from(range.next).length) await process(advance(range, [], 0), reading, state)
+    for (const range of ranges)
+      if (range.spare?.from(range.next).length)
+        await process(advance(reading, range, { batches: [], bytes: 0, startOffset: 0 }), reading, state)
     while (ranges.some(isOpen)) {
       throwIfCancelled(signal)
       const { leaders, leaderless } = await byLeader(reading, ranges.filter(isOpen))
@@ -186,7 +190,8 @@ async function readLeader(
       pending = failed === undefined ? requestNext() : undefined
       for (const step of steps) await process(step, reading, state)
       if (failed !== undefined) return new KafkaClientError(failed.error, { api: 'Fetch', topic, partition: failed.partition })
-      if (isStalled()) return new KafkaClientError('TIMED_OUT', { topic })
+      // Only a throttled response lacks partitions.
+      if (isStalled()) return new KafkaClientError(answers.length === 0 ? 'THROTTLING_QUOTA_EXCEEDED' : 'TIMED_OUT', { topic })
     }
     for (const range of undecided) await readAlone(reading, range, state)
     return undefined
@@ -259,12 +264,13 @@ async function stepsOf(
     if (range === undefined || (answer.error !== 'NONE' && answer.error !== 'CORRUPT_MESSAGE')) continue
     const { batches, unclear } = readAnswer(answer, range.next, reading.client.env)
     if (unclear !== undefined || answer.error !== 'NONE') steps.push(await stepAlone(reading, range))
-    else if (batches.length > 0) steps.push(advance(range, batches, answer.records.length))
+    else if (batches.length > 0)
+      steps.push(advance(reading, range, { batches, bytes: answer.records.length, startOffset: answer.logStartOffset }))
     else if (range.next < answer.lastStableOffset) {
       // Other partitions may have filled the response. If it is completely empty, this partition has to be read separately.
       if (isAllEmpty) steps.push(await stepAlone(reading, range))
     } else if (reading.isolation === 'read_uncommitted' && range.next < answer.highWatermark) undecided.add(range)
-    else steps.push(skipTo(range, range.to))
+    else steps.push(skipTo(reading, range, range.to))
   }
   const outside = answers.filter(answer => answer.error === 'OFFSET_OUT_OF_RANGE')
   if (outside.length > 0) steps.push(...(await adjustToLog(reading, outside)))
@@ -272,17 +278,29 @@ async function stepsOf(
 }
 
 /** Moves the range forward by the received batches, and by the spare ones that follow them. */
-function advance(range: ReadRange, received: readonly AnswerBatch[], bytes: number): Step {
+function advance(
+  reading: RangeReading,
+  range: ReadRange,
+  response: Pick<PartitionAnswer, 'batches' | 'bytes' | 'startOffset'>,
+): Step {
+  const { batches: received, bytes, startOffset } = response
   const { partition, to, next: from, spare } = range
   const batches = spare === undefined ? received : [...received, ...spare.from((received.at(-1)?.lastOffset ?? from - 1) + 1)]
   spare?.keep(received, range)
+  const [first] = batches
+  const firstOffset = first === undefined ? to : isDamaged(first) ? first.firstOffset : first.header.baseOffset
+  // A hole after the start of the log comes from compaction, and hides no current record.
+  const deletedTo = Math.min(startOffset, firstOffset, to)
+  if (from < deletedTo) reading.onDeleted?.(partition, from, deletedTo)
   range.next = Math.min((batches.at(-1)?.lastOffset ?? to) + 1, to)
   return { range, chunk: { partition, from, to, batches, bytes }, done: range.next }
 }
 
 /** Skips to `to`, because there is nothing readable before it. */
-function skipTo(range: ReadRange, to: number): Step {
+function skipTo({ onDeleted }: RangeReading, range: ReadRange, to: number): Step {
+  const from = range.next
   range.next = Math.min(to, range.to)
+  if (from < range.next) onDeleted?.(range.partition, from, range.next)
   return { range, chunk: undefined, done: range.next }
 }
 
@@ -290,9 +308,9 @@ function skipTo(range: ReadRange, to: number): Step {
 async function stepAlone(reading: RangeReading, range: ReadRange): Promise<Step> {
   const { client, topic, isolation, known, signal, idleTimeoutMs: timeoutMs = patienceDefaultMs } = reading
   const request = { topic, partition: range.partition, offset: range.next, isolation, bytesMax: partitionBytesMax }
-  const { batches, bytes, startOffset } = await readPartition(client, { ...request, known, signal, timeoutMs })
-  if (batches.length > 0) return advance(range, batches, bytes)
-  return skipTo(range, range.next < startOffset ? startOffset : range.to)
+  const response = await readPartition(client, { ...request, known, signal, timeoutMs })
+  if (response.batches.length > 0) return advance(reading, range, response)
+  return skipTo(reading, range, range.next < response.startOffset ? response.startOffset : range.to)
 }
 
 async function readAlone(reading: RangeReading, range: ReadRange, state: ReadingState): Promise<void> {
@@ -300,16 +318,14 @@ async function readAlone(reading: RangeReading, range: ReadRange, state: Reading
 }
 
 /** Adjusts the range after records were deleted or the log was truncated, because the error does not contain the new range. */
-async function adjustToLog(
-  { client, topic, isolation, signal, ranges }: RangeReading,
-  outside: readonly FetchedPartition[],
-): Promise<readonly Step[]> {
+async function adjustToLog(reading: RangeReading, outside: readonly FetchedPartition[]): Promise<readonly Step[]> {
+  const { client, topic, isolation, signal, ranges } = reading
   const gone = ranges.filter(range => outside.some(({ partition }) => partition === range.partition))
   const partitions = gone.map(({ partition }) => ({ topic, partition }))
   const bounds = await offsetRanges(client, partitions, { signal, isolation })
   return gone.map((range, index): Step => {
     const { startOffset = 0, endOffset = 0 } = bounds[index] ?? {}
-    if (range.next < startOffset) return skipTo(range, startOffset)
-    return skipTo(range, range.next > endOffset ? range.to : range.next)
+    if (range.next < startOffset) return skipTo(reading, range, startOffset)
+    return skipTo(reading, range, range.next > endOffset ? range.to : range.next)
   })
 }

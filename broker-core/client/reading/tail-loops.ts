@@ -5,7 +5,7 @@ import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import type { TopicMetadata } from '../metadata/cluster-metadata.ts'
 import { fetchPartitions, type FetchedPartition } from './fetch-partitions.ts'
-import { type AnswerBatch, readAnswer } from './fetched-batch.ts'
+import { type AnswerBatch, isDamaged, readAnswer } from './fetched-batch.ts'
 import { readPartition } from './read-partition.ts'
 import type { OnTailError, Receive, TailOptions } from './topic-tail.ts'
 
@@ -21,6 +21,7 @@ const topicErrors: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 
 
 interface FollowedPartition extends TopicPartition {
   offset: number
+  startsAtEnd?: boolean
   /** The id of the topic that the offset belongs to; undefined before the first request. */
   topicId: string | undefined
   skippedFrom: number | undefined
@@ -117,8 +118,10 @@ export class Tail {
       }
       this.#followTopic(it, topic.topicId)
       const leaderId = topic.partitions[it.partition]?.leaderId ?? -1
-      if (leaderId < 0) missing = new KafkaClientError('LEADER_NOT_AVAILABLE', { topic: it.topic, partition: it.partition })
-      else byLeader.set(leaderId, [...(byLeader.get(leaderId) ?? []), it])
+      if (leaderId < 0) {
+        missing = new KafkaClientError('LEADER_NOT_AVAILABLE', { topic: it.topic, partition: it.partition })
+        this.#options.onUnreadable?.(it, missing)
+      } else byLeader.set(leaderId, [...(byLeader.get(leaderId) ?? []), it])
     }
     if (byLeader.size === 0) throw missing ?? new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION')
     return byLeader
@@ -208,6 +211,8 @@ export class Tail {
       signal,
     })
     const byName = new Map(some.map(it => [partitionName(it.topic, it.partition), it]))
+    if (fetched.length === 0)
+      for (const it of some) this.#options.onUnreadable?.(it, new KafkaClientError('THROTTLING_QUOTA_EXCEEDED'))
     const served = new Set<FollowedPartition>()
     let failure: KafkaClientError | undefined
     for (const one of fetched) {
@@ -228,6 +233,15 @@ export class Tail {
   /** Returns true if there were records. */
   async #deliver(follow: FollowedPartition, fetched: FetchedPartition): Promise<boolean> {
     const { topic, partition } = follow
+    const { highWatermark, lastStableOffset, isolation, error } = fetched
+    if (error === 'NONE') this.#options.onFetched?.(fetched)
+    if (follow.startsAtEnd === true && error === 'NONE') {
+      follow.offset = isolation === 'read_committed' ? lastStableOffset : highWatermark
+      follow.startsAtEnd = false
+      follow.skippedFrom = undefined
+      await this.#receive({ topic, partition, batches: [], fromOffset: follow.offset, highWatermark })
+      return false
+    }
     const batches = await this.#read(fetched, follow.offset)
     const last = batches.at(-1)
     if (last === undefined) return false
@@ -235,14 +249,15 @@ export class Tail {
     follow.offset = last.lastOffset + 1
     follow.skippedFrom = undefined
     const skipped = skippedFrom === undefined ? {} : { skippedFrom }
-    await this.#receive({ topic, partition, batches, fromOffset, highWatermark: fetched.highWatermark, ...skipped })
+    await this.#receive({ topic, partition, batches, fromOffset, highWatermark, ...skipped })
     return true
   }
 
-  /** Returns the batches of a response from an offset on. If they may be damaged, `readPartition` finds out which ones. */
+  /** Returns the batches of a response from an offset on. If they may be damaged or aborted, `readPartition` finds out which ones. */
   async #read(fetched: FetchedPartition, offset: number): Promise<readonly AnswerBatch[]> {
     const { batches, unclear } = readAnswer(fetched, offset, this.#client.env)
-    if (unclear === undefined && fetched.error === 'NONE') return batches
+    const isClear = unclear === undefined && batches.every(batch => isDamaged(batch) || batch.outcome !== 'unknown')
+    if (isClear && fetched.error === 'NONE') return batches
     const { topic, partition } = fetched
     const { isolation = 'read_uncommitted', signal } = this.#options
     return (await readPartition(this.#client, { topic, partition, offset, isolation, bytesMax: partitionBytesMax, signal }))

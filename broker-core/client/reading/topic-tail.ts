@@ -3,11 +3,13 @@ import type { IsolationLevel } from '../admin/offsets.ts'
 import type { CancelSignal } from '../cancel.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
+import type { FetchedPartition } from './fetch-partitions.ts'
 import type { AnswerBatch } from './fetched-batch.ts'
 import { Tail } from './tail-loops.ts'
 
 export interface TailOptions {
-  readonly positions: readonly (TopicPartition & { readonly offset: number })[]
+  /** With `startsAtEnd`, the offset is unknown, and the first response determines it. It is passed on without batches. */
+  readonly positions: readonly (TopicPartition & { readonly offset: number; readonly startsAtEnd?: boolean })[]
   readonly isolation?: IsolationLevel
   /** The name of this tail's connections. Must differ from that of other running tails. */
   readonly connectionName: string
@@ -18,6 +20,10 @@ export interface TailOptions {
   readonly fetchBytesMax?: number
   /** Whether to follow partitions that are added to the topics later, from their start. Default: false. */
   readonly newPartitions?: boolean
+  /** Called for each partition of each response, even if it has no new records. */
+  readonly onFetched?: (fetched: FetchedPartition) => void
+  /** Called for a partition that has no leader, or that a throttled response leaves out. */
+  readonly onUnreadable?: (partition: TopicPartition, error: KafkaClientError) => void
 }
 
 export interface TailBatches extends TopicPartition {

@@ -13,7 +13,7 @@ import {
   type DedicatedWorkers,
 } from '../workers/dedicated-worker.ts'
 import { WorkerLost } from '../workers/worker-watch.ts'
-import { createResumableScan, createResumableTail } from '../../records/search/resumable-streams.ts'
+import { createResumableScan, createResumableTail, endScan } from '../../records/search/resumable-streams.ts'
 import { computeHistogram, createHistogramCache } from '../../records/search/histogram.ts'
 import { checkExpression } from '../../records/search/javascript-filter.ts'
 import type { Workbench } from '../workbench.ts'
@@ -113,7 +113,7 @@ async function* streamScan(
     }
   } catch (error) {
     if (!(error instanceof WorkerLost)) throw error
-    yield { ...scan.progress(), kind: 'done', reason: 'filter-failed', message: describeFilterCrash(error) }
+    yield endScan(scan.progress(), 'filter-failed', describeFilterCrash(error))
   }
 }
 
@@ -122,6 +122,7 @@ async function* streamTail(
   request: ParsedOf<'records.tail'>,
   signal: AbortSignal,
 ): AsyncGenerator<TailItem, void> {
+  if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
   const tail = createResumableTail(request.from)
   // One item at a time, so that a slow UI sees the newest records instead of a backlog.
   const items = workers.stream('records.tail', () => ({ ...request, from: tail.from() }), { signal, credits: 1 })

@@ -17,10 +17,19 @@ export async function exportKeys(exporting: ExportContext, keys: NewestOfKeyRequ
     decoding,
     signal,
     seed,
-    onProgress({ counts, found }) {
+    onProgress({ counts, found, coverage }) {
       read = counts.records
       const recordsTotal = found.offsetsTotal * 2
-      emit({ path, records: 0, scanned: read, bytes: 0, recordsTotal, tookMs: performance.now() - startMs, done: false })
+      emit({
+        path,
+        records: 0,
+        scanned: read,
+        bytes: 0,
+        recordsTotal,
+        tookMs: performance.now() - startMs,
+        coverage: coverage(),
+        done: false,
+      })
     },
   })
   await exportRecords({

@@ -5,7 +5,7 @@ import type { Handlers } from '../../base/calls/handlers.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { CopyProgress } from '../../contract/views/copy.ts'
 import type { SliceProgress } from '../../contract/views/slices.ts'
-import type { TransferProgress } from '../../contract/views/transfer.ts'
+import type { ExportProgress } from '../../contract/views/transfer.ts'
 import { encodeRecord } from '../../records/produce/encode-record.ts'
 import { loadRequestEncoders } from '../../records/produce/part-encoders.ts'
 import { createProduceRuns } from '../../records/produce/produce-many.ts'
@@ -61,7 +61,7 @@ export const transferCalls = (context: WorkerContext) => {
       sources.run(request.connection, scanClientId, ({ client, schemas }) => {
         const { path, keys } = request
         const about = { client, request, path, decoding: createRequestDecoding(context, request, schemas) }
-        return emitted<TransferProgress>(
+        return emitted<ExportProgress>(
           signal,
           async (emit, runSignal) => {
             const exporting = { ...about, signal: runSignal, emit }

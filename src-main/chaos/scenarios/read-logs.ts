@@ -2,13 +2,16 @@ import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import { listTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { type FetchedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
-import { readPartition } from '../../../broker-core/client/reading/read-partition.ts'
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import { openRecords, recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
 import { checksumOf, recordChecksum } from '../../../broker-core/traffic/journal/journal.ts'
 import type { FieldReader, RecordFields } from './record-fields.ts'
 import { recordsMax } from './scenario.ts'
+import { lookUpOffsets } from '../../records/reading/offset-lookups.ts'
+import { TopicReader } from '../../records/reading/topic-reader.ts'
+import { readRange } from '../../records/search/record-selection.ts'
 
 export interface LoggedRecord {
   readonly offset: number
@@ -27,6 +30,11 @@ export interface Log extends TopicPartition {
   readonly from: number
   readonly end: number
   readonly records: readonly LoggedRecord[]
+}
+
+interface LogSource {
+  readonly client: KafkaClient
+  readonly signal: AbortSignal
 }
 
 /** By `partitionName`. */
@@ -53,39 +61,40 @@ export async function allEnds(client: KafkaClient): Promise<Offsets> {
   return ends
 }
 
-/** Reads all partitions from `starts` to their current end. Throws if that is more than a run may produce. */
-export async function readLogs(client: KafkaClient, starts: Offsets, readers: ReadonlyMap<string, FieldReader>): Promise<Log[]> {
+/**
+ * Reads all partitions from `starts` to their current end. Throws if a partition is unreadable or damaged, or if there is more than a
+ * run may produce. The verdicts find deleted records by their missing offsets.
+ */
+export async function readLogs(source: LogSource, starts: Offsets, readers: ReadonlyMap<string, FieldReader>): Promise<Log[]> {
+  const { client, signal } = source
   const logs: Log[] = []
   let room = 2 * recordsMax
-  for (const { topic, partition, replicas } of await allPartitions(client)) {
-    const from = starts.get(partitionName(topic, partition)) ?? 0
-    const log = await readLog(client, { topic, partition, replicas, from }, room, readers.get(topic))
-    room -= log.records.length
-    logs.push(log)
+  for (const [topic, partitions] of groupedBy(await allPartitions(client), it => it.topic)) {
+    const view = { topic, isolation: 'read-uncommitted' } as const
+    const numbers = partitions.map(it => it.partition)
+    const ends = await lookUpOffsets(source, view, numbers, 'latest')
+    const own = partitions.map(({ partition, replicas }, index) => {
+      const from = starts.get(partitionName(topic, partition)) ?? 0
+      return { topic, partition, replicas, from, end: ends[index] ?? 0, records: [] as LoggedRecord[] }
+    })
+    await new TopicReader(client, view).readRanges({
+      ranges: own.map(({ partition, from, end }) => readRange({ partition, fromOffset: from, toOffset: end })),
+      signal,
+      async onChunk({ partition, from, to, batches }) {
+        const records = own[numbers.indexOf(partition)]?.records ?? []
+        for (const batch of batches) {
+          if (isDamaged(batch)) throw new Error(`${partitionName(topic, partition)} is damaged at ${batch.firstOffset}`)
+          const inRange = (await readBatch(batch, client, readers.get(topic))).filter(it => it.offset >= from && it.offset < to)
+          for (const record of inRange) records.push(record)
+          room -= inRange.length
+          if (room < 0) throw new Error('the logs have more records than a scenario can compare')
+        }
+        return true
+      },
+    })
+    logs.push(...own)
   }
   return logs
-}
-
-async function readLog(
-  client: KafkaClient,
-  log: Omit<Log, 'end' | 'records'>,
-  room: number,
-  readFields?: FieldReader,
-): Promise<Log> {
-  const { topic, partition } = log
-  const records: LoggedRecord[] = []
-  let end = Number.POSITIVE_INFINITY
-  for (let offset = log.from; offset < end; ) {
-    const fetched = await readPartition(client, { topic, partition, offset, isolation: 'read_uncommitted', bytesMax: 1_048_576 })
-    end = fetched.nextOffset === offset ? Math.min(offset, fetched.endOffset) : Math.min(end, fetched.endOffset)
-    for (const batch of fetched.batches) {
-      if (isDamaged(batch)) throw new Error(`${partitionName(topic, partition)} is damaged at ${batch.firstOffset}`)
-      for (const record of await readBatch(batch, client, readFields)) if (record.offset >= offset) records.push(record)
-      if (records.length > room) throw new Error('the logs have more records than a scenario can compare')
-    }
-    offset = fetched.nextOffset
-  }
-  return { ...log, end, records }
 }
 
 const states = { none: 'visible', committed: 'visible', aborted: 'aborted', open: 'open', unknown: 'open' } as const

@@ -189,9 +189,11 @@ export class ScenarioRun {
         lags: this.#measures?.lags ?? new Map(),
         history: readHistoryNow(),
         names: this.#journal.names(),
-        logs: await readLogs(client, starts, readers),
+        logs: await readLogs({ client, signal: this.#abort.signal }, starts, readers),
       }
-      const logs = expectations.some(it => 'from' in it) ? await readLogs(client, starts, readers) : evidence.logs
+      const logs = expectations.some(it => 'from' in it)
+        ? await readLogs({ client, signal: this.#abort.signal }, starts, readers)
+        : evidence.logs
       const verdicts = expectations.map(it => judge(it, evidence, { ...scenario, logs, poison: timeline.poison }))
       const awaited = verdicts.reduce((sum, it) => sum + (it.awaited ?? 0), 0)
       if (awaited < fewestAwaited || timeline.isRestarting) progressMs = evidence.nowMs

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { textEncodings } from '../text/decode-text.ts'
 import type { BytesChunk } from '../views/records.ts'
-import type { ImportPreview, TransferProgress } from '../views/transfer.ts'
+import type { ExportProgress, ImportPreview, TransferProgress } from '../views/transfer.ts'
 import { call, onTopic, partition, stream, timestampMs } from './common.ts'
 import { keyChoice, moment } from './keys.ts'
 import { decoder, start } from './records.ts'
@@ -122,7 +122,7 @@ const importRecords = importedFile.extend({
 
 export const transferCalls = {
   /** Writes a file on this machine. */
-  'transfer.export': stream<TransferProgress>()(exportRecords, { writes: false }),
+  'transfer.export': stream<ExportProgress>()(exportRecords, { writes: false }),
   /** Receives a file from the UI in chunks, so that it can be imported. Returns its path. */
   'transfer.upload': call<string>()(uploadFile, { writes: false }),
   'transfer.download': call<BytesChunk>()(downloadFile, { writes: false }),

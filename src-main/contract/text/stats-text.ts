@@ -1,5 +1,6 @@
 import type { FieldStats, FieldValue, NumberStats } from '../views/stats.ts'
 import { formatCount, plural } from './numbers.ts'
+import { listGaps, toSentence } from '../coverage.ts'
 
 /** The wording of field statistics, shared by the UI and the CLI. */
 
@@ -16,7 +17,7 @@ export const formatShare = (count: number, total: number): string =>
   count > 0 && count * 1_000 < total ? '<0.1%' : `${((count / total) * 100).toFixed(1)}%`
 
 /** For example `1,200 records read, 30 matching`. */
-export function describeCoverage({ recordsRead, recordsMatched, state }: FieldStats): string {
+export function describeRecordsRead({ recordsRead, recordsMatched, state }: FieldStats): string {
   const matching = recordsMatched === recordsRead ? '' : `, ${formatCount(recordsMatched)} matching`
   return `${plural(recordsRead, 'record')} read${state === 'running' ? ' so far' : ''}${matching}`
 }
@@ -52,12 +53,13 @@ export function listNumberFigures(numbers: NumberStats, { estimates }: FieldStat
   ]
 }
 
-/** Explains each estimate, and lists the types of a field that has several. */
-export function listNotes({ estimates, types, notes }: FieldStats): string[] {
+/** Explains each estimate, and lists the types of a field that has several. The gaps of the coverage are shown separately. */
+export function listNotes({ estimates, types, notes, coverage }: FieldStats): string[] {
+  const gaps = listGaps(coverage)
   const typeCounts = Object.entries(types).map(([type, count]) => plural(count, type))
   return [
     ...(typeCounts.length > 1 ? [`Mixed types: ${typeCounts.join(', ')}.`] : []),
-    ...notes.map(note => `${note.slice(0, 1).toUpperCase()}${note.slice(1)}${note.endsWith('.') ? '' : '.'}`),
+    ...notes.filter(note => !gaps.includes(note)).map(toSentence),
     ...estimates.map(estimate => estimateNotes[estimate]),
   ]
 }

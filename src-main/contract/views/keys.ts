@@ -2,6 +2,7 @@ import type { z } from 'zod'
 import type { keyChoice, moment } from '../calls/keys.ts'
 import type { RecordRow } from './records.ts'
 import type { DamageSummary } from './search.ts'
+import type { Coverage } from '../coverage.ts'
 
 export type Moment = z.output<typeof moment>
 export type KeyState = z.output<typeof keyChoice>['states'][number]
@@ -31,6 +32,7 @@ export interface KeysProgress {
   readonly offsetsDeleted: number
   /** Lists the partitions that are currently unreadable. Their keys are missing. */
   readonly unreadable: string | null
+  readonly coverage: Coverage
 }
 
 /** A field that differs between two JSON values, with its source text in each. Null where the field is missing. */

@@ -1,6 +1,7 @@
 import type { DecoderInMenu, DecoderName } from '../decoders.ts'
 import type { TypedField } from '../text/value-types.ts'
 import type { SubjectVersion } from './registry.ts'
+import type { Coverage } from '../coverage.ts'
 
 /** Readable text for some bytes, shortened to fit into a row. */
 export interface Preview {
@@ -136,6 +137,8 @@ export interface RecordPage {
   readonly endOffsets: Cut
   /** Partitions that could not be read, as text. */
   readonly missing: readonly string[]
+  /** What the session currently cannot read, and what the rows of this page lack. */
+  readonly coverage: Coverage
   /** The number of partitions without any row on this page yet. They come first on the next page in this direction. */
   readonly partitionsToCome?: number
   readonly scannedRecords: number

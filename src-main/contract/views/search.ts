@@ -1,5 +1,6 @@
 import type { Cut, RecordRow } from './records.ts'
 import type { TraceSpan } from '../text/trace-headers.ts'
+import type { Coverage } from '../coverage.ts'
 
 /** Starts with `started`. The results follow topic by topic. */
 export type TraceItem =
@@ -8,7 +9,13 @@ export type TraceItem =
   /** The number of records searched so far. */
   | { readonly kind: 'reading'; readonly topic: string; readonly records: number }
   /** The topic is finished. `problem` explains why parts of it could not be read. */
-  | { readonly kind: 'read'; readonly topic: string; readonly records: number; readonly problem: string | null }
+  | {
+      readonly kind: 'read'
+      readonly topic: string
+      readonly records: number
+      readonly problem: string | null
+      readonly coverage: Coverage
+    }
   /** The search ended because `recordsMax` records were found. There may be more. */
   | { readonly kind: 'full' }
 
@@ -50,6 +57,8 @@ export interface ScanProgress {
   readonly damaged?: DamageSummary
   readonly bytes: number
   readonly tookMs: number
+  /** What the search has missed so far. The last item also accounts for `remaining`. */
+  readonly coverage: Coverage
 }
 
 /** A summary of damaged batches. */
@@ -76,7 +85,7 @@ interface ScanRange extends OffsetRange {
 
 export type TailItem =
   | { readonly kind: 'ready'; readonly partitions: readonly number[]; readonly from: Cut }
-  /** The latest rows. `seen` is the number of new records, of which `rows` are shown: `1 of 40 shown`. */
+  /** The latest rows. `seen` is the number of new records, of which `rows` are shown. It is 0 if only the other fields have changed. */
   | {
       readonly kind: 'rows'
       readonly rows: readonly RecordRow[]
@@ -85,8 +94,14 @@ export type TailItem =
       readonly next: Cut
       /** The size of the records that this live view keeps in memory. */
       readonly heldBytes: number
+      /** Earlier rows whose transaction was open, and has ended since. */
+      readonly settled: readonly SettledRecord[]
+      /** Of the whole live view. */
+      readonly coverage: Coverage
     }
   | { readonly kind: 'failure'; readonly message: string; readonly retriable: boolean }
+
+export type SettledRecord = Pick<RecordRow, 'partition' | 'offset' | 'transaction'>
 
 /** Computed from the time indexes (ListOffsets) and not by reading records, so it counts offsets. */
 export interface Histogram {

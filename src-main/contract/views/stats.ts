@@ -1,4 +1,5 @@
 import type { FormatHint } from './records.ts'
+import type { Coverage } from '../coverage.ts'
 
 export type ValueType = 'string' | 'number' | 'boolean' | 'null' | 'object' | 'array'
 
@@ -65,7 +66,8 @@ export interface FieldStats {
   readonly formatHint?: FormatHint
   /** The figures that are estimates. All others are exact. */
   readonly estimates: readonly ('distinct' | 'top' | 'percentiles')[]
-  /** What the figures leave out. */
+  /** What the figures leave out, including the messages of `coverage`. */
   readonly notes: readonly string[]
+  readonly coverage: Coverage
   readonly tookMs: number
 }

@@ -2,6 +2,7 @@ import type { z } from 'zod'
 import type { importPosition, importReading } from '../calls/transfer.ts'
 import type { HeaderPreview, Preview } from './records.ts'
 import type { DamageSummary } from './search.ts'
+import type { Coverage } from '../coverage.ts'
 
 /** The progress of an export or import, several times a second. The last item has `done`. */
 export interface TransferProgress {
@@ -24,6 +25,10 @@ export interface TransferProgress {
   readonly line?: number
   /** For an import that has written something: pass it as `continueFrom` if the import fails. */
   readonly position?: ImportPosition
+}
+
+export interface ExportProgress extends TransferProgress {
+  readonly coverage: Coverage
 }
 
 export type ImportPosition = z.output<typeof importPosition>

@@ -13,7 +13,7 @@ import type { PartSpans } from './spans/field-spans.ts'
 import type { FindCustomDecoder } from './custom/custom-decoder.ts'
 import { customReader } from './custom/custom-reader.ts'
 import { glueDecoder, glueVersionOf } from './aws-glue.ts'
-import { framingOf, headerFraming, type Framing } from './schemas/framings.ts'
+import { framedSchemaId, framingOf, headerFraming, type Framing } from './schemas/framings.ts'
 import { glueKey, type SchemaKey } from './schemas/schema-keys.ts'
 import type { FindMessage } from './protobuf/protobuf-typed.ts'
 import { framedDecoder, isSchema as isRegistered, type SchemaLookup, type Schemas } from './schemas/schemas.ts'
@@ -29,8 +29,10 @@ export type RecordContext = Pick<LogRecord, 'key' | 'headers'>
 export interface Decoding {
   /** When false, `prepare` has nothing to load. */
   readonly needsSchemas: boolean
-  /** Loads the schemas of these records. If one cannot be loaded, decoding reports the reason. */
-  prepare(records: Iterable<Pick<LogRecord, 'key' | 'value' | 'headers'>>): Promise<void>
+  /** Loads the schemas of these records. Returns false if one could not be loaded; decoding then reports the reason. */
+  prepare(records: Iterable<Pick<LogRecord, 'key' | 'value' | 'headers'>>): Promise<boolean>
+  /** Explains why the schema of a prepared key or value is not available. Undefined if it is, or if the part has none. */
+  findSchemaProblem(part: 'key' | 'value', record: Pick<LogRecord, 'key' | 'value' | 'headers'>): string | undefined
   preview(part: Part, bytes: Uint8Array, context?: RecordContext): Preview
   whole(part: Part, bytes: Uint8Array, context?: RecordContext): DecodedPart
   /** The whole text, formatted for reading. Throws DecodeError. */
@@ -106,7 +108,7 @@ function combineReaders(
   return {
     needsSchemas: schemas !== undefined || glue !== undefined,
     async prepare(records) {
-      if (schemas === undefined && glue === undefined) return
+      if (schemas === undefined && glue === undefined) return true
       const named: SchemaKey[] = []
       const inGlue: SchemaKey[] = []
       for (const record of records)
@@ -120,7 +122,9 @@ function combineReaders(
           if (version !== undefined) inGlue.push(glueKey(version, topic))
         }
       await Promise.all([schemas?.load(named), glue?.load(inGlue)])
+      return areLoaded(schemas, named) && areLoaded(glue, inGlue)
     },
+    findSchemaProblem: (part, record) => findSchemaProblem(choice, part, readers[part], record),
     preview: (part, bytes, context) => readers[part].preview(bytes, context),
     whole: (part, bytes, context) => readers[part].whole(bytes, context),
     text: (part, bytes, context) => readers[part].text(bytes, context),
@@ -145,6 +149,36 @@ function learnFormat(
     extraDecoders(choice, part, bytes, record).some(({ name }) => !fallbackNames.has(name)),
   )
 }
+
+function findSchemaProblem(
+  choice: DecodingChoice,
+  part: 'key' | 'value',
+  reader: PartReader,
+  record: SampledRecord,
+): string | undefined {
+  const { topic, schemas, glue } = choice
+  const bytes = record[part]
+  const framed = bytes === null || !usesRegistry(choice[part]) ? undefined : reader.framed(bytes)
+  if (bytes === null || framed === undefined) return undefined
+  const framing = framingIn(choice, part, framed, record)
+  const version = glue === undefined ? undefined : glueVersionOf(framed)
+  if (framing === undefined && version === undefined) return undefined
+  const found = version === undefined ? framing && schemas?.get(framing.schema) : glue?.get(glueKey(version, topic))
+  if (typeof found === 'object') return isRegistered(found) ? undefined : found.problem
+  // Numbers and other binary data may start like an id, so an unknown id counts only if nothing else explains the bytes.
+  const isPlausible = framing?.isInHeaders === true || version !== undefined || (framedSchemaId(framed) ?? 0) < plausibleIdMax
+  if (!isPlausible || !reader.isUnreadable(bytes, record)) return undefined
+  return found === 'missing' ? `the registry has no ${framing?.name ?? 'such schema'}` : 'too many earlier lookups have failed'
+}
+
+const areLoaded = (schemas: Schemas | undefined, keys: readonly SchemaKey[]): boolean =>
+  [...new Set(keys)].every(key => isRegistered(schemas?.get(key)))
+
+/** Registries count their ids from 1, or from 100,001. */
+const plausibleIdMax = 10_000_000
+
+/** A part with a chosen decoder, such as `int64`, doesn't depend on a registry. */
+const usesRegistry = (chosen: ChosenDecoder): boolean => /(?:^|>)(?:auto|avro|protobuf|json)$/.test(chosen)
 
 export interface PartReader {
   /** The bytes that may name a schema: those after the steps of a chain. Undefined if no schema is needed. */

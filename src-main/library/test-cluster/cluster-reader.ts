@@ -9,8 +9,8 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
-import { kafkaSource } from '../../records/reading/kafka-source.ts'
-import type { Isolation, PartitionSource } from '../../records/reading/partition-source.ts'
+import { TopicReader } from '../../records/reading/topic-reader.ts'
+import type { Isolation } from '../../records/reading/partition-source.ts'
 import { listApplicationTopics } from './topics.ts'
 
 export interface TopicPartitions {
@@ -31,7 +31,7 @@ export interface ClusterReader {
   describeTopics(names: readonly string[], signal: AbortSignal): Promise<readonly TopicPartitions[]>
   /** Omits internal topics. */
   listTopicNames(): Promise<readonly string[]>
-  openTopic(name: string, isolation: Isolation): PartitionSource
+  openTopic(name: string, isolation: Isolation): Pick<TopicReader, 'read' | 'coverage'>
   /** The ends of the leaders' logs, including records that are not replicated yet. */
   readLogEnds(partitions: readonly TopicPartition[], signal: AbortSignal): Promise<readonly LogEnd[]>
   findGroup(groupId: string, signal: AbortSignal): Promise<GroupDescription | undefined>
@@ -48,7 +48,7 @@ export function createClusterReader(client: KafkaClient, host: Pick<ClusterHost,
   return {
     describeTopics: (names, signal) => describeTopics(client, names, { signal }),
     listTopicNames: async () => (await listApplicationTopics(client)).map(it => it.name),
-    openTopic: (name, isolation) => kafkaSource(client, name, isolation),
+    openTopic: (name, isolation) => new TopicReader(client, { topic: name, isolation }),
     readLogEnds(partitions, signal) {
       const queries = partitions.map(it => ({ ...it, at: 'latest' as const }))
       return listOffsets(client, queries, { includesUnreplicated: true, signal })

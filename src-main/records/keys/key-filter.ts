@@ -3,44 +3,34 @@ import type { FetchedChunk } from '../../../broker-core/client/reading/read-rang
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { prepareChunk, recordFilter, type Filter } from '../search/record-filter.ts'
+import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
+import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
+import { recordsOfBatch } from '../reading/batch-records.ts'
+import { CountingFilter } from '../search/counting-filter.ts'
+import type { Filter } from '../search/record-filter.ts'
 
 /** Applies a filter to records while the keys of a topic are being scanned. */
 export interface KeyFilter {
   /** Whether the filter depends only on the key. If so, keys that don't match need not be stored. */
   readonly isOfKeys: boolean
-  readonly undecodable: number
-  readonly firstProblem: string | null
+  readonly counting: CountingFilter
   prepare(chunk: FetchedChunk): Promise<void>
   isMatch(partition: number, offset: number, timestampMs: number, cursor: RecordCursor): boolean
 }
 
-const problemCharsMax = 300
-
 /** Throws BAD_INPUT for an invalid filter. */
 export function createKeyFilter(filter: Filter, decoding: Decoding, compression: Compression): KeyFilter {
-  const { matches } = recordFilter(filter, decoding)
-  let undecodable = 0
-  let firstProblem: string | null = null
+  const counting = new CountingFilter(filter, decoding, [])
   return {
     isOfKeys: filter.kind === 'exactKey' || ((filter.kind === 'text' || filter.kind === 'regex') && filter.in === 'key'),
-    get undecodable() {
-      return undecodable
-    },
-    get firstProblem() {
-      return firstProblem
-    },
-    prepare: chunk => prepareChunk(decoding, chunk, compression),
-    isMatch(partition, offset, timestampMs, cursor) {
-      try {
-        return matches(partition, recordAt(cursor, offset, timestampMs))
-      } catch (error) {
-        // The decoder or the user's expression failed on this record. It may still work on the next one.
-        undecodable += 1
-        firstProblem ??= String((error as { message?: unknown } | null)?.message ?? error).slice(0, problemCharsMax)
-        return false
+    counting,
+    async prepare({ batches, from }) {
+      for (const batch of batches) {
+        if (isDamaged(batch) || batchIsControl(batch.bytes, 0)) continue
+        for (const records of recordsOfBatch(batch, { compression, from })) await counting.loadSchemas(records)
       }
     },
+    isMatch: (partition, offset, timestampMs, cursor) => counting.matches(partition, recordAt(cursor, offset, timestampMs)),
   }
 }
 

@@ -1,19 +1,20 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { isDamaged, type AnswerBatch, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
-import { readRanges, type FetchedChunk, type ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
+import type { FetchedChunk, ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
 import { CompressionError } from '../../../broker-core/kafka/env/codec.ts'
 import { batchIsControl, batchIsLogAppendTime } from '../../../broker-core/kafka/records/batch-header.ts'
 import { CorruptRecords, openRecords, type RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { recordsOfBatch, createDamageCount, type DamageCount } from '../reading/batch-records.ts'
-import { toIsolationLevel } from '../reading/partition-source.ts'
+import { TopicReader } from '../reading/topic-reader.ts'
 import { KeyChanges, KeyTable } from './key-table.ts'
 import type { KeyFilter } from './key-filter.ts'
 import type { KnownTopic } from '../../../broker-core/client/reading/read-partition.ts'
-import { zeroUuid } from '../../../broker-core/kafka/base/bytes/uuid.ts'
+import { type Coverage, createGap } from '../../contract/coverage.ts'
+import { plural } from '../../contract/text/numbers.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { Moment } from '../../contract/views/keys.ts'
 import type { SessionPartition } from '../../contract/views/records.ts'
-import { resolvePartitions, resolveStart, unreadableNote } from '../reading/start-offsets.ts'
+import { unreadableNote } from '../reading/start-offsets.ts'
 import { findOffsetsAtTime } from '../reading/offset-lookups.ts'
 
 /** A million keys of 30 bytes need 75 MB, or 92 MB when two points in time are compared. */
@@ -42,6 +43,7 @@ export interface TopicKeys {
   readonly counts: KeyCounts
   /** Scans the topic once, calling `onChunk` after each fetched chunk. */
   read(onChunk: () => void | Promise<void>): Promise<void>
+  readonly coverage: () => Coverage
 }
 
 interface KeyCounts {
@@ -54,7 +56,8 @@ interface KeyCounts {
 
 export async function openKeys(reading: KeyScanOptions): Promise<TopicKeys> {
   const { client, request, signal, seed, filter } = reading
-  const found = await keyRanges(client, request, signal)
+  const reader = new TopicReader(client, request)
+  const found = await keyRanges(reader, { client, request, signal })
   const limit = Math.max(1, Math.min(reading.keysMax ?? keysMax, found.offsetsTotal))
   const table = new KeyTable({ keysMax: limit, keyBytesMax }, seed)
   const changes = found.sinceOffsets && new KeyChanges(limit, seed)
@@ -66,21 +69,17 @@ export async function openKeys(reading: KeyScanOptions): Promise<TopicKeys> {
     found,
     counts,
     async read(onChunk) {
-      const { ranges, known } = found
       const take = async (chunk: FetchedChunk) => {
         await scanChunk(chunk, scan)
         await onChunk()
         return true
       }
-      await readRanges({
-        client,
-        topic: request.topic,
-        isolation: toIsolationLevel(request.isolation),
-        ranges,
-        known,
-        signal,
-        onChunk: take,
-      })
+      await reader.readRanges({ ranges: found.ranges, signal, onChunk: take })
+    },
+    coverage() {
+      const detail = `the table is limited to ${plural(table.count, 'key')}, so the keys of ${plural(counts.leftOut, 'record')} are missing`
+      const limits = counts.leftOut === 0 ? [] : [createGap('limit', { records: counts.leftOut, detail })]
+      return reader.coverage(filter?.counting.gaps() ?? [], counts.damaged.gaps(), limits)
     },
   }
 }
@@ -186,17 +185,18 @@ interface KeyRanges {
 }
 
 /** Resolves the requested points in time to offset ranges. */
-async function keyRanges(client: KafkaClient, request: KeysRequest, signal: AbortSignal): Promise<KeyRanges> {
-  const { topicId, partitions: all } = await client.topic(request.topic, { signal })
-  const partitions = resolvePartitions(request.partitions, all.length)
-  const { isolation } = request
-  const start = await resolveStart(client, { topic: request.topic, partitions, isolation, start: { kind: 'oldest' }, signal })
+async function keyRanges(reader: TopicReader, source: Omit<OffsetLookup, 'bounds'>): Promise<KeyRanges> {
+  const { request, signal } = source
+  const start = await reader.resolveStart({ partitions: request.partitions, start: { kind: 'oldest' }, signal })
   const bounds = start.partitions.filter(({ partition }) => !start.unreadable.has(partition))
-  const lookup = { client, request, bounds, signal }
-  const [ends, since] = await Promise.all([
-    endsAt(request.at, lookup),
-    request.since === null ? undefined : endsAt(request.since, lookup),
+  const lookup = { ...source, bounds }
+  const [requestedEnds, requestedSince] = await Promise.all([
+    firstOffsetsAfter(request.at, lookup),
+    request.since === null ? undefined : firstOffsetsAfter(request.since, lookup),
   ])
+  for (const [index, { partition }] of bounds.entries()) reader.endAt(partition, requestedEnds[index] ?? Infinity)
+  const ends = clampToLogs(requestedEnds, bounds)
+  const since = requestedSince && clampToLogs(requestedSince, bounds)
   const ranges = bounds.map(({ partition, startOffset: from }, index): ReadRange => {
     return { partition, from, to: ends[index] ?? from, next: from, done: from }
   })
@@ -206,7 +206,7 @@ async function keyRanges(client: KafkaClient, request: KeysRequest, signal: Abor
     sinceOffsets: since && new Map(bounds.map(({ partition }, index) => [partition, since[index] ?? 0])),
     offsetsTotal: ranges.reduce((sum, { from, to }) => sum + to - from, 0),
     offsetsDeleted: bounds.reduce((sum, { startOffset }) => sum + startOffset, 0),
-    known: { id: topicId === zeroUuid ? undefined : topicId },
+    known: reader.known,
     unreadable: unreadableNote(start.unreadable),
   }
 }
@@ -218,13 +218,8 @@ interface OffsetLookup {
   readonly signal: AbortSignal
 }
 
-/** Returns each partition's end offset as of a point in time. */
-async function endsAt(moment: Moment, lookup: OffsetLookup): Promise<readonly number[]> {
-  const requested = await firstOffsetsAfter(moment, lookup)
-  return lookup.bounds.map(({ startOffset, endOffset }, index) =>
-    Math.min(endOffset, Math.max(startOffset, requested[index] ?? endOffset)),
-  )
-}
+const clampToLogs = (offsets: readonly (number | undefined)[], bounds: readonly SessionPartition[]): number[] =>
+  bounds.map(({ startOffset, endOffset }, index) => Math.min(endOffset, Math.max(startOffset, offsets[index] ?? endOffset)))
 
 /** An entry is missing or infinite if nothing was produced to that partition later. */
 async function firstOffsetsAfter(moment: Moment, lookup: OffsetLookup): Promise<readonly (number | undefined)[]> {

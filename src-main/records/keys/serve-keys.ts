@@ -85,7 +85,8 @@ const aborted = (signal: AbortSignal): Promise<void> =>
     signal.addEventListener('abort', () => resolve(), { once: true })
   })
 
-function progressOf({ table, found, counts }: TopicKeys, filter: KeyFilter | undefined, asOfMs: number) {
+function progressOf(keys: TopicKeys, filter: KeyFilter | undefined, asOfMs: number) {
+  const { table, found, counts } = keys
   const startMs = performance.now()
   return (isDone: boolean): Omit<KeysProgress, 'table'> => {
     const { records, withoutKey, leftOut, bytes } = counts
@@ -98,13 +99,14 @@ function progressOf({ table, found, counts }: TopicKeys, filter: KeyFilter | und
       withoutKey,
       leftOut,
       bytes,
-      undecodable: filter?.undecodable ?? 0,
-      firstProblem: filter?.firstProblem ?? null,
+      undecodable: filter?.counting.undecodable ?? 0,
+      firstProblem: filter?.counting.firstProblem ?? null,
       offsetsDone: found.ranges.reduce((sum, { from, done }) => sum + done - from, 0),
       offsetsTotal: found.offsetsTotal,
       offsetsDeleted: found.offsetsDeleted,
       tookMs: performance.now() - startMs,
       unreadable: found.unreadable,
+      coverage: keys.coverage(),
       ...(damaged === undefined ? {} : { damaged }),
     }
   }

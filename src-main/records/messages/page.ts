@@ -6,6 +6,9 @@ import { mergeByTime, mergeCursors, type MergedRecord } from '../reading/merge.t
 import type { ReadLimits } from '../reading/partition-source.ts'
 import type { RowColumns } from './row-columns.ts'
 import { markBackwards, recordRow, rowBytes } from './record-row.ts'
+import type { Gap } from '../../contract/coverage.ts'
+import { createDamageCount } from '../reading/batch-records.ts'
+import { keyAndValue, MissingSchemas } from '../reading/missing-schemas.ts'
 
 export interface PageRequest {
   readonly direction: 'forward' | 'backward'
@@ -25,13 +28,13 @@ export interface PageRequest {
 /** Records stay in memory until the whole page is built, so a page of large records has fewer rows. */
 const cachedBytesMax = 268_435_456
 
-export type CursorPage = Omit<RecordPage, 'missing' | 'tookMs'>
+export type CursorPage = Omit<RecordPage, 'missing' | 'coverage' | 'tookMs'> & { readonly gaps: readonly Gap[] }
 
 /** Advances the cursors by one page. The page is limited by count and size, but has at least one row if any records remain. */
 export async function readPage(
   cursors: readonly PartitionCursor[],
   request: PageRequest,
-  decoding: Pick<Decoding, 'prepare' | 'preview'>,
+  decoding: Pick<Decoding, 'prepare' | 'findSchemaProblem' | 'preview'>,
   columns?: RowColumns,
 ): Promise<CursorPage> {
   const all: MergedRecord[] = []
@@ -48,13 +51,19 @@ export async function readPage(
     keptBytes += sizeOf(taken.record)
     return bytes < request.bytesMax && keptBytes < cachedBytesMax
   })
-  await decoding.prepare(all.filter(({ record }) => record.damage === undefined).map(({ record }) => record))
+  const schemas = new MissingSchemas(decoding)
+  const damaged = createDamageCount()
+  await schemas.load(all.map(({ record }) => record))
+  for (const { partition, record } of all)
+    if (record.damage === undefined) schemas.check(record, keyAndValue)
+    else damaged.add(partition, record)
   const isForward = request.direction === 'forward'
   const inOrder = isByTime ? (isForward ? all : all.toReversed()) : mergeByTime(all)
   const rows = inOrder.map(({ partition, record }) => recordRow(partition, record, decoding, columns))
   const reached = cursors.map(cursor => cursor.cut())
   return {
     rows: markBackwards(rows),
+    gaps: [...schemas.gaps(), ...damaged.gaps()],
     start: isForward ? request.from : reached,
     end: isForward ? reached : request.from,
     atStart: cursors.every((cursor, index) =>

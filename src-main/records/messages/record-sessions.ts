@@ -14,13 +14,12 @@ import {
   type CursorOptions,
   type PartitionBounds,
 } from '../reading/partition-cursor.ts'
-import { kafkaSource } from '../reading/kafka-source.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { readPage } from './page.ts'
 import { type PartitionSource, rangedSource } from '../reading/partition-source.ts'
 import { rowColumns, type RowColumns } from './row-columns.ts'
 import { lookAhead } from '../reading/row-order.ts'
-import { resolvePartitions, resolveStart } from '../reading/start-offsets.ts'
+import { TopicReader } from '../reading/topic-reader.ts'
 import { inTimeRange } from '../reading/time-range.ts'
 import { BatchCache } from '../reading/batch-cache.ts'
 
@@ -37,6 +36,7 @@ const forwardPages = 3
 
 interface Session {
   readonly caller: string
+  readonly reader: TopicReader
   readonly source: PartitionSource
   /** The batches of the current page, whose cursors may read one batch in several steps. */
   readonly batches: BatchCache
@@ -90,34 +90,30 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
   return {
     async open(client, request, decoding, context, id = randomBytes(12).toString('base64url')) {
       const { signal, caller } = context
-      const topic = await client.topic(request.topic, { signal })
-      const partitions = resolvePartitions(request.partitions, topic.partitions.length)
       const columns = rowColumns(request, decoding)
-      const startRequest = {
-        topic: request.topic,
-        partitions,
-        isolation: request.isolation,
-        start: request.start,
-        untilMs: request.untilMs,
-        signal,
-      }
-      const [{ ranges, unreadable: _unreadable, isCut: _isCut, ...start }, timestampType] = await Promise.all([
-        resolveStart(client, startRequest),
+      const batches = new BatchCache(client)
+      const reader = new TopicReader(batches.wrap(), request)
+      const [start, timestampType] = await Promise.all([
+        reader.resolveStart({ ...request, signal }),
         timestampTypeOf(client, request.topic, signal),
       ])
+      const partitions = start.partitions.map(it => it.partition)
       evictIfFull(sessions, caller.id)
-      const batches = new BatchCache(client)
-      const source = rangedSource(kafkaSource(batches.wrap(), request.topic, request.isolation), ranges)
+      const source = rangedSource(reader, start.ranges)
       const include = createRecordPredicate(request)
       const anchor = request.start.kind === 'time' || request.untilMs !== null ? undefined : start.anchor
-      const reading = { source, batches, partitions, include, decoding, columns, anchor }
+      const reading = { reader, source, batches, partitions, include, decoding, columns, anchor }
       const session = { caller: caller.id, ...reading, bounds: [...start.partitions] }
       sessions.set(id, newSession(session, nowMs()))
       forgetWhenGone(caller)
       return {
         session: id,
         topic: request.topic,
-        ...start,
+        partitions: start.partitions,
+        anchor: start.anchor,
+        firstDirection: start.firstDirection,
+        note: start.note,
+        recordsAtMost: start.recordsAtMost,
         timestampType,
         startedAtMs: request.start.kind === 'time' ? request.start.timestampMs : null,
       }
@@ -166,11 +162,11 @@ async function pageOf(
   const bytesMax = Math.min(cursorBytesMax, Math.max(cursorBytesMin, Math.floor(readBytesMax / cursors.length)))
   const { anchor, decoding, columns } = session
   const pageRequest = { ...request, read: { bytesMax, signal }, ...(anchor === undefined ? {} : { anchor }) }
-  const page = await readPage(cursors, pageRequest, decoding, columns).finally(() => session.batches.clear())
+  const { gaps, ...page } = await readPage(cursors, pageRequest, decoding, columns).finally(() => session.batches.clear())
   for (const [index, cursor] of cursors.entries()) session.bounds[index] = cursor.bounds
   const cut = request.direction === 'forward' ? page.end : page.start
   session.lastCursors.set(request.direction, { cursors, cut })
-  return { ...page, missing: session.missing, tookMs: nowMs() - startMs }
+  return { ...page, missing: session.missing, coverage: session.reader.coverage(gaps), tookMs: nowMs() - startMs }
 }
 
 /** Reuses the last page's cursors when this page continues it. Exhausted ones are replaced, because their partition may have grown. */

@@ -6,6 +6,7 @@ import { controlTypeOf, controlTypes } from '../../../broker-core/kafka/records/
 import { CorruptRecords, openRecords, type RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { type BatchOrigin, type LogRecord, endOf } from '../../formats/log-record.ts'
 import type { DamageSummary } from '../../contract/views/search.ts'
+import { createGap, type Gap } from '../../contract/coverage.ts'
 
 /** Limits how many records of a batch are materialized at once: a few compressed kilobytes can contain millions. */
 export const recordsAtOnceMax = 65_536
@@ -132,17 +133,24 @@ export interface DamageCount {
   add(partition: number, record: LogRecord): void
   /** Returns undefined if no damage was found. */
   summary(): DamageSummary | undefined
+  gaps(): Gap[]
 }
 
 export function createDamageCount(): DamageCount {
   let summary: DamageSummary | undefined
+  const partitions = new Set<number>()
   return {
     add(partition, record) {
+      partitions.add(partition)
       const offsets = endOf(record) - record.offset
       const first = summary?.first ?? `partition ${partition}, ${offsetsOf(record)}: ${record.damage?.reason}`
       summary = { batches: (summary?.batches ?? 0) + 1, offsets: (summary?.offsets ?? 0) + offsets, first }
     },
     summary: () => summary,
+    gaps: () =>
+      summary === undefined
+        ? []
+        : [createGap('damaged', { partitions: [...partitions], records: summary.offsets, detail: summary.first })],
   }
 }
 

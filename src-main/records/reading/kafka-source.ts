@@ -27,12 +27,13 @@ export function kafkaSource(client: KafkaClient, topic: string, isolation: Isola
       const unpackedMax = bytesMax * unpackedPerByte
       const reading = { compression, from: response.fromOffset, atOnce: Math.min(recordsMax, recordsAtOnceMax) }
       const { records, nextOffset, unpacked } = recordsOf(response.batches, reading, unpackedMax)
-      const { startOffset, endOffset, bytes } = response
+      const { startOffset, endOffset, highWatermark, bytes } = response
       return {
         records: isolation === 'read-committed' ? records.filter(record => record.transaction === null) : records,
         nextOffset: nextOffset ?? response.nextOffset,
         startOffset,
         endOffset,
+        highWatermark,
         // For highly compressed data, report the uncompressed size, so that the next fetch is smaller.
         bytes: unpacked > unpackedMax ? unpacked : bytes,
       }

@@ -16,6 +16,8 @@ interface SourceRead {
   readonly startOffset: number
   /** The high watermark or the last stable offset, depending on the isolation level. Exclusive. */
   readonly endOffset: number
+  /** After `endOffset` if a transaction is open. Missing if nothing was fetched. */
+  readonly highWatermark?: number
   /** The compressed size, as transferred. */
   readonly bytes: number
 }

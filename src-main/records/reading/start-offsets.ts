@@ -1,4 +1,9 @@
-import { listOffsets, type OffsetAnswer, type OffsetSpec } from '../../../broker-core/client/admin/offsets.ts'
+import {
+  type IsolationLevel,
+  listOffsets,
+  type OffsetAnswer,
+  type OffsetSpec,
+} from '../../../broker-core/client/admin/offsets.ts'
 import { type ClientErrorCode, KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -7,7 +12,9 @@ import { badInput, plainReason } from '../../base/failures.ts'
 import { toIsolationLevel, type Isolation, type SourceRange } from './partition-source.ts'
 import { sampleTimestamps, type PartitionPart } from './sampled-times.ts'
 import { lateOffsets, lateOffsetsOfAll } from './time-range.ts'
-import { formatList } from '../../contract/text/lists.ts'
+import { formatPartitions } from '../../contract/coverage.ts'
+import { pause } from '../../../broker-core/client/cancel.ts'
+import { findEndOffsets, type HeldOffsets } from './end-offsets.ts'
 
 type Start = ParsedOf<'records.open'>['start']
 
@@ -16,8 +23,12 @@ export interface StartOffsets {
   readonly anchor: Cut
   readonly firstDirection: 'forward' | 'backward'
   readonly note: string | null
-  /** Whether reading stops before the end of a partition, so that very late records of the time range may be missed. */
-  readonly isCut: boolean
+  /** Set if reading stops before the end of a partition, so that late records of the time range may be missed. */
+  readonly cutNote: string | null
+  /** What open transactions are holding back. */
+  readonly held: readonly HeldOffsets[]
+  /** For each partition that has one, the offset of the first record after the time range. */
+  readonly timeEnds: ReadonlyMap<number, number>
   /** The number of offsets in the range, excluding those that are read only to find late records. */
   readonly recordsAtMost: number
   /** The partitions that are currently unreadable, with their errors. */
@@ -42,21 +53,17 @@ export interface StartRequest {
 export async function resolveStart(client: KafkaClient, request: StartRequest): Promise<StartOffsets> {
   const { start } = request
   const isolation = toIsolationLevel(request.isolation)
-  const lookUp = (at: OffsetSpec) =>
+  const { topic, signal } = request
+  const lookUp: LookUp = (at, partitions = request.partitions, level = isolation) =>
     listOffsets(
       client,
-      request.partitions.map(partition => ({ topic: request.topic, partition, at })),
-      { signal: request.signal, timeoutMs: 5_000, isolation },
+      partitions.map(partition => ({ topic, partition, at })),
+      { signal, timeoutMs: 5_000, isolation: level },
     )
   const untilMs = request.untilMs ?? null
   if (untilMs !== null && start.kind === 'time' && start.timestampMs >= untilMs)
     throw badInput('the end of the time range is before its start')
-  const [starts, ends, found, until] = await Promise.all([
-    lookUp('earliest'),
-    lookUp('latest'),
-    start.kind === 'time' ? lookUp({ timestampMs: start.timestampMs }) : [],
-    untilMs === null ? [] : lookUp({ timestampMs: untilMs }),
-  ])
+  const { starts, ends, held, found, until } = await lookUpBounds(client, request, lookUp)
   const [first] = starts
   if (first !== undefined && starts.every(response => response.error !== 'NONE'))
     throw new KafkaClientError(first.error, { topic: first.topic, partition: first.partition })
@@ -90,7 +97,10 @@ export async function resolveStart(client: KafkaClient, request: StartRequest): 
         : isNarrowedAway
           ? nothingBetween
           : (unorderedNote(unordered) ?? offsetNote(start, whole))),
-    isCut: readToEnd.length < remainders.length,
+    cutNote:
+      request.isThorough !== true ? unorderedNote(unordered) : readToEnd.length < remainders.length ? describeCut(late) : null,
+    held,
+    timeEnds: new Map(until.filter(it => it.offset >= 0).map(it => [it.partition, it.offset])),
     recordsAtMost: partitions.reduce((sum, it, index) => {
       const endAt = until[index]?.offset ?? -1
       const endOffset = endAt < 0 ? it.endOffset : Math.min(it.endOffset, endAt)
@@ -100,6 +110,31 @@ export async function resolveStart(client: KafkaClient, request: StartRequest): 
     ranges,
   }
 }
+
+type LookUp = (at: OffsetSpec, partitions?: readonly number[], isolation?: IsolationLevel) => Promise<readonly OffsetAnswer[]>
+
+/** Looks up both ends of the logs and of the time range, all at the same time. */
+async function lookUpBounds(client: KafkaClient, request: StartRequest, lookUp: LookUp) {
+  const { start, untilMs = null, signal } = request
+  const lookUpTimes = () =>
+    Promise.all([
+      start.kind === 'time' ? lookUp({ timestampMs: start.timestampMs }) : [],
+      untilMs === null ? [] : lookUp({ timestampMs: untilMs }),
+    ])
+  const [starts, { ends, held, hasGrown }, times] = await Promise.all([
+    lookUp('earliest'),
+    findEndOffsets(request.partitions, toIsolationLevel(request.isolation), {
+      lookUp: (partitions, isolation) => lookUp('latest', partitions, isolation),
+      pause: ms => pause(client.env.timers, ms, signal),
+    }),
+    lookUpTimes(),
+  ])
+  const [found, until] = hasGrown ? await lookUpTimes() : times
+  return { starts, ends, held, found, until }
+}
+
+const describeCut = (late: number): string =>
+  `reading ended ${count(late)} offsets after the time range; later records may have earlier times`
 
 const nothingBetween = 'no records in this time range'
 
@@ -134,7 +169,7 @@ async function findUnorderedPartitions(
   client: KafkaClient,
   { topic, partitions, untilMs, isThorough, signal }: StartRequest,
   remainders: readonly PartitionPart[],
-  lookUp: (at: OffsetSpec) => Promise<readonly OffsetAnswer[]>,
+  lookUp: LookUp,
 ): Promise<number[]> {
   const offsets = remainders.reduce((sum, { start, end }) => sum + end - start, 0)
   if (offsets === 0 || (isThorough === true && offsets <= lateOffsetsOfAll)) return remainders.map(({ partition }) => partition)
@@ -152,7 +187,7 @@ async function findUnorderedPartitions(
 const unorderedNote = (partitions: readonly number[]): string | null =>
   partitions.length === 0
     ? null
-    : `the timestamps of ${partitionsText(partitions)} are out of order, so later records in this time range may be missing`
+    : `the timestamps of ${formatPartitions(partitions)} are out of order, so later records in this time range may be missing`
 
 function narrowed(bounds: SessionPartition, range: SourceRange | undefined): SessionPartition {
   if (range === undefined) return bounds
@@ -186,20 +221,12 @@ export function unreadableNote(unreadable: ReadonlyMap<number, ClientErrorCode>)
     const reason = plainReason(error)
     byReason.set(reason, [...(byReason.get(reason) ?? []), partition])
   }
-  const parts = [...byReason].map(([reason, partitions]) => `${partitionsText(partitions)} (${reason})`)
+  const parts = [...byReason].map(([reason, partitions]) => `${formatPartitions(partitions)} (${reason})`)
   return `cannot be read at the moment: ${parts.join(', ')}`
 }
 
-const listedMax = 8
-
-/** Truncates the list, because one broker's log directory can lack most partitions of a large topic. */
-function partitionsText(partitions: readonly number[]): string {
-  if (partitions.length === 1) return `partition ${partitions[0]}`
-  return `partitions ${formatList(partitions, listedMax)}`
-}
-
 /** Brokers before Kafka 3.0 can't report the maximum timestamp, in which case the note omits it. */
-async function nothingAfter(lookUp: (at: OffsetSpec) => Promise<readonly OffsetAnswer[]>): Promise<string> {
+async function nothingAfter(lookUp: LookUp): Promise<string> {
   const last = await lookUp('maxTimestamp').catch(() => [])
   const lastMs = Math.max(-1, ...last.map(response => response.timestampMs))
   const known = lastMs < 0 ? '' : `; the last record is from ${new Date(lastMs).toISOString()}`
@@ -236,7 +263,7 @@ export function offsetNote(start: Start, partitions: readonly SessionPartition[]
   return texts.filter(text => text !== undefined).join('; ') || null
 }
 
-function requestedOffset(start: Start, partition: number): number | undefined {
+export function requestedOffset(start: Start, partition: number): number | undefined {
   if (start.kind === 'offset') return start.offset
   return start.kind === 'offsets' ? start.offsets.find(it => it.partition === partition)?.offset : undefined
 }

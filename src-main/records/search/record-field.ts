@@ -9,6 +9,7 @@ import { createFieldPicker } from '../../formats/json/json-bytes.ts'
 import { buildPathTree, findExactValues } from '../../formats/json/json-path.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
 import { decimalOf, decimalOrder, formatDecimal } from './exact-compare.ts'
+import { keyAndValue, type PayloadPart } from '../reading/missing-schemas.ts'
 
 /**
  * A value in canonical form, so that equal values are equal with `===`: a number if a double holds all its digits, otherwise JSON
@@ -44,6 +45,9 @@ export function createFieldReader(field: string, decoding: Decoding): FieldReade
   const others = [...metadataReaders.keys()].join(', ')
   throw badInput(`unknown field ${field}: use value.PATH, key.PATH, headers.NAME, value, key, headers, ${others}`)
 }
+
+/** Returns the part that a field is decoded from, if any. */
+export const listFieldParts = (field: string): readonly PayloadPart[] => keyAndValue.filter(part => part === parsePath(field)[0])
 
 const createPartReader =
   (part: 'key' | 'value', decoding: Decoding): FieldReader =>

@@ -1,8 +1,4 @@
 import { parsePath } from '../../contract/text/field-path.ts'
-import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
-import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
-import type { Compression } from '../../../broker-core/kafka/env/codec.ts'
-import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import { badInput } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { parseTime } from '../../contract/text/parse-time.ts'
@@ -22,10 +18,10 @@ import { createPlainTextTest, oneLine } from '../../formats/decoders/text.ts'
 import { createFieldPicker } from '../../formats/json/json-bytes.ts'
 import { matchesOperand, valuesAt, type PathOperator, findExactValues, buildPathTree } from '../../formats/json/json-path.ts'
 import { type LogHeader, type LogRecord, sizeOf } from '../../formats/log-record.ts'
-import { recordsOfBatch } from '../reading/batch-records.ts'
 import { comparesExactly, comparesShown, losesDigits, needsText } from './exact-compare.ts'
 import { compileExpression } from './javascript-filter.ts'
-import { createFieldReader, fromFieldValue } from './record-field.ts'
+import { keyAndValue, type PayloadPart } from '../reading/missing-schemas.ts'
+import { createFieldReader, fromFieldValue, listFieldParts } from './record-field.ts'
 import { hexOf } from '../../base/hex.ts'
 
 export type Filter = ParsedOf<'records.scan'>['filter']
@@ -55,6 +51,28 @@ export interface Needle {
   readonly decodedParts: readonly Part[]
   /** A record at such a position may match without the bytes. */
   readonly unless?: SearchTerm['matchesPosition']
+}
+
+/** Returns the parts that a filter may have to decode. */
+export function listDecodedParts(filter: Filter): readonly PayloadPart[] {
+  switch (filter.kind) {
+    case 'text':
+    case 'regex':
+      return partsOf[filter.in].filter(part => part !== 'header')
+    case 'all':
+      return keyAndValue.filter(part => filter.filters.some(it => listDecodedParts(it).includes(part)))
+    case 'key':
+      return ['key']
+    case 'path':
+      return ['value']
+    case 'field':
+      return listFieldParts(filter.field)
+    case 'javascript':
+      return keyAndValue.filter(part => filter.expression.includes(part))
+    case 'exactKey':
+    case 'header':
+      return []
+  }
 }
 
 /** Throws BAD_INPUT for an invalid filter. */
@@ -322,16 +340,6 @@ function isShown(
   // A column shows a JSON string on one line, without quotes and escapes.
   const unescaped = text.includes('\\') ? withoutEscapes(text) : text
   return (unescaped !== text && test(unescaped)) || (dependsOnLayout && test(oneLine(unescaped)))
-}
-
-/** Loads the schemas that the records of a chunk refer to. Does nothing without a registry. */
-export async function prepareChunk(decoding: Decoding, chunk: FetchedChunk, compression: Compression): Promise<void> {
-  if (!decoding.needsSchemas) return
-  for (const batch of chunk.batches) {
-    if (isDamaged(batch) || batchIsControl(batch.bytes, 0)) continue
-    for (const records of recordsOfBatch(batch, { compression, from: chunk.from }))
-      await decoding.prepare(records.filter(({ damage }) => damage === undefined))
-  }
 }
 
 /** Tokenizes a regular expression with the `u` flag into escapes, character classes, quantifiers and single characters. */

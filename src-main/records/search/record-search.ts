@@ -11,11 +11,12 @@ import { recordsOfBatch, type BatchReadOptions, createDamageCount } from '../rea
 import type { Isolation } from '../reading/partition-source.ts'
 import { timeBoundsOf, type TimeRange } from '../reading/time-range.ts'
 import { needleSearch } from './needle-search.ts'
-import type { Needle, RecordFilter } from './record-filter.ts'
+import type { Needle } from './record-filter.ts'
+import type { CountingFilter } from './counting-filter.ts'
+import type { Gap } from '../../contract/coverage.ts'
 
 export interface SearchOptions {
-  /** If undefined, every record matches. */
-  readonly filter: RecordFilter | undefined
+  readonly filter: CountingFilter
   readonly range: TimeRange & { readonly isolation: Isolation }
   readonly decoding: Decoding
   readonly compression: Compression
@@ -26,21 +27,19 @@ export interface SearchListener {
   found(record: LogRecord): void
   /** Called before the records of a batch. */
   passed?(batch: FetchedBatch): void
+  /** Called for the marker that ends a transaction. */
+  marker?(batch: FetchedBatch): void
   /** Called before the search yields to the event loop. All records up to this one have been searched. */
   pausing?(record: LogRecord): void
   /** Called after each group of records, at least once per batch. Returning false ends the search. */
   flush?(): Promise<boolean> | boolean
 }
 
-const problemCharsMax = 300
-
 /** Finds and counts the matching records in fetched chunks. Search, export, browse, copy and slice share it, so they always agree. */
 export class RecordSearch {
   /** The number of records in the range, excluding control records and damaged ones. */
   scanned = 0
-  /** The number of records on which the decoder or the user's expression failed. They don't match. */
-  undecodable = 0
-  firstProblem: string | null = null
+  readonly filter: CountingFilter
   readonly damaged = createDamageCount()
   readonly #options: SearchOptions
   readonly #check: NeedleCheck | undefined
@@ -48,7 +47,8 @@ export class RecordSearch {
 
   constructor(options: SearchOptions) {
     this.#options = options
-    this.#check = needleCheck(options.filter?.needle, options.decoding)
+    this.filter = options.filter
+    this.#check = needleCheck(options.filter.needle, options.decoding)
   }
 
   /** Returns false if `flush` has ended the search. */
@@ -58,6 +58,7 @@ export class RecordSearch {
     const reading = { compression: this.#options.compression, from: chunk.from, select: this.#selection(chunk) }
     for (const batch of chunk.batches) {
       if ((isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset) >= chunk.to) break
+      if (!isDamaged(batch) && batchIsControl(batch.bytes, 0)) listener.marker?.(batch)
       if (this.#isHidden(batch)) continue
       if (!isDamaged(batch)) listener.passed?.(batch)
       for (const records of recordsOfBatch(batch, reading)) {
@@ -70,21 +71,13 @@ export class RecordSearch {
 
   /** Returns an error message if the filter failed on every record, which an empty result would hide. */
   failure(): string | null {
-    return this.scanned > 0 && this.undecodable === this.scanned
-      ? `the filter failed on every record: ${this.firstProblem}`
-      : null
+    const { undecodable, firstProblem } = this.filter
+    return this.scanned > 0 && undecodable === this.scanned ? `the filter failed on every record: ${firstProblem}` : null
   }
 
-  /** Returns notes about what may be missing from the result. */
-  notes(): string[] {
-    const damaged = this.damaged.summary()
-    const records = (count: number) => `${count.toLocaleString('en-US')} ${count === 1 ? 'record' : 'records'}`
-    return [
-      ...(this.undecodable === 0 ? [] : [`the filter failed on ${records(this.undecodable)}: ${this.firstProblem}`]),
-      ...(damaged === undefined || this.#options.filter === undefined
-        ? []
-        : [`damaged records were not searched, first in ${damaged.first}`]),
-    ]
+  /** Returns the records that were fetched, but could not be searched. */
+  gaps(): Gap[] {
+    return [...this.filter.gaps(), ...this.damaged.gaps()]
   }
 
   #isHidden(batch: AnswerBatch): boolean {
@@ -94,7 +87,7 @@ export class RecordSearch {
 
   #selection({ to }: FetchedChunk): NonNullable<BatchReadOptions['select']> {
     const { fromMs, untilMs } = timeBoundsOf(this.#options.range)
-    const isExempt = this.#options.filter?.needle?.unless
+    const isExempt = this.filter.needle?.unless
     return cursor => {
       const mayMatch = this.#check?.(cursor)
       return (offset, timestampMs) => {
@@ -107,9 +100,8 @@ export class RecordSearch {
   }
 
   async #matchAll(partition: number, records: readonly LogRecord[], listener: SearchListener): Promise<void> {
-    const { decoding } = this.#options
     // Also without a registry, because the topic's format is learned from the records.
-    await decoding.prepare(records.filter(({ damage }) => damage === undefined))
+    await this.filter.loadSchemas(records)
     for (const record of records) {
       if (record.damage !== undefined) this.damaged.add(partition, record)
       if (record.damage !== undefined || this.#matches(partition, record)) listener.found(record)
@@ -122,23 +114,7 @@ export class RecordSearch {
 
   #matches(partition: number, record: LogRecord): boolean {
     this.scanned += 1
-    try {
-      return this.#options.filter?.matches(partition, record) ?? true
-    } catch (error) {
-      // The filter may still work on the next record.
-      this.undecodable += 1
-      this.firstProblem ??= problemText(error)
-      return false
-    }
-  }
-}
-
-/** Errors from the filter's context are not instances of this context's Error, so only their text is used. */
-function problemText(error: unknown): string {
-  try {
-    return String((error as { message?: unknown } | null)?.message ?? error).slice(0, problemCharsMax)
-  } catch {
-    return 'the filter threw an error without a message'
+    return this.filter.matches(partition, record)
   }
 }
 

@@ -1,6 +1,8 @@
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { RecordRow, Cut } from '../../contract/views/records.ts'
-import type { DamageSummary, ScanItem, ScanProgress, TailItem } from '../../contract/views/search.ts'
+import type { DamageSummary, ScanEnd, ScanItem, ScanProgress, TailItem } from '../../contract/views/search.ts'
+import { createGap, findLastingGaps, fullCoverage, type Gap, isFailedRead, toCoverage } from '../../contract/coverage.ts'
+import { plural } from '../../contract/text/numbers.ts'
 
 type ParsedScan = ParsedOf<'records.scan'>
 
@@ -26,6 +28,19 @@ const noProgress: Progress = {
   firstProblem: null,
   bytes: 0,
   tookMs: 0,
+  coverage: fullCoverage,
+}
+
+/** Creates the last item of a scan, whose coverage also names the offsets that were not searched. */
+export function endScan(progress: Progress, reason: ScanEnd, message: string | null): ScanItem {
+  const { remaining, coverage } = progress
+  const failed = new Set(coverage.gaps.filter(isFailedRead).flatMap(gap => gap.partitions))
+  const unread = remaining.filter(({ partition }) => !failed.has(partition))
+  const records = unread.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
+  const cause = reason === 'hits-reached' ? 'the search stopped at its limit of matches' : 'the search stopped early'
+  const detail = `${cause}, with up to ${plural(records, 'record')} left`
+  const limits = records === 0 ? [] : [createGap('limit', { partitions: unread.map(it => it.partition), records, detail })]
+  return { ...progress, coverage: toCoverage(coverage.gaps, limits), kind: 'done', reason, message }
 }
 
 export function createResumableScan(request: ParsedScan): ResumableScan {
@@ -75,6 +90,7 @@ function combineProgress(before: Progress, now: Progress, matched: number): Prog
     ...(damaged === undefined ? {} : { damaged }),
     bytes: before.bytes + now.bytes,
     tookMs: before.tookMs + now.tookMs,
+    coverage: toCoverage(findLastingGaps(before.coverage, before.remaining), now.coverage.gaps),
   }
 }
 
@@ -96,9 +112,13 @@ export function createResumableTail(start: Cut | null = null): ResumableTail {
   let partitionsKnown = 0
   let seenBefore = 0
   let seenTotal = 0
+  let coverage = fullCoverage
+  let earlierGaps: readonly Gap[] = []
   return {
     from() {
       seenBefore = seenTotal
+      // The new worker finds out by itself which partitions are unreadable or held back now.
+      earlierGaps = coverage.gaps.filter(gap => !isFailedRead(gap) && gap.reason !== 'open-transaction')
       return from
     },
     take(item) {
@@ -112,7 +132,8 @@ export function createResumableTail(start: Cut | null = null): ResumableTail {
       }
       from = item.next
       seenTotal = seenBefore + item.seenTotal
-      return { ...item, seenTotal }
+      coverage = toCoverage(earlierGaps, item.coverage.gaps)
+      return { ...item, seenTotal, coverage }
     },
   }
 }

@@ -5,11 +5,15 @@ import type { RecordRow } from '../../contract/views/records.ts'
 import type { OffsetRange, ScanEnd, ScanItem, ScanProgress } from '../../contract/views/search.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { toFailure } from '../../base/failures.ts'
+import { toCoverage } from '../../contract/coverage.ts'
+import { keyAndValue } from '../reading/missing-schemas.ts'
+import { toReadGap } from '../reading/partition-gaps.ts'
+import { endScan } from './resumable-streams.ts'
 import { recordRow } from '../messages/record-row.ts'
 import { rowColumns, type RowColumns } from '../messages/row-columns.ts'
 import type { RecordSearch } from './record-search.ts'
 import { SearchRounds, type SearchPosition } from './search-rounds.ts'
-import { countOffsets, createSearch, rangeGroups, resolveSelection } from './record-selection.ts'
+import { countOffsets, createSearch, rangeGroups, type ResolvedSelection, resolveSelection } from './record-selection.ts'
 
 const progressIntervalMs = 200
 const hitsAtOnce = 500
@@ -38,6 +42,7 @@ interface ScanState {
   whole: readonly OffsetRange[]
   offsetsTotal: number
   readonly search: RecordSearch
+  coverage: ResolvedSelection['coverage']
   /** The number of matches sent. */
   matched: number
   bytes: number
@@ -50,11 +55,12 @@ const nowMs = (): number => performance.now()
 /** Searches the range and emits hits, progress and finally `done`. Throws only BAD_INPUT, and the reason of the signal when it is aborted. */
 export async function scan(context: ScanContext): Promise<void> {
   const { request, decoding, signal } = context
-  const search = createSearch(request, context)
+  const search = createSearch(request, context, keyAndValue)
   const columns = rowColumns(request, decoding)
   const state = newState(search)
   try {
-    const { ranges: selected, unreadable, read } = await resolveSelection(request, context)
+    const { ranges: selected, unreadable, read, coverage } = await resolveSelection(request, context)
+    state.coverage = coverage
     const groups = rangeGroups(selected)
     state.whole = groups.flat()
     state.offsetsTotal = countOffsets(state.whole)
@@ -76,6 +82,8 @@ export async function scan(context: ScanContext): Promise<void> {
     signal.throwIfAborted()
     const { code, message } = toFailure(error)
     if (code === 'BUG' || code === 'BAD_INPUT') throw error
+    // The lookup of offsets has failed, so nothing is known about any partition.
+    if (state.coverage === toCoverage) state.coverage = () => toCoverage([toReadGap(error, request.partitions ?? [])])
     finish(context, state, 'cluster-failed', message)
   }
 }
@@ -88,6 +96,7 @@ const newState = (search: RecordSearch): ScanState => ({
   whole: [],
   offsetsTotal: 0,
   search,
+  coverage: toCoverage,
   matched: 0,
   bytes: 0,
   rows: [],
@@ -147,7 +156,8 @@ function sendRows({ emit }: ScanContext, state: ScanState): void {
 
 function progressOf(state: ScanState): ScanProgress {
   const { offsetsTotal, matched, bytes, later, search } = state
-  const { scanned, undecodable, firstProblem } = search
+  const { scanned } = search
+  const { undecodable, firstProblem } = search.filter
   const damaged = search.damaged.summary()
   const remaining = [...state.rounds.remaining(), ...later]
   const offsetsDone = offsetsTotal - countOffsets(remaining)
@@ -166,10 +176,11 @@ function progressOf(state: ScanState): ScanProgress {
     ...(damaged === undefined ? {} : { damaged }),
     bytes,
     tookMs: nowMs() - state.startMs,
+    coverage: state.coverage(search.gaps()),
   }
 }
 
 function finish(context: ScanContext, state: ScanState, reason: ScanEnd, message: string | null): void {
   sendRows(context, state)
-  context.emit({ ...progressOf(state), kind: 'done', reason, message })
+  context.emit(endScan(progressOf(state), reason, message))
 }

@@ -1,9 +1,9 @@
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import { badInput, toFailure } from '../../base/failures.ts'
-import { plural } from '../../contract/text/numbers.ts'
+import { listGaps } from '../../contract/coverage.ts'
 import type { FieldStats } from '../../contract/views/stats.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
-import { createFieldReader } from '../search/record-field.ts'
+import { createFieldReader, listFieldParts } from '../search/record-field.ts'
 import {
   countOffsets,
   createSearch,
@@ -31,7 +31,7 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
   const { request, decoding, signal, onProgress } = context
   const startMs = performance.now()
   const summary = new FieldSummary(createFieldReader(request.field, decoding))
-  const search = createSearch(request, context)
+  const search = createSearch(request, context, listFieldParts(request.field))
   const selection = await resolveSelection(request, context)
   const groups = rangeGroups(selection.ranges).map(ranges => ranges.map(readRange))
   const offsetsTotal = countOffsets(selection.ranges)
@@ -40,11 +40,7 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
     const formatHint = decoding.hints().find(({ part }) => request.field.startsWith(part))
     const figures = summary.summarize(request.top, state !== 'running')
     const offsetsDone = groups.flat().reduce((sum, { from, done }) => sum + done - from, 0)
-    const damaged = search.damaged.summary()
-    const notes = [
-      search.undecodable > 0 && `the filter failed on ${plural(search.undecodable, 'record')}: ${search.firstProblem}`,
-      damaged !== undefined && `up to ${plural(damaged.offsets, 'damaged record')} could not be read, first in ${damaged.first}`,
-    ]
+    const coverage = selection.coverage(search.gaps(), summary.gaps())
     return {
       field: request.field,
       state,
@@ -53,7 +49,8 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
       recordsRead: search.scanned,
       ...(formatHint === undefined ? {} : { formatHint }),
       ...figures,
-      notes: [...notes.filter(note => note !== false), ...figures.notes, ...selection.notes],
+      notes: [...listGaps(coverage), ...figures.notes],
+      coverage,
       tookMs: Math.round(performance.now() - startMs),
     }
   }

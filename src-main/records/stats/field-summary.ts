@@ -8,8 +8,9 @@ import { type CanonicalValue, type FieldReader, parseNumber, typeOf } from '../s
 import { NumberSummary } from './number-summary.ts'
 import { type Bucket, TimeBuckets } from './time-buckets.ts'
 import { ValueCounts } from './value-counts.ts'
+import { createGap, type Gap } from '../../contract/coverage.ts'
 
-type Summary = Omit<FieldStats, 'field' | 'state' | 'problem' | 'progress' | 'recordsRead' | 'tookMs'>
+type Summary = Omit<FieldStats, 'field' | 'state' | 'problem' | 'progress' | 'recordsRead' | 'coverage' | 'tookMs'>
 
 /** Leading zeros mark a code, such as a postcode, rather than an amount. */
 const numericString = /^"-?(?:0|[1-9]\d*)(?:\.\d+)?"$/
@@ -51,7 +52,6 @@ export class FieldSummary {
     const types = Object.entries(this.#types).filter(([, count]) => count > 0)
     const values = types.reduce((sum, [, count]) => sum + count, 0)
     const notes = [
-      this.#undecodable > 0 && `${plural(this.#undecodable, 'record')} could not be decoded, first in ${this.#firstProblem}`,
       numbers !== null &&
         numbers.count < values &&
         `the sum, mean and percentiles cover ${formatCount(numbers.count)} of ${plural(values, 'value')}`,
@@ -73,6 +73,12 @@ export class FieldSummary {
       ],
       notes: notes.filter(note => note !== false),
     }
+  }
+
+  gaps(): Gap[] {
+    return this.#undecodable === 0
+      ? []
+      : [createGap('undecodable', { records: this.#undecodable, detail: this.#firstProblem ?? null })]
   }
 
   #addValues(values: readonly CanonicalValue[], timestampMs: number): void {

@@ -51,7 +51,7 @@ async function searchTopic(
   const onItem = (item: ScanItem) => {
     if (item.kind === 'hits') found(topic, item.rows)
     else if (item.kind === 'progress') emit({ kind: 'reading', topic, records: item.scanned })
-    else emit({ kind: 'read', topic, records: item.scanned, problem: item.message })
+    else emit({ kind: 'read', topic, records: item.scanned, problem: item.message, coverage: item.coverage })
   }
   await scan({ client, request: scanOf(topic, request), decoding: decodingOf(topic), signal, emit: onItem })
 }

@@ -6,6 +6,7 @@ import type { HttpAddress } from '../../connections/http/http-address.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
 import type { Masker } from '../masking/masker.ts'
 import type { RecordSelection } from '../../records/search/record-selection.ts'
+import type { Coverage } from '../../contract/coverage.ts'
 
 type ContractRequest = Omit<ParsedOf<'transfer.copy'>, 'connection' | 'to' | 'keyDecoder' | 'valueDecoder' | 'run'>
 
@@ -49,7 +50,7 @@ export interface CopyContext {
   /** Set if `change` masks the records. */
   readonly masker?: Masker
   /** The offsets to copy, if they have been resolved already. */
-  readonly ranges?: CopyRanges & { readonly notes: readonly string[] }
+  readonly ranges?: CopyRanges & { readonly coverage: Coverage }
   /** Stops the copy in a state from which it can resume. */
   readonly signal: AbortSignal
 }

@@ -1,12 +1,13 @@
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
-import { type FetchedChunk, readRanges } from '../../../broker-core/client/reading/read-ranges.ts'
+import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import { refused } from '../../base/failures.ts'
 import type { CopyPosition } from '../../contract/views/copy.ts'
 import { readRange } from '../../records/search/record-selection.ts'
 import { countWrittenRecords } from '../arrived-records.ts'
 import type { Round } from './copy-source.ts'
 import type { CopyContext } from './copy-context.ts'
+import { TopicReader } from '../../records/reading/topic-reader.ts'
 
 /*
  * A file can be reread, but a topic may lose records in the meantime, and its partitions arrive in any order. So a copy stores the offsets
@@ -73,7 +74,7 @@ async function lastInLog(
     return true
   }
   const ranges = [readRange({ partition, fromOffset, toOffset: bounds.endOffset })]
-  await readRanges({ client, topic, isolation: 'read_uncommitted', ranges, known: { id: undefined }, signal, onChunk })
+  await new TopicReader(client, { topic, isolation: 'read-uncommitted' }).readRanges({ ranges, signal, onChunk })
   return last
 }
 

@@ -14,10 +14,11 @@ import { advancePosition, resolveInFlight, withCounts, withLastRead } from './co
 import { readRounds, type Round } from './copy-source.ts'
 import { type CopyTarget, createTarget, limitOf } from './copy-target.ts'
 import type { CopyContext } from './copy-context.ts'
-import { type CopyCheck, checkCopy } from './preview-copy.ts'
+import { type CopyCheck, checkCopy, describeFilterGaps } from './preview-copy.ts'
 import { checkRecords } from './check-records.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
 import { assertNotRolledBack, marksOfWritten } from '../log-marks.ts'
+import { fullCoverage, toCoverage } from '../../contract/coverage.ts'
 
 const progressIntervalMs = 250
 /** The batch size limit if the target's limit is unknown. */
@@ -93,7 +94,7 @@ class RunningCopy {
     this.#ready = ready
     const { masker } = this.#context
     for (const topic of masker?.topics.values() ?? []) topic.resetReport()
-    const filterNotes = await readRounds(this.#context, check.from, async round => {
+    const readCoverage = await readRounds(this.#context, check.from, async round => {
       this.#isWriting = true
       await this.#write(ready, round)
       this.#isWriting = false
@@ -101,8 +102,9 @@ class RunningCopy {
     })
     await ready.writer.close()
     const { warnings, schemas } = check
-    const notes = [...new Set([...warnings, ...filterNotes, ...schemas.notes(), ...schemas.sentences()])]
-    this.#report({ done: true, notes, ...(masker && { masking: masker.summarize().reports[0] }) })
+    const notes = [...new Set([...warnings, ...describeFilterGaps(readCoverage), ...schemas.notes(), ...schemas.sentences()])]
+    const coverage = toCoverage(check.coverage.gaps, readCoverage.gaps)
+    this.#report({ done: true, notes, coverage, ...(masker && { masking: masker.summarize().reports[0] }) })
   }
 
   /** Returns undefined if the copy failed before it started writing. */
@@ -204,6 +206,7 @@ class RunningCopy {
       leftOut: position?.leftOut ?? [],
       expired: position?.expired ?? 0,
       notes: this.#ready?.check.warnings ?? [],
+      coverage: this.#ready?.check.coverage ?? fullCoverage,
       done: false,
       ...more,
     }

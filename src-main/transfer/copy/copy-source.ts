@@ -1,7 +1,7 @@
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
-import { type FetchedChunk, readRanges } from '../../../broker-core/client/reading/read-ranges.ts'
+import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import { badInput, refused } from '../../base/failures.ts'
-import { formatCount } from '../../contract/text/numbers.ts'
+import type { Coverage } from '../../contract/coverage.ts'
 import type { CopyPosition } from '../../contract/views/copy.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
 import { endOf, sizeOf } from '../../formats/log-record.ts'
@@ -14,19 +14,21 @@ import {
   resolveSelection,
 } from '../../records/search/record-selection.ts'
 import type { CopyContext, CopyRanges, SourceRecord } from './copy-context.ts'
-import { findOpenTransactions, lookUpOffsets } from '../../records/reading/offset-lookups.ts'
+import { TopicReader } from '../../records/reading/topic-reader.ts'
 import { type FetchedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 
 /** A copy reads committed records only. */
 const toSelection = ({ request }: CopyContext): RecordSelection => ({ ...request, isolation: 'read-committed' })
 
-/** Resolves the offsets to copy, with notes about selected records that can't be copied. */
-export async function resolveCopyRanges(context: CopyContext): Promise<CopyRanges & { readonly notes: readonly string[] }> {
+/** Resolves the offsets to copy, and which selected records can't be copied. */
+export async function resolveCopyRanges(context: CopyContext): Promise<CopyRanges & { readonly coverage: Coverage }> {
   const { source, request } = context
-  const { ranges, known, unreadable, notes } = await resolveSelection(toSelection(context), { ...context, client: source.client })
+  const { ranges, known, unreadable, coverage } = await resolveSelection(toSelection(context), {
+    ...context,
+    client: source.client,
+  })
   if (unreadable !== null) throw refused(`${request.topic} ${unreadable}`, 'Wait for a leader, or copy the other partitions.')
-  const caveats = [...notes.map(note => `The ${note}.`), ...(await describeUnavailable(context))]
-  return { sourceId: known.id ?? null, ranges: mergeRanges(ranges), notes: caveats }
+  return { sourceId: known.id ?? null, ranges: mergeRanges(ranges), coverage: coverage() }
 }
 
 /** Sorts ranges and merges overlapping ones, so that no record is copied twice. */
@@ -40,31 +42,6 @@ function mergeRanges(ranges: readonly OffsetRange[]): OffsetRange[] {
     else all[all.length - 1] = { ...last, toOffset: Math.max(last.toOffset, range.toOffset) }
   }
   return all
-}
-
-/** Returns notes about selected offsets that were deleted, or that are behind an open transaction. */
-async function describeUnavailable({ source: { client }, request, signal }: CopyContext): Promise<string[]> {
-  const { topic, start, untilOffset } = request
-  const all = request.partitions ?? (await client.topic(topic, { signal })).partitions.map(it => it.partition)
-  const fromOffset = start.kind === 'offset' ? start.offset : Infinity
-  const requested = (
-    request.ranges ?? all.map(partition => ({ partition, fromOffset, toOffset: untilOffset ?? Infinity }))
-  ).filter(it => all.includes(it.partition))
-  const partitions = [...new Set(requested.map(it => it.partition))]
-  const starts = await lookUpOffsets({ client, signal }, { topic, isolation: 'read-uncommitted' }, partitions, 'earliest')
-  const startOf = (partition: number) => starts[partitions.indexOf(partition)] ?? 0
-  const gone = requested.find(it => it.fromOffset < startOf(it.partition))?.partition
-  const open = (await findOpenTransactions({ client, signal }, topic, partitions)).find(({ partition, offset }) =>
-    requested.some(it => it.partition === partition && offset < it.toOffset),
-  )
-  const notes: string[] = []
-  if (gone !== undefined)
-    notes.push(`Partition ${gone} now begins at offset ${formatCount(startOf(gone))}: earlier records are gone.`)
-  if (open !== undefined)
-    notes.push(
-      `Partition ${open.partition} has an open transaction at offset ${formatCount(open.offset)}: records from there on are not copied.`,
-    )
-  return notes
 }
 
 type BatchMark = NonNullable<CopyPosition['lastRead']>[number]
@@ -85,12 +62,12 @@ const roundRecordsMax = 5_000
 const roundBytesMax = 8_388_608
 const roundMs = 250
 
-/** Passes the selected records to `take`, one round at a time, until it returns false. Returns notes about filter errors. */
+/** Passes the selected records to `take`, one round at a time, until it returns false. Returns what could not be read. */
 export async function readRounds(
   context: CopyContext,
   from: CopyRanges,
   take: (round: Round) => Promise<boolean>,
-): Promise<string[]> {
+): Promise<Coverage> {
   const reader = new RoundReader(context, from, take)
   for (const group of rangeGroups(from.ranges)) await reader.read(group)
   return await reader.end()
@@ -98,7 +75,7 @@ export async function readRounds(
 
 class RoundReader {
   readonly #context: CopyContext
-  readonly #sourceId: string | undefined
+  readonly #reader: TopicReader
   readonly #take: (round: Round) => Promise<boolean>
   readonly #search: RecordSearch
   /** For each range, the first offset that isn't part of a round yet. */
@@ -109,26 +86,21 @@ class RoundReader {
 
   constructor(context: CopyContext, { sourceId, ranges }: CopyRanges, take: (round: Round) => Promise<boolean>) {
     this.#context = context
-    this.#sourceId = sourceId ?? undefined
+    this.#reader = new TopicReader(context.source.client, { ...toSelection(context), topicId: sourceId ?? undefined })
     this.#take = take
-    this.#search = createSearch(toSelection(context), { ...context, client: context.source.client })
+    this.#search = createSearch(toSelection(context), { ...context, client: context.source.client }, [])
     this.#next = new Map(ranges.map(it => [it, it.fromOffset]))
   }
 
   async read(group: readonly OffsetRange[]): Promise<void> {
     if (this.#isOver) return
-    const { source, request, signal } = this.#context
     const ranges = new Map(group.map(range => [range.partition, range]))
     // Several leaders respond concurrently, so chunks are serialized into the one round.
     let last = Promise.resolve(true)
     try {
-      await readRanges({
-        client: source.client,
-        topic: request.topic,
-        isolation: 'read_committed',
+      await this.#reader.readRanges({
         ranges: group.map(readRange),
-        known: { id: this.#sourceId },
-        signal,
+        signal: this.#context.signal,
         onChunk: chunk => (last = last.then(() => this.#readChunk(ranges.get(chunk.partition) as OffsetRange, chunk))),
       })
     } catch (error) {
@@ -139,14 +111,11 @@ class RoundReader {
     for (const range of group) if (!this.#isOver) await this.#skip(range, range.toOffset)
   }
 
-  async end(): Promise<string[]> {
+  async end(): Promise<Coverage> {
     if (!this.#isOver) await this.#pass()
     const failure = this.#search.failure()
     if (failure !== null) throw badInput(failure)
-    const { undecodable, firstProblem } = this.#search
-    return undecodable === 0
-      ? []
-      : [`The filter failed on ${formatCount(undecodable)} of the records, which do not match: ${firstProblem}`]
+    return this.#reader.coverage(this.#search.gaps())
   }
 
   async #readChunk(range: OffsetRange, chunk: FetchedChunk): Promise<boolean> {

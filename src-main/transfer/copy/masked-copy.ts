@@ -4,6 +4,7 @@ import { openMasker, type TopicScan } from '../masking/open-masker.ts'
 import type { TopicMasker } from '../masking/topic-masker.ts'
 import { readRounds, resolveCopyRanges } from './copy-source.ts'
 import type { CopyContext } from './copy-context.ts'
+import { fullCoverage } from '../../contract/coverage.ts'
 
 /** A preview surveys only about this many records. */
 const previewedRecordsMax = 5_000
@@ -24,7 +25,7 @@ export async function withMasking(
   if (masking === undefined) return context
   const options = { masking, secret: secret(), earlier: continueFrom?.masking }
   // The copy must not go beyond the records that were surveyed.
-  const ranges = continueFrom === undefined ? await resolveCopyRanges(context) : { ...continueFrom, notes: [] }
+  const ranges = continueFrom === undefined ? await resolveCopyRanges(context) : { ...continueFrom, coverage: fullCoverage }
   let surveyed = 0
   const scan: TopicScan = async (_, see) => {
     await readRounds(context, ranges, async ({ records }) => {

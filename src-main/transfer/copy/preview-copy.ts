@@ -11,6 +11,7 @@ import { codecOf, type CopyTarget, findTarget, hasPolicy, limitOf, usesLogAppend
 import type { CopyContext, CopyRanges, SourceRecord } from './copy-context.ts'
 import { type CheckedRecords, checkRecords } from './check-records.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
+import { type Coverage, fullCoverage, listGaps, toSentence } from '../../contract/coverage.ts'
 
 const rowsShown = 20
 /** Unless it reads everything, a check stops after this many records or after `checkTimeoutMs`. */
@@ -27,6 +28,8 @@ export interface CopyCheck {
   readonly schemas: CopiedSchemas
   readonly counts: Counts
   readonly warnings: readonly string[]
+  /** The selected records that are not among the offsets to copy. */
+  readonly coverage: Coverage
   /** Their counts cover only the records that were read. */
   readonly filterNotes: readonly string[]
   /** The error that prevents the copy from starting, if any. */
@@ -36,10 +39,10 @@ export interface CopyCheck {
 /** Reads the first records, or all, and checks them and their schemas against the target. Writes nothing. */
 export async function checkCopy(context: CopyContext, readsAll: boolean): Promise<CopyCheck> {
   const { request, source, signal } = context
-  const { notes, ...from } =
+  const { coverage, ...from } =
     request.continueFrom === undefined
       ? (context.ranges ?? (await resolveCopyRanges(context)))
-      : { ...request.continueFrom, notes: [] }
+      : { ...request.continueFrom, coverage: fullCoverage }
   const target = await findTarget(context)
   const { partitions } = await source.client.topic(request.topic, { signal })
   const chosen = request.ranges?.map(it => it.partition) ?? request.partitions ?? partitions.map(it => it.partition)
@@ -60,7 +63,7 @@ export async function checkCopy(context: CopyContext, readsAll: boolean): Promis
     problems.push(error)
     hasSchemaProblem = true
   }
-  const filterNotes = await readRounds(context, from, async ({ records, ranges }) => {
+  const readCoverage = await readRounds(context, from, async ({ records, ranges }) => {
     if (records.length > 0) codec ??= codecOf(records[0]?.record)
     const checked = await checkRecords(context, { target, codec: codec ?? 'none' }, records)
     if (checked.refusal !== undefined && counts.refused === 0) problems.push(checked.refusal)
@@ -73,10 +76,15 @@ export async function checkCopy(context: CopyContext, readsAll: boolean): Promis
   const differences = [...partitionWarnings(context, found, partitions.length), ...settingWarnings(context, found)]
   return {
     ...found,
-    warnings: [...differences, ...notes, ...schemas.notes()],
-    filterNotes,
+    warnings: [...differences, ...listGaps(coverage).map(toSentence), ...schemas.notes()],
+    coverage,
+    filterNotes: describeFilterGaps(readCoverage),
   }
 }
+
+/** Damaged and deleted records have counts of their own in a copy's progress. */
+export const describeFilterGaps = ({ gaps }: Coverage): string[] =>
+  gaps.filter(({ reason }) => reason === 'filter-failed' || reason === 'schema').map(gap => toSentence(gap.message))
 
 class Counts {
   records = 0
@@ -104,7 +112,7 @@ class Counts {
   }
 }
 
-type Found = Omit<CopyCheck, 'warnings' | 'filterNotes'>
+type Found = Omit<CopyCheck, 'warnings' | 'coverage' | 'filterNotes'>
 
 function partitionWarnings({ request }: CopyContext, { target, keepsPartitions, schemas }: Found, sourceCount: number): string[] {
   const counts = `The target has ${plural(target.partitionCount, 'partition')} and the source ${sourceCount}`

@@ -88,7 +88,8 @@ export async function readDeadLetters(source: DeadLetterRead): Promise<void> {
   })
   await selected.read(ranges, onChunk)
   const older = ranges.map(({ partition, from }) => ({ partition, offset: from }))
-  const end = { others: found.others, damaged: damaged.summary() ?? null, unreadable, olderOffsets, older }
+  const coverage = selected.coverage(damaged.gaps())
+  const end = { others: found.others, damaged: damaged.summary() ?? null, unreadable, coverage, olderOffsets, older }
   source.emit({ ...found.take(), ...progress(), end })
 }
 

@@ -4,7 +4,7 @@ import { finished } from 'node:stream/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { TransferProgress } from '../../contract/views/transfer.ts'
+import type { ExportProgress } from '../../contract/views/transfer.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { badInput, refused } from '../../base/failures.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
@@ -13,6 +13,9 @@ import { createSearch, rangeGroups, readRange, resolveSelection } from '../../re
 import { LineBuffer } from './line-buffer.ts'
 import { csvHeader, writeRecordLine } from './record-line.ts'
 import { fileExists, writeFailure } from '../../base/file-errors.ts'
+import { listGaps } from '../../contract/coverage.ts'
+import { keyAndValue } from '../../records/reading/missing-schemas.ts'
+import { UncommittedRecords } from '../../records/reading/uncommitted-records.ts'
 
 const progressIntervalMs = 250
 /** Lines are buffered up to this size before they are written. */
@@ -24,7 +27,7 @@ export interface ExportContext {
   readonly path: string
   readonly decoding: Decoding
   readonly signal: AbortSignal
-  readonly emit: (progress: TransferProgress) => void
+  readonly emit: (progress: ExportProgress) => void
   /** An additional filter: only records for which it returns true are exported. */
   readonly isWanted?: (partition: number, record: LogRecord) => boolean
 }
@@ -43,14 +46,15 @@ export async function exportRecords(context: ExportContext): Promise<void> {
   const { request, path, emit } = context
   assertCanOverwrite(context)
   const startMs = performance.now()
-  const search = createSearch(request, context)
-  const { ranges, recordsAbout, unreadable, read, notes } = await resolveSelection(request, context)
+  const search = createSearch(request, context, request.format === 'raw' ? [] : keyAndValue)
+  const { ranges, recordsAbout, unreadable, read, coverage: coverageWith } = await resolveSelection(request, context)
   if (unreadable !== null) throw refused(unreadable, 'Wait until the partition has a leader, or export the other partitions.')
   const file = openFile(path)
-  const counts = { records: 0, bytes: 0, reportedAtMs: startMs }
+  const counts = { records: 0, bytes: 0, reportedAtMs: startMs, uncommitted: new UncommittedRecords() }
   const report = (done: boolean) => {
     const damaged = search.damaged.summary()
-    const caveats = done ? [...notes, ...search.notes()] : []
+    const coverage = coverageWith(search.gaps())
+    const caveats = done ? [...listGaps(coverage), ...counts.uncommitted.notes()] : []
     emit({
       path,
       records: counts.records,
@@ -60,6 +64,7 @@ export async function exportRecords(context: ExportContext): Promise<void> {
       tookMs: performance.now() - startMs,
       ...(damaged === undefined ? {} : { damaged }),
       ...(caveats.length === 0 ? {} : { notes: caveats }),
+      coverage,
       done,
     })
   }
@@ -83,6 +88,7 @@ interface Counts {
   records: number
   bytes: number
   reportedAtMs: number
+  readonly uncommitted: UncommittedRecords
 }
 
 /** Serializes chunks into the file, because several leaders respond concurrently. */
@@ -96,6 +102,7 @@ function chunkWriter(context: ExportContext, search: RecordSearch, file: ExportF
         if (record.damage !== undefined || isWanted?.(chunk.partition, record) === false) return
         writeRecordLine(lines, request.format, chunk.partition, record, decoding)
         counts.records += 1
+        counts.uncommitted.add(chunk.partition, record)
       },
       async flush() {
         if (lines.length >= writeBytesMin) counts.bytes += await file.write(lines.take())

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { type AnswerBatch, isDamaged, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { isOtherTopic, topicRecreated } from '../../../broker-core/client/reading/read-partition.ts'
-import { readRanges, type FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
+import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import {
   batchIsControl,
   batchIsTransactional,
@@ -21,6 +21,7 @@ import type { BatchCodecs } from '../../../broker-core/kafka/records/batch-write
 import { encodeTransactionMarker } from '../../../broker-core/kafka/records/control-records.ts'
 import { CorruptRecords } from '../../../broker-core/kafka/records/record-reader.ts'
 import { cutBatch, rewriteBatch } from './rewrite-batch.ts'
+import { TopicReader } from '../../records/reading/topic-reader.ts'
 
 export interface TopicReadOptions {
   /** Applies the slice's filter, if it has one. */
@@ -89,12 +90,8 @@ export async function readChunks(
     return !finished.signal.aborted && (await onChunk(chunk))
   }
   try {
-    await readRanges({
-      client,
-      topic: topic.name,
-      isolation: 'read_committed',
+    await new TopicReader(client, { topic: topic.name, isolation: 'read-committed', topicId: topic.topicId }).readRanges({
       ranges: topic.ranges.map(range => ({ ...range, next: range.from, done: range.from })),
-      known: { id: topic.topicId },
       signal: AbortSignal.any([signal, finished.signal]),
       idleTimeoutMs: timeoutMs,
       onChunk: chunk => (last = last.then(shouldContinue => shouldContinue && deliver(chunk))),

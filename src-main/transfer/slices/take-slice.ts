@@ -143,7 +143,9 @@ async function readSelected(
 ) {
   // A slice keeps aborted records too, because consumers with read_uncommitted see them at the source.
   const selection = { ...selectionIn(topic.name, request), isolation: 'read-uncommitted' } as const
-  const search = request.filter ? createSearch(selection, { ...context, decoding: context.decodingOf?.(topic.name) }) : undefined
+  const search = request.filter
+    ? createSearch(selection, { ...context, decoding: context.decodingOf?.(topic.name) }, [])
+    : undefined
   const throttled = async (taken: TakenBatches) => {
     // The next fetch is sent only after this returns, so waiting here throttles the source.
     const earlyMs = meter.aheadOfRateMs(request.bytesPerSecond, request.recordsPerSecond ?? null)
@@ -154,7 +156,7 @@ async function readSelected(
   const read = await readTopic(context, topic, { search, keep: throttled, timeoutMs })
   const failure = search?.failure() ?? null
   if (failure !== null) throw badInput(failure)
-  for (const note of search?.notes() ?? []) context.note(`In ${topic.name}, ${note}.`)
+  for (const { message } of search?.gaps() ?? []) context.note(`In ${topic.name}, ${message}.`)
   return read
 }
 

@@ -7,7 +7,7 @@ import { Button } from '../../widgets/button.tsx'
 import { Checkbox } from '../../widgets/fields.tsx'
 import { Shelf } from '../../widgets/layout.tsx'
 import { ProgressBar } from '../../widgets/progress-bar.tsx'
-import { Banner, EmptyState, FailureState, FailureText, MissingBanner } from '../../widgets/states.tsx'
+import { Banner, EmptyState, FailureState, FailureText } from '../../widgets/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { filterRows } from '../../widgets/table/sort-and-filter.ts'
 import {
@@ -31,6 +31,7 @@ import { formatCount, unknownText } from '../../../src-main/contract/text/number
 import { Status } from '../../widgets/marks.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { recordTime } from '../../widgets/time.ts'
+import { CoverageNotice } from '../../common/records/coverage-notice.tsx'
 
 export interface DeadLettersViewProps {
   readonly connection: string
@@ -56,7 +57,7 @@ export function DeadLettersView(props: DeadLettersViewProps) {
   return (
     <div className={styles.view}>
       <DeadLettersHead letters={letters} />
-      <Notices letters={letters} />
+      <Notices connection={connection} letters={letters} />
       {found.end !== undefined && group === undefined && <EmptyState title={texts.none}>{texts.noneDetail}</EmptyState>}
       {group !== undefined && (
         <>
@@ -106,7 +107,6 @@ function DeadLettersHead({ letters: { found, groups, before, read } }: { readonl
     end.olderOffsets > 0 && texts.olderLeft(end.olderOffsets),
     before !== null && texts.newerLeft,
     end.others > 0 && texts.others(end.others),
-    end.damaged !== null && texts.damaged(end.damaged.offsets),
   ].filter(Boolean)
   const sentence = groups.length === 0 ? ({ tone: 'muted', main: `${texts.none}.`, rest: '' } as const) : summarizeCauses(groups)
   return (
@@ -117,10 +117,16 @@ function DeadLettersHead({ letters: { found, groups, before, read } }: { readonl
   )
 }
 
-function Notices({ letters: { found, history, run } }: { readonly letters: DeadLetters }) {
+function Notices({
+  connection,
+  letters: { found, history, run },
+}: {
+  readonly connection: string
+  readonly letters: DeadLetters
+}) {
   return (
     <>
-      <MissingBanner missing={found.end?.unreadable ? [found.end.unreadable] : []} />
+      {found.end && <CoverageNotice connection={connection} coverage={found.end.coverage} result={found.end} />}
       {history.failure !== undefined && (
         <Banner tone="warn">
           {texts.memoryUnknown}

@@ -28,7 +28,6 @@ export const texts = {
   olderLeft: (count: number) => `Up to ${plural(count, 'older record')} ${verb(count, 'is', 'are')} not included.`,
   newerLeft: 'Newer records are not included.',
   others: (count: number) => `${plural(count, 'other record')} ${verb(count, 'has', 'have')} no error headers.`,
-  damaged: (count: number) => `${plural(count, 'damaged record')} cannot be read.`,
   memoryUnknown: 'Could not load the replay history: ',
 
   causeList: {

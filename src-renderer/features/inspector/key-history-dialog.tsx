@@ -15,6 +15,8 @@ import type { Failure } from '../../../src-main/contract/failure.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { base64Of } from '../../common/records/bytes-text.ts'
 import { readPart } from '../../common/records/read-part.ts'
+import { type Coverage, fullCoverage } from '../../../src-main/contract/coverage.ts'
+import { CoverageNotice } from '../../common/records/coverage-notice.tsx'
 
 const words = texts.history
 
@@ -32,7 +34,7 @@ export function KeyHistoryDialog() {
 }
 
 function History({ record }: { readonly record: RecordId }) {
-  const { versions, done, failure } = useKeyVersions(record)
+  const { versions, done, failure, coverage } = useKeyVersions(record)
   const [chosen, setChosen] = useState(record.offset)
   const states = versionStates(versions, useCompactionFacts(record))
   const at = versions.findIndex(({ offset }) => offset === chosen)
@@ -44,6 +46,7 @@ function History({ record }: { readonly record: RecordId }) {
           {done < 1 ? words.searching(done) : words.count(versions.length, versions.length >= versionsMax)}
         </div>
         {failure !== undefined && <FailureText failure={failure} />}
+        <CoverageNotice connection={record.connection} coverage={coverage} />
         <ol aria-label={words.versions}>
           {versions.map((version, index) => (
             <Version
@@ -57,7 +60,7 @@ function History({ record }: { readonly record: RecordId }) {
         </ol>
       </div>
       <div>
-        {at >= 0 && before === undefined && done === 1 && <p className="muted">{words.first}</p>}
+        {at >= 0 && before === undefined && done === 1 && coverage.gaps.length === 0 && <p className="muted">{words.first}</p>}
         <RecordDiff
           key={`${before?.offset} ${chosen}`}
           left={{ ...record, offset: before?.offset ?? chosen }}
@@ -110,9 +113,10 @@ interface KeyVersions {
   /** The share of the partition that has been searched, from 0 to 1. */
   readonly done: number
   readonly failure: Failure | undefined
+  readonly coverage: Coverage
 }
 
-const nothing: KeyVersions = { versions: [], done: 0, failure: undefined }
+const nothing: KeyVersions = { versions: [], done: 0, failure: undefined, coverage: fullCoverage }
 
 /** Searches the partition of a record for its key, from the newest record to the oldest. */
 function useKeyVersions(record: RecordId): KeyVersions {
@@ -151,8 +155,8 @@ async function search({ partition, ...on }: RecordId, signal: AbortSignal, chang
         .map(({ offset, timestampMs, value }) => ({ offset, timestampMs, isDeletion: value === null }))
       change(before => ({ versions: [...before.versions, ...found].sort((a, b) => b.offset - a.offset) }))
     } else {
-      const { offsetsDone, offsetsTotal } = item
-      change(() => ({ done: item.kind === 'done' || offsetsTotal === 0 ? 1 : offsetsDone / offsetsTotal }))
+      const { offsetsDone, offsetsTotal, coverage } = item
+      change(() => ({ coverage, done: item.kind === 'done' || offsetsTotal === 0 ? 1 : offsetsDone / offsetsTotal }))
     }
   }
 }

@@ -14,6 +14,7 @@ import {
   buildReadableFilter,
 } from './record-failure.ts'
 import type { FailingRecord, FailureExtent, RecordPart } from './record-failure.ts'
+import { isFailedRead } from '../../../src-main/contract/coverage.ts'
 
 /** The most records to scan per partition. Tasks commit periodically, so the failing record may be far past the committed offset. */
 const scannedRecordsMax = 100_000
@@ -101,7 +102,10 @@ function useHits(scan: Scan | undefined, expression: string | undefined, hitsMax
         setHits(before => ({ ...before, rows: [...before.rows, ...item.rows.filter(row => !row.damage)] }))
       // A scan that stopped early proves nothing about the remaining records.
       if (item.kind === 'done')
-        setHits(before => ({ ...before, isDone: item.remaining.length === 0 || before.rows.length >= hitsMax }))
+        setHits(before => ({
+          ...before,
+          isDone: (item.remaining.length === 0 && !item.coverage.gaps.some(isFailedRead)) || before.rows.length >= hitsMax,
+        }))
     },
     () => setHits({ key, rows: [], isDone: false }),
   )

@@ -29,6 +29,7 @@ import { CopyDialog } from './transfer/copy-dialog.tsx'
 import type { CopyOrigin } from './transfer/copy-form.ts'
 import type { Messages } from './use-messages.ts'
 import { texts } from './texts.ts'
+import { isFailedRead } from '../../../src-main/contract/coverage.ts'
 
 interface MessagesBodyProps {
   readonly messages: Messages
@@ -219,10 +220,14 @@ function NoHits({ scan: { state, request } }: { readonly scan: ScanResult }) {
   return <EmptyState title={words.notFound}>{words.notFoundHint(rangeText(request, zone))}</EmptyState>
 }
 
-function NoneMatches({ loaded, searching: { search, setSearch, submit } }: Messages) {
+function NoneMatches({ loaded, live, startAt, searching: { search, setSearch, submit } }: Messages) {
+  const searchTopic = () => {
+    submit(search.draft)
+    if (live !== null) startAt('newest')
+  }
   const actions = (
     <>
-      <Button tone="primary" onClick={() => submit(search.draft)}>
+      <Button tone="primary" onClick={searchTopic}>
         {words.searchOn}
       </Button>
       <Button onClick={() => setSearch(noSearch)}>{words.clearFilter}</Button>
@@ -237,7 +242,7 @@ function NothingThere({ session, context, startAt }: Messages) {
   const { connection, topic } = context
   const address = useConnection(connection)?.bootstrap[0]
   const newest = <Button onClick={() => startAt('newest')}>{words.showNewest}</Button>
-  if (session.missing.length > 0) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
+  if (session.coverage.gaps.some(isFailedRead)) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
   const note = session.session?.note ?? null
   if (note !== null) return <EmptyState title={zonedNote(note, zone)} actions={newest} />
   if ((session.session?.recordsAtMost ?? 0) > 0)

@@ -84,6 +84,7 @@ export const texts = {
     starting: 'starting…',
     running: 'live',
     interrupted: 'interrupted',
+    previewsOnly: 'only the start of long values is searched; press Enter to search new records in full',
     paused: (waiting: number) => `paused · ${formatCount(waiting)} new`,
     received: (records: number) => `${formatCount(records)} received`,
     tooFast: (shown: number, seen: number) =>

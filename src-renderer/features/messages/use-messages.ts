@@ -90,11 +90,11 @@ function useSource({ connection, topic }: MessagesViewProps, opening: SavedView)
   const searching = useSearch({ opening, context, fields, isLive, onLeaveLive: () => startAt('newest') })
   const { scan, search } = searching
   const batchFacts = useBatchFacts(topic)
-  const tail = useLive(isLive ? context : null, fields, batchFacts)
+  const tail = useLive(isLive ? context : null, { fields, batchFacts, filter: searching.filter })
   const isReading = !isLive && scan === null
   const session = useSession(isReading ? context : null, { fields, batchFacts, showControl }, round, opening.position)
   const loaded = scan?.rows ?? (isLive ? tail.shown.rows : session.window.rows)
-  const filter = narrowingText(isLive ? { ...search, submitted: null } : search)
+  const filter = narrowingText(search)
   const live = isLive ? tail : null
   return { fields, setFields, reading, context, startAt, searching, scan, live, isReading, session, loaded, filter }
 }

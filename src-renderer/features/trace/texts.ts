@@ -29,7 +29,7 @@ export const texts = {
   nothingHint: 'Choose a longer time range, or search anywhere in the record.',
   nothingVisibleHint:
     'Choose a longer time range, or search anywhere in the record. Topics that this user is not authorized to describe were skipped.',
-  problems: (problems: readonly string[]) => `Some topics could not be fully read. ${problems.join(' · ')}`,
+  moreGaps: (count: number) => `${plural(count, 'similar problem is', 'similar problems are')} not listed`,
 
   summary: (records: number, topics: number, took: string) =>
     `${plural(records, 'record')} in ${plural(topics, 'topic')} within ${took}.`,
@@ -41,10 +41,15 @@ export const texts = {
   record: (partition: number, offset: number) => `partition ${partition}, offset ${offset}`,
   noKey: 'no key',
   tombstone: 'tombstone',
+  transaction: { aborted: 'aborted', open: 'open transaction' },
+  hidden: {
+    aborted: 'Its transaction was aborted, so consumers with read_committed never receive it.',
+    open: 'Its transaction is still open, so consumers with read_committed have not received it.',
+  },
 
   readers: 'Consumer groups',
   nobodyReads: (topic: string) => `No group consumes ${topic}, so the trail ends here.`,
   nobodyVisible: (topic: string) => `No group visible to this user consumes ${topic}.`,
-  hasRead: (group: string) => `${group} has consumed it`,
-  hasNotRead: (group: string, lag: string) => `${group} has not consumed it yet (lag ${lag})`,
+  hasRead: (group: string) => `${group} has committed past it`,
+  hasNotRead: (group: string, lag: string) => `${group} has not committed it yet (lag ${lag})`,
 } as const

@@ -4,12 +4,12 @@ import { Button } from '../../widgets/button.tsx'
 import { TextField } from '../../widgets/fields.tsx'
 import { Bar, Page, Scroll, Title } from '../../widgets/layout.tsx'
 import { Select } from '../../widgets/select.tsx'
-import { Banner, EmptyState, FailureState, Loaded } from '../../widgets/states.tsx'
+import { EmptyState, FailureState, Loaded } from '../../widgets/states.tsx'
 import { texts } from './texts.ts'
 import { traceInput, type TraceRange, recordsSeen, noTrace, withItem, type TraceState } from './trace-state.ts'
 import styles from './trace.module.css'
 import type { TracedRecord } from '../../../src-main/contract/views/search.ts'
-import { partitionColour, Status } from '../../widgets/marks.tsx'
+import { Chip, partitionColour, Status } from '../../widgets/marks.tsx'
 import { formatDuration, formatCount } from '../../../src-main/contract/text/numbers.ts'
 import { slowestStep, traceSteps, type TraceStep } from './trace-steps.ts'
 import type { TopicConsumer } from '../../../src-main/contract/views/topics.ts'
@@ -21,6 +21,9 @@ import { formatTime } from '../../widgets/time.ts'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { useStream } from '../../bridge/use-stream.ts'
+import { createGap } from '../../../src-main/contract/coverage.ts'
+import type { RecordRow } from '../../../src-main/contract/views/records.ts'
+import { CoverageNotice } from '../../common/records/coverage-notice.tsx'
 
 const searchScopes = ['headers', 'key', 'any'] as const
 const ranges: readonly TraceRange[] = ['quarter', 'hour', 'day', 'week', 'all']
@@ -85,20 +88,32 @@ export function TracePage({ connection, search }: { readonly connection: string;
           )}
         </Bar>
       </form>
-      <Outcome connection={connection} run={run} />
+      <Outcome connection={connection} run={run} onRetry={() => setRequest(request && { ...request, nowMs: Date.now() })} />
     </Page>
   )
 }
 
-function Outcome({ connection, run }: { readonly connection: string; readonly run: TraceRun }) {
+const gapsShownMax = 5
+
+function Outcome({
+  connection,
+  run,
+  onRetry,
+}: {
+  readonly connection: string
+  readonly run: TraceRun
+  readonly onRetry: () => void
+}) {
   const { state, phase, failure } = run
   const hint = useMayBeLimited(connection) ? texts.nothingVisibleHint : texts.nothingHint
   if (phase === 'idle') return <EmptyState title={texts.what}>{texts.how}</EmptyState>
   if (failure !== undefined) return <FailureState failure={failure} />
+  const unlisted = state.gaps.length - gapsShownMax
+  const limits = [...(unlisted > 0 ? [texts.moreGaps(unlisted)] : []), ...(state.isFull ? [texts.full(state.found.length)] : [])]
+  const gaps = [...state.gaps.slice(0, gapsShownMax), ...limits.map(detail => createGap('limit', { detail }))]
   return (
     <>
-      {state.problems.length > 0 && <Banner tone="warn">{texts.problems(state.problems.slice(0, 5))}</Banner>}
-      {state.isFull && <Banner tone="info">{texts.full(state.found.length)}</Banner>}
+      <CoverageNotice connection={connection} coverage={{ gaps }} result={state} onRetry={onRetry} />
       <p className={styles.progress} role="status">
         {progressText(run)}
       </p>
@@ -198,7 +213,9 @@ function Step({ step, cause, startMs, totalMs, colour, isSlowest, isSelected, on
         <span className={styles.took} data-slowest={isSlowest}>
           {cause === undefined ? '' : `+${took}`}
         </span>
-        <span className={styles.value}>{row.value?.text ?? texts.tombstone}</span>
+        <span className={styles.value}>
+          {row.transaction !== null && <Chip>{texts.transaction[row.transaction]}</Chip>} {row.value?.text ?? texts.tombstone}
+        </span>
       </button>
     </li>
   )
@@ -217,6 +234,7 @@ function StepDetail({ connection, step }: { readonly connection: string; readonl
         <p className="muted">
           {formatTime(row.timestampMs, timeZone)} · {texts.record(partition, offset)} · {row.key?.text ?? texts.noKey}
         </p>
+        {row.transaction !== null && <p className="warn">{texts.hidden[row.transaction]}</p>}
         {step.cause !== null && <p className="muted">{step.isNamed ? texts.named : texts.byTime}</p>}
         <PageLink route={{ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } }}>
           {texts.open}
@@ -225,9 +243,7 @@ function StepDetail({ connection, step }: { readonly connection: string; readonl
       <div>
         <h2>{texts.readers}</h2>
         <Loaded state={consumers} lines={1}>
-          {({ groups }) => (
-            <ConsumerGroups connection={connection} topic={topic} groups={groups} partition={partition} offset={offset} />
-          )}
+          {({ groups }) => <ConsumerGroups connection={connection} topic={topic} groups={groups} row={row} />}
         </Loaded>
       </div>
     </section>
@@ -238,13 +254,13 @@ function ConsumerGroups(props: {
   readonly connection: string
   readonly topic: string
   readonly groups: readonly TopicConsumer[]
-  readonly partition: number
-  readonly offset: number
+  readonly row: RecordRow
 }) {
+  const { partition, offset, transaction } = props.row
   const mayBeLimited = useMayBeLimited(props.connection)
   const consumers = props.groups.flatMap(({ group, partitions }) => {
-    const progress = partitions.find(one => one.partition === props.partition)
-    return progress === undefined ? [] : [{ group, lag: progress.lag, hasRead: progress.committed > props.offset }]
+    const progress = partitions.find(one => one.partition === partition)
+    return progress === undefined ? [] : [{ group, lag: progress.lag, hasRead: progress.committed > offset }]
   })
   if (consumers.length === 0 && mayBeLimited) return <Status tone="muted">{texts.nobodyVisible(props.topic)}</Status>
   if (consumers.length === 0) return <Status tone="warn">{texts.nobodyReads(props.topic)}</Status>
@@ -252,7 +268,7 @@ function ConsumerGroups(props: {
     <ul>
       {consumers.map(({ group, lag, hasRead }) => (
         <li key={group}>
-          <Status tone={hasRead ? 'good' : 'warn'}>
+          <Status tone={hasRead && transaction === null ? 'good' : 'warn'}>
             {hasRead ? texts.hasRead(group) : texts.hasNotRead(group, formatCount(lag))}
           </Status>
         </li>

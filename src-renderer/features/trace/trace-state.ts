@@ -2,6 +2,7 @@ import type { TraceItem, TracedRecord } from '../../../src-main/contract/views/s
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import { hourMs, minuteMs } from '../../../src-main/contract/time-units.ts'
 import type { TraceSearch } from '../../navigation/addresses.ts'
+import type { Gap } from '../../../src-main/contract/coverage.ts'
 
 /** The results of a search so far. */
 export interface TraceState {
@@ -10,8 +11,8 @@ export interface TraceState {
   readonly topicsRead: number
   readonly recordsRead: number
   readonly found: readonly TracedRecord[]
-  /** Topics that could not be read completely, with the reason. */
-  readonly problems: readonly string[]
+  /** The message of each gap begins with its topic. */
+  readonly gaps: readonly Gap[]
   readonly isFull: boolean
   /** For each topic that is being read, the number of records read so far. */
   readonly inProgress: Readonly<Record<string, number>>
@@ -22,7 +23,7 @@ export const noTrace: TraceState = {
   topicsRead: 0,
   recordsRead: 0,
   found: [],
-  problems: [],
+  gaps: [],
   isFull: false,
   inProgress: {},
 }
@@ -42,7 +43,7 @@ export function withItem(state: TraceState, item: TraceItem): TraceState {
         inProgress,
         topicsRead: state.topicsRead + 1,
         recordsRead: state.recordsRead + item.records,
-        problems: item.problem === null ? state.problems : [...state.problems, `${item.topic}: ${item.problem}`],
+        gaps: [...state.gaps, ...item.coverage.gaps.map(gap => ({ ...gap, message: `in ${item.topic}, ${gap.message}` }))],
       }
     }
     case 'full':

@@ -35,6 +35,7 @@ export class FakeCluster {
     listTopicNames: async () => [...this.topics.keys()],
     openTopic: (name, isolation) => ({
       read: async (partition, offset) => readLog(this.log(name, partition), offset, isolation),
+      coverage: () => ({ gaps: [] }),
     }),
     readLogEnds: async partitions =>
       partitions.map(it => ({ ...it, offset: this.log(it.topic, it.partition).length, error: 'NONE' })),

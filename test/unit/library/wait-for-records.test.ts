@@ -4,7 +4,6 @@ import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { ParsedOf } from '../../../src-main/contract/contract.ts'
 import type { TopicRecord } from '../../../src-main/contract/views/test-cluster.ts'
 import { waitForRecords } from '../../../src-main/library/test-cluster/wait-for-records.ts'
-import type { PartitionSource } from '../../../src-main/records/reading/partition-source.ts'
 import { createFinding, type Entry, FakeCluster, readTimeout } from './fake-cluster.ts'
 
 type Request = ParsedOf<'testCluster.waitForRecords'>
@@ -16,7 +15,8 @@ const listPositions = (records: readonly TopicRecord[]): string[] => records.map
 
 function interceptReads(cluster: FakeCluster, before: (partition: number, offset: number) => unknown): void {
   const { openTopic } = cluster.reader
-  cluster.reader.openTopic = (...topic): PartitionSource => ({
+  cluster.reader.openTopic = (...topic) => ({
+    ...openTopic(...topic),
     async read(partition, offset, limits) {
       await before(partition, offset)
       return await openTopic(...topic).read(partition, offset, limits)
@@ -167,6 +167,7 @@ it('rejects more than 100,000 records', async () => {
   const cluster = new FakeCluster({ orders: [['record']] })
   const source = cluster.reader.openTopic('orders', 'read-committed')
   cluster.reader.openTopic = () => ({
+    ...source,
     async read(...request) {
       const read = await source.read(...request)
       return { ...read, records: read.records.flatMap(record => Array.from({ length: 100_001 }, () => record)) }

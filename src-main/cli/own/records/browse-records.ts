@@ -13,6 +13,8 @@ import { hexOf } from '../../../base/hex.ts'
 import type { Decoding } from '../../../formats/decoders/decoding.ts'
 import { withoutControls } from '../../../contract/text/shell-text.ts'
 import { formatPart } from '../../../records/search/record-filter.ts'
+import { type Coverage, listGaps } from '../../../contract/coverage.ts'
+import { keyAndValue } from '../../../records/reading/missing-schemas.ts'
 
 export interface BrowseRequest extends SelectionSource {
   readonly selection: Omit<RecordSelection, 'isolation'>
@@ -25,6 +27,7 @@ export interface FilterOutcome {
   readonly firstProblem: string | undefined
   /** Notes about records that may be missing from the result, or that are unexpectedly in it. */
   readonly notes: readonly string[]
+  readonly coverage: Coverage
 }
 
 /**
@@ -37,7 +40,7 @@ export async function browseRecords(
 ): Promise<FilterOutcome> {
   const selection = { ...request.selection, isolation: 'read-uncommitted' } as const
   const { topic, start, newest = null, filter = null } = selection
-  const search = createSearch(selection, request)
+  const search = createSearch(selection, request, keyAndValue)
   assertExists(request)
   // The newest records are kept while they are searched for, instead of being fetched a second time.
   const resolved = await resolveSelection({ ...selection, newest: null }, request)
@@ -66,8 +69,9 @@ export async function browseRecords(
   }
   const failure = search.failure()
   if (failure !== null) throw new CommandFailure(failure)
-  const notes = [...resolved.notes, ...(hasEarlier ? [earlierNote] : []), ...search.notes()]
-  return { failed: search.undecodable, firstProblem: search.firstProblem ?? undefined, notes }
+  const coverage = resolved.coverage(search.gaps())
+  const notes = [...listGaps(coverage), ...(hasEarlier ? [earlierNote] : [])]
+  return { failed: search.filter.undecodable, firstProblem: search.filter.firstProblem ?? undefined, notes, coverage }
 }
 
 const earlierNote = 'some later records have times before the start; with an end time, they are left out'

@@ -4,6 +4,7 @@ import { commandDecoders, describeHint, schemaOptions } from './command-decoding
 import { command } from '../../shell/command.ts'
 import { OutputBuffer } from '../../shell/output-buffer.ts'
 import { parseSelection, parseTopic, selectDecoding, selectionOptions } from './selection-options.ts'
+import { UncommittedRecords } from '../../../records/reading/uncommitted-records.ts'
 
 const newestDefault = 20
 
@@ -30,17 +31,18 @@ export const browse = command({
     const failures = decodeFailures()
     const client = await context.connect({ topics: [topic] })
     const output = new OutputBuffer(io)
-    let uncommitted = 0
+    const uncommitted = new UncommittedRecords()
     const request = { client, selection, decoding, signal: io.signal }
-    const { notes } = await browseRecords(request, async records => {
+    const { notes, coverage } = await browseRecords(request, async records => {
       for (const one of records) output.addText(`${formatRecord(one, decoding, given.json, failures.add)}\n`)
-      uncommitted += records.filter(({ record }) => record.transaction !== null).length
+      for (const { partition, record } of records) uncommitted.add(partition, record)
       await output.flush()
       return true
     })
     for (const hint of decoding.hints()) io.printError(`Note: ${describeHint(hint, 'flag')}`)
     for (const note of [...notes, ...failures.notes()]) io.printError(`Note: ${note}`)
-    if (uncommitted > 0 && !given.json)
-      io.printError(`Note: aborted or open transactions wrote ${uncommitted} of these records; --json marks them`)
+    // Standard output has one record per line and nothing else.
+    if (given.json && coverage.gaps.length > 0) io.printError(JSON.stringify({ coverage }))
+    if (!given.json) for (const note of uncommitted.notes()) io.printError(`Note: ${note}; --json marks them`)
   },
 })

@@ -223,14 +223,14 @@ function progressPrinter({ io }: Context) {
 
 /** Returns the exit code, which is 1 if records expired or were damaged. */
 async function printResult({ given, io }: Context, last: CopyProgress, { topic, to }: CopyRequest): Promise<number> {
-  const { records, leftOut, expired, tookMs, masking } = last
+  const { records, leftOut, expired, tookMs, masking, coverage } = last
   const lines = [
     `Copied ${plural(records, 'record')} from ${topic} to ${to.topic} in ${formatDuration(tookMs)}.`,
     ...(masking === undefined ? [] : formatMasking(masking)),
     ...describeMissingRecords(last),
   ]
   await io.write(
-    `${given.json ? JSON.stringify({ records, leftOut, expired, masking }) : lines.map(withoutControls).join('\n')}\n`,
+    `${given.json ? JSON.stringify({ records, leftOut, expired, masking, coverage }) : lines.map(withoutControls).join('\n')}\n`,
   )
   return expired > 0 || leftOut.some(it => it.reason === damagedReason) ? 1 : 0
 }

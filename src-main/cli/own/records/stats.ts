@@ -1,6 +1,6 @@
 import { formatCount } from '../../../contract/text/numbers.ts'
 import {
-  describeCoverage,
+  describeRecordsRead,
   formatFieldValue,
   formatShare,
   listCounts,
@@ -18,6 +18,7 @@ import { namedRegistry } from '../../connection/command-registry.ts'
 import { commandDecoders, describeHint, schemaOptions } from './command-decoding.ts'
 import { readStats, usesRunningApp } from './read-stats.ts'
 import { parseSelection, parseTopic, selectDecoding, selectionOptions } from './selection-options.ts'
+import { listGaps, toSentence } from '../../../contract/coverage.ts'
 
 const options = {
   field: text('FIELD', 'value.city, value.lines[*].sku, key, headers.NAME, partition or size'),
@@ -69,9 +70,10 @@ function formatStats(result: FieldStats): string[] {
   const rows = top.map((one, index) =>
     formatRow(counts[index] ?? '', formatShare(one.count, values), formatFieldValue(one, types)),
   )
-  const notes = listNotes(result)
+  const gaps = listGaps(result.coverage).map(toSentence)
+  const notes = [...gaps, ...listNotes(result)]
   return [
-    `${result.field}: ${describeCoverage(result)}${result.state === 'incomplete' ? ' (incomplete)' : ''}`,
+    `${result.field}: ${describeRecordsRead(result)}${gaps.length > 0 ? ' (incomplete)' : ''}`,
     '',
     ...figures.map(
       figure => `${figure.name.padEnd(nameWidth)}  ${figure.text}${figure.isEstimate === true ? ' (estimate)' : ''}`,

@@ -1,29 +1,57 @@
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
-import { Banner, MissingBanner, StaleBanner } from '../../../widgets/states.tsx'
+import { Banner, StaleBanner } from '../../../widgets/states.tsx'
 import { formatTime } from '../../../widgets/time.ts'
-import { failureText } from '../scan/scan-state.ts'
+import { startScan } from '../scan/scan-runs.ts'
+import { coverageOf, failureText } from '../scan/scan-state.ts'
+import type { ScanResult } from '../scan/use-search.ts'
 import type { Messages } from '../use-messages.ts'
 import { texts } from '../texts.ts'
 import type { OpenSession } from '../reading/use-session.ts'
+import { CoverageNotice } from '../../../common/records/coverage-notice.tsx'
+import { createGap, type Gap, toCoverage } from '../../../../src-main/contract/coverage.ts'
+import { isTruncated } from './use-matching-rows.ts'
 
 const isoTime = /\d{4}-\d{2}-\d{2}T[\d:.]+Z/g
 
 /** Messages about the rows below, such as that there are none at the requested time, or that loading more failed. */
 export function NoteLine({ messages }: { readonly messages: Messages }) {
-  const { session, scan, live, reading } = messages
+  const { session, scan, live, reading, context } = messages
+  const { connection } = context
   const zone = useTimeZone()
-  const problem = scan === null ? (live?.buffer.problem ?? null) : failureText(scan.state)
-  if (!messages.isReading) return problem !== null && <Banner tone="bad">{problem}</Banner>
-  const note = session.session?.note ?? null
+  if (scan !== null) return <ScanNotes scan={scan} />
+  if (live !== null)
+    return (
+      <>
+        {live.buffer.problem !== null && <Banner tone="bad">{live.buffer.problem}</Banner>}
+        <CoverageNotice connection={connection} coverage={toCoverage(live.buffer.coverage.gaps, listPreviewGaps(messages))} />
+      </>
+    )
+  // If the session has such a gap, its note says the same.
+  const isNoteRepeated = session.coverage.gaps.some(({ reason }) => reason === 'unreachable' || reason === 'limit')
+  const note = isNoteRepeated ? null : (session.session?.note ?? null)
   const hasRows = session.window.rows.length > 0
   return (
     <>
-      <MissingBanner missing={session.missing} onRetry={() => reading.change({})} />
+      <CoverageNotice connection={connection} coverage={session.coverage} onRetry={() => reading.change({})} />
       {session.failure !== null && hasRows && (
         <StaleBanner asOfMs={session.asOfMs} failure={session.failure} onRetry={session.retry} />
       )}
       {note !== null && hasRows && <Banner tone="info">{zonedNote(note, zone)}</Banner>}
       {session.partitionsToCome > 0 && <Banner tone="info">{partitionsToComeText(session)}</Banner>}
+    </>
+  )
+}
+
+/** Text that has not been submitted filters the rows on screen, which hold only the start of long values. */
+const listPreviewGaps = ({ typedFilter, loaded }: Messages): Gap[] =>
+  typedFilter !== null && loaded.some(isTruncated) ? [createGap('limit', { detail: texts.live.previewsOnly })] : []
+
+function ScanNotes({ scan: { state, request } }: { readonly scan: ScanResult }) {
+  const failure = failureText(state)
+  return (
+    <>
+      {failure !== null && <Banner tone="bad">{failure}</Banner>}
+      <CoverageNotice connection={request.connection} coverage={coverageOf(state)} onRetry={() => startScan(request)} />
     </>
   )
 }

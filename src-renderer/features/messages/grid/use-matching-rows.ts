@@ -13,7 +13,7 @@ const debounceMs = 300
 /** Rows that are far apart, such as matches of a search, would take too long to read again. */
 const offsetsMax = 50_000
 
-const isTruncated = ({ key, value, headers, headerCount }: RecordRow): boolean =>
+export const isTruncated = ({ key, value, headers, headerCount }: RecordRow): boolean =>
   headerCount > headers.length || [key, value, ...headers.map(header => header.value)].some(part => part?.truncated === true)
 
 /** Returns each partition's offset range from the first to the last truncated row. Empty if they span too many offsets. */

@@ -4,32 +4,31 @@ import { Banner, EmptyState } from '../../../widgets/states.tsx'
 import type { Removal } from './keys-sentence.ts'
 import { texts } from './texts.ts'
 import { openPage } from '../../../navigation/tabs.ts'
+import { CoverageNotice } from '../../../common/records/coverage-notice.tsx'
 
 export interface KeyNotesProps {
+  readonly connection: string
   readonly progress: KeysProgress
   /** Set if an earlier state is shown or compared, and values of that time may be missing. */
   readonly removal: Removal | null
   readonly find: string
   /** Reads only keys that contain the text of the filter. */
   readonly onReadFound: () => void
+  readonly onRetry: () => void
 }
 
 /** Why the list may be incomplete, and what to do about it. */
-export function KeyNotes({ progress, removal, find, onReadFound }: KeyNotesProps) {
-  const { leftOut, keys, undecodable, firstProblem, damaged, unreadable } = progress
+export function KeyNotes({ connection, progress, removal, find, onReadFound, onRetry }: KeyNotesProps) {
+  const remedy = find === '' ? texts.notes.typeFirst : <Button onClick={onReadFound}>{texts.notes.onlyFound(find)}</Button>
   return (
     <>
-      {leftOut > 0 && (
-        <Banner
-          tone="warn"
-          actions={find === '' ? undefined : <Button onClick={onReadFound}>{texts.notes.onlyFound(find)}</Button>}
-        >
-          {texts.notes.full(keys, leftOut)} {find === '' && texts.notes.typeFirst}
-        </Banner>
-      )}
-      {unreadable !== null && <Banner tone="warn">{unreadable}</Banner>}
-      {damaged !== undefined && <Banner tone="bad">{texts.notes.damaged(damaged.batches, damaged.first)}</Banner>}
-      {undecodable > 0 && <Banner tone="warn">{texts.notes.undecodable(undecodable, firstProblem ?? '')}</Banner>}
+      <CoverageNotice
+        connection={connection}
+        coverage={progress.coverage}
+        result={progress}
+        onRetry={onRetry}
+        actions={progress.leftOut > 0 && remedy}
+      />
       {removal !== null && <Banner tone="info">{texts.notes.removed[removal]}</Banner>}
     </>
   )

@@ -72,7 +72,9 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
           counts={progress?.isDone === true && list?.isStale === false ? list.counts : undefined}
           removal={removal}
           note={progress && <Progress progress={progress} isNow={moments.at === undefined} isSorting={list?.isStale !== false} />}
-          limit={filter !== null || find !== '' ? 'partial' : (progress?.leftOut ?? 0) > 0 ? 'incomplete' : undefined}
+          limit={
+            filter !== null || find !== '' ? 'partial' : (progress?.coverage.gaps.length ?? 0) > 0 ? 'incomplete' : undefined
+          }
         />
       )}
       <KeysFilters
@@ -98,6 +100,8 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
       </KeysFilters>
       {progress !== null && (
         <KeyNotes
+          connection={connection}
+          onRetry={reading.readAgain}
           progress={progress}
           find={find}
           removal={removal}

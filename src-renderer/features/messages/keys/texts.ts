@@ -124,13 +124,8 @@ export const texts = {
   },
 
   notes: {
-    full: (keys: number, records: number) =>
-      `This topic has more than ${formatCount(keys)} keys. Only the first ${formatCount(keys)} are listed and counted; ${plural(records, 'record')} with other keys are omitted.`,
     onlyFound: (text: string) => `Read only keys with “${text}”`,
     typeFirst: 'Type part of a key into the filter above to read only matching keys.',
-    undecodable: (records: number, problem: string) => `The filter failed on ${plural(records, 'record')}: ${problem}`,
-    damaged: (batches: number, first: string) =>
-      `${plural(batches, 'damaged batch', 'damaged batches')} could not be read, so newer values may be missing. The first: ${first}`,
     removed: {
       compaction:
         'Compaction has removed older values of keys that were written again. At earlier times, these keys may be missing or show an older value.',

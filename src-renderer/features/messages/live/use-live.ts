@@ -3,6 +3,10 @@ import { useStream } from '../../../bridge/use-stream.ts'
 import type { ReadContext } from '../reading/read-context.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { ItemOf } from '../../../../src-main/contract/contract.ts'
+import { type Coverage, fullCoverage, isFailedRead } from '../../../../src-main/contract/coverage.ts'
+import type { SettledRecord } from '../../../../src-main/contract/views/search.ts'
+import { rowKey } from '../reading/row-window.ts'
+import type { ScanFilter } from '../scan/filter-draft.ts'
 
 export interface Live {
   readonly buffer: LiveBuffer
@@ -12,8 +16,14 @@ export interface Live {
   readonly setPaused: (isPaused: boolean) => void
 }
 
+interface LiveOptions {
+  readonly fields: readonly string[]
+  readonly batchFacts: boolean
+  readonly filter: ScanFilter | null
+}
+
 /** Tails the topic, rendering at most once per frame. A null `context` stops it. */
-export function useLive(context: ReadContext | null, fields: readonly string[], batchFacts: boolean): Live {
+export function useLive(context: ReadContext | null, options: LiveOptions): Live {
   const [buffer, setBuffer] = useState(emptyLive)
   const [paused, setPaused] = useState<LiveBuffer | null>(null)
   const pending = useRef({ next: emptyLive, frame: 0 })
@@ -35,8 +45,7 @@ export function useLive(context: ReadContext | null, fields: readonly string[], 
           connection: context.connection,
           topic: context.topic,
           isolation: context.isolation,
-          fields,
-          batchFacts,
+          ...options,
           keyDecoder: context.keyDecoder,
           valueDecoder: context.valueDecoder,
           partitions: context.partitions === null ? null : [...context.partitions],
@@ -73,6 +82,7 @@ interface LiveBuffer {
   readonly lastSeen: number
   readonly lastShown: number
   readonly heldBytes: number
+  readonly coverage: Coverage
   readonly problem: string | null
   readonly isReady: boolean
 }
@@ -85,8 +95,18 @@ export const emptyLive: LiveBuffer = {
   lastSeen: 0,
   lastShown: 0,
   heldBytes: 0,
+  coverage: fullCoverage,
   problem: null,
   isReady: false,
+}
+
+function settleRows(rows: readonly RecordRow[], settled: readonly SettledRecord[]): readonly RecordRow[] {
+  if (settled.length === 0) return rows
+  const outcomes = new Map(settled.map(it => [rowKey(it), it.transaction]))
+  return rows.map(row => {
+    const transaction = row.transaction === 'open' ? outcomes.get(rowKey(row)) : undefined
+    return transaction === undefined ? row : { ...row, transaction }
+  })
 }
 
 export function withTailItem(buffer: LiveBuffer, item: TailItem): LiveBuffer {
@@ -96,7 +116,7 @@ export function withTailItem(buffer: LiveBuffer, item: TailItem): LiveBuffer {
     case 'failure':
       return { ...buffer, problem: item.message }
     case 'rows': {
-      const all = [...buffer.rows, ...item.rows]
+      const all = [...settleRows(buffer.rows, item.settled), ...item.rows]
       const excess = Math.max(0, all.length - liveRowsMax)
       return {
         rows: excess === 0 ? all : all.slice(excess),
@@ -106,7 +126,8 @@ export function withTailItem(buffer: LiveBuffer, item: TailItem): LiveBuffer {
         lastSeen: item.seen,
         lastShown: item.rows.length,
         heldBytes: item.heldBytes,
-        problem: null,
+        coverage: item.coverage,
+        problem: item.seen === 0 && item.coverage.gaps.some(isFailedRead) ? buffer.problem : null,
         isReady: true,
       }
     }

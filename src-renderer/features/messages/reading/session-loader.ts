@@ -4,6 +4,7 @@ import type { Cut, RecordPage, RecordSession } from '../../../../src-main/contra
 import { failureOf } from '../../../bridge/bridge.ts'
 import type { ReadContext } from './read-context.ts'
 import { resumedSession, type ReadingPosition, emptyWindow, withPage, type RowWindow } from './row-window.ts'
+import { type Coverage, fullCoverage, type Gap, isFailedRead, toCoverage } from '../../../../src-main/contract/coverage.ts'
 
 /** If the first page has fewer rows than this, earlier ones are loaded too. */
 const shortPageRows = 200
@@ -15,8 +16,7 @@ export interface LoaderState {
   readonly window: RowWindow
   readonly isLoading: boolean
   readonly failure: Failure | null
-  /** Explains which partitions could not be read for the last page in either direction. */
-  readonly missing: readonly string[]
+  readonly coverage: Coverage
   /** The number of partitions without any row so far, in the direction in which reading started. */
   readonly partitionsToCome: number
   /** The time that the last page took. */
@@ -62,8 +62,7 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
   let isReading = false
   let lastPollAt = performance.now()
   let lastDirection: 'forward' | 'backward' | null = null
-  // Tracked per direction, because a successful poll for new records says nothing about older ones that could not be read.
-  const missingBy: Record<'forward' | 'backward', readonly string[]> = { forward: [], backward: [] }
+  const addCoverage = createSessionCoverage()
 
   function set(change: Partial<LoaderState>): void {
     if (abort.signal.aborted) return
@@ -74,9 +73,8 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
   async function read(direction: 'forward' | 'backward', startedAt = performance.now()): Promise<void> {
     lastDirection = direction
     const page = await pages.page(direction === 'forward' ? state.window.end : state.window.start, direction)
-    missingBy[direction] = page.missing
-    const missing = [...new Set([...missingBy.backward, ...missingBy.forward])]
-    set({ ...withRead(state, page, direction), missing, tookMs: performance.now() - startedAt, asOfMs: Date.now() })
+    const coverage = addCoverage(page.coverage, direction)
+    set({ ...withRead(state, page, direction), coverage, tookMs: performance.now() - startedAt, asOfMs: Date.now() })
   }
 
   async function openAndRead(): Promise<void> {
@@ -134,6 +132,22 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
   }
 }
 
+/** Each page reports these for its own rows, and all other gaps for the whole session. */
+const isAboutRows = ({ reason }: Gap): boolean => reason === 'schema' || reason === 'damaged'
+
+/** Returns a function that adds the coverage of a page to that of the earlier pages. */
+function createSessionCoverage(): (page: Coverage, direction: 'forward' | 'backward') => Coverage {
+  // Tracked per direction, because a successful poll for new records says nothing about older ones that could not be read.
+  const failedReads: Record<'forward' | 'backward', readonly Gap[]> = { forward: [], backward: [] }
+  let rowGaps: readonly Gap[] = []
+  return ({ gaps }, direction) => {
+    failedReads[direction] = gaps.filter(isFailedRead)
+    rowGaps = toCoverage(rowGaps, gaps.filter(isAboutRows)).gaps
+    const others = gaps.filter(gap => !isFailedRead(gap) && !isAboutRows(gap))
+    return toCoverage(failedReads.backward, failedReads.forward, others, rowGaps)
+  }
+}
+
 function withRead(state: LoaderState, page: RecordPage, direction: 'forward' | 'backward'): Partial<LoaderState> {
   const { session } = state
   const partitions = (session?.partitions ?? []).map(({ partition }) => partition)
@@ -158,7 +172,7 @@ export const closedState: LoaderState = {
   window: emptyWindow([]),
   isLoading: true,
   failure: null,
-  missing: [],
+  coverage: fullCoverage,
   partitionsToCome: 0,
   tookMs: 0,
   recordsAtMost: 0,

@@ -37,7 +37,7 @@ function interrupted({ request, state }: ScanRun): SavedScan {
       lostRows: state.lostRows + state.rows.length - rows.length,
       ...(isRunning ? { phase: { kind: 'ended', reason: 'reloaded', message: null } } : {}),
       before: totals(state),
-      now: { ...totals(state), offsetsDone: 0, scanned: 0, undecodable: 0, damagedBatches: 0, bytes: 0, tookMs: 0 },
+      now: { ...totals(state), offsetsDone: 0, scanned: 0, bytes: 0, tookMs: 0 },
     },
   }
 }
@@ -47,7 +47,10 @@ export function scansFromText(text: string | null): Map<string, ScanRun> {
   try {
     const parsed = JSON.parse(text ?? '[]') as [string, SavedScan][]
     const isScan = ([key, run]: [unknown, SavedScan]) =>
-      typeof key === 'string' && Array.isArray(run.state.rows) && typeof run.request.topic === 'string'
+      typeof key === 'string' &&
+      Array.isArray(run.state.rows) &&
+      Array.isArray(run.state.gaps.now) &&
+      typeof run.request.topic === 'string'
     return new Map(parsed.every(isScan) ? parsed : [])
   } catch {
     return new Map()

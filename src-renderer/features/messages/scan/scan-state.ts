@@ -3,6 +3,7 @@ import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { OffsetRange, ScanEnd, ScanItem, ScanProgress } from '../../../../src-main/contract/views/search.ts'
 import { groupedBy } from '../../../common/grouped-by.ts'
 import { texts } from './texts.ts'
+import { type Coverage, findLastingGaps, type Gap, isFailedRead, toCoverage } from '../../../../src-main/contract/coverage.ts'
 
 const words = texts.scanState
 
@@ -13,8 +14,6 @@ export interface ScanCounts {
   readonly offsetsDone: number
   readonly scanned: number
   readonly matched: number
-  readonly undecodable: number
-  readonly damagedBatches?: number
   readonly bytes: number
   readonly tookMs: number
 }
@@ -40,12 +39,11 @@ export interface ScanState {
   readonly before: ScanCounts
   /** The counts of the current run. */
   readonly now: ScanCounts
-  readonly firstProblem: string | null
-  /** Describes the first damaged batch. */
-  readonly firstDamage?: string | undefined
+  /** What earlier runs have missed for good, and what the current one has missed. */
+  readonly gaps: { readonly before: readonly Gap[]; readonly now: readonly Gap[] }
 }
 
-const noCounts: ScanCounts = { offsetsDone: 0, scanned: 0, matched: 0, undecodable: 0, bytes: 0, tookMs: 0 }
+const noCounts: ScanCounts = { offsetsDone: 0, scanned: 0, matched: 0, bytes: 0, tookMs: 0 }
 
 export const startedScan: ScanState = {
   phase: { kind: 'running' },
@@ -56,7 +54,7 @@ export const startedScan: ScanState = {
   remaining: null,
   before: noCounts,
   now: noCounts,
-  firstProblem: null,
+  gaps: { before: [], now: [] },
 }
 
 export type ScanEvent =
@@ -83,6 +81,7 @@ export function scanReducer(state: ScanState, event: ScanEvent): ScanState {
         rows: withoutRowsIn(state.rows, state.remaining),
         before: totals(state),
         now: noCounts,
+        gaps: { before: state.remaining === null ? [] : findLastingGaps(coverageOf(state), state.remaining), now: [] },
       }
   }
 }
@@ -115,11 +114,12 @@ function withProgress(state: ScanState, progress: Omit<ScanProgress, 'kind'>): S
     whole: isFirst ? progress.partitions : state.whole,
     offsetsTotal: isFirst ? progress.offsetsTotal : state.offsetsTotal,
     remaining: progress.remaining,
-    now: { ...progress, damagedBatches: progress.damaged?.batches ?? 0 },
-    firstProblem: state.firstProblem ?? progress.firstProblem,
-    firstDamage: state.firstDamage ?? progress.damaged?.first,
+    now: progress,
+    gaps: { ...state.gaps, now: progress.coverage.gaps },
   }
 }
+
+export const coverageOf = ({ gaps }: ScanState): Coverage => toCoverage(gaps.before, gaps.now)
 
 /** The number of matches. Damaged batches are in the list too, because they could contain some. */
 export const countMatches = ({ rows }: Pick<ScanState, 'rows'>): number =>
@@ -130,8 +130,6 @@ export function totals({ before, now, rows }: ScanState): ScanCounts {
     offsetsDone: before.offsetsDone + now.offsetsDone,
     scanned: before.scanned + now.scanned,
     matched: rows.length,
-    undecodable: before.undecodable + now.undecodable,
-    damagedBatches: (before.damagedBatches ?? 0) + (now.damagedBatches ?? 0),
     bytes: before.bytes + now.bytes,
     tookMs: before.tookMs + now.tookMs,
   }
@@ -155,12 +153,14 @@ export function canContinueScan(state: ScanState): boolean {
   return state.remaining === null || state.remaining.length > 0
 }
 
-/** Why an error ended the scan, or null if none did. */
-export function failureText({ phase }: ScanState): string | null {
+/** Why an error ended the scan, or null if none did or if the coverage explains it. */
+export function failureText({ phase, gaps }: ScanState): string | null {
   if (phase.kind === 'failed') return words.failed([phase.failure.message, phase.failure.hint].filter(Boolean).join(' '))
   if (phase.kind === 'running') return null
   if (phase.reason === 'filter-failed') return words.failed(phase.message ?? words.filterFailed)
-  return phase.reason === 'cluster-failed' ? words.failed(phase.message ?? words.clusterFailed) : null
+  return phase.reason === 'cluster-failed' && !gaps.now.some(isFailedRead)
+    ? words.failed(phase.message ?? words.clusterFailed)
+    : null
 }
 
 /** Describes why the scan ended and how much is left. The remainder is counted in offsets, some of which may have no record. */

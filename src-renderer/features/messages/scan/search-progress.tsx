@@ -28,7 +28,6 @@ const words = texts.scanState
 /** Shows a search's progress and what remains, with buttons to continue it. */
 export function SearchProgress({ scan, onWholeTopic }: { readonly scan: ScanResult; readonly onWholeTopic: () => void }) {
   const { state, request } = scan
-  const { undecodable, damagedBatches = 0 } = totals(state)
   const isAtLimit = state.phase.kind === 'ended' && state.phase.reason === 'hits-reached'
   const text = progressText(state)
   return (
@@ -44,16 +43,6 @@ export function SearchProgress({ scan, onWholeTopic }: { readonly scan: ScanResu
           {text}
         </button>
       </SearchDetails>
-      {undecodable > 0 && (
-        <span className="warn cut" title={`${words.notDecoded(undecodable)}: ${state.firstProblem ?? ''}`}>
-          {words.notDecoded(undecodable)}
-        </span>
-      )}
-      {damagedBatches > 0 && (
-        <span className="bad cut" title={`${words.damaged(damagedBatches)}: ${state.firstDamage ?? ''}`}>
-          {words.damaged(damagedBatches)}
-        </span>
-      )}
       {!isWholeTopic(request) && <Button onClick={onWholeTopic}>{words.wholeTopic}</Button>}
     </div>
   )
@@ -80,8 +69,6 @@ function Figures({ request, state }: ScanRun) {
     <>
       <p>{words.range(rangeText(request, useTimeZone()))}</p>
       {state.remaining !== null && <p className="muted">{figures.filter(Boolean).join(' · ')}</p>}
-      {state.firstProblem !== null && <p className="warn">{state.firstProblem}</p>}
-      {state.firstDamage !== undefined && <p className="bad">{state.firstDamage}</p>}
     </>
   )
 }

@@ -96,8 +96,6 @@ export const texts = {
     failed: (reason: string) => `The search stopped early: ${reason}`,
     filterFailed: 'the filter failed',
     clusterFailed: 'the cluster stopped responding',
-    notDecoded: (records: number) => `${formatCount(records)} not decoded`,
-    damaged: (batches: number) => plural(batches, 'damaged batch', 'damaged batches'),
     older: 'Search older records',
     newer: 'Search newer records',
     resume: 'Resume',

@@ -9,8 +9,9 @@ import { combineFilters, type FieldFilter } from './field-filters.ts'
 import { withRecentFilter } from './saved-filters.ts'
 import { useSavedFilters } from './saved-menu.tsx'
 import { cancelScan, clearScan, scanKey, startScan, useScanRuns, type ScanRequest, type ScanRun } from './scan-runs.ts'
-import { failureText, startedScan } from './scan-state.ts'
+import { coverageOf, failureText, startedScan } from './scan-state.ts'
 import { canSearch, activeSearch, searchFor, type Search } from './search.ts'
+import { isFailedRead } from '../../../../src-main/contract/coverage.ts'
 
 /** The hits so far. The list shows them instead of the topic's messages. */
 export interface ScanResult extends ScanRun {
@@ -36,6 +37,8 @@ export interface Searching {
   readonly submittedFilter: ScanFilter | null
   readonly fieldFilters: readonly FieldFilter[]
   readonly setFieldFilters: (filters: readonly FieldFilter[]) => void
+  /** The submitted search and the field filters together. */
+  readonly filter: ScanFilter | null
   readonly scan: ScanResult | null
 }
 
@@ -44,7 +47,7 @@ export interface SearchInput {
   readonly context: ReadContext
   /** The payload columns, which the hits need too. */
   readonly fields: readonly string[]
-  /** In the live view, records are filtered but the topic is not searched. */
+  /** In the live view, the filter applies to new records instead of starting a scan. */
   readonly isLive: boolean
   readonly onLeaveLive: () => void
 }
@@ -66,7 +69,7 @@ export const useSearchOptions = () => useRemembered('scan.options', defaultOptio
 export function useSearch({ opening, context, fields, isLive, onLeaveLive }: SearchInput): Searching {
   const key = scanKey(context.connection, context.topic)
   const [search, setSearch] = useState(opening.search)
-  const [chosenFilters, setChosenFilters] = useState(opening.fieldFilters ?? noFilters)
+  const [fieldFilters, setFieldFilters] = useState(opening.fieldFilters ?? noFilters)
   const [saved, keep] = useSavedFilters()
   const [{ hitsMax }] = useSearchOptions()
   const zone = useTimeZone()
@@ -75,27 +78,23 @@ export function useSearch({ opening, context, fields, isLive, onLeaveLive }: Sea
     clearScan(key)
     setSearch(searchFor(draft))
     keep(withRecentFilter(saved, key, draft))
-    if (isLive) onLeaveLive()
   }
   const requested = useRequested(state => (state.key === key ? state.draft : null))
   useEffect(() => {
     if (requested === null) return
     useRequested.setState({ draft: null })
     submit(requested)
+    if (isLive) onLeaveLive()
   })
-  const searched = isLive ? null : activeSearch(search)
+  const searched = activeSearch(search)
   const submittedFilter = useMemo(() => searched && draftToFilter(searched, zone), [searched, zone])
-  const fieldFilters = isLive ? noFilters : chosenFilters
-  const setFieldFilters = (filters: readonly FieldFilter[]) => {
-    setChosenFilters(filters)
-    if (isLive && filters.length > 0) onLeaveLive()
-  }
-  const request = useMemo(() => {
-    const filter = combineFilters([submittedFilter, ...fieldFilters])
-    return filter === null ? null : { ...context, filter, hitsMax, fields }
-  }, [submittedFilter, fieldFilters, context, hitsMax, fields])
+  const filter = useMemo(() => combineFilters([submittedFilter, ...fieldFilters]), [submittedFilter, fieldFilters])
+  const request = useMemo(
+    () => (filter === null || isLive ? null : { ...context, filter, hitsMax, fields }),
+    [filter, isLive, context, hitsMax, fields],
+  )
   const scan = useScan(key, request, search.submitted !== null)
-  return { search, setSearch, submit, submittedFilter, fieldFilters, setFieldFilters, scan }
+  return { search, setSearch, submit, submittedFilter, fieldFilters, setFieldFilters, filter, scan }
 }
 
 /**
@@ -118,7 +117,7 @@ function useScan(key: string, request: ScanRequest | null, keepsHits: boolean): 
   return useMemo(() => {
     if (request === null) return null
     const isRunning = state.phase.kind === 'running'
-    const hasFailed = failureText(state) !== null
+    const hasFailed = failureText(state) !== null || coverageOf(state).gaps.some(isFailedRead)
     const isNewestFirst = request.start.kind === 'newest'
     return { key, id, request, state, rows: state.rows, isRunning, hasFailed, highlight, isNewestFirst }
   }, [key, id, request, state, highlight])

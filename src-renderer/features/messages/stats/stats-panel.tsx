@@ -1,7 +1,7 @@
 import { Copy, RotateCw, X } from 'lucide-react'
 import type { Ref } from 'react'
 import {
-  describeCoverage,
+  describeRecordsRead,
   formatFieldValue,
   listCounts,
   listNotes,
@@ -28,6 +28,8 @@ import { TopValues } from './top-values.tsx'
 import type { StatsRun } from './use-stats.ts'
 import { texts } from './texts.ts'
 import styles from './stats.module.css'
+import { isFailedRead } from '../../../../src-main/contract/coverage.ts'
+import { CoverageNotice } from '../../../common/records/coverage-notice.tsx'
 
 interface StatsPanelProps {
   readonly messages: Messages
@@ -76,7 +78,7 @@ function Content({ messages, target, run: { stats, failure, isStopped, restart }
     if (failure !== undefined) return <FailureState failure={failure} onRetry={restart} />
     return isStopped ? <EmptyState title={texts.stoppedEarly} /> : <Skeleton lines={8} />
   }
-  const problem = failure?.message ?? stats.problem
+  const problem = failure?.message ?? (stats.coverage.gaps.some(isFailedRead) ? null : stats.problem)
   // The first and last bar may reach beyond the range, whose other records they don't count.
   const narrowRange = (fromMs: number, untilMs: number) =>
     reading.choose({
@@ -88,6 +90,7 @@ function Content({ messages, target, run: { stats, failure, isStopped, restart }
   return (
     <>
       {problem !== null && <Banner tone="bad">{texts.incomplete(problem)}</Banner>}
+      <CoverageNotice connection={context.connection} coverage={stats.coverage} result={stats} onRetry={restart} />
       {isStopped && <Banner tone="warn">{texts.stopped}</Banner>}
       <div className={styles.content} role="tabpanel" aria-label={statsViews[target.view]} tabIndex={0}>
         <div className={styles.overview}>
@@ -120,12 +123,12 @@ function Numbers({ stats }: { readonly stats: FieldStats }) {
 function Foot({ messages, run }: StatsPanelProps) {
   const { stats, isRunning, filter } = run
   const scope = texts.scope(rangeText(messages.context, useTimeZone()), filter && filterText(filter))
-  const coverage = stats && describeCoverage(stats)
+  const read = stats && describeRecordsRead(stats)
   return (
     <div className={styles.foot}>
       {isRunning && <ProgressBar name={texts.progress} share={stats?.progress ?? null} className={styles.progress} />}
-      <span className="cut grow" title={[coverage, scope].filter(Boolean).join('\n')}>
-        {coverage ?? (isRunning && texts.starting)}
+      <span className="cut grow" title={[read, scope].filter(Boolean).join('\n')}>
+        {read ?? (isRunning && texts.starting)}
       </span>
       {isRunning && <Button onClick={run.stop}>{texts.stop}</Button>}
       {!isRunning && (

@@ -157,8 +157,6 @@ export const texts = {
     scanned: (count: number) => `${formatCount(count)} scanned`,
     ofAbout: (count: number) => `of about ${formatCount(count)}`,
     note: (note: string) => `Note: ${note}.`,
-    leftOut: (batches: number, records: number, first: string) =>
-      `Skipped ${plural(batches, 'damaged batch', 'damaged batches')} with up to ${plural(records, 'record')}. The first: ${first}.`,
     writtenTo: 'Written to',
     readFrom: 'Read from',
     copyPath: 'Copy path',

@@ -1,5 +1,4 @@
 import { Copy } from 'lucide-react'
-import type { DamageSummary } from '../../../../src-main/contract/views/search.ts'
 import { IconButton, Button } from '../../../widgets/button.tsx'
 import { copyText } from '../../../widgets/clipboard.ts'
 import { formatBytes, formatDuration } from '../../../../src-main/contract/text/numbers.ts'
@@ -9,6 +8,8 @@ import { canContinue, fractionOf, describeOmissions, rateText, type TransferRun,
 import { texts } from './texts.ts'
 import styles from './transfer.module.css'
 import { DownloadButton } from '../../../common/files/download-button.tsx'
+import { fullCoverage, listGaps, toSentence } from '../../../../src-main/contract/coverage.ts'
+import { CoverageNotice } from '../../../common/records/coverage-notice.tsx'
 
 const words = texts.transferState
 
@@ -22,13 +23,16 @@ export function TransferState({ run }: { readonly run: TransferRun }) {
       </>
     )
   const fraction = run.phase === 'done' ? 1 : fractionOf(run.progress)
+  const coverage = run.progress?.coverage ?? fullCoverage
+  const gaps = listGaps(coverage).map(toSentence)
+  const otherNotes = run.progress?.notes?.filter(note => !gaps.includes(toSentence(note)))
   return (
     <div className={styles.state}>
       <ProgressBar name={words.names[run.request.kind]} share={fraction} className={styles.track} />
       <div role="status">{statusText(run)}</div>
       <Figures run={run} />
-      {run.progress?.damaged !== undefined && <LeftOut damaged={run.progress.damaged} />}
-      {run.progress?.notes?.map(note => (
+      <CoverageNotice connection={run.request.connection} coverage={coverage} />
+      {otherNotes?.map(note => (
         <p key={note} className={styles.note}>
           {run.request.kind === 'copy' ? note : words.note(note)}
         </p>
@@ -72,12 +76,6 @@ function Figures({ run: { progress, phase, request } }: { readonly run: Transfer
   ]
   return <span className={styles.figures}>{figures.filter(Boolean).join(' · ')}</span>
 }
-
-const LeftOut = ({ damaged }: { readonly damaged: DamageSummary }) => (
-  <span className="bad" role="alert">
-    {words.leftOut(damaged.batches, damaged.offsets, damaged.first)}
-  </span>
-)
 
 function FinalPath({ run, path }: { readonly run: TransferRun; readonly path: string }) {
   return (

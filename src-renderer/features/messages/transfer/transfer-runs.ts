@@ -10,6 +10,7 @@ import { formatBytes, formatRate } from '../../../../src-main/contract/text/numb
 import { toast } from '../../../widgets/toasts.ts'
 import { texts } from './texts.ts'
 import { onLocalReplaced } from '../../../common/cluster/local-cluster.ts'
+import { fullCoverage, listGaps, toSentence } from '../../../../src-main/contract/coverage.ts'
 
 const words = texts.transferState
 
@@ -117,9 +118,10 @@ function showSuccess(request: TransferRequest, last: Progress | null): void {
     return void toast({
       level: 'info',
       title: words.copied(last?.records ?? 0, request.to.topic),
-      detail: describeOmissions(last).join(' '),
+      detail: [...listGaps(last?.coverage ?? fullCoverage).map(toSentence), ...describeOmissions(last)].join(' '),
     })
-  const detail = last === null ? '' : `${formatBytes(last.bytes)} · ${last.path}`
+  const gaps = listGaps(last?.coverage ?? fullCoverage).map(toSentence)
+  const detail = last === null ? '' : [...gaps, `${formatBytes(last.bytes)} · ${last.path}`].join(' ')
   const title = (request.kind === 'export' ? words.exported : words.imported)(last?.records ?? 0, request.topic)
   toast({ level: 'info', title, detail })
 }

@@ -91,7 +91,7 @@ describe('offsets that were deleted after the session was opened', () => {
 
   it('may be after the end of a truncated log', async () => {
     const result = await kafkaSource(client, 't', 'read-committed').read(0, 9, limits)
-    expect(result).toEqual({ records: [], nextOffset: 9, startOffset: 0, endOffset: 5, bytes: 0 })
+    expect(result).toEqual({ records: [], nextOffset: 9, highWatermark: 5, startOffset: 0, endOffset: 5, bytes: 0 })
   })
 })
 

@@ -21,6 +21,7 @@ const progress = (from: number, at: number, matched: number): ScanProgress => ({
   firstProblem: `at ${from}`,
   bytes: 10,
   tookMs: 5,
+  coverage: { gaps: [] },
 })
 
 describe('a scan that is resumed by another worker', () => {
@@ -37,6 +38,7 @@ describe('a scan that is resumed by another worker', () => {
     expect(scan.take(hits(12))).toBeUndefined()
     expect(scan.take(hits(12, 15))).toEqual(hits(15))
     expect(scan.take(progress(10, 20, 2))).toEqual({
+      coverage: { gaps: [] },
       kind: 'progress',
       partitions: [{ partition: 0, fromOffset: 0, toOffset: 100, nextOffset: 20 }],
       remaining: range(20),
@@ -77,6 +79,8 @@ describe('a live tail that is resumed by another worker', () => {
   const rows = (next: number, seenTotal: number): TailItem => ({
     kind: 'rows',
     rows: [],
+    settled: [],
+    coverage: { gaps: [] },
     seen: 1,
     seenTotal,
     next: [next],

@@ -4,7 +4,8 @@ import { batchLastOffset, readBatchHeader } from '../../../../broker-core/kafka/
 import { encodeBatch, type RecordToWrite } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import { newDecoding, type Decoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { needleSearch } from '../../../../src-main/records/search/needle-search.ts'
-import { recordFilter, type RecordFilter, requiredText } from '../../../../src-main/records/search/record-filter.ts'
+import { CountingFilter } from '../../../../src-main/records/search/counting-filter.ts'
+import { requiredText } from '../../../../src-main/records/search/record-filter.ts'
 import { RecordSearch } from '../../../../src-main/records/search/record-search.ts'
 import { env } from '../../kafka/wire/loopback.ts'
 
@@ -82,7 +83,7 @@ const decodings = [undefined, { get: () => avro, load: () => Promise.resolve() }
   newDecoding({ topic: 't', key: 'auto', value: 'auto', schemas }),
 )
 
-async function searched(records: readonly Partial<RecordToWrite>[], filter: RecordFilter, decoding: Decoding) {
+async function searched(records: readonly Partial<RecordToWrite>[], filter: CountingFilter, decoding: Decoding) {
   const bytes = encodeBatch({ records: records.map(it => ({ timestampMs: 1, key: null, value: null, ...it })) }, env)
   const batch = { header: readBatchHeader(bytes), lastOffset: batchLastOffset(bytes, 0), bytes, outcome: 'none' } as const
   const range = { start: { kind: 'oldest' }, untilMs: null, isolation: 'read-committed' } as const
@@ -147,9 +148,9 @@ describe('excluding records by their bytes', () => {
         fc.constantFrom(...decodings),
         async (records, given, decoding) => {
           const asPattern = { kind: 'regex', pattern: given.text, in: given.in, caseSensitive: given.caseSensitive } as const
-          const fast = recordFilter(records.length % 3 === 0 ? asPattern : given, decoding)
-          expect(await searched(records, fast, decoding)).toEqual(
-            await searched(records, { ...fast, needle: undefined }, decoding),
+          const create = () => new CountingFilter(records.length % 3 === 0 ? asPattern : given, decoding, [])
+          expect(await searched(records, create(), decoding)).toEqual(
+            await searched(records, Object.assign(create(), { needle: undefined }), decoding),
           )
         },
       ),
@@ -168,14 +169,17 @@ describe('excluding records by their bytes', () => {
   ])('keeps %s', async (_name, text, written) => {
     const schemas = { get: () => ({ ...avro, schema: '"int"' }), load: () => Promise.resolve() }
     const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto', schemas })
-    const filter = recordFilter({ kind: 'text', text, in: 'value', caseSensitive: true }, decoding)
+    const filter = new CountingFilter({ kind: 'text', text, in: 'value', caseSensitive: true }, decoding, [])
     expect((await searched([written], filter, decoding)).offsets).toEqual([0])
   })
 
   it.each(decodings)('passes only the record with the text to the filter, with or without a registry', async decoding => {
     const values = [String.raw`{"id":"A-1004","city":"M\u00fcnchen \"Ost\""}`, '{"note":"a rare Needle"}', 'other text']
     const records = values.map(value => ({ value: utf8(value), headers: [{ key: 'h', value: utf8('text') }] }))
-    const { needle } = recordFilter({ kind: 'text', text: 'needle', in: 'any', caseSensitive: false }, decoding)
-    expect(await searched(records, { needle, matches: () => true }, decoding)).toEqual({ offsets: [1], scanned: 3 })
+    const filter = new CountingFilter({ kind: 'text', text: 'needle', in: 'any', caseSensitive: false }, decoding, [])
+    expect(await searched(records, Object.assign(filter, { matches: () => true }), decoding)).toEqual({
+      offsets: [1],
+      scanned: 3,
+    })
   })
 })

@@ -113,7 +113,8 @@ describe('resolveSelection', () => {
   it('selects all of a long partition whose records precede the end of the time range', async () => {
     const source = await serve([[10]])
     for (const log of source.logs) log.endOffset = 500_000
-    expect(await resolveSelection({ ...all, untilMs: 20 }, source)).toMatchObject({ ranges: [{ toOffset: 500_000 }], notes: [] })
+    const { ranges, coverage } = await resolveSelection({ ...all, untilMs: 20 }, source)
+    expect({ ranges, ...coverage() }).toMatchObject({ ranges: [{ toOffset: 500_000 }], gaps: [] })
   })
 
   it.each([
@@ -152,7 +153,7 @@ describe('resolveStart', () => {
   ])('starts %j on %j at %j, %s', async (fields, timestamps, anchor, firstDirection, note) => {
     const { client, signal } = await serve(timestamps)
     const start = await resolveStart(client, { ...all, partitions: [0, 1], signal, ...fields })
-    expect(start).toMatchObject({ anchor, firstDirection, note, isCut: false })
+    expect(start).toMatchObject({ anchor, firstDirection, note, cutNote: null })
   })
 })
 

@@ -2,8 +2,10 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vit
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { RequestOf } from '../../../../broker-core/kafka/protocol/api.ts'
 import type { fetch } from '../../../../broker-core/kafka/protocol/messages/01-fetch.ts'
-import { contract } from '../../../../src-main/contract/contract.ts'
-import { followTopic, newTailState } from '../../../../src-main/records/search/tail.ts'
+import { TopicReader } from '../../../../src-main/records/reading/topic-reader.ts'
+import { createSearch } from '../../../../src-main/records/search/record-selection.ts'
+import { newTailState } from '../../../../src-main/records/search/tail-state.ts'
+import { followTopic } from '../../../../src-main/records/search/tail.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../client/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 import { soon } from '../../client/soon.ts'
@@ -21,8 +23,10 @@ afterEach(() => client.close())
 function following(anchor: readonly number[]) {
   const state = newTailState([0, 1], anchor, 1_000)
   const stop = new AbortController()
-  const order = contract['records.tail'].input.parse({ connection: 'c', topic: 't' })
-  const done = followTopic({ client, request: order, filter: undefined, state, signal: stop.signal })
+  const topic = { topic: 't', isolation: 'read-committed' } as const
+  const reader = new TopicReader(client, topic)
+  const search = createSearch({ ...topic, partitions: null, start: { kind: 'oldest' }, untilMs: null }, { client }, [])
+  const done = followTopic({ reader, search, state, unstarted: new Set(), newPartitions: true, signal: stop.signal })
   const seen: string[] = []
   onTestFinished(async () => {
     stop.abort()

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
-import { newTailState } from '../../../../src-main/records/search/tail.ts'
+import { newTailState } from '../../../../src-main/records/search/tail-state.ts'
 
 const record = (offset: number, value: Uint8Array): LogRecord => ({
   offset,

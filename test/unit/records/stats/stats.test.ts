@@ -32,7 +32,7 @@ const recordOf = (value: string | null, more: Partial<LogRecord> = {}): LogRecor
 function summarize(field: string, records: readonly LogRecord[]) {
   const summary = new FieldSummary(createFieldReader(field, decoding))
   for (const record of records) summary.add(3, record)
-  return summary.summarize(1_000, true)
+  return { ...summary.summarize(1_000, true), gaps: summary.gaps().map(gap => gap.message) }
 }
 
 const summarizeTokens = (...tokens: string[]) =>
@@ -109,8 +109,8 @@ describe('the statistics of a field', () => {
 
   it('count undecodable records apart from missing values', () => {
     const records = ['{"n":1}', '{"n":', 'text', '{}', null].map(value => recordOf(value))
-    const notes = [expect.stringMatching(/^2 records could not be decoded, first in partition 3, offset 0/)]
-    expect(summarize('value.n', records)).toMatchObject({ values: 1, undecodable: 2, missing: 2, notes })
+    const gaps = [expect.stringMatching(/^2 records could not be decoded, first in partition 3, offset 0/)]
+    expect(summarize('value.n', records)).toMatchObject({ values: 1, undecodable: 2, missing: 2, gaps })
   })
 
   it.each([

@@ -101,7 +101,16 @@ describe('the live buffer', () => {
     let live = withTailItem(emptyLive, { kind: 'ready', partitions: [0], from: [0] })
     for (let page = 0; page < 12; page += 1) {
       const rows = Array.from({ length: 1_000 }, (_, index) => row(0, page * 1_000 + index))
-      live = withTailItem(live, { kind: 'rows', rows, seen: 40_000, seenTotal: (page + 1) * 40_000, next: [0], heldBytes: 9 })
+      live = withTailItem(live, {
+        kind: 'rows',
+        rows,
+        seen: 40_000,
+        seenTotal: (page + 1) * 40_000,
+        next: [0],
+        heldBytes: 9,
+        settled: [],
+        coverage: { gaps: [] },
+      })
     }
     expect(live).toMatchObject({ firstIndex: 2_000, seenTotal: 480_000, sentTotal: 12_000, lastShown: 1_000, lastSeen: 40_000 })
     expect(live.rows).toHaveLength(liveRowsMax)

@@ -33,6 +33,7 @@ function pageFrom(from: Cut, direction: 'forward' | 'backward', count: number): 
     atEnd: (direction === 'forward' ? reached : from).every((offset, index) => offset === ends[index]),
     endOffsets: ends,
     missing: [],
+    coverage: { gaps: [] },
     scannedRecords: rows.length,
     tookMs: 1,
   }

@@ -29,6 +29,7 @@ function topicOf(length: number) {
       atEnd: end === length,
       endOffsets: cutAt(length),
       missing: [],
+      coverage: { gaps: [] },
       scannedRecords: 0,
       tookMs: 0,
     }

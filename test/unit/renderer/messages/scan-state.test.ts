@@ -3,6 +3,7 @@ import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { OffsetRange, ScanProgress } from '../../../../src-main/contract/views/search.ts'
 import {
   canContinueScan,
+  coverageOf,
   partitionRanges,
   progressOf,
   rateOf,
@@ -12,6 +13,7 @@ import {
   totals,
 } from '../../../../src-renderer/features/messages/scan/scan-state.ts'
 import type { ScanEvent, ScanState } from '../../../../src-renderer/features/messages/scan/scan-state.ts'
+import { createGap, listGaps } from '../../../../src-main/contract/coverage.ts'
 
 const row = (partition: number, offset: number): RecordRow => ({
   partition,
@@ -46,6 +48,7 @@ const progress = (remaining: readonly OffsetRange[], more: Partial<ScanProgress>
   firstProblem: null,
   bytes: 0,
   tookMs: 100,
+  coverage: { gaps: [] },
   ...more,
 })
 const reportProgress = (...args: Parameters<typeof progress>): ScanEvent => ({ kind: 'item', item: progress(...args) })
@@ -138,13 +141,19 @@ describe('a stopped scan', () => {
     expect(canContinueScan(after({ kind: 'item', item }))).toBe(false)
   })
 
-  it('keeps the first problem of all runs', () => {
+  it('keeps the gaps that resuming cannot close, and adds up their records', () => {
+    const failed = (detail: string) => createGap('filter-failed', { records: 2, detail })
+    const down = createGap('unreachable', { partitions: [0, 5], detail: 'it has no leader now' })
+    const stopped = createGap('limit', { partitions: [0], detail: 'the search stopped early' })
     const state = after(
-      reportProgress([range(0, 60, 110)], { firstProblem: 'a' }),
+      reportProgress([range(0, 60, 110)], { coverage: { gaps: [failed('a'), down, stopped] } }),
       { kind: 'resumed' },
-      reportProgress([], { firstProblem: 'b' }),
+      reportProgress([], { coverage: { gaps: [failed('b')] } }),
     )
-    expect(state.firstProblem).toBe('a')
+    expect(listGaps(coverageOf(state))).toEqual([
+      'the filter failed on 4 records: a',
+      'partition 5 could not be read: it has no leader now',
+    ])
   })
 })
 

@@ -5,6 +5,7 @@ import type { RecordPage } from '../../../../src-main/contract/views/records.ts'
 import { sessionLoader } from '../../../../src-renderer/features/messages/reading/session-loader.ts'
 import type { ReadContext } from '../../../../src-renderer/features/messages/reading/read-context.ts'
 import { row } from './row-fixtures.ts'
+import { createGap, listGaps } from '../../../../src-main/contract/coverage.ts'
 
 const context: ReadContext = {
   connection: 'local',
@@ -57,7 +58,8 @@ function main(end: number) {
         atStart: start === 0,
         atEnd: to === state.end,
         endOffsets: [state.end],
-        missing: state.missingNext.splice(0),
+        missing: [],
+        coverage: { gaps: state.missingNext.splice(0).map(detail => createGap('unreachable', { partitions: [0], detail })) },
         scannedRecords: rows.length,
         tookMs: 1,
       }
@@ -165,10 +167,10 @@ it('keeps reporting unreadable earlier records after later ones were read', asyn
   const { state, bridge } = main(2_000)
   const loader = loaderOn(bridge)
   await loader.open()
-  state.missingNext = ['partition 0: not allowed']
+  state.missingNext = ['not allowed']
   await loader.more('backward')
   await loader.more('forward')
-  expect(loader.state().missing).toEqual(['partition 0: not allowed'])
+  expect(listGaps(loader.state().coverage)).toEqual(['partition 0 could not be read: not allowed'])
   await loader.more('backward')
-  expect(loader.state().missing).toEqual([])
+  expect(listGaps(loader.state().coverage)).toEqual([])
 })

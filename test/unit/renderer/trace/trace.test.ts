@@ -5,6 +5,7 @@ import { traceStarts } from '../../../../src-renderer/features/messages/row-menu
 import { traceInput, noTrace, recordsSeen, withItem } from '../../../../src-renderer/features/trace/trace-state.ts'
 import { slowestStep, traceSteps } from '../../../../src-renderer/features/trace/trace-steps.ts'
 import { routeFromHash, routeToHash } from '../../../../src-renderer/navigation/route.ts'
+import { createGap } from '../../../../src-main/contract/coverage.ts'
 
 const preview = (text: string): Preview => ({ text, truncated: false, decoder: 'text', reason: '', sizeBytes: text.length })
 const row = (timestampMs: number, some: Partial<RecordRow> = {}): RecordRow => ({
@@ -62,11 +63,15 @@ it('counts the records of topics that are still being read', () => {
     { kind: 'started', topics: 2 },
     { kind: 'reading', topic: 'a', records: 10 },
     { kind: 'reading', topic: 'b', records: 5 },
-    { kind: 'read', topic: 'a', records: 12, problem: 'broker 2 is away' },
+    { kind: 'read', topic: 'a', records: 12, problem: null, coverage: { gaps: [createGap('throttled', { partitions: [1] })] } },
   ]
   const state = items.reduce(withItem, noTrace)
   expect(recordsSeen(state)).toBe(17)
-  expect(state).toMatchObject({ topics: 2, topicsRead: 1, problems: ['a: broker 2 is away'] })
+  expect(state).toMatchObject({
+    topics: 2,
+    topicsRead: 1,
+    gaps: [{ message: expect.stringMatching(/^in a, partition 1 could/) }],
+  })
 })
 
 it('offers the trace id of a record first, then its other headers, then its key', () => {

@@ -1,0 +1,40 @@
+import { createGap, type Gap } from '../../contract/coverage.ts'
+import type { Decoding } from '../../formats/decoders/decoding.ts'
+import type { LogRecord } from '../../formats/log-record.ts'
+
+export type PayloadPart = 'key' | 'value'
+
+export const keyAndValue: readonly PayloadPart[] = ['key', 'value']
+
+/** Loads the schemas of records, and counts the records that have to be decoded without theirs. */
+export class MissingSchemas {
+  readonly #decoding: Pick<Decoding, 'prepare' | 'findSchemaProblem'>
+  #isAnyMissing = false
+  #records = 0
+  #firstProblem: string | undefined
+
+  constructor(decoding: Pick<Decoding, 'prepare' | 'findSchemaProblem'>) {
+    this.#decoding = decoding
+  }
+
+  async load(records: readonly LogRecord[]): Promise<void> {
+    if (!(await this.#decoding.prepare(records.filter(({ damage }) => damage === undefined)))) this.#isAnyMissing = true
+  }
+
+  /** Counts a loaded record if one of these parts lacks its schema, and returns the reason. */
+  check(record: LogRecord, parts: readonly PayloadPart[]): string | undefined {
+    if (!this.#isAnyMissing || record.damage !== undefined) return undefined
+    for (const part of parts) {
+      const problem = this.#decoding.findSchemaProblem(part, record)
+      if (problem === undefined) continue
+      this.#records += 1
+      this.#firstProblem ??= problem
+      return problem
+    }
+    return undefined
+  }
+
+  gaps(): Gap[] {
+    return this.#firstProblem === undefined ? [] : [createGap('schema', { records: this.#records, detail: this.#firstProblem })]
+  }
+}

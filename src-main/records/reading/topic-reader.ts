@@ -1,0 +1,153 @@
+import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { KnownTopic } from '../../../broker-core/client/reading/read-partition.ts'
+import { type RangeReading, readRanges } from '../../../broker-core/client/reading/read-ranges.ts'
+import {
+  type OnTailError,
+  type Receive,
+  type TailOptions,
+  tailPartitions,
+} from '../../../broker-core/client/reading/topic-tail.ts'
+import { zeroUuid } from '../../../broker-core/kafka/base/bytes/uuid.ts'
+import { type Coverage, createGap, type Gap, toCoverage } from '../../contract/coverage.ts'
+import { kafkaSource } from './kafka-source.ts'
+import { PartitionGaps, toReadGap } from './partition-gaps.ts'
+import { type Isolation, type PartitionSource, type ReadLimits, toIsolationLevel } from './partition-source.ts'
+import { resolvePartitions, resolveStart, type StartOffsets, type StartRequest } from './start-offsets.ts'
+
+export interface ReaderOptions {
+  readonly topic: string
+  readonly isolation: Isolation
+  /** The topic that the caller's offsets belong to, if they were resolved earlier. */
+  readonly topicId?: string | undefined
+}
+
+type Start = Omit<StartRequest, 'topic' | 'isolation' | 'partitions'> & { readonly partitions: readonly number[] | null }
+
+type Following = Pick<TailOptions, 'connectionName' | 'signal' | 'newPartitions'> & {
+  readonly positions: readonly { readonly partition: number; readonly offset: number; readonly startsAtEnd: boolean }[]
+}
+
+/**
+ * Reads one topic for one result, and keeps track of what it could not read. Features fetch records only through this class, which
+ * `test/tidy` checks, so none of them can lose records without noticing.
+ */
+export class TopicReader implements PartitionSource {
+  /** The id of the topic, so that reads notice if it is recreated. */
+  readonly known: KnownTopic
+  readonly #client: KafkaClient
+  readonly #topic: string
+  readonly #isolation: Isolation
+  readonly #gaps: PartitionGaps
+  readonly #source: PartitionSource
+  /** Later fetches don't close these gaps, because the offsets to fetch are unknown. */
+  readonly #failedLookups = new Map<number, Gap>()
+  readonly #timeLimits: Gap[] = []
+  /** Where each log started when this reader first saw it. Nobody misses the records before that. */
+  readonly #logStarts = new Map<number, number>()
+
+  constructor(client: KafkaClient, { topic, isolation, topicId }: ReaderOptions) {
+    this.known = { id: topicId }
+    this.#client = client
+    this.#topic = topic
+    this.#isolation = isolation
+    this.#gaps = new PartitionGaps(() => client.env.clock.monotonicMs())
+    this.#source = kafkaSource(client, topic, isolation)
+  }
+
+  /** Combines what could not be read so far with the caller's own gaps, such as records that it could not decode. */
+  coverage(...more: (readonly Gap[])[]): Coverage {
+    return toCoverage([...this.#failedLookups.values()], this.#gaps.list(), this.#timeLimits, ...more)
+  }
+
+  /** Finds the offsets at which reading starts and ends. Throws if that fails for every partition. */
+  async resolveStart(request: Start): Promise<StartOffsets> {
+    const { signal } = request
+    const topic = this.#topic
+    const metadata = await this.#client.topic(topic, { signal })
+    if (metadata.topicId !== zeroUuid) this.known.id ??= metadata.topicId
+    const partitions = resolvePartitions(request.partitions, metadata.partitions.length)
+    const start = await resolveStart(this.#client, { ...request, topic, partitions, isolation: this.#isolation })
+    for (const [partition, code] of start.unreadable)
+      this.#failedLookups.set(partition, toReadGap(new KafkaClientError(code), [partition]))
+    for (const { partition, startOffset } of start.partitions)
+      if (!start.unreadable.has(partition)) this.#logStarts.set(partition, startOffset)
+    for (const held of start.held) this.#gaps.noteHeld(held.partition, held)
+    for (const [partition, offset] of start.timeEnds) this.endAt(partition, offset)
+    if (start.cutNote !== null) this.#timeLimits.push(createGap('limit', { detail: start.cutNote }))
+    return start
+  }
+
+  /** Declares that the caller does not need a partition's records from this offset on. */
+  endAt(partition: number, offset: number): void {
+    this.#gaps.expectUntil(partition, offset)
+  }
+
+  /** For a caller that knows the offsets to read without the lookup. */
+  ignoreFailedLookup(partition: number): void {
+    this.#failedLookups.delete(partition)
+  }
+
+  /** Reports offsets that the caller has selected, but that are no longer in the log. */
+  noteDeleted(partition: number, from: number, to: number): void {
+    this.#gaps.noteDeleted(partition, from, to)
+  }
+
+  /** Reads ranges from all their leaders at the same time. Rejects if one of them stays unreadable. */
+  async readRanges(reading: Pick<RangeReading, 'ranges' | 'onChunk' | 'signal' | 'idleTimeoutMs'>): Promise<void> {
+    try {
+      await readRanges({
+        ...reading,
+        client: this.#client,
+        topic: this.#topic,
+        isolation: toIsolationLevel(this.#isolation),
+        known: this.known,
+        onDeleted: (partition, from, to) => this.#gaps.noteDeleted(partition, from, to),
+      })
+    } catch (error) {
+      if (error instanceof KafkaClientError && !reading.signal.aborted)
+        for (const { partition, done, to } of reading.ranges) if (done < to) this.#gaps.noteFailure(partition, error)
+      throw error
+    }
+  }
+
+  /** Fetches once from one partition. A failure is a gap until a later fetch of that partition succeeds. */
+  async read(partition: number, offset: number, limits: ReadLimits): ReturnType<PartitionSource['read']> {
+    try {
+      const result = await this.#source.read(partition, offset, limits)
+      this.#gaps.noteResponse(partition, result.endOffset, result.highWatermark ?? result.endOffset)
+      const firstStart = this.#logStarts.get(partition) ?? result.startOffset
+      this.#logStarts.set(partition, firstStart)
+      this.#gaps.noteDeleted(partition, Math.max(offset, firstStart), result.startOffset)
+      return result
+    } catch (error) {
+      if (!limits.signal.aborted) this.#gaps.noteFailure(partition, error)
+      throw error
+    }
+  }
+
+  /** Passes new records to `receive` until the signal aborts. A partition is a gap while its leader does not respond. */
+  async follow({ positions, ...options }: Following, receive: Receive, onError: OnTailError): Promise<void> {
+    const topic = this.#topic
+    const gaps = this.#gaps
+    const isCommitted = this.#isolation === 'read-committed'
+    for (const { partition } of positions) gaps.expectResponses(partition)
+    await tailPartitions(
+      this.#client,
+      {
+        ...options,
+        positions: positions.map(it => ({ ...it, topic })),
+        isolation: toIsolationLevel(this.#isolation),
+        onFetched: ({ partition, lastStableOffset, highWatermark }) =>
+          gaps.noteResponse(partition, isCommitted ? lastStableOffset : highWatermark, highWatermark),
+        onUnreadable: ({ partition }, error) => gaps.noteFailure(partition, error),
+      },
+      async batches => {
+        const { partition, skippedFrom, fromOffset } = batches
+        if (skippedFrom !== undefined) gaps.noteDeleted(partition, skippedFrom, fromOffset)
+        await receive(batches)
+      },
+      onError,
+    )
+  }
+}

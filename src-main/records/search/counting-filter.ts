@@ -1,0 +1,71 @@
+import { createGap, type Gap } from '../../contract/coverage.ts'
+import type { Decoding } from '../../formats/decoders/decoding.ts'
+import type { LogRecord } from '../../formats/log-record.ts'
+import { MissingSchemas, type PayloadPart } from '../reading/missing-schemas.ts'
+import { type Filter, listDecodedParts, type Needle, type RecordFilter, recordFilter } from './record-filter.ts'
+
+const problemCharsMax = 300
+
+/** Applies a filter, and counts the records about which it could not decide. */
+export class CountingFilter {
+  /** The number of records on which the decoder or the user's expression failed. They don't match. */
+  undecodable = 0
+  firstProblem: string | null = null
+  readonly needle: Needle | undefined
+  readonly #filter: RecordFilter | undefined
+  readonly #filterParts: readonly PayloadPart[]
+  readonly #matchParts: readonly PayloadPart[]
+  readonly #schemas: MissingSchemas
+  /** The failures that a missing schema doesn't explain. */
+  #failures = 0
+  #firstFailure: string | null = null
+
+  /**
+   * Without a filter, every record matches. `matchParts` are the parts that the caller decodes in each match. Throws BAD_INPUT for an
+   * invalid filter.
+   */
+  constructor(filter: Filter | null, decoding: Decoding, matchParts: readonly PayloadPart[]) {
+    this.#filter = filter === null ? undefined : recordFilter(filter, decoding)
+    this.needle = this.#filter?.needle
+    this.#filterParts = filter === null ? [] : listDecodedParts(filter)
+    this.#matchParts = matchParts
+    this.#schemas = new MissingSchemas(decoding)
+  }
+
+  /** Must be called for all records before `matches`. */
+  loadSchemas(records: readonly LogRecord[]): Promise<void> {
+    return this.#schemas.load(records)
+  }
+
+  matches(partition: number, record: LogRecord): boolean {
+    try {
+      const isMatch = this.#filter?.matches(partition, record) ?? true
+      this.#schemas.check(record, isMatch ? this.#matchParts : this.#filterParts)
+      return isMatch
+    } catch (error) {
+      // The filter may still work on the next record.
+      const schemaProblem = this.#schemas.check(record, this.#filterParts)
+      this.undecodable += 1
+      this.firstProblem ??= schemaProblem ?? describeProblem(error)
+      if (schemaProblem !== undefined) return false
+      this.#failures += 1
+      this.#firstFailure ??= describeProblem(error)
+      return false
+    }
+  }
+
+  gaps(): Gap[] {
+    const failed =
+      this.#failures === 0 ? [] : [createGap('filter-failed', { records: this.#failures, detail: this.#firstFailure })]
+    return [...this.#schemas.gaps(), ...failed]
+  }
+}
+
+/** Errors from the filter's context are not instances of this context's Error, so only their text is used. */
+function describeProblem(error: unknown): string {
+  try {
+    return String((error as { message?: unknown } | null)?.message ?? error).slice(0, problemCharsMax)
+  } catch {
+    return 'the filter threw an error without a message'
+  }
+}
