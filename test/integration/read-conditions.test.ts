@@ -29,12 +29,9 @@ it.for(['a restore', 'a reset'])('after %s, no view shows anything of the previo
   const fillAndRead = async (transaction: 'commit' | 'abort') => {
     const bootstrap = `127.0.0.1:${workbench.host.view.value.brokers[0]?.port}`
     const client = await connect(bootstrap)
-    const registered = await fetch(`${workbench.registryUrl}/subjects/orders-value/versions`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ schema }),
-    })
-    expect(await registered.json()).toMatchObject({ id: 1 })
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ schema }) }
+    const register = async () => await (await fetch(`${workbench.registryUrl}/subjects/orders-value/versions`, request)).json()
+    await expect.poll(register, { timeout: 30_000 }).toMatchObject({ id: 1 })
     const model = await fillTopic(client, 'orders', { transaction }, [1, 1, 1])
     return await findWrongViews({ condition: {}, client, bootstrap, topicOf: () => 'orders', model, workbench })
   }

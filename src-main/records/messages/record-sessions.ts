@@ -99,7 +99,12 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
       ])
       const partitions = start.partitions.map(it => it.partition)
       evictIfFull(sessions, caller.id)
-      const source = rangedSource(reader, start.ranges)
+      const ranges = new Map(start.ranges)
+      // Without its lookup, a partition would be read from offset 0, which is right only for the oldest records.
+      for (const partition of start.unreadable.keys())
+        if (request.start.kind === 'oldest') reader.ignoreFailedLookup(partition)
+        else ranges.set(partition, { from: 0, to: 0 })
+      const source = rangedSource(reader, ranges)
       const include = createRecordPredicate(request)
       const anchor = request.start.kind === 'time' || request.untilMs !== null ? undefined : start.anchor
       const reading = { reader, source, batches, partitions, include, decoding, columns, anchor }

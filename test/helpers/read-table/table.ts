@@ -214,10 +214,12 @@ export async function findWrongViews({ condition, client, bootstrap, topicOf, mo
 
 async function startRegistry({ registry }: Condition): Promise<string> {
   let requests = 0
-  const { url } = await mockRegistry([{ id: 1, schema, subject: 'orders-value' }], (_, response) => {
+  const { url } = await mockRegistry([{ id: 1, schema, subject: 'orders-value' }], ({ method }, response) => {
     requests += 1
     if (registry === 'down') response.writeHead(503).end()
     else if (registry === 'rate-limited' && requests === 1) response.writeHead(429, { 'retry-after': '0' }).end()
+    else if (method === 'POST')
+      response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ id: 1, version: 1, schema }))
     return response.headersSent
   })
   return url
