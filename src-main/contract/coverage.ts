@@ -56,7 +56,7 @@ function describeGap({ reason, partitions, records, detail }: GapFields): string
     case 'open-transaction':
       return `an open transaction is holding back ${atMost} in ${where}`
     case 'deleted':
-      return `${atMost} in ${where} had been deleted before they could be read`
+      return `${atMost} in ${where} could not be read, because ${records === 1 ? 'it was' : 'they were'} deleted`
     case 'damaged':
       return `up to ${plural(records ?? 0, 'damaged record')} could not be read, first in ${detail}`
     case 'schema':

@@ -9,6 +9,8 @@ import { followTopic } from '../../../../src-main/records/search/tail.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../client/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 import { soon } from '../../client/soon.ts'
+import { listGaps } from '../../../../src-main/contract/coverage.ts'
+import type { Isolation } from '../../../../src-main/records/reading/partition-source.ts'
 
 let cluster: ScriptedCluster
 let client: KafkaClient
@@ -20,27 +22,27 @@ beforeEach(async () => {
 afterEach(() => client.close())
 
 /** Follows both partitions from these offsets. `seen` has the `partition/offset` of each received record. */
-function following(anchor: readonly number[]) {
+function following(anchor: readonly number[], isolation: Isolation = 'read-committed', unstarted: readonly number[] = []) {
   const state = newTailState([0, 1], anchor, 1_000)
   const stop = new AbortController()
-  const topic = { topic: 't', isolation: 'read-committed' } as const
+  const topic = { topic: 't', isolation }
   const reader = new TopicReader(client, topic)
   const search = createSearch({ ...topic, partitions: null, start: { kind: 'oldest' }, untilMs: null }, { client }, [])
-  const done = followTopic({ reader, search, state, unstarted: new Set(), newPartitions: true, signal: stop.signal })
+  const done = followTopic({ reader, search, state, unstarted: new Set(unstarted), newPartitions: true, signal: stop.signal })
   const seen: string[] = []
   onTestFinished(async () => {
     stop.abort()
     await done
   })
   const look = () => {
-    seen.push(
-      ...state
-        .take()
-        .shown.map(({ partition, record }) => `${partition}/${record.offset}${record.damage === undefined ? '' : ' damaged'}`),
-    )
+    const { shown, settled } = state.take()
+    for (const { partition, record } of shown)
+      seen.push([`${partition}/${record.offset}`, record.damage && 'damaged', record.transaction].filter(Boolean).join(' '))
+    for (const { partition, offset, transaction } of settled)
+      seen.push(`${partition}/${offset} then ${transaction ?? 'committed'}`)
     return seen.toSorted()
   }
-  return { state, look }
+  return { state, look, gaps: () => listGaps(reader.coverage()) }
 }
 
 const offsetsAskedFor = (partition: number) =>
@@ -61,8 +63,50 @@ describe('a live tail', () => {
     const cut = logOf('a', 'b', 'c', 'd')
     cut.startOffset = 2
     ScriptedLog.serveAll(cluster, [cut, logOf()])
-    const { look } = following([1, 0])
+    const { look, gaps } = following([1, 0])
     await soon(look).toEqual(['0/2', '0/3'])
+    expect(gaps()).toEqual(['up to 1 record in partition 0 could not be read, because it was deleted'])
+  })
+
+  it('names a partition without a leader, until it responds', async () => {
+    ScriptedLog.serveAll(cluster, [logOf('a'), logOf('a')])
+    cluster.topics.set('t', { leaderId: 1, leaderEpoch: 1, others: [-1] })
+    const { look, gaps } = following([0, 0])
+    await soon(look).toEqual(['0/0'])
+    expect(gaps()).toEqual(['partition 1 could not be read: it has no leader now'])
+    cluster.topics.set('t', { leaderId: 1, leaderEpoch: 1, others: [1] })
+    await client.refresh(['t'])
+    await soon(look).toEqual(['0/0', '1/0'])
+    expect(gaps()).toEqual([])
+  })
+
+  it('does not show old records as new if the end of their partition was unknown', async () => {
+    const old = logOf('a', 'b')
+    ScriptedLog.serveAll(cluster, [old, logOf()])
+    const { look } = following([0, 0], 'read-committed', [0])
+    await soon(() => offsetsAskedFor(0)).toContain(2)
+    old.append(['new'])
+    await soon(look).toEqual(['0/2'])
+  })
+
+  it('reports how the transactions of open records end', async () => {
+    const log = logOf()
+    for (const producerId of [7, 8]) log.append(['a'], { transactional: true, producerId, producerEpoch: 0, baseSequence: 0 })
+    ScriptedLog.serveAll(cluster, [log, logOf()])
+    const { look } = following([0, 0], 'read-uncommitted')
+    await soon(look).toEqual(['0/0 open', '0/1 open'])
+    log.end(7, false)
+    log.end(8, true)
+    await soon(look).toEqual(['0/0 open', '0/0 then aborted', '0/1 open', '0/1 then committed'])
+  })
+
+  it('marks an aborted record whose marker is not in the same response', async () => {
+    const log = logOf()
+    log.append(['a'], { transactional: true, producerId: 7, producerEpoch: 0, baseSequence: 0 })
+    log.append(['x'.repeat(1_100_000)])
+    log.end(7, false)
+    ScriptedLog.serveAll(cluster, [log, logOf()])
+    await soon(following([0, 0], 'read-uncommitted').look).toEqual(['0/0 aborted', '0/1'])
   })
 
   it('continues at the end of a truncated log, without reading it again', async () => {
