@@ -156,18 +156,21 @@ const offsetBytesAtFirst = 1_024
 const batchesAtOnce = 16
 
 /** A request cannot name the end of a range, so its size limit keeps the broker from sending much more than is left of it. */
-function bytesFor({ next, to, spare }: ReadRange, sizes: Sizes): number {
+function bytesFor(range: ReadRange, sizes: Sizes): number {
+  const { next, to, spare } = range
   const { batchBytesMax } = sizes
   const offsetsLeft = Math.min(to, spare?.firstAfter(next) ?? to) - next
-  const expected = sizes.batches === 0 ? offsetsLeft * offsetBytesAtFirst : estimateBytes(offsetsLeft, sizes)
+  const expected = spare?.estimateBytesBefore(range) ?? estimateBytes(offsetsLeft, sizes)
+  // A batch that is cut off by a few bytes is received twice.
+  const margin = Math.min(expected / 10, batchBytesMax)
   const bytesMax = Math.min(answerBytesMax, Math.max(partitionBytesMax, batchesAtOnce * batchBytesMax))
-  return Math.min(bytesMax, Math.max(partitionBytesMin, expected))
+  return Math.min(bytesMax, Math.max(partitionBytesMin, Math.ceil(expected + margin)))
 }
 
-/** Counts in whole batches, with a margin, because a batch that is cut off by a few bytes is received twice. */
+/** Counts in whole batches. */
 function estimateBytes(offsetCount: number, { bytes, offsets, batches, batchBytesMax }: Sizes): number {
-  const expected = Math.ceil((offsetCount * batches) / offsets) * (bytes / batches)
-  return Math.max(batchBytesMax, Math.ceil(expected + Math.min(expected / 10, batchBytesMax)))
+  if (batches === 0) return offsetCount * offsetBytesAtFirst
+  return Math.max(batchBytesMax, Math.ceil((offsetCount * batches) / offsets) * (bytes / batches))
 }
 
 /** Reads the partitions that one broker leads, until they are finished. Returns the error that stopped it earlier, if any. */

@@ -14,6 +14,8 @@ export class SpareBatches {
   readonly #bytesMax: number
   /** In order of offsets. */
   #batches: FetchedBatch[] = []
+  /** The first offset that is still to be read. */
+  #start = -1
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax
@@ -34,6 +36,7 @@ export class SpareBatches {
 
   /** Drops the batches that have no offsets in the range. */
   narrow({ from, to }: Offsets): void {
+    this.#start = from
     this.#batches = this.#batches.filter(it => it.lastOffset >= from && it.header.baseOffset < to)
   }
 
@@ -45,6 +48,17 @@ export class SpareBatches {
       if (batch.header.baseOffset <= next && batch.lastOffset >= next) found.push(batch)
     }
     return found
+  }
+
+  /**
+   * Estimates the size of the rest of a range that ends at a spare batch, from the size of that batch's records. Undefined unless a batch
+   * is likely to start at `next`, because the broker would also send the records before it.
+   */
+  estimateBytesBefore({ from, next }: Offsets & { readonly next: number }): number | undefined {
+    const following = this.#batches.find(it => it.header.baseOffset > next)
+    if (following === undefined || (next === from && from !== this.#start)) return undefined
+    const { baseOffset, lastOffsetDelta } = following.header
+    return ((baseOffset - next) * following.bytes.length) / (lastOffsetDelta + 1)
   }
 
   /** The base offset of the first batch after the offset, or Infinity. */

@@ -40,6 +40,7 @@ const firstOffsetsOfAll = 50_000
 const roundMs = { min: 250, max: 4_000, share: 0.5 }
 
 const slicesMin = 16
+const unsplitBatchesMax = 3
 /** The memory for the batches at the borders between rounds, of all partitions together. */
 const spareBytesMax = 67_108_864
 
@@ -156,7 +157,9 @@ export class SearchRounds<T extends SearchPosition> {
   }
 
   #startReading(state: PartitionState): ReadRange {
-    const size = Math.max(this.#size, state.batchOffsets)
+    // Each border between two windows may cost a part of a batch, so a rest of a few batches is not split.
+    const rest = state.to - state.from
+    const size = Math.max(this.#size, rest <= unsplitBatchesMax * state.batchOffsets ? rest : state.batchOffsets)
     const from = this.#sign === 1 ? state.from : Math.max(state.from, state.to - size)
     const to = this.#sign === 1 ? Math.min(state.to, state.from + size) : state.to
     state.reading = { partition: state.partition, from, to, next: from, done: from, spare: state.spare }
