@@ -3,6 +3,7 @@ import { createGroupLagTracker } from '../../../src-main/sampling/group-lag.ts'
 import { createOffsetHistory } from '../../../src-main/sampling/offset-history.ts'
 import type { Probe, SampledGroup } from '../../../src-main/sampling/probe.ts'
 import { createUnreadRecords } from '../../../src-main/sampling/unread-records.ts'
+import { BudgetExhausted } from '../../../src-main/records/reading/background-reads.ts'
 
 const { signal } = new AbortController()
 const committed = [{ topic: 'purged', partition: 0, offset: 100, metadata: null }]
@@ -56,4 +57,16 @@ it('reads few records in one round, and the others in the next ones', async () =
   expect(reads).toBe(32)
   await unread.readTimes(round)
   expect(reads).toBe(50)
+})
+
+it('a record whose age is known is not fetched, and one that exceeded the budget is fetched later', async () => {
+  let reads = 0
+  const probe = { timeOfNext: () => ((reads += 1) === 1 ? Promise.reject(new BudgetExhausted()) : Promise.resolve(5)) }
+  const unread = createUnreadRecords()
+  const countReads = async (atMs: number, isAgeKnown: boolean) => {
+    await unread.readTimes({ atMs, groups, end, probe: probe as unknown as Probe, signal }, () => isAgeKnown)
+    return reads
+  }
+  expect([await countReads(0, true), await countReads(1_000, false), await countReads(2_000, false)]).toEqual([0, 1, 1])
+  expect(await countReads(61_000, false)).toBe(2)
 })

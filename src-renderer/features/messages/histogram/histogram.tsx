@@ -72,8 +72,8 @@ function Histogram(props: HistogramProps) {
       </div>
       <Bars axis={data} buckets={buckets} inView={inView} chosen={props.chosen} onChoose={props.onChoose} />
       {data.isOverBudget === true && (
-        <span className={styles.note} title={words.overBudget}>
-          {words.approximate}
+        <span className={styles.note} role="img" aria-label={words.overBudget} title={words.overBudget}>
+          ≈<span className={styles.step}> {words.approximate}</span>
         </span>
       )}
     </div>

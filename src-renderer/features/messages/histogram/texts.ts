@@ -10,8 +10,8 @@ export const texts = {
   partlySearched: (hits: number) => `${formatCount(hits)} found so far`,
   notSearched: 'not searched',
   missing: (parts: readonly string[]) => `Not counted: ${parts.join(', ')}`,
-  approximate: 'approximate',
+  approximate: 'approx.',
   overBudget:
-    'Automatic downloads from this topic have reached their limit, so records with out-of-order timestamps may be in the wrong bars',
+    'Approximate: automatic downloads from this topic have reached their limit, so records with out-of-order timestamps may be in the wrong bars',
   outdated: 'These counts are outdated: the cluster did not respond',
 }
