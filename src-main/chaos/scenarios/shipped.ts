@@ -13,6 +13,13 @@ const application = 'The application consumes orders in the group billing, and p
 const twoInSync = 'configs: { min.insync.replicas: 2 }'
 const noEarlyCommit = '{ never: committed-early, from: orders, to: payments, group: billing }'
 
+/**
+ * For scenarios in which a broker leaves the cluster. A client can finish the work that it had in flight, and only then stall on that
+ * broker: for its request timeout of 30 s, or in librdkafka's `send_offsets_to_transaction` until idle connections have been closed,
+ * sometimes more than once.
+ */
+const failoverTimeout = 'patience: 40s'
+
 const crashAfterCommit = `title: A crash right after a commit
 guarantee: at-least-once
 about: >
@@ -145,7 +152,7 @@ faults:
   - { at: 4s, broker: 2, stop: true, for: 1s }
   - { at: 7s, broker: 3, stop: true, for: 1s }
 length: 9s
-patience: 15s
+${failoverTimeout}
 expect:
   - { never: lost, topic: payments }
   - ${noEarlyCommit}
@@ -203,7 +210,7 @@ feed:
 faults:
   - { at: 1s, broker: 3, cut: all, when: before-produce, for: 10s }
 length: 12s
-patience: 10s
+${failoverTimeout}
 expect:
   - { never: lost, topic: payments }
   - { keys: orders, reach: payments, times: at-least-once }
@@ -339,7 +346,7 @@ faults:
   - { at: 1s, api: EndTxn, lose: request, for: 6s }
   - { at: 4s, broker: 1, kill: true, for: 4s }
 length: 9s
-patience: 20s
+${failoverTimeout}
 expect:
   - { never: lost, topic: payments }
   - ${noEarlyCommit}

@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest'
 import { chooseRate } from '../../../../src-main/chaos/scenarios/feed.ts'
+import { readScenario } from '../../../../src-main/chaos/scenarios/read-scenario.ts'
+import type { Scenario } from '../../../../src-main/chaos/scenarios/scenario.ts'
+import { shippedScenarios } from '../../../../src-main/chaos/scenarios/shipped.ts'
 import { applyTimeout } from '../../../../src-main/chaos/scenarios/verdicts/judge.ts'
 import { failed } from '../../../../src-main/chaos/scenarios/verdicts/verdict.ts'
 
@@ -26,4 +29,15 @@ it.each([
 
 it('a failure that no later record can change needs no wait', () => {
   expect(applyTimeout(failed('A record is duplicated.'), { waitedMs: 0, idleMs: 0, timeoutMs: 1_000 }).state).toBe('missed')
+})
+
+const failovers = [...shippedScenarios]
+  .map(([name, text]) => ({ name, ...(readScenario(text).scenario as Scenario) }))
+  .filter(({ faults }) => faults.some(({ fault }) => fault?.cut || fault?.kill || fault?.stop || fault?.pause || fault?.silent))
+
+it.each(failovers)('$name waits for a client that needs its request timeout to give up on a broker', ({ timeoutMs }) => {
+  // The default `request.timeout.ms`, and time to find the new leader or coordinator.
+  const stalledMs = 30_000 + 5_000
+  const missing = { ...failed('152 of 195 records did not reach payments.'), awaited: 152 }
+  expect(applyTimeout(missing, { waitedMs: stalledMs, idleMs: stalledMs, timeoutMs }).state).toBe('waiting')
 })
