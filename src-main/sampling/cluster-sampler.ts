@@ -40,7 +40,10 @@ export interface ClusterSampler {
   memberCount(group: string): number | null
   readonly description: RebalanceTracker['description']
   readonly describeSoon: RebalanceTracker['describeSoon']
+  /** The last known end offset, which may be outdated. */
   end(topic: string, partition: number): number | undefined
+  /** Undefined unless the last poll has read it. */
+  currentEnd(topic: string, partition: number): number | undefined
   topicRate(topic: string): number | null
   readonly topicRates: EndOffsets['topicRates']
   readonly ignoreGrowth: EndOffsets['ignoreGrowth']
@@ -89,6 +92,7 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     description: state.rebalances.description,
     describeSoon: state.rebalances.describeSoon,
     end: ends.lastKnownEnd,
+    currentEnd: (topic, partition) => (now.value.failure === null ? ends.end({ topic, partition }) : undefined),
     topicRate: topic => ends.topicRate(topic),
     topicRates: () => ends.topicRates(),
     ignoreGrowth: ends.ignoreGrowth,

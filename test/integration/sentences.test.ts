@@ -104,7 +104,7 @@ describe.concurrent('a group that reads', () => {
     done.join('a')
     await expect.poll(() => done.said(), calmly).toMatch(/^The lag is partly unknown\. .* no committed offset\.$/)
     await done.write([2])
-    await expect.poll(() => done.said(), calmly).toMatch(/^The group is keeping up\. Its lag is only 2 records\./)
+    await expect.poll(() => done.said(), calmly).toMatch(/^The lag is at least 2 records\. The lag of \S+ is unknown/)
   })
 })
 
@@ -123,14 +123,14 @@ describe.concurrent('a group that does not read', () => {
   it('has no members, and then loses its records', async ({ expect }) => {
     const left = await scene('left', [40])
     await left.commit([0])
-    await expect.poll(() => left.said(), calmly).toMatch(/^The group has no consumers\. 40 records are waiting, the oldest for /)
+    await expect.poll(() => left.said(), calmly).toMatch(/^The group has no members\. 40 records are waiting, the oldest for /)
     await expect
       .poll(() => saidOfTopic(workbench, left.name), calmly)
       .toMatch(/^All good\. 1 group has offsets here, but no members\./)
     await workbench.call('topics.empty', { connection: workbench.connection, topic: left.name })
     await expect
       .poll(() => left.said(), calmly)
-      .toBe('The group has no consumers. No record is waiting. 40 records were deleted before being committed.')
+      .toMatch(/^The group has no members\. No record is waiting\. .* 40 records were deleted before being committed\.$/)
   })
 
   it('waits for a member that has not noticed the rebalance', async ({ expect }) => {

@@ -21,6 +21,7 @@ import { readPartition } from '../../../broker-core/client/reading/read-partitio
 import { partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import { mapConcurrently } from '../../base/async.ts'
+import { isBlocking } from './blocking.ts'
 import { BudgetExhausted } from '../../records/reading/background-reads.ts'
 
 async function describeRows(
@@ -102,8 +103,10 @@ export async function findHeldPartitions(client: KafkaClient, sources: HeldSourc
   // Kafka 2.8 names the producers, but not their transactions, so all of them would seem to be hanging.
   if (named === undefined) return { held: [], leftOut: 0, unnamed: blocked }
   const transactions = [...sources.transactions, ...named]
+  const byTime = holders.map(it => it.producer).sort((a, b) => a.lastTimestampMs - b.lastTimestampMs)
+  const lastWrites = new Map(byTime.map(it => [it.producerId, it.lastTimestampMs]))
   const held = await mapConcurrently(holders, concurrency, async holder => ({
-    ...describeHolder(holder, transactions, nowMs()),
+    ...describeHolder(holder, transactions, nowMs(), lastWrites.get(holder.producer.producerId)),
     waitingGroups: await waitingGroups(client, holder.ends, sources.groups, signal),
   }))
   const explained = new Set(holders.map(it => it.ends))
@@ -167,11 +170,12 @@ const ownerOf = ({ ends, producer }: Holder, transactions: readonly TransactionR
       it.partitions.some(({ topic, partition }) => topic === ends.topic && partition === ends.partition),
   )
 
-/** Names the transaction to which a producer's open records belong, if any coordinator knows it. */
+/** Names the transaction to which a producer's open records belong, if any coordinator knows it. `activeAtMs` is its last write to any partition. */
 export function describeHolder(
   holder: Holder,
   transactions: readonly TransactionRow[],
   nowMs: number,
+  activeAtMs = holder.producer.lastTimestampMs,
 ): Omit<HeldPartition, 'waitingGroups'> {
   const { producerId, producerEpoch, lastTimestampMs } = holder.producer
   const owner = ownerOf(holder, transactions)
@@ -184,6 +188,7 @@ export function describeHolder(
     transactionalId: owner?.transactionalId ?? null,
     idOfProducer: transactions.find(it => it.producerId === producerId)?.transactionalId ?? null,
     isHanging: owner === undefined && isQuiet,
+    isBlocking: isBlocking(owner, owner === undefined ? lastTimestampMs : activeAtMs, nowMs),
   }
 }
 

@@ -3,6 +3,7 @@ import { fetchGroupDetail, summarizeGroup, changeGroupSetting, fetchGroupSetting
 import { localConnection } from '../../connections/connections.ts'
 import type { Handlers, HandlersOf } from '../../base/calls/handlers.ts'
 import { liveHistoryMs } from '../../contract/limits.ts'
+import { listFetchLags } from '../../monitoring/applications/fetch-lags.ts'
 import { judgeTrend } from '../../monitoring/diagnosis/groups/lag-trend.ts'
 import { createLagCollector } from '../../sampling/lag-series.ts'
 import { snapshotThenUpdates } from '../../base/watch.ts'
@@ -40,24 +41,7 @@ export function groupHandlers(sources: Workbench): HandlersOf<'groups'> {
       })
     },
     ...shareHandlers(sources),
-    async 'groups.lagLines'({ connection, fromMs, toMs, max }) {
-      const { sampler, lagStore } = monitors.of(connection)
-      const now = nowMs()
-      if (fromMs !== null || toMs !== null)
-        return await lagStore.lines({ fromMs: fromMs ?? 0, toMs: toMs ?? now, max, groupsMax: linesMax })
-      const lines = createLagCollector({ fromMs: now - liveHistoryMs, toMs: now, max })
-      for (const { group } of sampler.now.value.groups) {
-        const { partitions = [], samples = [] } = sampler.group(group)?.history ?? {}
-        if (partitions.length > 0) for (const sample of samples) lines.add(group, sample)
-      }
-      return lines.lines(linesMax)
-    },
-    'groups.stands': ({ connection, group, ...range }) => monitors.of(connection).lagStore.stalls(group, range),
-    async 'groups.lagHistory'({ connection, group, fromMs, toMs }) {
-      const { sampler, lagStore } = monitors.of(connection)
-      if (fromMs !== null || toMs !== null) return await lagStore.read(group, fromMs ?? 0, toMs ?? nowMs())
-      return sampler.group(group)?.history ?? { group, partitions: [], samples: [], restartsAtMs: [] }
-    },
+    ...lagHandlers(sources),
     'groups.planReset': (request, { signal }) => planReset(clusters.client(request.connection), request, { nowMs, signal }),
     async 'groups.applyReset'(request, { signal }) {
       const client = clusters.client(request.connection)
@@ -79,6 +63,37 @@ export function groupHandlers(sources: Workbench): HandlersOf<'groups'> {
       }
     },
     'groups.lag': ({ connection, group }, { signal }) => monitors.of(connection).sampler.lag(group, signal),
+  }
+}
+
+type LagCall = 'groups.lagLines' | 'groups.fetchLags' | 'groups.stands' | 'groups.lagHistory'
+
+function lagHandlers({ host, monitors, nowMs }: Workbench): Pick<Handlers, LagCall> {
+  return {
+    async 'groups.lagLines'({ connection, fromMs, toMs, max }) {
+      const { sampler, lagStore } = monitors.of(connection)
+      const now = nowMs()
+      if (fromMs !== null || toMs !== null)
+        return await lagStore.lines({ fromMs: fromMs ?? 0, toMs: toMs ?? now, max, groupsMax: linesMax })
+      const lines = createLagCollector({ fromMs: now - liveHistoryMs, toMs: now, max })
+      for (const { group } of sampler.now.value.groups) {
+        const { partitions = [], samples = [] } = sampler.group(group)?.history ?? {}
+        if (partitions.length > 0) for (const sample of samples) lines.add(group, sample)
+      }
+      return lines.lines(linesMax)
+    },
+    async 'groups.fetchLags'({ connection }) {
+      if (connection !== localConnection || host === undefined) return []
+      const { sampler } = monitors.of(connection)
+      if (sampler.now.value.asOfMs === 0) await sampler.nextRound(5_000)
+      return listFetchLags(await host.traffic.activity('recent'), sampler.now.value.groups, sampler.currentEnd)
+    },
+    'groups.stands': ({ connection, group, ...range }) => monitors.of(connection).lagStore.stalls(group, range),
+    async 'groups.lagHistory'({ connection, group, fromMs, toMs }) {
+      const { sampler, lagStore } = monitors.of(connection)
+      if (fromMs !== null || toMs !== null) return await lagStore.read(group, fromMs ?? 0, toMs ?? nowMs())
+      return sampler.group(group)?.history ?? { group, partitions: [], samples: [], restartsAtMs: [] }
+    },
   }
 }
 

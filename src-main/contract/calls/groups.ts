@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type {
+  FetchLag,
   GroupDetail,
   GroupLagLine,
   GroupList,
@@ -89,6 +90,8 @@ export const groupsCalls = {
   'groups.lagHistory': call<LagHistory>()(lagHistory, { writes: false }),
   /** The lag over time of the 50 groups with the highest lag. */
   'groups.lagLines': call<readonly GroupLagLine[]>()(lagLines, { writes: false }),
+  /** The lag of the consumers that never commit. Empty for other clusters, because only the local brokers see fetch positions. */
+  'groups.fetchLags': call<readonly FetchLag[]>()(onConnection, { writes: false }),
   /** The periods in which groups were stuck at one record. */
   'groups.stands': call<readonly Stall[]>()(stallsRequest, { writes: false }),
   'groups.planReset': call<ResetPlan>()(planReset, { writes: false }),

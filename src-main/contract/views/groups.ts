@@ -55,6 +55,14 @@ export interface GroupList {
   readonly missing: readonly string[]
 }
 
+/** The records of a topic that a consumer without committed offsets has not fetched yet. It may have processed fewer than it has fetched. */
+export interface FetchLag {
+  /** The group id if it is known, otherwise the client id. */
+  readonly name: string
+  readonly topic: string
+  readonly lag: Lag
+}
+
 export interface GroupDetail {
   readonly summary: GroupSummary
   readonly asOfMs: number

@@ -14,7 +14,7 @@ export interface TransactionRow {
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[]
 }
 
-/** A partition in which an open transaction blocks consumers with read_committed. */
+/** A partition in which consumers with read_committed wait for an open transaction. */
 export interface HeldPartition {
   readonly topic: string
   readonly partition: number
@@ -37,6 +37,8 @@ export interface HeldPartition {
    * any transaction may last.
    */
   readonly isHanging: boolean
+  /** False while the transaction is making progress, like that of a job that commits at its next checkpoint. */
+  readonly isBlocking: boolean
   /** Groups that have read everything up to the last stable offset. */
   readonly waitingGroups: readonly string[]
 }

@@ -32,7 +32,7 @@ export function buildApplicationMap({
 }: MapSources): Pick<ApplicationMap, 'applications' | 'uses'> {
   const map = new UseList(topics)
   for (const { group, topic, total, perSecond } of groupProgress)
-    Object.assign(map.use(map.group(group), 'reads', topic), { total, lag: knownRecords(total), perSecond })
+    Object.assign(map.use(map.group(group), 'reads', topic), { total, perSecond })
   if (traffic === undefined) return map.result()
   const clients = new Map([...traffic.all.clients, ...traffic.recent.clients].map(client => [client.key, client]))
   const seen = { ...traffic, clients, groupsOf: groupsOfClients(traffic, groupProgress) }
@@ -109,7 +109,7 @@ function addWrites(map: UseList, { all, recent, clients, groupsOf }: IndexedTraf
   }
 }
 
-type Use = { -readonly [Name in keyof TopicUse]: TopicUse[Name] }
+type Use = { -readonly [Name in Exclude<keyof TopicUse, 'lag'>]: TopicUse[Name] }
 type Draft = Omit<Application, 'clients'> & { readonly clients: Set<string> }
 
 /** Creates applications and topic uses on first access. */
@@ -134,21 +134,15 @@ class UseList {
 
   use({ id: application }: Draft, does: Use['does'], topic: string): Use {
     const key = `${topic} ${does} ${application}`
-    const use: Use = this.#uses.get(key) ?? {
-      application,
-      topic,
-      does,
-      perSecond: null,
-      total: null,
-      lag: null,
-      idleSinceMs: null,
-    }
+    const use = this.#uses.get(key) ?? { application, topic, does, perSecond: null, total: null, idleSinceMs: null }
     this.#uses.set(key, use)
     return use
   }
 
   result(): Pick<ApplicationMap, 'applications' | 'uses'> {
-    const uses = inOrder(this.#uses).filter(use => this.#topics.has(use.topic))
+    const uses = inOrder(this.#uses)
+      .filter(use => this.#topics.has(use.topic))
+      .map(use => ({ ...use, lag: use.total && knownRecords(use.total) }))
     const used = new Set(uses.map(use => use.application))
     const applications = inOrder(this.#applications).filter(it => used.has(it.id))
     return { applications: applications.map(it => ({ ...it, clients: [...it.clients].sort() })), uses }

@@ -93,6 +93,10 @@ export const texts = {
     totalNote: 'all groups',
     unlisted: (count: number) => `${plural(count, 'more group')} on the Groups page`,
     deleted: 'deleted',
+    byFetch: {
+      title: 'Consumers without commits: lag by fetch position',
+      hint: 'The records that have not been fetched yet. An application may have processed fewer than it has fetched.',
+    },
     dragHint: 'Drag over a peak to see what happened.',
     overview: 'Visible range',
     groups: 'Groups in the chart',

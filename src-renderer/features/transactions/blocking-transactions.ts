@@ -11,6 +11,8 @@ export interface BlockingTransaction {
    * ever end it. `unclear`: no coordinator knows it, but its producer wrote recently.
    */
   readonly kind: 'open' | 'ending' | 'hanging' | 'unclear'
+  /** False while it is making progress. */
+  readonly isBlocking: boolean
   readonly producerId: number
   readonly transactionalId: string | null
   /** The producer's transactional id, even if the coordinator does not know this transaction. */
@@ -31,19 +33,14 @@ export interface BlockingTransaction {
 
 export const offsetsTopic = '__consumer_offsets'
 
-/** Younger transactions are ignored: a busy cluster always has some, and they don't block anyone for long. */
-const blockingMinMs = 5_000
-
-/** Finds the transactions that block partitions: hanging ones first, then those with the most waiting records. */
-export function findBlockingTransactions({
+/** Lists the open transactions that hold back partitions: hanging ones first, then those with the most waiting records. */
+export function listOpenTransactions({
   held,
   transactions,
-  asOfMs,
-}: Omit<TransactionList, 'missing'>): readonly BlockingTransaction[] {
+}: Pick<TransactionList, 'held' | 'transactions'>): readonly BlockingTransaction[] {
   const byOwner = groupedBy(held, it => `${it.producerId} ${it.transactionalId ?? ''}`)
   return [...byOwner]
     .map(([key, own]) => toBlockingTransaction(key, own, transactions))
-    .filter(it => asOfMs - (it.row?.startedAtMs ?? it.lastWrittenAtMs) >= blockingMinMs)
     .sort((a, b) => Number(b.kind === 'hanging') - Number(a.kind === 'hanging') || b.waitingRecords - a.waitingRecords)
 }
 
@@ -58,6 +55,7 @@ function toBlockingTransaction(
   return {
     key,
     kind: kindOf(held, row),
+    isBlocking: held.some(it => it.isBlocking),
     producerId,
     transactionalId,
     row,

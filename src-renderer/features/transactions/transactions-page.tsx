@@ -11,7 +11,7 @@ import type { MenuEntry } from '../../widgets/menu.tsx'
 import { EmptyState, Loaded, MissingBanner } from '../../widgets/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { toast } from '../../widgets/toasts.ts'
-import { findBlockingTransactions, offsetsTopic, type BlockingTransaction } from './blocking-transactions.ts'
+import { listOpenTransactions, offsetsTopic, type BlockingTransaction } from './blocking-transactions.ts'
 import { texts } from './texts.ts'
 import { partitionNames, transactionColumns } from './transaction-columns.tsx'
 import { TransactionsView, type TransactionSelection } from './transactions-view.tsx'
@@ -41,9 +41,10 @@ export function TransactionsPage({ connection, chosen }: TransactionsPageProps) 
   const close = { connection, onClose: () => setAbort(null), onDone: () => void state.reload() }
   const asOfMs = state.data?.asOfMs ?? 0
   const columns = useMemo(() => transactionColumns(asOfMs), [asOfMs])
-  const blockers = useMemo(() => (state.data === undefined ? [] : findBlockingTransactions(state.data)), [state.data])
+  const open = useMemo(() => (state.data === undefined ? [] : listOpenTransactions(state.data)), [state.data])
+  const blockers = open.filter(it => it.isBlocking)
   const abortRow = (row: TransactionRow) =>
-    setAbort({ kind: 'known', row, blocker: blockers.find(it => it.transactionalId === row.transactionalId) })
+    setAbort({ kind: 'known', row, blocker: open.find(it => it.transactionalId === row.transactionalId) })
   const show = (transactionalId: string) => setChoice({ transactionalId, atMs: Date.now() })
   const rowMenu = (row: TransactionRow): readonly MenuEntry[] => [
     { label: words.copyId, run: () => void copyText(row.transactionalId, words.copied) },

@@ -23,7 +23,7 @@ const pages = {
   'topic/parcels/config': /cleanup\.policy.*list/s,
   'produce/parcels': 'Send record',
   groups: 'late-readers',
-  'group/late-readers': 'The group has no consumers',
+  'group/late-readers': 'The group has no members',
   access: 'The cluster does not support the DescribeAcls API',
 }
 

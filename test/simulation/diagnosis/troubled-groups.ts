@@ -207,6 +207,24 @@ export const troubled: readonly Situation[] = [
     },
   },
   {
+    name: 'a job that commits only at checkpoints runs for a while, and then blocks',
+    partitions: 1,
+    async play(stage) {
+      stage.rates = [1]
+      await stage.commit([0])
+      const job = stage.start('a', { isAlone: true, properties: { 'auto.commit.interval.ms': 60_000 } })
+      await stage.pass(3)
+      for (let checks = 0; checks < 18; checks += 1) {
+        await stage.says(/^(The group is keeping up|A client is consuming without joining|.* its offsets are advancing)/)
+        await stage.pass(5)
+      }
+      job.blocksAt = { partition: 0, offset: 0 }
+      await stage.alarm('hint group-stopped', /^workers has stopped committing, but records keep arriving/, 130)
+      job.process.die()
+      await stage.says(/^workers has no consumers/, 10)
+    },
+  },
+  {
     name: 'it reads too slowly',
     async play(stage) {
       const members = await atWork(stage)

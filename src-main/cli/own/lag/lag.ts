@@ -3,7 +3,7 @@ import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topi
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import { mapConcurrently } from '../../../base/async.ts'
 import { isDenial } from '../../../base/missing-permission.ts'
-import { runningCluster } from '../../connection/running-cluster.ts'
+import { type RunningCluster, runningCluster } from '../../connection/running-cluster.ts'
 import { row, widthOf } from '../../shell/columns.ts'
 import { command } from '../../shell/command.ts'
 import { listConsumerGroups } from '../../kafka/groups/consumer-groups.ts'
@@ -60,6 +60,7 @@ export const lag = command({
       for (const { group, topic, removed } of before.size === 0 && !given.json ? rows : [])
         if (removed !== undefined) io.printError(`${group} never consumed ${removed} records of ${topic} that have been removed`)
       for (const reason of given.json ? [] : await reasonsFor(rows, diagnoses, io.signal)) io.printError(reason)
+      for (const line of await describeFetchLags(running, given.group)) io.printError(line)
       for (const it of rows) before.set(`${it.group} ${it.topic}`, it.lag)
       if (given.watch) await pause(given.every ?? defaultIntervalMs, io.signal)
     } while (given.watch && !io.signal.aborted)
@@ -102,6 +103,14 @@ async function reasonsFor(rows: readonly TopicLag[], diagnoses: GroupDiagnoses, 
     return verdict === undefined ? [] : [`${group}: ${formatVerdict(verdict)}`]
   })
   return lines.flat()
+}
+
+/** Consumers that never commit have no rows. An app of an earlier release does not know the call. */
+async function describeFetchLags(running: RunningCluster | undefined, groups: readonly string[]): Promise<string[]> {
+  const consumers = (await running?.call('groups.fetchLags', { connection: 'local' }).catch(() => undefined)) ?? []
+  return consumers
+    .filter(it => groups.length === 0 || groups.includes(it.name))
+    .map(it => `${it.name}: By fetch position, its lag in ${it.topic} is ${formatLag(it.lag, 'sentence')}. It has not committed.`)
 }
 
 function tableOf(rows: readonly TopicLag[], before: ReadonlyMap<string, Lag>): string {

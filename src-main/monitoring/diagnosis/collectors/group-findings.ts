@@ -220,7 +220,10 @@ export class GroupFindings {
     const tracker = sampler.group(group.group)
     const partitions = new Map<string, GroupPartition>()
     const uncommitted = (topic: string, partition: number): GroupPartition => {
-      const ends = { startOffset: facts.startOffset(topic, partition) ?? 0, endOffset: sampler.end(topic, partition) ?? null }
+      const ends = {
+        startOffset: facts.startOffset(topic, partition) ?? 0,
+        endOffset: sampler.currentEnd(topic, partition) ?? null,
+      }
       return { topic, partition, ...ends, committed: null, lag: null, lagMs: null, memberId: null, metadata: null }
     }
     for (const { topic, partition, offset: committed, endOffset, lag, lagMs } of tracker?.now.partitions ?? [])

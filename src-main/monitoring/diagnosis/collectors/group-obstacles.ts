@@ -93,5 +93,5 @@ function heldByUnknown(ends: HeldPartitions['unnamed'][number], groups: ClusterS
     topic === ends.topic && partition === ends.partition && offset >= ends.lastStableOffset - 1
   const waitingGroups = groups.filter(it => it.committed.some(isBefore)).map(it => it.group)
   const producer = { producerId: -1, producerEpoch: -1, transactionalId: null, lastWrittenAtMs: nowMs, isHanging: false }
-  return { ...ends, ...producer, waitingGroups }
+  return { ...ends, ...producer, isBlocking: false, waitingGroups }
 }

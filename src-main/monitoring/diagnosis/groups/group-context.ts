@@ -2,8 +2,9 @@ import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import type { CommitActivity } from '../../../../broker-core/traffic/commits.ts'
 import { isShareGroup, memberName } from '../../../contract/text/member-name.ts'
-import type { GroupDetail, GroupMember, GroupPartition } from '../../../contract/views/groups.ts'
+import type { GroupDetail, GroupMember, GroupPartition, GroupSummary } from '../../../contract/views/groups.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
+import { isOurOwn } from '../libraries.ts'
 import { averageRates, earlierRebalances, withEarlierProgress } from './earlier-history.ts'
 import type { GroupInput, Rebalance } from './group-input.ts'
 import { GroupProgress, type PartitionProgress, type OffsetSample, type Wait } from './progress.ts'
@@ -21,9 +22,15 @@ export interface MemberActivity {
   position(at: TopicPartition): (Position & { readonly isReadCommitted: boolean }) | undefined
 }
 
+/** A connected consumer that uses a group's offsets without joining it, as Flink does. */
+interface StandaloneConsumer {
+  readonly commits: CommitActivity | undefined
+}
+
 interface Index {
   member(group: string, memberId: string): MemberActivity | undefined
   clientId(key: string): string
+  standalone(group: GroupSummary): StandaloneConsumer | undefined
 }
 
 /** Cached, because the same client activity serves thousands of groups. */
@@ -52,7 +59,25 @@ function indexOf(clientActivity: ClientActivity): Index {
       position: ({ topic, partition }) => positions.get(`${partitionName(topic, partition)} ${member.client}`),
     }
   }
-  return { member: findMember, clientId: key => clients.get(key)?.clientId ?? '' }
+  return { member: findMember, clientId: key => clients.get(key)?.clientId ?? '', standalone: indexStandalone(clientActivity) }
+}
+
+function indexStandalone({ clients, commits, consumed, members, offsets }: ClientActivity): Index['standalone'] {
+  const others = new Set([...members.map(it => it.client), ...clients.filter(isOurOwn).map(it => it.key)])
+  const connected = consumed.filter(it => !others.has(it.client) && it.positions.some(position => position.isConnected))
+  const fetching = new Set(connected.map(it => `${it.topic} ${it.client}`))
+  const commitsByGroup = groupedBy(
+    commits.filter(it => it.memberId === ''),
+    it => it.groupId,
+  )
+  const offsetsByGroup = groupedBy(offsets, it => it.groupId)
+  return ({ group, protocolType, topics }) => {
+    const isFetching = ({ client }: { readonly client: string }) => topics.some(topic => fetching.has(`${topic} ${client}`))
+    const found = commitsByGroup.get(group)?.find(isFetching)
+    // In a group that has had members, a client that only requested its offsets may be one that has left.
+    const isFound = found !== undefined || (protocolType === '' && offsetsByGroup.get(group)?.some(isFetching) === true)
+    return isFound ? { commits: found } : undefined
+  }
 }
 
 /** The inputs of a group's diagnosis, organized by partition and by member. */
@@ -64,6 +89,8 @@ export interface GroupContext extends GroupInput {
   readonly members: readonly MemberContext[]
   /** The partitions that no member owns: all of them in a share group, or in a group without members. */
   readonly unowned: Owner
+  /** Whether the brokers see a consumer that uses the group's offsets without being a member. */
+  readonly hasStandalone: boolean
   readonly waiting: number
   /** Records per second. */
   readonly consumeRate: number | null
@@ -112,6 +139,7 @@ export function buildGroupContext(given: GroupInput): GroupContext {
   const earlier = clientActivity && index ? earlierRebalances(name, clientActivity, beforeMs, index.clientId) : []
   const input = { ...given, rebalances: [...earlier, ...(given.rebalances ?? [])] }
   const partitions = detail.partitions.map(it => buildPartitionState(it, input, progress, activity.get(it.memberId ?? '')))
+  const standalone = detail.members.length === 0 ? index?.standalone(detail.summary) : undefined
   const byMember = groupedBy(partitions, it => it.memberId)
   return {
     ...input,
@@ -125,7 +153,8 @@ export function buildGroupContext(given: GroupInput): GroupContext {
       name: memberName(detail.members, member.memberId),
       activity: activity.get(member.memberId),
     })),
-    unowned: ownerOf(byMember.get(null) ?? [], undefined, input),
+    unowned: ownerOf(byMember.get(null) ?? [], standalone, input),
+    hasStandalone: standalone !== undefined,
     waiting: waitingIn(partitions),
     ...ratesOf(input, progress),
   }
@@ -193,7 +222,7 @@ function buildPartitionState(
  */
 function ownerOf(
   partitions: readonly PartitionState[],
-  activity: MemberActivity | undefined,
+  activity: Pick<MemberActivity, 'commits'> | undefined,
   { rebalances = [] }: GroupInput,
 ): Owner {
   const waits = partitions.map(it => regularWaitsMs(it.progress?.waits ?? [], rebalances))

@@ -10,9 +10,8 @@ import { asSentence, formatSeconds, nameOrCount, distinct, countWithVerb } from 
 import { groupDraft, formatWaiting } from './group-draft.ts'
 import { formatList } from '../../../contract/text/lists.ts'
 import { toPartitionLag } from '../../../contract/lag.ts'
+import { checkpointPauseMs } from '../../../admin/transactions/blocking.ts'
 
-/** Most transactions end sooner. */
-const transactionMinMs = 5_000
 const unassignedMinMs = 10_000
 /** An unconsumed record is at risk once it has reached this share of its retention time. */
 const retentionShare = 0.9
@@ -83,11 +82,10 @@ export function checkRetention(context: GroupContext): Draft[] {
   ]
 }
 
-/** Finds the partitions in which an open transaction has blocked the group for longer than transactions usually take. */
+/** Nothing is known about the transaction of an unknown producer, so it counts as blocking once the group has waited for long. */
 export function findBlockedPartitions({ partitions, nowMs, progress }: GroupContext): PartitionState[] {
   const isLong = ({ heldBy, progress: own }: PartitionState) =>
-    heldBy !== undefined &&
-    (nowMs - heldBy.lastWrittenAtMs >= transactionMinMs || nowMs - (own?.movedMs ?? progress.settledSinceMs) >= transactionMinMs)
+    heldBy?.producerId === -1 ? nowMs - (own?.movedMs ?? progress.settledSinceMs) >= checkpointPauseMs : heldBy?.isBlocking
   return partitions.filter(isLong)
 }
 
@@ -122,10 +120,24 @@ const isProducedTo = ({ nowMs }: GroupContext, partitions: readonly PartitionSta
   partitions.some(it => nowMs - (it.progress?.producedMs ?? Number.NEGATIVE_INFINITY) < producedWithinMs)
 
 /** An application that assigns partitions manually commits without joining. A single commit may just be a reset. */
-export const commitsWithoutMembers = ({ detail, nowMs, partitions, progress, unowned }: GroupContext): boolean =>
-  !isShareGroup(detail.summary) &&
-  progress.commits >= 2 &&
-  partitions.some(it => nowMs - (it.progress?.movedMs ?? 0) < overdueAfterMs({ ...unowned, isCommitIntervalKnown: true }))
+export function commitsWithoutMembers(context: GroupContext): boolean {
+  const { detail, hasStandalone, nowMs, partitions, progress, unowned } = context
+  if (hasStandalone) return !isCommitOverdue(context)
+  const limitMs = overdueAfterMs({ ...unowned, isCommitIntervalKnown: true })
+  return (
+    !isShareGroup(detail.summary) && progress.commits >= 2 && partitions.some(it => nowMs - (it.progress?.movedMs ?? 0) < limitMs)
+  )
+}
+
+const isCommitOverdue = ({ partitions, unowned }: GroupContext): boolean =>
+  partitions.some(it => it.stalledMs >= overdueAfterMs(unowned))
+
+/** On another cluster, a job that is between two checkpoints looks the same as an abandoned group. */
+export function mayBeBetweenCommits(context: GroupContext): boolean {
+  const { clientActivity, detail, progress } = context
+  const mayBeStandalone = detail.summary.protocolType === '' || progress.commits > 0
+  return clientActivity === undefined && mayBeStandalone && !isShareGroup(detail.summary) && !isCommitOverdue(context)
+}
 
 const withUnknownLag = (partitions: readonly PartitionState[]) => partitions.filter(it => toPartitionLag(it).kind === 'unknown')
 export const hasUnknownLag = (partitions: readonly PartitionState[]): boolean => withUnknownLag(partitions).length > 0
@@ -151,16 +163,19 @@ export function checkStopped(context: GroupContext): Draft[] {
   // A group that never had a member may belong to an application that commits rarely.
   const limitMs = detail.summary.protocolType === '' ? overdueAfterMs(unowned) : minStallThresholdMs
   const stalled = partitions.filter(it => it.stalledMs >= limitMs)
-  if (members.length > 0 || commitsWithoutMembers(context) || !isProducedTo(context, stalled)) return []
+  if (members.length > 0 || commitsWithoutMembers(context) || mayBeBetweenCommits(context) || !isProducedTo(context, stalled))
+    return []
   const isArriving = context.produceRate !== 0
   return [
     groupDraft(context, {
       id: 'group-stopped',
       level: 'hint',
       role: 'symptom',
-      sentence: `${context.name} has no consumers, but records ${isArriving ? 'keep arriving' : 'have arrived recently'}.`,
+      sentence: `${context.name} ${context.hasStandalone ? 'has stopped committing' : 'has no consumers'}, but records ${isArriving ? 'keep arriving' : 'have arrived recently'}.`,
       evidence: describeBacklog(context),
-      cure: 'Start its consumers, or delete the group if it is no longer needed.',
+      cure: context.hasStandalone
+        ? 'Its consumer is still connected. Check whether the job is blocked, or its checkpoints are failing.'
+        : 'Start its consumers, or delete the group if it is no longer needed.',
     }),
   ]
 }

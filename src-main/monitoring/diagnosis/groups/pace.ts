@@ -2,7 +2,14 @@ import { isShareGroup, consumerNames } from '../../../contract/text/member-name.
 import { formatRate, plural } from '../../../contract/text/numbers.ts'
 import type { Verdict } from '../../../contract/views/findings.ts'
 import { formatLag } from '../../../contract/lag.ts'
-import { commitsWithoutMembers, describeBacklog, describeUnknownLag, hasUnknownLag, checkUnassigned } from './offsets.ts'
+import {
+  commitsWithoutMembers,
+  describeBacklog,
+  describeUnknownLag,
+  hasUnknownLag,
+  checkUnassigned,
+  mayBeBetweenCommits,
+} from './offsets.ts'
 import { fewRecords, isRebalancing } from './progress.ts'
 import { mostWaitingFirst, type Owner, type PartitionState, type GroupContext, waitingIn } from './group-context.ts'
 import { fetchStatus, minStallThresholdMs } from './stalled-partitions.ts'
@@ -21,7 +28,17 @@ const rareMinMs = 10_000
 
 type Rule = (context: GroupContext) => Verdict | undefined
 
-const rules: readonly Rule[] = [noOffsets, noConsumers, keepsUp, rebalancing, unassigned, withoutMembers, notCommitted, catchesUp]
+const rules: readonly Rule[] = [
+  noOffsets,
+  noConsumers,
+  keepsUp,
+  waitsForTransaction,
+  rebalancing,
+  unassigned,
+  withoutMembers,
+  notCommitted,
+  catchesUp,
+]
 
 /** Sentences state the same lag as the figure below them. */
 const describeLag = ({ detail }: GroupContext): string => formatLag(detail.summary.lag, 'sentence')
@@ -42,7 +59,9 @@ export function verdictWithoutFindings(context: GroupContext): Verdict {
 export function checkLag(context: GroupContext): Draft[] {
   const sinceMs = context.partitions.reduce((first, it) => Math.min(first, it.progress?.behindSinceMs ?? first), context.nowMs)
   if (context.nowMs - sinceMs < minStallThresholdMs) return []
-  const slow = [noConsumers, keepsUp, catchesUp].some(rule => rule(context) !== undefined) ? undefined : slowness(context)
+  const slow = [noConsumers, keepsUp, waitsForTransaction, catchesUp].some(rule => rule(context) !== undefined)
+    ? undefined
+    : slowness(context)
   return slow === undefined
     ? []
     : [
@@ -77,15 +96,19 @@ function noOffsets({ detail: { summary }, partitions, members }: GroupContext): 
 }
 
 function noConsumers(context: GroupContext): Verdict | undefined {
-  if (context.members.length > 0 || commitsWithoutMembers(context)) return undefined
+  if (context.members.length > 0 || context.hasStandalone || commitsWithoutMembers(context)) return undefined
   // Only a second commit can tell a reset from an application that commits without joining.
   const movedMs = context.partitions.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), 0)
-  return context.nowMs - movedMs < minStallThresholdMs && !isShareGroup(context.detail.summary)
-    ? plainVerdict('info', 'The group has no members, but its offsets have just changed.', describeBacklog(context))
-    : plainVerdict(context.waiting === 0 ? 'muted' : 'info', 'The group has no consumers.', describeBacklog(context))
+  const backlog = describeBacklog(context)
+  if (context.nowMs - movedMs < minStallThresholdMs && !isShareGroup(context.detail.summary))
+    return plainVerdict('info', 'The group has no members, but its offsets have just changed.', backlog)
+  const tone = context.waiting === 0 ? 'muted' : 'info'
+  return mayBeBetweenCommits(context)
+    ? plainVerdict(tone, 'The group has no members.', `${backlog} A job that commits without joining may still be running.`)
+    : plainVerdict(tone, 'The group has no consumers.', backlog)
 }
 
-export const isKeepingUp = (context: GroupContext): boolean => keepsUp(context)?.tone === 'good'
+export const isKeepingUp = (context: GroupContext): boolean => (keepsUp(context) ?? waitsForTransaction(context))?.tone === 'good'
 
 /** Whether its last commit covered all waiting records, and the next one is not overdue. */
 const commitsOnSchedule = ({ partitions, commitIntervalMs }: Owner): boolean =>
@@ -124,8 +147,22 @@ function keepsUp(context: GroupContext): Verdict | undefined {
   return plainVerdict('good', 'The group is keeping up.', rest)
 }
 
-const partlyUnknown = ({ partitions }: GroupContext): Verdict =>
-  plainVerdict('info', 'The lag is partly unknown.', describeUnknownLag(partitions))
+/** The group has consumed everything that it can. A transaction that is blocking has a finding instead. */
+function waitsForTransaction(context: GroupContext): Verdict | undefined {
+  const { partitions } = context
+  const held = partitions.find(it => it.heldBy !== undefined)?.heldBy
+  if (held === undefined || partitions.some(it => it.heldBy === undefined && it.waiting > fewRecords)) return undefined
+  if (hasUnknownLag(partitions)) return partlyUnknown(context)
+  return held.transactionalId === null
+    ? plainVerdict('info', 'The group is waiting for an open transaction.', `Its lag is ${describeLag(context)}.`)
+    : plainVerdict('good', 'The group is keeping up.', `It is waiting for ${held.transactionalId} to commit its transaction.`)
+}
+
+function partlyUnknown(context: GroupContext): Verdict {
+  const main =
+    context.detail.summary.lag.kind === 'at-least' ? `The lag is ${describeLag(context)}.` : 'The lag is partly unknown.'
+  return plainVerdict('info', main, describeUnknownLag(context.partitions))
+}
 
 function rebalancing({ detail, partitions }: GroupContext): Verdict | undefined {
   if (!isRebalancing(detail.summary.state)) return undefined
@@ -141,8 +178,15 @@ function unassigned(context: GroupContext): Verdict | undefined {
   return found && plainVerdict('info', found.sentence, found.evidence)
 }
 
-function withoutMembers({ consumeRate, members, partitions }: GroupContext): Verdict | undefined {
-  if (members.length > 0 || consumeRate === null) return undefined
+function withoutMembers(context: GroupContext): Verdict | undefined {
+  const { consumeRate, members, partitions } = context
+  if (members.length > 0 || !commitsWithoutMembers(context)) return undefined
+  if (consumeRate === null)
+    return plainVerdict(
+      'info',
+      'A client is consuming without joining the group.',
+      asSentence(formatWaiting(partitions, 'awaiting its next commit')),
+    )
   const rest = `A client commits ${formatRecordRate(consumeRate)} without joining, and ${formatWaiting(partitions)}.`
   return plainVerdict('info', 'The group has no members, but its offsets are advancing.', rest)
 }
@@ -163,9 +207,11 @@ function notCommitted(context: GroupContext): Verdict | undefined {
       asSentence(formatWaiting(partitions, 'not accepted yet')),
     )
   const rest =
-    members.every(it => fetchStatus(context, it) !== 'stopped') && members.some(it => fetchStatus(context, it) === 'active')
-      ? 'Its members are still fetching, so they may just commit rarely.'
-      : 'Either its members commit rarely, or they are blocked.'
+    members.length === 0
+      ? 'Its consumer is still connected.'
+      : members.every(it => fetchStatus(context, it) !== 'stopped') && members.some(it => fetchStatus(context, it) === 'active')
+        ? 'Its members are still fetching, so they may just commit rarely.'
+        : 'Either its members commit rarely, or they are blocked.'
   const count = asSentence(
     `${formatWaiting(partitions, 'not committed')}${produceRate === 0 ? ', and nothing is being produced' : ''}`,
   )

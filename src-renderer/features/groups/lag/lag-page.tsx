@@ -22,6 +22,7 @@ import { EmptyState, Loaded } from '../../../widgets/states.tsx'
 import { StableHeight } from '../../../widgets/stable-height.tsx'
 import { texts } from '../texts.ts'
 import { useGroupColours } from './group-colours.ts'
+import { FetchLagList } from './fetch-lag-list.tsx'
 import { GroupLegend } from './group-legend.tsx'
 import { LagCharts } from './lag-charts.tsx'
 import { buildGroupSeries, findLaggiestGroups, type LagUnit } from './lag-lines.ts'
@@ -92,6 +93,7 @@ export function LagPage({ connection }: { readonly connection: string }) {
           )
         }
       </Loaded>
+      <FetchLagList connection={connection} />
     </Page>
   )
 }

@@ -38,6 +38,26 @@ it('finds the transaction that includes the partition', () => {
 it('a transaction is hanging if no coordinator has the partition in it and its producer has been idle for too long', () => {
   expect(held(8, longestTransactionMs + 1)).toMatchObject({ transactionalId: null, idOfProducer: 'other', isHanging: true })
   expect(held(8, longestTransactionMs - 1)).toMatchObject({ transactionalId: null, idOfProducer: 'other', isHanging: false })
-  expect(held(9, longestTransactionMs + 1)).toMatchObject({ transactionalId: null, idOfProducer: null, isHanging: true })
+  expect(held(9, longestTransactionMs + 1)).toMatchObject({
+    transactionalId: null,
+    idOfProducer: null,
+    isHanging: true,
+    isBlocking: true,
+  })
   expect(held(7, longestTransactionMs + 1)).toMatchObject({ isHanging: false })
+})
+
+it.each([
+  ['has just begun', 'billing', 4, 4, false],
+  ['has just begun, with old timestamps', 'billing', 4, 600, false],
+  ['was abandoned after its first write', 'billing', 5, 5, true],
+  ['is written to until the next checkpoint', 'billing', 59, 2, false],
+  ['pauses after a while of writing', 'billing', 59, 20, false],
+  ['was abandoned after a while of writing', 'billing', 90, 30, true],
+  ['is written to, but never committed', 'billing', 450, 0, true],
+  ["is Flink's, on a quiet topic", 'job-0-17', 59, 59, false],
+  ["is Flink's, and the job has died", 'job-0-17', 150, 150, true],
+])('whether a transaction is blocking that %s', (_, id, openSeconds, quietSeconds, isBlocking) => {
+  const row = { ...transaction(id, 7, 1), timeoutMs: 600_000, startedAtMs: nowMs() - openSeconds * 1_000 }
+  expect(describeHolder({ ends, producer: producer(7, 10, quietSeconds * 1_000) }, [row], nowMs())).toMatchObject({ isBlocking })
 })

@@ -136,6 +136,17 @@ describe('two samples', () => {
     )
   })
 
+  it('waits for a transaction that is making progress', () => {
+    const input = { ...two(50, [[100, 150, 'a']]), held: [{ ...held, isBlocking: false }] }
+    expect(said(input)).toBe('The group is keeping up. It is waiting for payments to commit its transaction.')
+  })
+
+  it('allows for a job between two checkpoints, until its commit is overdue', () => {
+    const after = (seconds: number) => said(two(seconds, [[100, 150, null]], [[100, 900, null]], { protocolType: '' }))
+    expect(after(59)).toMatch(/^The group has no members\. 800 records are waiting\. A job .* may still be running\.$/)
+    expect(after(150)).toMatch(/^group-stopped: g has no consumers/)
+  })
+
   it('names a transaction even if its producer is unknown', () => {
     const unknown = { ...held, producerId: -1, transactionalId: null, lastWrittenAtMs: startMs + 600_000 }
     expect(said({ ...two(600, [[100, 150, 'a']]), held: [unknown] })).toMatch(

@@ -64,6 +64,7 @@ export const held: HeldPartition = {
   producerId: 7,
   producerEpoch: 0,
   isHanging: false,
+  isBlocking: true,
   lastWrittenAtMs: startMs - 40_000,
   transactionalId: 'payments',
   waitingGroups: ['g'],

@@ -93,8 +93,8 @@ it.each([
 })
 
 it.each([
-  [{ lastWrittenAtMs: startMs - 4_999 }, []],
-  [{ lastWrittenAtMs: startMs - 5_000 }, ['risk held-by-transaction']],
+  [{ isBlocking: false }, []],
+  [{ isBlocking: true }, ['risk held-by-transaction']],
   [{ isHanging: true }, ['problem held-by-transaction']],
   [{ lastStableOffset: 99 }, []],
   [{ partition: 1 }, []],

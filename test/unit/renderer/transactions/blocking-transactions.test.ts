@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { HeldPartition, TransactionRow } from '../../../../src-main/contract/views/transactions.ts'
 import { describeExpectedEnd } from '../../../../src-renderer/features/transactions/blocker-list.tsx'
-import { findBlockingTransactions } from '../../../../src-renderer/features/transactions/blocking-transactions.ts'
+import { listOpenTransactions } from '../../../../src-renderer/features/transactions/blocking-transactions.ts'
 
 const nowMs = 10_000_000
 const held = (topic: string, partition: number, records: number, more: Partial<HeldPartition> = {}): HeldPartition => ({
@@ -14,6 +14,7 @@ const held = (topic: string, partition: number, records: number, more: Partial<H
   transactionalId: 'billing',
   idOfProducer: 'billing',
   isHanging: false,
+  isBlocking: true,
   lastWrittenAtMs: nowMs - 60_000,
   waitingGroups: [],
   ...more,
@@ -31,8 +32,7 @@ const row = (state: string): TransactionRow => ({
 const unknown = { transactionalId: null, idOfProducer: 'old', producerId: 8 }
 
 it('lists each transaction once with everything that it blocks, hanging ones first', () => {
-  const holders = findBlockingTransactions({
-    asOfMs: nowMs,
+  const holders = listOpenTransactions({
     transactions: [row('Ongoing')],
     held: [
       held('orders', 0, 2, { waitingGroups: ['shop'] }),
@@ -60,13 +60,7 @@ it.each([
   ['hanging', row('Ongoing'), { ...unknown, isHanging: true }, /it will never end.*transactional\.id=old/],
   ['unclear', row('Ongoing'), unknown, /abort it in 14 min/],
 ])('explains how it ends: %s', (kind, transaction, more, expected) => {
-  const [holder] = findBlockingTransactions({ asOfMs: nowMs, transactions: [transaction], held: [held('orders', 0, 2, more)] })
+  const [holder] = listOpenTransactions({ transactions: [transaction], held: [held('orders', 0, 2, more)] })
   expect(holder?.kind).toBe(kind)
   expect(holder === undefined ? '' : describeExpectedEnd(holder, nowMs)).toMatch(expected)
-})
-
-it('ignores transactions that have only just begun', () => {
-  const row20SecondsOld = { transactions: [row('Ongoing')], held: [held('orders', 0, 2)] }
-  expect(findBlockingTransactions({ ...row20SecondsOld, asOfMs: nowMs })).toHaveLength(1)
-  expect(findBlockingTransactions({ ...row20SecondsOld, asOfMs: nowMs - 16_000 })).toEqual([])
 })

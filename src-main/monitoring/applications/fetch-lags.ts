@@ -1,0 +1,53 @@
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
+import type { Position } from '../../../broker-core/traffic/positions.ts'
+import { sumLags, toLag } from '../../contract/lag.ts'
+import type { FetchLag } from '../../contract/views/groups.ts'
+import type { SampledGroup } from '../../sampling/probe.ts'
+import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
+
+/** A group member has usually made its first commit by then. */
+const firstCommitMs = 10_000
+/** Java's default client id contains the group id. Spark adds its role to that, and uses one consumer for each partition. */
+const defaultClientId = /^consumer-(.+?)(?:-executor|-driver-\d+)?-\d+$/
+/** Kafka Streams leaves these connected after they have read a changelog. */
+const restoreConsumer = /-restore-consumer$/
+
+/** The offset after the last record that the consumer has received. */
+const fetchedUpTo = ({ offset, deliveries, deliveredEnd }: Position): number =>
+  Math.max(offset, deliveries > 0 ? deliveredEnd : 0)
+
+/** Lists the connected consumers that have no committed offset for a topic, with the records that they have not fetched yet. */
+export function listFetchLags(
+  activity: ClientActivity,
+  groups: readonly Pick<SampledGroup, 'group' | 'committed'>[],
+  endOffset: (topic: string, partition: number) => number | undefined,
+): FetchLag[] {
+  const committed = new Set(groups.flatMap(({ group, committed }) => committed.map(it => `${it.topic} ${group}`)))
+  const clients = new Map(activity.clients.map(it => [it.key, it]))
+  const memberships = groupedBy(activity.members, it => it.client)
+  const requests = groupedBy([...activity.members, ...activity.offsets, ...activity.commits], it => it.client)
+  const fetches = activity.consumed.flatMap(({ client: key, topic, positions }) => {
+    const client = clients.get(key)
+    if (client === undefined || isOurOwn(client) || restoreConsumer.test(client.clientId)) return []
+    const joined = memberships.get(key)?.find(it => it.topics?.includes(topic) ?? true)
+    const name = joined?.groupId ?? defaultClientId.exec(client.clientId)?.[1] ?? clientName(client)
+    const isCommitted = [name, ...(requests.get(key) ?? []).map(it => it.groupId)].some(group =>
+      committed.has(`${topic} ${group}`),
+    )
+    if (isCommitted || (joined !== undefined && activity.asOfMs - joined.firstMs < firstCommitMs)) return []
+    return positions.filter(it => it.isConnected).map(position => ({ name, topic, position }))
+  })
+  const byConsumer = [...groupedBy(fetches, it => `${it.name} ${it.topic}`)].sort(([one], [other]) => (one < other ? -1 : 1))
+  return byConsumer.map(([, some]) => {
+    const { name, topic } = some[0] as (typeof some)[number]
+    // A partition may have moved between the consumers of one application, so its latest position counts.
+    const positions = some.map(it => it.position).sort((a, b) => a.requestedMs - b.requestedMs)
+    const lags = [...new Map(positions.map(it => [it.partition, it])).values()].map(position => {
+      const end = endOffset(topic, position.partition)
+      // A consumer may have fetched records that arrived after the last poll.
+      return toLag(end === undefined ? null : Math.max(0, end - fetchedUpTo(position)))
+    })
+    return { name, topic, lag: sumLags(lags) }
+  })
+}
