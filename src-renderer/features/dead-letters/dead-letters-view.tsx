@@ -126,7 +126,7 @@ function Notices({
 }) {
   return (
     <>
-      {found.end && <CoverageNotice connection={connection} coverage={found.end.coverage} result={found.end} />}
+      {found.end && <CoverageNotice connection={connection} coverage={found.end.coverage} />}
       {history.failure !== undefined && (
         <Banner tone="warn">
           {texts.memoryUnknown}

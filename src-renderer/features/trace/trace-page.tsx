@@ -113,7 +113,7 @@ function Outcome({
   const gaps = [...state.gaps.slice(0, gapsShownMax), ...limits.map(detail => createGap('limit', { detail }))]
   return (
     <>
-      <CoverageNotice connection={connection} coverage={{ gaps }} result={state} onRetry={onRetry} />
+      <CoverageNotice connection={connection} coverage={{ gaps }} onRetry={onRetry} />
       <p className={styles.progress} role="status">
         {progressText(run)}
       </p>

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, type Page } from '@playwright/test'
 import { projectFolder } from '../../helpers/serve-process.ts'
+import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { createTestKafka, createTopics } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
@@ -126,4 +127,47 @@ test('gives the same figures on the command line, through the app and by address
   const expected = { state: 'done', recordsRead: 1_001, recordsMatched: 400, numbers: { sum: '19860' } }
   expect(JSON.parse(await run('--data', serve.dataFolder, '--json'))).toMatchObject(expected)
   expect(await run('-b', serve.bootstrap)).toMatch(/^value\.total: 1,001 records read, 400 matching\n[^]+\nSum +19,860\n/)
+})
+
+// The restore replaces the cluster of this file, so this test comes last.
+test('says what a result leaves out, filters Live by a bar, and marks statistics as outdated after a restore', async ({
+  page,
+  serve,
+}) => {
+  const bench = await connectWorkbench(serve.workbench)
+  await bench.call('snapshots.save', { name: 'counted' })
+  const kafka = createTestKafka(serve.bootstrap)
+  const producer = kafka.producer({ transactionalId: 'checkout', idempotent: true, maxInFlightRequests: 1 })
+  await producer.connect()
+  const transaction = await producer.transaction()
+  const order = (key: string, city: string) => ({ key, partition: 0, value: JSON.stringify({ city }) })
+  await transaction.send({ topic, messages: [order('P-1', 'Turin')] })
+  await open(page, serve.workbench)
+  await page.getByRole('button', { name: 'Options for city' }).focus()
+  await page.keyboard.press('Enter')
+  await page.getByRole('menuitem', { name: 'Top values' }).click()
+  await expect(panel(page).getByText('An open transaction is holding back up to 1 record in partition 0.')).toBeVisible()
+  await transaction.abort()
+
+  await panel(page).getByRole('button', { name: /Turin/ }).click()
+  await page.getByRole('button', { name: 'Live', exact: true }).click()
+  await expect(page.getByRole('group', { name: 'Live tail' })).toContainText('live')
+  const next = await producer.transaction()
+  await next.send({ topic, messages: [order('P-2', 'Lagos'), order('P-3', 'Turin')] })
+  await next.commit()
+  await producer.disconnect()
+  await expect(recordRows(page)).toHaveText([/^Time/, /P-3/])
+
+  await page.goto(page.url().replace(/#.*/, '#/local/trace/key/P-1'))
+  await expect(page.getByRole('list', { name: 'Matching records' })).toContainText('aborted')
+
+  await page.goBack()
+  await page.getByRole('button', { name: 'Live', exact: true }).click()
+  await expect(panel(page)).toContainText('1,003 records read')
+  await bench.call('snapshots.restore', { name: 'counted' })
+  await expect(panel(page)).toContainText('This result is outdated')
+  await panel(page).getByRole('button', { name: 'Retry' }).click()
+  await expect(panel(page)).toContainText('1,001 records read')
+  await expect(panel(page)).not.toContainText('outdated')
+  bench.close()
 })

@@ -25,7 +25,6 @@ export function KeyNotes({ connection, progress, removal, find, onReadFound, onR
       <CoverageNotice
         connection={connection}
         coverage={progress.coverage}
-        result={progress}
         onRetry={onRetry}
         actions={progress.leftOut > 0 && remedy}
       />
