@@ -162,8 +162,8 @@ test('says what a result leaves out, filters Live by a bar, and marks statistics
   await expect(page.getByRole('list', { name: 'Matching records' })).toContainText('aborted')
 
   await page.goBack()
-  await page.getByRole('button', { name: 'Live', exact: true }).click()
-  await expect(panel(page)).toContainText('1,003 records read')
+  await expect(panel(page)).toContainText('1,001 records read')
+  await expect(panel(page)).not.toContainText('outdated')
   await bench.call('snapshots.restore', { name: 'counted' })
   await expect(panel(page)).toContainText('This result is outdated')
   await panel(page).getByRole('button', { name: 'Retry' }).click()
