@@ -306,4 +306,38 @@ describe('records of a topic', () => {
     })
     await call('settings.write', { schemaFolder: null })
   })
+
+  it('shows a float whose bytes are printable in the same way in every view', async () => {
+    const { call, stream, connection } = workbench
+    const onTopic = { connection, topic: 'floats' }
+    await call('connections.update', { connection, readOnly: false })
+    await call('topics.create', { ...onTopic, partitions: 1 })
+    const produce = (text: string) =>
+      call('records.produce', { ...onTopic, key: { encoding: 'float32', text }, value: { encoding: 'float32', text } })
+    // The bytes of this one are AHaH.
+    const text = '12.52375'
+    for (const number of ['20.5', '20.049704', '3.25', text]) await produce(number)
+    const reading = { ...onTopic, partitions: null, start: { kind: 'oldest' }, isolation: 'read-uncommitted' } as const
+    const filter = { kind: 'text', text, in: 'value', caseSensitive: true } as const
+    const { signal } = new AbortController()
+    const shown: Record<string, string | null | undefined> = {}
+    shown['inspector'] = (await call('records.detail', { ...onTopic, partition: 0, offset: 3 })).value?.text
+    shown['page'] = (await call('records.open', { ...reading, firstRows: 10 })).firstPage?.rows[3]?.value?.text
+    for await (const item of stream('records.scan', { ...reading, filter }, signal))
+      if (item.kind === 'hits') shown['search'] = item.rows[0]?.value?.text
+    for await (const { top } of stream('records.stats', { ...reading, field: 'key', filter }, signal))
+      shown['stats'] = top[0]?.value
+    for await (const { isDone, table } of stream('keys.read', { ...onTopic, filter }, signal)) {
+      if (!isDone) continue
+      shown['keys'] = (await call('keys.page', { table, find: text, from: 0, count: 10 })).rows[0]?.record.key?.text
+      break
+    }
+    for await (const item of stream('records.tail', { ...reading, filter }, signal)) {
+      if (item.kind === 'ready') await produce(text)
+      if (item.kind !== 'rows') continue
+      shown['live'] = item.rows[0]?.value?.text
+      break
+    }
+    expect(shown).toEqual({ inspector: text, page: text, search: text, stats: text, keys: text, live: text })
+  })
 })

@@ -17,7 +17,7 @@ import { framedSchemaId, framingOf, headerFraming, type Framing } from './schema
 import { glueKey, type SchemaKey } from './schemas/schema-keys.ts'
 import type { FindMessage } from './protobuf/protobuf-typed.ts'
 import { framedDecoder, isSchema as isRegistered, type SchemaLookup, type Schemas } from './schemas/schemas.ts'
-import { createTopicFormat, type PartFormat, type SampledRecord, type TopicFormat } from './topic-format/topic-format.ts'
+import { createTopicFormat, type SampledFormat, type SampledRecord, type TopicFormat } from './topic-format/topic-format.ts'
 
 /** A part of a record. */
 export type Part = 'key' | 'value' | 'header'
@@ -142,7 +142,7 @@ const fallbackNames: ReadonlySet<string> = new Set(['hex', 'int64', 'uuid'])
 function learnFormat(
   choice: DecodingChoice,
   part: 'key' | 'value',
-  format: PartFormat,
+  format: SampledFormat,
   records: readonly SampledRecord[],
 ): boolean {
   return format.learn(records, (bytes, record) =>
@@ -192,7 +192,7 @@ export interface PartReader {
   isUnreadable(bytes: Uint8Array, context: RecordContext | undefined): boolean
 }
 
-function partReader(choice: DecodingChoice, part: Part, format?: PartFormat): PartReader {
+function partReader(choice: DecodingChoice, part: Part, format?: SampledFormat): PartReader {
   const chosen = part === 'header' ? 'auto' : choice[part]
   if (format !== undefined) return plainReader(choice, part, 'auto', format)
   if (!isChain(chosen)) return lastReader(choice, part, chosen)
@@ -211,7 +211,7 @@ function plainReader(
   choice: DecodingChoice,
   part: Part,
   chosen: Exclude<SingleDecoder, `custom:${string}`>,
-  format?: PartFormat,
+  format?: SampledFormat,
 ): PartReader {
   const of = (): DecoderChoice => (isSchema(chosen) ? namedSchema(choice.local, chosen.slice('schema:'.length)) : chosen)
   const extra = (bytes: Uint8Array, context: RecordContext | undefined) => {
@@ -224,7 +224,7 @@ function plainReader(
   const isText = (bytes: Uint8Array, context: RecordContext | undefined) =>
     !isInternal &&
     !(chosen === 'auto' && (hasOwnSchema() || isNamedInHeaders(choice, part, context))) &&
-    format?.decoders.some(decoder => decoder.recognise(bytes, true) !== undefined) !== true &&
+    format?.appliesTo(bytes) !== true &&
     isTextFormat(bytes, of())
   return {
     framed: bytes => bytes,

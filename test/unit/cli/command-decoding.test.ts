@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { commandDecoders } from '../../../src-main/cli/own/records/command-decoding.ts'
+import { commandDecoders, describeHint } from '../../../src-main/cli/own/records/command-decoding.ts'
 import { writeDecoderFiles } from '../../helpers/decoder-files.ts'
 
 const leavingTrace = `require('node:fs').writeFileSync(__filename + '.ran', ''); exports.decode = bytes => bytes.length`
@@ -27,4 +27,10 @@ it('offers the decoders that were added in the UI, and loads each one lazily', (
   expect([decoders.customChoices(), existsSync(`${path}.ran`)]).toEqual([['custom:size'], false])
   decoders.decoding(source, 'auto', 'skip-1>custom:size')
   expect(existsSync(`${path}.ran`)).toBe(true)
+})
+
+it('names the option that acts on a hint, quoted for a shell', () => {
+  const hint = { part: 'key', text: 'Compressed.', current: 'hex', choices: ['gunzip>auto'] } as const
+  expect(describeHint(hint, 'flag')).toBe("Compressed. Try --key-decoder 'gunzip>auto'")
+  expect(describeHint(hint, 'argument')).toBe('Compressed. Try keyDecoder gunzip>auto')
 })

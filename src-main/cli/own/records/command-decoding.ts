@@ -50,9 +50,9 @@ export interface DecodedTopic {
 
 /** Formats a hint with the option that acts on it: a flag, or for MCP an argument. */
 export function describeHint({ part, text, choices }: FormatHint, style: 'flag' | 'argument'): string {
-  if (choices.length === 0) return style === 'flag' ? `${text} Use --${part}-decoder FILE.avsc` : text
   const option = style === 'flag' ? `--${part}-decoder` : `${part}Decoder`
-  return `${text} Try ${choices.map(choice => `${option} ${style === 'flag' ? shellText(choice) : choice}`).join(' or ')}`
+  if (choices.length === 0) return style === 'flag' ? `${text} Try ${option} FILE.avsc` : text
+  return `${text} Try ${option} ${choices.map(choice => (style === 'flag' ? shellText(choice) : choice)).join(' or ')}`
 }
 
 export function commandDecoders(

@@ -28,6 +28,6 @@ export function suggestDecoder(part: 'key' | 'value', value: Uint8Array): Format
       choices: ['connect'],
     }
   if (singleObjectFingerprint(bytes) === undefined) return undefined
-  const text = `The ${part}s are in Avro's single-object encoding. Choose their .avsc file as the decoder.`
+  const text = `The ${part}s are in Avro's single-object encoding, and need their .avsc file as the decoder.`
   return { part, text, current: 'hex', choices: [] }
 }

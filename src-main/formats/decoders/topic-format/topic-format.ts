@@ -14,15 +14,19 @@ export type SampledRecord = Pick<LogRecord, 'key' | 'value' | 'headers'>
 
 /** The formats of a topic's keys and values. Decodings that share it show the same bytes in the same way. */
 export interface TopicFormat {
-  readonly key: PartFormat
-  readonly value: PartFormat
+  readonly key: SampledFormat
+  readonly value: SampledFormat
   /** Reads some more records, at most once. Never rejects. */
   readMore(): Promise<readonly SampledRecord[]>
 }
 
 export function createTopicFormat(readSample: () => Promise<readonly SampledRecord[]> = () => Promise.resolve([])): TopicFormat {
   let sample: Promise<readonly SampledRecord[]> | undefined
-  return { key: new PartFormat('key'), value: new PartFormat('value'), readMore: () => (sample ??= readSample().catch(() => [])) }
+  return {
+    key: new SampledFormat('key'),
+    value: new SampledFormat('value'),
+    readMore: () => (sample ??= readSample().catch(() => [])),
+  }
 }
 
 /** A group of values that cannot be told apart one by one. Each is decided when its first value appears, which may be late in a scan. */
@@ -34,14 +38,19 @@ const enoughValues = 16
 const sampleMax = 200
 const excerptBytes = 1_024
 
+const toBits = (sizes: readonly number[]): number => sizes.reduce((bits, size) => bits | (1 << size), 0)
+
 /** Chooses the format of keys or values from the records that are read anyway. */
-export class PartFormat {
+export class SampledFormat {
   /** These are tried after schemas, and before the detection of single values. */
   decoders: readonly Decoder[] = []
   hint: FormatHint | undefined
   readonly #part: 'key' | 'value'
   readonly #guesses = new Map<Group, Guess>()
-  readonly #final = new Set<Group>()
+  /** The sizes that are still being sampled, and those that have a decoder. They are bits, because every record of a scan is tested. */
+  #openSizes = toBits(fixedSizes)
+  #decodedSizes = 0
+  #isEncodingOpen = true
   readonly #counts = new Map<Group, number>()
   readonly #sample = new Map<string, SampledValue>()
   /** What each of the first values suggests. */
@@ -53,8 +62,11 @@ export class PartFormat {
 
   /** The sizes at which plain text may turn out to be a number, as bits. */
   get numberSizes(): number {
-    const mayBeNumber = (size: FixedSize) => !this.#guesses.has(size) || this.#guesses.get(size)?.decoder !== undefined
-    return fixedSizes.reduce((bits, size) => (size < 16 && mayBeNumber(size) ? bits | (1 << size) : bits), 0)
+    return this.#decodedSizes | toBits(fixedSizes.filter(size => !this.#guesses.has(size)))
+  }
+
+  appliesTo(bytes: Uint8Array): boolean {
+    return this.decoders.length > 0 && this.decoders.some(decoder => decoder.recognise(bytes, true) !== undefined)
   }
 
   /** Adds records to the sample, except those that a schema describes. Returns true if they were too few to decide on. */
@@ -71,30 +83,39 @@ export class PartFormat {
         if (context.length < sampleMax / 2) context.push(bytes)
       } else if (!hasSchema(bytes, record)) {
         open.add(group)
-        this.#counts.set(group, (this.#counts.get(group) ?? 0) + 1)
+        const count = (this.#counts.get(group) ?? 0) + 1
+        this.#counts.set(group, count)
+        if (count === sampleMax) this.#close(group)
         this.#add(bytes)
       }
     }
-    if (open.size > 0) for (const bytes of context) if (this.#sample.size < 2 * sampleMax) this.#add(bytes)
-    // Text in another encoding may have the size of a number.
-    if (open.size > 0 && !this.#final.has('encoding')) open.add('encoding')
-    const needsMore = groups.filter(group => open.has(group)).map(group => this.#decide(group))
-    if (open.size > 0) this.decoders = groups.flatMap(group => this.#guesses.get(group)?.decoder ?? [])
+    const needsMore = open.size > 0 && this.#decideAll(open, context)
     const suggestions = this.#first.filter(it => it !== undefined)
     this.hint = suggestions.length * 4 >= this.#first.length ? suggestions[0] : this.#describeDoubt()
-    return needsMore.includes(true)
+    return needsMore
   }
 
   #findOpenGroup(bytes: Uint8Array): Group | undefined {
-    const size = bytes.length as FixedSize
-    const isFixed = size <= 16 && fixedSizes.includes(size)
+    const bit = bytes.length <= 16 ? 1 << bytes.length : 0
     // Zero is the same in every type.
-    if (isFixed && this.#isOpen(size)) return bytes.some(byte => byte !== 0) ? size : undefined
-    if (isFixed && this.#guesses.get(size)?.decoder !== undefined) return undefined
-    return this.#isOpen('encoding') && mayBeEncodedText(bytes) ? 'encoding' : undefined
+    if ((bit & this.#openSizes) !== 0) return bytes.some(byte => byte !== 0) ? (bytes.length as FixedSize) : undefined
+    return this.#isEncodingOpen && (bit & this.#decodedSizes) === 0 && mayBeEncodedText(bytes) ? 'encoding' : undefined
   }
 
-  #isOpen = (group: Group): boolean => !this.#final.has(group) && (this.#counts.get(group) ?? 0) < sampleMax
+  #close(group: Group): void {
+    if (group === 'encoding') this.#isEncodingOpen = false
+    else this.#openSizes &= ~(1 << group)
+  }
+
+  #decideAll(open: Set<Group>, context: readonly Uint8Array[]): boolean {
+    for (const bytes of context) if (this.#sample.size < 2 * sampleMax) this.#add(bytes)
+    // Text in another encoding may have the size of a number.
+    if (this.#isEncodingOpen) open.add('encoding')
+    const needsMore = groups.filter(group => open.has(group)).map(group => this.#decide(group))
+    this.decoders = groups.flatMap(group => this.#guesses.get(group)?.decoder ?? [])
+    this.#decodedSizes = toBits(fixedSizes.filter(size => this.#guesses.get(size)?.decoder !== undefined))
+    return needsMore.includes(true)
+  }
 
   #add(bytes: Uint8Array): void {
     const excerpt = excerptOf(bytes)
@@ -113,7 +134,7 @@ export class PartFormat {
     const others = all.filter(value => !isMember(value))
     const guess = group === 'encoding' ? guessEncoding(values, others) : guessFixedSize(group, values, others)
     this.#guesses.set(group, guess)
-    if (values.length >= enoughValues) this.#final.add(group)
+    if (values.length >= enoughValues) this.#close(group)
     const count = this.#counts.get(group) ?? 0
     // A few bytes can look like anything, unless they begin with zero.
     const isTiny = group !== 'encoding' && count * group < 7 && values.every(({ bytes }) => bytes[0] !== 0)
@@ -130,8 +151,12 @@ export class PartFormat {
   }
 }
 
-/** The first byte rules out values with a schema id, which saves reading them. */
-const mayBeEncodedText = (bytes: Uint8Array): boolean => bytes[0] !== 0 && !isUtf8(bytes) && !hasControlBytes(bytes)
+/** Values with a schema id are ruled out by their first byte. For short ASCII, a loop is faster than the native check. */
+function mayBeEncodedText(bytes: Uint8Array): boolean {
+  let bits = bytes.length > 24 ? 0x80 : 0
+  for (let at = 0; at < bytes.length && bits < 0x80; at += 1) bits |= bytes[at] as number
+  return bits >= 0x80 && bytes[0] !== 0 && !isUtf8(bytes) && !hasControlBytes(bytes)
+}
 
 /** Copies a value. Of a long one, it keeps the start and the part from the first non-ASCII byte on. */
 function excerptOf(bytes: Uint8Array): Buffer {
