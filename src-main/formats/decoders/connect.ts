@@ -1,5 +1,5 @@
 import { formatAvroDecimal } from './avro/avro-decimal.ts'
-import { connectDecimalName, connectDigitsMax, connectTimes, variableDecimalName } from './avro/avro-logical.ts'
+import { type NumberLogical, numberLogical } from './avro/avro-logical.ts'
 import { LongNumber, parseExactJson, type ExactJson } from '../json/exact-json.ts'
 import { DecodeError } from './decoder.ts'
 import { structuredDecoder } from './structured.ts'
@@ -59,19 +59,43 @@ function objectText(members: Members, schema: ExactJson | undefined, depth: numb
   return `{${texts.join(',')}}`
 }
 
+/** Maps the names of Connect's and Debezium's time types to the equivalent Avro logical types. */
+const times: ReadonlyMap<unknown, readonly ['int' | 'long', string]> = new Map([
+  ['org.apache.kafka.connect.data.Date', ['int', 'date']],
+  ['org.apache.kafka.connect.data.Time', ['int', 'time-millis']],
+  ['org.apache.kafka.connect.data.Timestamp', ['long', 'timestamp-millis']],
+  ['io.debezium.time.Date', ['int', 'date']],
+  ['io.debezium.time.Time', ['int', 'time-millis']],
+  ['io.debezium.time.MicroTime', ['long', 'time-micros']],
+  // These come from columns without a time zone.
+  ['io.debezium.time.Timestamp', ['long', 'local-timestamp-millis']],
+  ['io.debezium.time.MicroTimestamp', ['long', 'local-timestamp-micros']],
+  ['io.debezium.time.NanoTimestamp', ['long', 'local-timestamp-nanos']],
+])
+
+export const decimalName = 'org.apache.kafka.connect.data.Decimal'
+/** Debezium's record of `scale` and `value`, for columns without a fixed scale. */
+export const variableDecimalName = 'io.debezium.data.VariableScaleDecimal'
+
+export function findTimeType(name: unknown): NumberLogical | undefined {
+  const [kind, logicalType] = times.get(name) ?? []
+  return kind === undefined ? undefined : numberLogical(kind, { logicalType })
+}
+
 /** Returns the JSON of a value with a logical type; undefined for other values. */
 function logicalText(value: ExactJson, schema: ExactJson | undefined): string | undefined {
   const name = memberOf(schema, 'name')
-  if (name === connectDecimalName) return decimal(value, Number(memberOf(memberOf(schema, 'parameters'), 'scale')))
+  if (name === decimalName) return decimal(value, Number(memberOf(memberOf(schema, 'parameters'), 'scale')))
   if (name === variableDecimalName) return decimal(memberOf(value, 'value') ?? null, Number(memberOf(value, 'scale')))
-  const time = connectTimes.get(name)
+  const time = findTimeType(name)
   if (time === undefined || !(value instanceof LongNumber || typeof value === 'number')) return undefined
   const digits = value instanceof LongNumber ? value.text : String(value)
   return /^-?\d{1,19}$/.test(digits) ? time.show(BigInt(digits)) : undefined
 }
 
-/** Decodes a Base64 unscaled integer whose last `scale` digits follow the decimal point. */
 const decimal = (value: ExactJson, scale: number): string | undefined =>
-  typeof value === 'string' && scale >= 0 && scale <= connectDigitsMax
-    ? formatAvroDecimal(Buffer.from(value, 'base64'), scale, Number.POSITIVE_INFINITY)
-    : undefined
+  typeof value === 'string' ? formatDecimal(Buffer.from(value, 'base64'), scale) : undefined
+
+/** Formats an unscaled integer whose last `scale` digits follow the decimal point. */
+export const formatDecimal = (unscaled: Buffer, scale: number): string | undefined =>
+  scale >= 0 && scale <= 1_000 ? formatAvroDecimal(unscaled, scale, Number.POSITIVE_INFINITY) : undefined

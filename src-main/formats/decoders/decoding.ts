@@ -1,10 +1,12 @@
 import { TextDecoder } from 'node:util'
 import type { ParsedOf } from '../../contract/contract.ts'
+import { otherEncodings } from '../../contract/text/decode-text.ts'
 import type { DecodedPart, FormatHint, Preview } from '../../contract/views/records.ts'
 import { isChain, parseChain, formatSteps, runChain } from './chain.ts'
 import { decodeCompact, decodePart, decodeFormatted, detectDecoder, partSpans, decodePreview } from './decode.ts'
 import type { DecoderChoice } from './decode.ts'
 import { hex } from './binary.ts'
+import { withConnectTypes } from './connect-avro.ts'
 import { DecodeError, type Decoder } from './decoder.ts'
 import { internalDecoder, hasInternalDecoder } from './internal-topics.ts'
 import type { LogRecord } from '../log-record.ts'
@@ -43,7 +45,7 @@ export interface Decoding {
   compact(part: Part, bytes: Uint8Array, context?: RecordContext): string
   /** True when the decoded text differs from the bytes read as UTF-8. */
   isBinary(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
-  /** True when the bytes can only be shown in hex. */
+  /** True when the bytes can only be shown in hex, or in a format that was guessed from a sample and that exports must not apply. */
   isUnreadable(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
   /** The doubts and suggestions about the format of the prepared records. */
   hints(): readonly FormatHint[]
@@ -146,7 +148,7 @@ function learnFormat(
   records: readonly SampledRecord[],
 ): boolean {
   return format.learn(records, (bytes, record) =>
-    extraDecoders(choice, part, bytes, record).some(({ name }) => !fallbackNames.has(name)),
+    extraDecoders(choice, part, bytes, record).find(({ name }) => !fallbackNames.has(name)),
   )
 }
 
@@ -178,7 +180,7 @@ const areLoaded = (schemas: Schemas | undefined, keys: readonly SchemaKey[]): bo
 const plausibleIdMax = 10_000_000
 
 /** A part with a chosen decoder, such as `int64`, doesn't depend on a registry. */
-const usesRegistry = (chosen: ChosenDecoder): boolean => /(?:^|>)(?:auto|avro|protobuf|json)$/.test(chosen)
+const usesRegistry = (chosen: ChosenDecoder): boolean => /(?:^|>)(?:auto|avro|connect|protobuf|json)$/.test(chosen)
 
 export interface PartReader {
   /** The bytes that may name a schema: those after the steps of a chain. Undefined if no schema is needed. */
@@ -216,6 +218,7 @@ function plainReader(
   const of = (): DecoderChoice => (isSchema(chosen) ? namedSchema(choice.local, chosen.slice('schema:'.length)) : chosen)
   const extra = (bytes: Uint8Array, context: RecordContext | undefined) => {
     const ofSchemas = extraDecoders(choice, part, bytes, context)
+    if (chosen === 'connect') return ofSchemas.map(decoder => withConnectTypes(decoder, bytes))
     return format === undefined || format.decoders.length === 0 ? ofSchemas : [...ofSchemas, ...format.decoders]
   }
   const withHint = (preview: Preview): Preview => (format?.hint === undefined ? preview : { ...preview, hint: format.hint })
@@ -237,11 +240,18 @@ function plainReader(
     isBinary: (bytes, context) => !isText(bytes, context),
     isUnreadable(bytes, context) {
       if (isText(bytes, context)) return false
+      if (format?.appliesTo(bytes) === true && isLossyGuess(bytes, extra(bytes, context))) return true
       const decoder = of()
       return (decoder === 'auto' ? detectDecoder(bytes, extra(bytes, context)) : decoder) === 'hex'
     },
   }
 }
+
+/** An import would write UTF-8 text in place of these. UTF-16 is not a guess, because it has a byte order mark. */
+const lossyGuesses: ReadonlySet<unknown> = new Set(['int16', ...otherEncodings.filter(name => !name.startsWith('utf-16'))])
+
+const isLossyGuess = (bytes: Uint8Array, decoders: readonly Decoder[]): boolean =>
+  lossyGuesses.has(decoders.find(decoder => decoder.recognise(bytes, true) !== undefined)?.name)
 
 /** Runs the steps of a chain and decodes the result. If a step fails, a row shows hex and names the step. */
 function chainedReader(inner: PartReader, steps: readonly string[]): PartReader {

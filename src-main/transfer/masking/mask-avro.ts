@@ -126,7 +126,7 @@ const sized = (piece: Piece): readonly Piece[] => [varintBytes(Buffer.byteLength
 const listed = (bytes: Uint8Array | undefined) => (bytes === undefined ? undefined : [bytes])
 
 function maskInteger(text: string, type: AvroType & { kind: 'int' | 'long' }, node: FieldNode): Uint8Array | undefined {
-  const logical = type.logical === undefined ? undefined : (type.attributes['logicalType'] as string | undefined)
+  const logical = type.logical === undefined ? undefined : String(type.attributes['logicalType'])
   const unit = logical === 'date' ? 'days' : (logical?.replace(/^.*timestamp-/, '') as TimeUnit | undefined)
   const isSmall = type.attributes['connect.type'] !== undefined
   const leafType = unit ?? connectTimeUnits.get(type.attributes['connect.name']) ?? 'number'

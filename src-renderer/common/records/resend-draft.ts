@@ -20,9 +20,18 @@ export interface ReadPart {
 
 /** Loads all bytes of a record and builds a draft for resending it. */
 export async function loadDraft(record: RecordId, detail: RecordDetail, choices: DecoderChoices): Promise<ProduceDraft> {
+  if (choices.key === 'connect' || choices.value === 'connect') {
+    // What `connect` shows cannot be encoded again, so the record is edited in its underlying format.
+    const key = withoutConnect(choices.key)
+    const value = withoutConnect(choices.value)
+    const plain = await bridge.call('records.detail', { ...record, keyDecoder: key, valueDecoder: value })
+    return await loadDraft(record, plain, { key, value })
+  }
   const [bytes, schemas] = await Promise.all([readRecordBytes(record, detail), localSchemas()])
   return recordDraft(bytes, detail, choices, schemas)
 }
+
+const withoutConnect = (choice: DecoderChoice): DecoderChoice => (choice === 'connect' ? 'auto' : choice)
 
 /** Builds the draft of a whole record. Parts that the user does not edit are sent byte for byte. */
 export function recordDraft(

@@ -41,6 +41,31 @@ async function back(format: LineFormat, exported: LogRecord, by = decoding): Pro
 }
 
 describe('an export that is imported again', () => {
+  it.each([
+    ['windows-1252', Buffer.from('Köln', 'latin1')],
+    ['windows-1252', Buffer.from(`{"padding":"${'x'.repeat(3_000)}","city":"Köln"}`, 'latin1')],
+    ['gb18030', Buffer.from('b9feb6fbb1f5b1b1bea9', 'hex')],
+    ['int16', Buffer.from('012c', 'hex')],
+  ] as const)('keeps the bytes of %s, unless that decoder was chosen (%#)', async (name, bytes) => {
+    const exported = record(Uint8Array.from(bytes))
+    const detected = newDecoding({ topic: 't', key: 'auto', value: 'auto' })
+    const chosen = newDecoding({ topic: 't', key: 'auto', value: name })
+    await detected.prepare([exported])
+    const text = chosen.compact('value', bytes)
+    expect(detected.compact('value', bytes)).toBe(text)
+    for (const format of ['jsonl', 'csv'] as const) {
+      expect((await back(format, exported, detected)).value).toEqual(exported.value)
+      expect((await back(format, exported, chosen)).value).toEqual(utf8(text))
+    }
+  })
+
+  it('has the floats that a sample has detected as numbers', async () => {
+    const records = ['41a065c9', '41a40000', '41486148'].map(hex => record(Buffer.from(hex, 'hex')))
+    const detected = newDecoding({ topic: 't', key: 'auto', value: 'auto' })
+    await detected.prepare(records)
+    expect(recordLine('jsonl', 0, records[2] as LogRecord, detected)).toContain('"value":"12.52375"')
+  })
+
   it('raw: keeps every byte', async () => {
     const bytes = fc.option(fc.uint8Array({ maxLength: 200 }), { nil: null })
     await fc.assert(

@@ -30,7 +30,7 @@ const textLogical = (
   parse: json => (typeof json === 'string' ? parse(json) : undefined),
 })
 
-const timeOfDay = (perSecond: times.PerSecond): NumberLogical =>
+export const timeOfDay = (perSecond: times.PerSecond): NumberLogical =>
   textLogical(
     value => times.timeText(value, perSecond),
     text => times.parseTimeOfDay(text, perSecond),
@@ -49,10 +49,8 @@ const localTime = (perSecond: times.PerSecond): NumberLogical =>
     text => times.parseTimestamp(text, perSecond, true),
   )
 
-const date = textLogical(days => times.dateText(Number(days)), times.parseDate)
-
 const intTypes: ReadonlyMap<unknown, NumberLogical> = new Map([
-  ['date', date],
+  ['date', textLogical(days => times.dateText(Number(days)), times.parseDate)],
   ['time-millis', timeOfDay(1_000)],
 ])
 const longTypes: ReadonlyMap<unknown, NumberLogical> = new Map([
@@ -65,36 +63,9 @@ const longTypes: ReadonlyMap<unknown, NumberLogical> = new Map([
   ['local-timestamp-nanos', localTime(1_000_000_000)],
 ])
 
-/**
- * The time types of Kafka Connect and Debezium, by schema name. Debezium's others need no conversion: they are ISO 8601 text, a year, or
- * a duration.
- */
-export const connectTimes: ReadonlyMap<unknown, NumberLogical> = new Map([
-  ['org.apache.kafka.connect.data.Date', date],
-  ['org.apache.kafka.connect.data.Time', timeOfDay(1_000)],
-  ['org.apache.kafka.connect.data.Timestamp', instant(1_000)],
-  ['io.debezium.time.Date', date],
-  ['io.debezium.time.Time', timeOfDay(1_000)],
-  ['io.debezium.time.MicroTime', timeOfDay(1_000_000)],
-  ['io.debezium.time.NanoTime', timeOfDay(1_000_000_000)],
-  // These come from columns without a time zone.
-  ['io.debezium.time.Timestamp', localTime(1_000)],
-  ['io.debezium.time.MicroTimestamp', localTime(1_000_000)],
-  ['io.debezium.time.NanoTimestamp', localTime(1_000_000_000)],
-])
-
-export const connectDecimalName = 'org.apache.kafka.connect.data.Decimal'
-/** Debezium's record of `scale` and `value`, for columns without a fixed scale. */
-export const variableDecimalName = 'io.debezium.data.VariableScaleDecimal'
-/** Connect's decimals need not declare a precision. This is the most that PostgreSQL allows to declare. */
-export const connectDigitsMax = 1_000
-
 /** Undefined when the schema has no logical type, an unknown one, or one that does not fit the type. */
-export function numberLogical(kind: 'int' | 'long', attributes: Attributes): NumberLogical | undefined {
-  const { logicalType } = attributes
-  if (logicalType === undefined) return connectTimes.get(attributes['connect.name'])
-  return (kind === 'int' ? intTypes : longTypes).get(logicalType)
-}
+export const numberLogical = (kind: 'int' | 'long', { logicalType }: Attributes): NumberLogical | undefined =>
+  (kind === 'int' ? intTypes : longTypes).get(logicalType)
 
 /** `sizeBytes` is the size of a fixed type. */
 export function bytesLogical(sizeBytes: number | undefined, attributes: Attributes): BytesLogical | undefined {
@@ -105,11 +76,8 @@ export function bytesLogical(sizeBytes: number | undefined, attributes: Attribut
       return sizeBytes === 16 ? uuid : undefined
     case 'duration':
       return sizeBytes === 12 ? duration : undefined
-    default: {
-      if (attributes['connect.name'] !== connectDecimalName) return undefined
-      const parameters = attributes['connect.parameters'] as Attributes | undefined
-      return decimal(sizeBytes, { precision: connectDigitsMax, scale: Number(parameters?.['scale']) })
-    }
+    default:
+      return undefined
   }
 }
 

@@ -1,4 +1,4 @@
-import { type BytesLogical, type NumberLogical, variableDecimalName } from './avro-logical.ts'
+import type { BytesLogical, NumberLogical } from './avro-logical.ts'
 
 /** A parsed Avro schema, complete enough to decode and encode values, and to print and compare the schema itself. */
 export type AvroType = AvroPlain | AvroNumber | AvroBytes | AvroArray | AvroMap | AvroUnion | AvroNamed
@@ -74,12 +74,6 @@ export const avroName = (type: AvroType): string | undefined => ('name' in type 
 
 /** The name of a type as a branch of a union: `long`, `map`, `shop.Order`. */
 export const branchName = (type: AvroType): string => avroName(type) ?? type.kind
-
-/** Whether this is Debezium's record for a decimal, which is shown as one number. */
-export const isVariableDecimal = (type: AvroType): boolean =>
-  type.kind === 'record' &&
-  type.name === variableDecimalName &&
-  type.fields.map(field => `${field.name}:${field.type.kind}`).join() === 'scale:int,value:bytes'
 
 export const namespaceOf = (fullName: string): string => fullName.slice(0, Math.max(0, fullName.lastIndexOf('.')))
 

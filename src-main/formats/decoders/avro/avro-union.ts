@@ -1,6 +1,6 @@
 import { parseExactJson, type ExactJson } from '../../json/exact-json.ts'
 import { parsePlainScalar, parseLogicalScalar } from './avro-scalars.ts'
-import { branchName, isVariableDecimal, type AvroType, type AvroUnion } from './avro-type.ts'
+import { branchName, type AvroType, type AvroUnion } from './avro-type.ts'
 
 /** Decides whether a value is shown with the name of its branch, as in `{"long": 5}`. */
 export interface BranchNaming {
@@ -85,6 +85,6 @@ function formsOf(type: AvroType): readonly Form[] {
       // Infinity and NaN are strings in JSON.
       return ['number', 'text']
     default:
-      return isVariableDecimal(type) ? ['number'] : []
+      return []
   }
 }

@@ -2,8 +2,7 @@ import { convertDefault } from './avro-default.ts'
 import { parseExactJson, abbreviateJson, type ExactJson } from '../../json/exact-json.ts'
 import { AvroOutput } from './avro-output.ts'
 import { parsePlainScalar, parseLogicalScalar, type AvroScalar } from './avro-scalars.ts'
-import { encodeDecimal, parseDecimal } from './avro-decimal.ts'
-import { branchName, isVariableDecimal, type AvroField, type AvroRecord, type AvroType, type AvroUnion } from './avro-type.ts'
+import { branchName, type AvroField, type AvroRecord, type AvroType, type AvroUnion } from './avro-type.ts'
 import { findScalarBranch } from './avro-union.ts'
 import { formatErrorPath, SchemaMismatch } from '../decoder.ts'
 
@@ -90,13 +89,7 @@ function writeScalar(type: AvroType, value: AvroScalar, out: AvroOutput): void {
   }
 }
 
-function writeRecord(type: AvroRecord, json: ExactJson, writer: Writer): void {
-  const { name, fields } = type
-  const decimal = json instanceof Map || !isVariableDecimal(type) ? undefined : parseDecimal(json)
-  if (decimal !== undefined) {
-    writer.out.long(decimal.scale)
-    return writeScalar((fields[1] as AvroField).type, encodeDecimal(decimal.digits), writer.out)
-  }
+function writeRecord({ name, fields }: AvroRecord, json: ExactJson, writer: Writer): void {
   if (!(json instanceof Map)) throw problem(`${abbreviateJson(json)} does not fit the type ${name}`, writer)
   // A field that the schema does not have would be lost silently.
   if (fields.filter(field => json.has(field.name)).length < json.size) {

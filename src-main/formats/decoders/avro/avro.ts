@@ -9,19 +9,26 @@ import {
   type AvroType,
   type AvroUnion,
   branchName,
-  isVariableDecimal,
 } from './avro-type.ts'
-import { formatAvroDecimal } from './avro-decimal.ts'
-import { connectDigitsMax } from './avro-logical.ts'
 import { createBranchNaming } from './avro-union.ts'
 import { DecodeError, prependStep, describeDecodeError, SchemaMismatch } from '../decoder.ts'
 import { shortestFloat32, numberText } from '../value-text.ts'
 
-/** Returns compact JSON. Throws DecodeError. */
-export function readAvro(type: AvroType, bytes: Uint8Array): string {
+/** Returns compact JSON. `convert` may replace the JSON of each value, innermost first. Throws DecodeError. */
+export function readAvro(type: AvroType, bytes: Uint8Array, convert?: (type: AvroType, text: string) => string): string {
   const cursor = new AvroCursor(bytes)
+  if (convert !== undefined)
+    cursor.visitor = {
+      value(inner, read) {
+        const text = read(cursor)
+        const converted = convert(inner, text)
+        cursor.text.claim(Math.max(0, converted.length - text.length))
+        return converted
+      },
+    }
   try {
-    const text = avroReader(type)(cursor)
+    const read = avroReader(type)
+    const text = cursor.visitor?.value(type, read, undefined, 0) ?? read(cursor)
     const left = bytes.length - cursor.at
     if (left > 0) throw new DecodeError(left === 1 ? 'one byte is left over' : `${left} bytes are left over`)
     return text
@@ -50,7 +57,7 @@ export function avroReader(type: AvroType): AvroReader {
 function newReader(type: AvroType): AvroReader {
   switch (type.kind) {
     case 'record':
-      return isVariableDecimal(type) ? variableDecimalReader(type) : recordReader(type)
+      return recordReader(type)
     case 'union':
       return unionReader(type)
     case 'array':
@@ -137,20 +144,6 @@ function recordReader(type: AvroRecord): AvroReader {
   readers.set(type, reader)
   reads.push(...fields.map(field => avroReader(field.type)))
   return reader
-}
-
-/** The fields are read as those of any record first, because visitors mask and locate them. */
-function variableDecimalReader(type: AvroRecord): AvroReader {
-  const readFields = recordReader(type)
-  return cursor => {
-    const again = new AvroCursor(cursor.bytes, cursor.at)
-    const fields = readFields(cursor)
-    const scale = Number(again.long())
-    const unscaled = again.bytes.subarray(again.sized(), again.at)
-    const number = scale >= 0 && scale <= connectDigitsMax ? formatAvroDecimal(unscaled, scale, connectDigitsMax) : undefined
-    cursor.text.claim(number?.length ?? 0)
-    return number ?? fields
-  }
 }
 
 function arrayReader({ items }: AvroArray): AvroReader {

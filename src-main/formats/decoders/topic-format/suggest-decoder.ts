@@ -1,5 +1,7 @@
 import type { FormatHint } from '../../../contract/views/records.ts'
 import { singleObjectFingerprint } from '../avro/avro-fingerprint.ts'
+import { hasConnectTypes } from '../connect-avro.ts'
+import type { Decoder } from '../decoder.ts'
 
 const compressions = [
   { name: 'gzip', step: 'gunzip', magic: Buffer.of(0x1f, 0x8b, 0x08) },
@@ -9,8 +11,9 @@ const compressions = [
 
 const connectStart = /^\s*\{\s*"schema"\s*:\s*\{\s*"(?:type|fields|name|optional)"/
 
-/** Recognises formats that are not applied automatically, because field paths would change, or exports would lose the original bytes. */
-export function suggestDecoder(part: 'key' | 'value', value: Uint8Array): FormatHint | undefined {
+/** Recognises formats that are not applied automatically, because field paths or values would change, or exports would lose the original bytes. */
+export function suggestDecoder(part: 'key' | 'value', value: Uint8Array, ofSchema: Decoder | undefined): FormatHint | undefined {
+  if (ofSchema !== undefined) return suggestForSchema(part, value, ofSchema)
   const bytes = Buffer.from(value.buffer, value.byteOffset, value.length)
   const compression = compressions.find(({ magic }) => bytes.length > 8 && magic.equals(bytes.subarray(0, magic.length)))
   if (compression !== undefined)
@@ -30,4 +33,11 @@ export function suggestDecoder(part: 'key' | 'value', value: Uint8Array): Format
   if (singleObjectFingerprint(bytes) === undefined) return undefined
   const text = `The ${part}s are in Avro's single-object encoding, and need their .avsc file as the decoder.`
   return { part, text, current: 'hex', choices: [] }
+}
+
+function suggestForSchema(part: 'key' | 'value', bytes: Uint8Array, decoder: Decoder): FormatHint | undefined {
+  const layout = decoder.name === 'avro' ? decoder.layout?.(bytes) : undefined
+  if (layout?.format !== 'avro' || !hasConnectTypes(layout.type)) return undefined
+  const text = `The ${part}s have dates, times or decimals of Kafka Connect or Debezium, which are shown as raw values.`
+  return { part, text, current: 'avro', choices: ['connect'] }
 }

@@ -70,18 +70,20 @@ export class SampledFormat {
   }
 
   /** Adds records to the sample, except those that a schema describes. Returns true if they were too few to decide on. */
-  learn(records: readonly SampledRecord[], hasSchema: (bytes: Uint8Array, record: SampledRecord) => boolean): boolean {
+  learn(
+    records: readonly SampledRecord[],
+    findSchema: (bytes: Uint8Array, record: SampledRecord) => Decoder | undefined,
+  ): boolean {
     const open = new Set<Group>()
     const context: Uint8Array[] = []
     for (const record of records) {
       const bytes = record[this.#part]
       if (bytes === null || bytes.length === 0) continue
-      if (this.#first.length < enoughValues)
-        this.#first.push(hasSchema(bytes, record) ? undefined : suggestDecoder(this.#part, bytes))
+      if (this.#first.length < enoughValues) this.#first.push(suggestDecoder(this.#part, bytes, findSchema(bytes, record)))
       const group = this.#findOpenGroup(bytes)
       if (group === undefined) {
         if (context.length < sampleMax / 2) context.push(bytes)
-      } else if (!hasSchema(bytes, record)) {
+      } else if (findSchema(bytes, record) === undefined) {
         open.add(group)
         const count = (this.#counts.get(group) ?? 0) + 1
         this.#counts.set(group, count)

@@ -8,16 +8,6 @@ const long = (logicalType: string) => ({ type: 'long', logicalType })
 const fixed = (size: number, more: object) => ({ type: 'fixed', name: `Fixed${size}`, size, ...more })
 const decimal = (precision: number, scale: number) => ({ logicalType: 'decimal', precision, scale })
 const bytesDecimal = (precision: number, scale: number) => ({ type: 'bytes', ...decimal(precision, scale) })
-const named = (type: string, name: string) => ({ type, 'connect.name': name })
-const variableDecimal = {
-  type: 'record',
-  name: 'VariableScaleDecimal',
-  namespace: 'io.debezium.data',
-  fields: [
-    { name: 'scale', type: 'int' },
-    { name: 'value', type: 'bytes' },
-  ],
-}
 
 /** A type, the text that is shown, and the bytes as Python's fastavro writes them. */
 const written: [unknown, string, string][] = [
@@ -33,14 +23,6 @@ const written: [unknown, string, string][] = [
   [long('local-timestamp-millis'), '"2024-08-13T09:42:00"', '8099edb1a964'],
   [long('local-timestamp-micros'), '"0001-01-01T00:00:00.000001"', 'fdffddf2dfffdfdc01'],
   [fixed(16, { logicalType: 'uuid' }), '"3f2504e0-4f89-11d3-9a0c-0305e82c3301"', '3f2504e04f8911d39a0c0305e82c3301'],
-  [named('int', 'io.debezium.time.Date'), '"2018-06-20"', 'cc9402'],
-  [named('long', 'io.debezium.time.MicroTimestamp'), '"2018-06-20T15:13:16.945104"', 'a09bfacf87c5b705'],
-  [named('long', 'io.debezium.time.NanoTime'), '"15:13:16.945104001"', '82f29487cdf518'],
-  [named('int', 'io.debezium.time.Year'), '2018', 'c41f'],
-  [{ ...named('bytes', 'org.apache.kafka.connect.data.Decimal'), 'connect.parameters': { scale: '2' } }, '12.34', '0404d2'],
-  [['null', variableDecimal], '-1.50', '020404ff6a'],
-  [['long', variableDecimal], '{"io.debezium.data.VariableScaleDecimal":7}', '02000207'],
-  [variableDecimal, '{"scale":-2,"value":"0x07"}', '030207'],
   [bytesDecimal(9, 3), '123.456', '0601e240'],
   [bytesDecimal(9, 6), '-33.868820', '08fdfb33ec'],
   [bytesDecimal(50, 20), '-12345678901234567890.00000000000000000001', '22fc5f36df8a3f240c47fe9849f61cdfffff'],

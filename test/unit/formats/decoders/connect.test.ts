@@ -26,7 +26,6 @@ it.each([
   ['{"schema":{"name":"io.debezium.time.Date"},"payload":"x"}', '"x"'],
   ['{"schema":{"name":"io.debezium.data.VariableScaleDecimal"},"payload":{"scale":3,"value":"AeI="}}', '0.482'],
   ['{"schema":{"name":"org.apache.kafka.connect.data.Decimal"},"payload":"AeI="}', '"AeI="'],
-  ['{"schema":{"name":"io.debezium.time.NanoTime"},"payload":3600000000001}', '"01:00:00.000000001"'],
   ['{"schema":{"fields":5,"items":[]},"payload":[{"b":[]}]}', '[{"b":[]}]'],
 ])('keeps what it cannot convert: %s', (text, shown) => {
   expect(decodeCompact(bytesOf(text), 'connect')).toBe(shown)

@@ -1,13 +1,14 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { LocalSchema } from '../../../../src-main/contract/views/app.ts'
-import type { DecodedPart } from '../../../../src-main/contract/views/records.ts'
+import type { DecodedPart, RecordDetail } from '../../../../src-main/contract/views/records.ts'
 import {
   emptyProduceForm,
   applyDraft,
   validateForm,
   produceInput,
 } from '../../../../src-renderer/features/produce/produce-form.ts'
-import { resendDraft } from '../../../../src-renderer/common/records/resend-draft.ts'
+import { bridge } from '../../../../src-renderer/bridge/bridge.ts'
+import { loadDraft, resendDraft } from '../../../../src-renderer/common/records/resend-draft.ts'
 
 const schemas: LocalSchema[] = [{ name: 'Order', type: 'AVRO', file: 'orders.avsc', topic: 'orders', part: 'value' }]
 const part = (decoder: DecodedPart['decoder'], text: string, reason = ''): DecodedPart => ({
@@ -32,6 +33,20 @@ const formWith = (bytes: Uint8Array, shown: DecodedPart, choice?: 'schema:Other'
 const sentValue = (form: typeof emptyProduceForm) => produceInput('local', 'orders', form, 'UTC').value
 
 describe('a record that is edited and sent again', () => {
+  it('has the raw values of its schema if it is shown with the decoder connect', async () => {
+    const record = { connection: 'local', topic: 'orders', partition: 0, offset: 0 }
+    const detailOf = (value: DecodedPart) => ({ ...record, key: null, value, headers: [] }) as unknown as RecordDetail
+    onTestFinished(() => void vi.restoreAllMocks())
+    vi.spyOn(bridge, 'stream').mockReturnValue([] as never)
+    const call = vi
+      .spyOn(bridge, 'call')
+      .mockResolvedValueOnce(detailOf(part('avro', '{"day":1}', 'Avro framed with schema 1 of the registry')))
+      .mockResolvedValueOnce({ bytes: Uint8Array.of(0, 0, 0, 0, 1, 2), from: 0, totalBytes: 6 })
+    const draft = await loadDraft(record, detailOf(part('connect', '{"day":"1970-01-02"}')), { key: 'hex', value: 'connect' })
+    expect(call).toHaveBeenCalledWith('records.detail', { ...record, keyDecoder: 'hex', valueDecoder: 'auto' })
+    expect(draft.value?.edited).toEqual({ encoding: 'registry', text: '{"day":1}' })
+  })
+
   it('is shown as formatted JSON, but sent byte for byte if nothing changed', () => {
     const form = formWith(bytesOf('{"id": 9007199254740993}'), part('json', '{\n  "id": 9007199254740993\n}'))
     expect(form.value).toMatchObject({ encoding: 'json', text: '{\n  "id": 9007199254740993\n}' })
