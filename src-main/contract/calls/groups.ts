@@ -91,7 +91,7 @@ export const groupsCalls = {
   /** The lag over time of the 50 groups with the highest lag. */
   'groups.lagLines': call<readonly GroupLagLine[]>()(lagLines, { writes: false }),
   /** The lag of the consumers that never commit. Empty for other clusters, because only the local brokers see fetch positions. */
-  'groups.fetchLags': call<readonly FetchLag[]>()(onConnection, { writes: false }),
+  'groups.fetchLags': call<readonly FetchLag[]>()(onConnection, { writes: false, transports: ['ui', 'cli'] }),
   /** The periods in which groups were stuck at one record. */
   'groups.stands': call<readonly Stall[]>()(stallsRequest, { writes: false }),
   'groups.planReset': call<ResetPlan>()(planReset, { writes: false }),

@@ -299,7 +299,7 @@ test('says on every page that a killed member is gone', async ({ page }) => {
     'disconnected without leaving',
   )
   await page.getByRole('tree').getByText('Lag', { exact: true }).click()
-  await expect(page.getByRole('heading', { name: /^crashing: .* disconnected without leaving/ })).toBeVisible()
+  await expect(page.getByRole('heading', { name: /disconnected without leaving crashing/ })).toBeVisible()
 })
 
 async function joined(groupId: string): Promise<Consumer> {

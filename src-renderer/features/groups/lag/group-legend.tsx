@@ -79,7 +79,11 @@ export function GroupLegend(props: GroupLegendProps) {
             </LegendEntry>
           )
         })}
-      {unlisted > 0 && <PageLink route={{ kind: 'groups', connection }}>{words.unlisted(unlisted)}</PageLink>}
+      {unlisted > 0 && (
+        <p>
+          <PageLink route={{ kind: 'groups', connection }}>{words.unlisted(unlisted)}</PageLink>
+        </p>
+      )}
     </div>
   )
 }

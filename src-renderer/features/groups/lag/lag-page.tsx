@@ -106,7 +106,7 @@ function WorstFinding({ connection }: { readonly connection: string }) {
   return (
     <PageHead
       tone={levelTones[level]}
-      main={`${group}: ${sentence}`}
+      main={sentence.includes(group) ? sentence : `${group}: ${sentence}`}
       rest={others.length === 0 ? '' : words.others(others.length)}
       note={evidence}
       isOneLine
