@@ -110,7 +110,7 @@ function combineReaders(
   return {
     needsSchemas: schemas !== undefined || glue !== undefined,
     async prepare(records) {
-      if (schemas === undefined && glue === undefined) return true
+      if (schemas === undefined && glue === undefined) return !hasFramedValue(records)
       const named: SchemaKey[] = []
       const inGlue: SchemaKey[] = []
       for (const record of records)
@@ -164,12 +164,14 @@ function findSchemaProblem(
   if (bytes === null || framed === undefined) return undefined
   const framing = framingIn(choice, part, framed, record)
   const version = glue === undefined ? undefined : glueVersionOf(framed)
-  if (framing === undefined && version === undefined) return undefined
+  // Numbers and other binary data may start like an id, above all in keys. So an unknown id counts only if nothing else explains the bytes.
+  const looksFramed = () => part === 'value' && hasPlausibleId(framed) && reader.isUnreadable(bytes, record)
+  if (framing === undefined && version === undefined)
+    return schemas === undefined && looksFramed() ? 'no schema registry is configured' : undefined
   const found = version === undefined ? framing && schemas?.get(framing.schema) : glue?.get(glueKey(version, topic))
   if (typeof found === 'object') return isRegistered(found) ? undefined : found.problem
-  // Numbers and other binary data may start like an id, so an unknown id counts only if nothing else explains the bytes.
-  const isPlausible = framing?.isInHeaders === true || version !== undefined || (framedSchemaId(framed) ?? 0) < plausibleIdMax
-  if (!isPlausible || !reader.isUnreadable(bytes, record)) return undefined
+  const isNamed = (framing?.isInHeaders === true || version !== undefined) && reader.isUnreadable(bytes, record)
+  if (!isNamed && !looksFramed()) return undefined
   return found === 'missing' ? `the registry has no ${framing?.name ?? 'such schema'}` : 'too many earlier lookups have failed'
 }
 
@@ -178,6 +180,16 @@ const areLoaded = (schemas: Schemas | undefined, keys: readonly SchemaKey[]): bo
 
 /** Registries count their ids from 1, or from 100,001. */
 const plausibleIdMax = 10_000_000
+
+function hasPlausibleId(bytes: Uint8Array): boolean {
+  const id = framedSchemaId(bytes) ?? 0
+  return id > 0 && id < plausibleIdMax
+}
+
+function hasFramedValue(records: Iterable<SampledRecord>): boolean {
+  for (const { value } of records) if (value !== null && hasPlausibleId(value)) return true
+  return false
+}
 
 /** A part with a chosen decoder, such as `int64`, doesn't depend on a registry. */
 const usesRegistry = (chosen: ChosenDecoder): boolean => /(?:^|>)(?:auto|avro|connect|protobuf|json)$/.test(chosen)

@@ -18,8 +18,8 @@ export interface EndOffsets {
   readonly ends: readonly OffsetAnswer[]
   /** What open transactions are holding back. */
   readonly held: readonly HeldOffsets[]
-  /** Whether more records became readable during the lookup. */
-  readonly hasGrown: boolean
+  /** Whether the ends were looked up repeatedly. Other lookups that ran beside the first one may then be outdated. */
+  readonly wasRepeated: boolean
 }
 
 const pollIntervalMs = 100
@@ -47,7 +47,7 @@ export async function findEndOffsets(
       return end?.error === 'NONE' && end.offset < to ? [{ partition, from: end.offset, to }] : []
     })
   let held = findHeld()
-  const hasGrown = held.length > 0
+  const wasRepeated = held.length > 0
   // The first repetition doesn't wait, because the two lookups also differ if a record was produced between them.
   for (let waitedMs = 0; held.length > 0 && waitedMs <= shortTransactionMs; waitedMs += pollIntervalMs) {
     if (waitedMs > 0) await pause(pollIntervalMs)
@@ -57,5 +57,5 @@ export async function findEndOffsets(
     held = findHeld()
     if (later.some(end => end.error !== 'NONE')) break
   }
-  return { ends: [...ends.values()], held, hasGrown }
+  return { ends: [...ends.values()], held, wasRepeated }
 }

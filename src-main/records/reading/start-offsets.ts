@@ -121,7 +121,7 @@ async function lookUpBounds(client: KafkaClient, request: StartRequest, lookUp: 
       start.kind === 'time' ? lookUp({ timestampMs: start.timestampMs }) : [],
       untilMs === null ? [] : lookUp({ timestampMs: untilMs }),
     ])
-  const [starts, { ends, held, hasGrown }, times] = await Promise.all([
+  const [starts, { ends, held, wasRepeated }, times] = await Promise.all([
     lookUp('earliest'),
     findEndOffsets(request.partitions, toIsolationLevel(request.isolation), {
       lookUp: (partitions, isolation) => lookUp('latest', partitions, isolation),
@@ -129,7 +129,7 @@ async function lookUpBounds(client: KafkaClient, request: StartRequest, lookUp: 
     }),
     lookUpTimes(),
   ])
-  const [found, until] = hasGrown ? await lookUpTimes() : times
+  const [found, until] = wasRepeated ? await lookUpTimes() : times
   return { starts, ends, held, found, until }
 }
 

@@ -65,14 +65,20 @@ describe('the gaps of a partition', () => {
 describe('the end of the readable records, with a high watermark of 9', () => {
   it.each<[string, IsolationLevel, number[], number | 'fails', object]>([
     ['no transaction', 'read_committed', [9], 9, { end: 9, held: [], pausedMs: 0 }],
-    ['a record produced between the lookups', 'read_committed', [8, 11], 9, { end: 11, held: [], pausedMs: 0, hasGrown: true }],
+    [
+      'a record produced between the lookups',
+      'read_committed',
+      [8, 11],
+      9,
+      { end: 11, held: [], pausedMs: 0, wasRepeated: true },
+    ],
     ['a transaction that ends', 'read_committed', [5, 5, 5, 10], 9, { end: 10, held: [], pausedMs: 200 }],
     ['one that stays open', 'read_committed', [4, 5], 9, { end: 5, held: [{ partition: 0, from: 5, to: 9 }], pausedMs: 500 }],
     ['read_uncommitted', 'read_uncommitted', [5], 9, { end: 9, held: [], pausedMs: 0 }],
     ['an unknown high watermark', 'read_committed', [5], 'fails', { end: -1, held: [] }],
   ])('%s', async (_, isolation, stableOffsets, highWatermark, expected) => {
     let pausedMs = 0
-    const { ends, held, hasGrown } = await findEndOffsets([0], isolation, {
+    const { ends, held, wasRepeated } = await findEndOffsets([0], isolation, {
       async lookUp(_partitions, level) {
         const next = () => (stableOffsets.length > 1 ? stableOffsets.shift() : stableOffsets[0]) ?? 0
         const offset = level === 'read_committed' ? next() : highWatermark
@@ -81,7 +87,7 @@ describe('the end of the readable records, with a high watermark of 9', () => {
       },
       pause: async ms => void (pausedMs += ms),
     })
-    expect({ end: ends[0]?.offset, held, hasGrown, pausedMs }).toMatchObject(expected)
+    expect({ end: ends[0]?.offset, held, wasRepeated, pausedMs }).toMatchObject(expected)
   })
 })
 
@@ -92,7 +98,7 @@ describe('a value whose schema is not available', () => {
   const text: Filter = { kind: 'text', text: 'Lyon', in: 'any', caseSensitive: true }
   const isDown = ['the schema of 1 record could not be fetched: the registry is down']
 
-  it.each<[string, Filter | null, SchemaLookup, string, string[], ChosenDecoder?]>([
+  it.each<[string, Filter | null, SchemaLookup | 'no registry', string, string[], ChosenDecoder?]>([
     ['a text search', text, down, framed, isDown],
     ['a path, which would blame the JSON', path, down, framed, isDown],
     ['a match that the caller decodes', null, down, framed, isDown],
@@ -101,10 +107,18 @@ describe('a value whose schema is not available', () => {
     ['a header filter', { kind: 'header', name: 'a', value: null }, down, framed, []],
     ['a chosen decoder', text, down, framed, [], 'hex'],
     ['an unknown id', text, 'missing', framed, ['the schema of 1 record could not be fetched: the registry has no schema 7']],
+    [
+      'JavaScript without a registry',
+      { kind: 'javascript', expression: 'value.n === 3' },
+      'no registry',
+      framed,
+      ['the schema of 1 record could not be fetched: no schema registry is configured'],
+    ],
+    ['a timestamp without a registry', text, 'no registry', '0000019b00000000', []],
     ['a timestamp that starts like an id', text, 'missing', '0000019b00000000', []],
     ['random bytes that start like an id', text, 'missing', '0071f29b80ff01fe80', []],
   ])('%s', async (_, filter, lookup, hex, expected, value = 'auto') => {
-    const schemas = { get: () => lookup, load: async () => undefined }
+    const schemas = lookup === 'no registry' ? undefined : { get: () => lookup, load: async () => undefined }
     const counting = new CountingFilter(filter, newDecoding({ topic: 't', key: 'auto', value, schemas }), ['value'])
     const record = { ...recordOfKey(null), value: Buffer.from(hex, 'hex') }
     await counting.loadSchemas([record])
