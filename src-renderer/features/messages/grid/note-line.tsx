@@ -1,6 +1,6 @@
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Banner, StaleBanner } from '../../../widgets/states.tsx'
-import { formatTime } from '../../../widgets/time.ts'
+import { zonedNote } from './zoned-note.ts'
 import { startScan } from '../scan/scan-runs.ts'
 import { coverageOf, failureText } from '../scan/scan-state.ts'
 import type { ScanResult } from '../scan/use-search.ts'
@@ -10,8 +10,6 @@ import type { OpenSession } from '../reading/use-session.ts'
 import { CoverageNotice } from '../../../common/records/coverage-notice.tsx'
 import { createGap, type Gap, toCoverage } from '../../../../src-main/contract/coverage.ts'
 import { isTruncated } from './use-matching-rows.ts'
-
-const isoTime = /\d{4}-\d{2}-\d{2}T[\d:.]+Z/g
 
 /** Messages about the rows below, such as that there are none at the requested time, or that loading more failed. */
 export function NoteLine({ messages }: { readonly messages: Messages }) {
@@ -59,10 +57,4 @@ function ScanNotes({ scan: { state, request } }: { readonly scan: ScanResult }) 
 function partitionsToComeText({ partitionsToCome, session }: OpenSession): string {
   const way = session?.firstDirection === 'backward' ? 'up' : 'down'
   return texts.grid.toCome(partitionsToCome, session?.partitions.length ?? 0, way)
-}
-
-/** Converts the times in a message of the main process to the chosen time zone. */
-export const zonedNote = (note: string, zone: string): string => {
-  const text = note.replaceAll(isoTime, iso => `${formatTime(Date.parse(iso), zone)} (${zone})`)
-  return text.slice(0, 1).toUpperCase() + text.slice(1)
 }

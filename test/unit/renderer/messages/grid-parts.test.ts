@@ -4,7 +4,7 @@ import { parseChain } from '../../../../src-renderer/common/decoders/decoder-opt
 import { decoderTitle } from '../../../../src-renderer/common/decoders/decoder-choice.ts'
 import { emptyLive, liveRowsMax, withTailItem } from '../../../../src-renderer/features/messages/live/use-live.ts'
 import { markParts, textPattern } from '../../../../src-renderer/features/messages/grid/highlight.tsx'
-import { zonedNote } from '../../../../src-renderer/features/messages/grid/note-line.tsx'
+import { zonedNote } from '../../../../src-renderer/features/messages/grid/zoned-note.ts'
 import {
   offsetText,
   parseOffset,
