@@ -47,9 +47,9 @@ export interface Decoding {
   isBinary(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
   /** True when the bytes can only be shown in hex, or in a format that was guessed from a sample and that exports must not apply. */
   isUnreadable(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
-  /** The doubts and suggestions about the format of the prepared records. */
+  /** The ambiguities and suggestions about the format of the prepared records. */
   hints(): readonly FormatHint[]
-  /** The sizes at which plain text may be shown as a number, as bits. */
+  /** A bit mask in which bit N is set if plain text of N bytes may be shown as a number. */
   numberSizes(part: 'key' | 'value'): number
 }
 
@@ -94,7 +94,8 @@ export function newDecoding(choice: DecodingChoice): Decoding {
       const records = [...given]
       const loaded = await decoding.prepare(records)
       for (const part of sampled)
-        if (learnFormat(choice, part, format[part], records)) learnFormat(choice, part, format[part], await format.readMore())
+        if (learnFormat(choice, part, format[part], records, false))
+          learnFormat(choice, part, format[part], await format.readMore(), true)
       return loaded
     },
     hints: () => sampled.flatMap(part => format[part].hint ?? []),
@@ -140,16 +141,17 @@ function combineReaders(
 /** The decoders that take the place of a schema which the registry doesn't have. */
 const fallbackNames: ReadonlySet<string> = new Set(['hex', 'int64', 'uuid'])
 
-/** Returns true if the records were too few to decide on. */
+/** Returns true if the topic's oldest records are needed. */
 function learnFormat(
   choice: DecodingChoice,
   part: 'key' | 'value',
   format: SampledFormat,
   records: readonly SampledRecord[],
+  areOldest: boolean,
 ): boolean {
-  return format.learn(records, (bytes, record) =>
-    extraDecoders(choice, part, bytes, record).find(({ name }) => !fallbackNames.has(name)),
-  )
+  const findSchema = (bytes: Uint8Array, record: SampledRecord) =>
+    extraDecoders(choice, part, bytes, record).find(({ name }) => !fallbackNames.has(name))
+  return format.learn(records, findSchema, areOldest)
 }
 
 function findSchemaProblem(

@@ -18,6 +18,8 @@ const scripts: readonly (readonly [OtherEncoding, (text: string) => boolean])[] 
 const commonChinese = /^(?:[^\x80-\xff]|[\xa1-\xd7][\xa1-\xfe])*$/
 /** Polish and Czech letters of Windows-1250, read as Latin-1. */
 const centralEuropean = /[a-z][³¹¿¥£¾¼\x9c\x9f]|[³¹¥£ì\x8c][a-z]|ø[íá]/i
+/** Turkish letters of Windows-1254, read as Latin-1. Among Western languages, only Icelandic and Faroese use these bytes. */
+const turkish = /[ðýþ]/i
 
 /** Decides on the encoding of the distinct values that are not UTF-8 but could be text. `others` are the rest of the sample. */
 export function guessEncoding(candidates: readonly SampledValue[], others: readonly SampledValue[]): Guess {
@@ -30,10 +32,12 @@ export function guessEncoding(candidates: readonly SampledValue[], others: reado
   const reason = 'not UTF-8, like other text in this topic'
   const recognise = (bytes: Uint8Array, isWhole: boolean) =>
     readText(bytes, isWhole) === undefined && !hasControlBytes(bytes) && (isTextTopic || isMarkup(bytes)) ? reason : undefined
-  return {
-    decoder: { ...encodedText(name), recognise },
-    ...(alternatives.length > 0 && { doubt: { current: name, others: alternatives } }),
+  const decoder = { ...encodedText(name), recognise }
+  if (name === 'windows-1252' && values.some(bytes => turkish.test(bytes.toString('latin1')))) {
+    const unsupported = 'text in another encoding, such as Windows-1254 (Turkish)'
+    return { decoder, ambiguity: { current: name, others: [...alternatives, 'hex'], unsupported } }
   }
+  return alternatives.length > 0 ? { decoder, ambiguity: { current: name, others: alternatives } } : { decoder }
 }
 
 /** Returns the encodings that fit, the likeliest first; none if the values are not text. */

@@ -4,7 +4,17 @@ import { detectDecoder } from '../decode.ts'
 import type { Decoder } from '../decoder.ts'
 import { separatedText } from '../text.ts'
 import { shortestFloat32 } from '../value-text.ts'
-import { type Guess, isMarkup, isOtherBinary, isSelfDescribing, isTextName, type SampledValue, shareOf } from './guess.ts'
+import {
+  type Ambiguity,
+  countRecords,
+  type Guess,
+  isMarkup,
+  isOtherBinary,
+  isSelfDescribing,
+  isTextName,
+  type SampledValue,
+  shareOf,
+} from './guess.ts'
 import { guessEncoding } from './guess-encoding.ts'
 
 /** The sizes of what Kafka's serializers write for numbers, and of a UUID. */
@@ -28,16 +38,31 @@ export function guessFixedSize(size: FixedSize, values: readonly SampledValue[],
     return { decoder: { ...separatedText, recognise } }
   // In binary data of varying size, some values have the size of a number.
   const binary = others.filter(it => isOtherBinary(it) && !isSelfDescribing(it.format) && !(it.bytes.length in integers))
-  if (binary.length >= convincingCount && binary.length > values.length) return { decoder: forTopic(hex, size, () => false) }
+  if (binary.length >= convincingCount && binary.length > values.length) return { decoder: applyToSize(hex, size, () => false) }
   const bare = values.filter(({ format }) => !isSelfDescribing(format)).map(({ bytes }) => bytes)
-  const guess = size === 16 ? guessUuid(bare) : guessNumber(size, bare)
-  return guessWords(values, guess) ?? guess
+  const guess = size === 16 ? guessUuid(bare) : guessNumber(size, bare, others)
+  return guessWords(values, guess) ?? guessTextWithOutliers(size, values) ?? guess
+}
+
+/** Counts records rather than distinct values, because a topic of a few codes has no more distinct values than outliers. */
+function guessTextWithOutliers(size: FixedSize, values: readonly SampledValue[]): Guess | undefined {
+  const readable = values.filter(({ format }) => isSelfDescribing(format))
+  const words = readable.filter(({ bytes }) => /^[\w.-]+$/.test(bytes.toString('latin1')))
+  const total = countRecords(values)
+  if (countRecords(readable) < 0.75 * total && countRecords(words) <= total / 2) return undefined
+  const isRepeated = countRecords(readable) >= 3 * readable.length
+  // The last byte of a counter passes through the printable characters.
+  const prefixes = new Set(readable.map(({ bytes }) => bytes.toString('hex', 0, size - 1)))
+  const outliers = values.filter(({ format }) => !isSelfDescribing(format))
+  if (!isRepeated && shareOf(outliers, ({ bytes }) => prefixes.has(bytes.toString('hex', 0, size - 1))) > 0.5) return undefined
+  const isClear = size > 4 || (isRepeated && (size === 4 || readable.length > 1))
+  return isClear ? {} : { ambiguity: { current: readable[0]?.format ?? 'text', others: [integers[size].name] } }
 }
 
 const isText = ({ format, isEncodedText }: SampledValue): boolean => isEncodedText || isTextName(format)
 
 /** Returns undefined unless all values are words. Their encoding is then decided like that of any other text. */
-function guessWords(values: readonly SampledValue[], { decoder = hex, doubt }: Guess): Guess | undefined {
+function guessWords(values: readonly SampledValue[], { decoder = hex, ambiguity }: Guess): Guess | undefined {
   const isWord = ({ bytes, format }: SampledValue) =>
     isTextName(format) || (format === 'hex' && bytes.length === 16) || wordPattern.test(bytes.toString('latin1'))
   if (!values.every(isText) || !(values.length >= 4 * convincingCount || values.every(isWord))) return undefined
@@ -48,23 +73,28 @@ function guessWords(values: readonly SampledValue[], { decoder = hex, doubt }: G
   if (current === undefined) return undefined
   return values.length >= convincingCount || decoder.name === 'hex'
     ? {}
-    : { doubt: { current, others: [decoder.name, ...(doubt?.others ?? [])] } }
+    : { ambiguity: { current, others: [decoder.name, ...(ambiguity?.others ?? [])] } }
 }
 
 function guessUuid(values: readonly Buffer[]): Guess {
   const isUuid = (bytes: Uint8Array) => uuidDecoder.recognise(bytes, true) !== undefined
-  return { decoder: shareOf(values, isUuid) > 0.5 ? forTopic(uuidDecoder, 16, isUuid) : forTopic(hex, 16, () => false) }
+  return { decoder: shareOf(values, isUuid) > 0.5 ? applyToSize(uuidDecoder, 16, isUuid) : applyToSize(hex, 16, () => false) }
 }
 
-function guessNumber(size: 2 | 4 | 8, values: readonly Buffer[]): Guess {
+function guessNumber(size: 2 | 4 | 8, values: readonly Buffer[], others: readonly SampledValue[]): Guess {
   const integer = integers[size]
   const float = size === 4 ? float32 : float64Decoder
   // Small integers never look like another format. Beside them, a value that does is a stray record.
-  const hasLarge = size === 2 || shareOf(values, isSmall) < 0.9
-  const asIntegers = forTopic(integer, size, bytes => hasLarge || isSmall(bytes))
-  const asFloats = forTopic(float, size, bytes => isOrdinary(readFloat(bytes)))
-  const between = (decoder: Decoder, other: DecoderName) => ({ decoder, doubt: { current: decoder.name, others: [other] } })
-  switch (size === 2 ? 'no' : weighFloats(values)) {
+  const hasLarge = size === 2 || shareOf(values, isSmallInteger) < 0.9
+  const asIntegers = applyToSize(integer, size, bytes => hasLarge || isSmallInteger(bytes))
+  const asFloats = applyToSize(float, size, bytes => isOrdinary(readFloat(bytes)) || isScientificDouble(bytes))
+  const between = (decoder: Decoder, other: DecoderName) => ({ decoder, ambiguity: { current: decoder.name, others: [other] } })
+  const likelihood = size === 2 ? 'no' : estimateFloatLikelihood(values)
+  const decoder = likelihood === 'certain' || likelihood === 'likely' ? asFloats : asIntegers
+  const alternative =
+    findUtf16(values) ?? (decoder === asIntegers ? (findSchemaId(values, others) ?? findLittleEndian(size, values)) : undefined)
+  if (alternative !== undefined) return { decoder, ambiguity: { current: decoder.name, ...alternative } }
+  switch (likelihood) {
     case 'certain':
       return { decoder: asFloats }
     case 'likely':
@@ -72,25 +102,66 @@ function guessNumber(size: 2 | 4 | 8, values: readonly Buffer[]): Guess {
     case 'possible':
       return between(asIntegers, float.name)
     case 'no':
-      // This is the tag of an integer in the first field.
+      // A Protobuf message starts with 0x08 if its field 1 is an integer.
       return values.every(bytes => bytes[0] === 0x08) ? between(asIntegers, 'protobuf') : { decoder: asIntegers }
   }
 }
 
-const isSmall = (bytes: Uint8Array): boolean => bytes[0] === 0 || bytes[0] === 0xff
+type Alternative = Omit<Ambiguity, 'current'>
 
-/** Takes all values of this size, except those that describe themselves. If one `fits` the sample, that is a coincidence, unless it is JSON. */
-function forTopic(decoder: Decoder, size: number, fits: (bytes: Uint8Array) => boolean): Decoder {
+/** Without a byte order mark, short words in UTF-16 have the size of a number. */
+function findUtf16(values: readonly Buffer[]): Alternative | undefined {
+  const isAscii = (bytes: Buffer) => /^[ -~]{2,}$/.test(bytes.toString('utf16le'))
+  if (shareOf(values, isAscii) >= 0.9) return { others: ['utf-16le'] }
+  return shareOf(values, bytes => isAscii(Buffer.from(bytes).swap16())) >= 0.9 ? { others: ['utf-16be'] } : undefined
+}
+
+/** Confluent's five-byte header and three bytes of Avro have the size of a long. */
+function findSchemaId(values: readonly Buffer[], others: readonly SampledValue[]): Alternative | undefined {
+  const [first] = values
+  if (first?.length !== 8 || first[0] !== 0) return undefined
+  const id = first.readUInt32BE(1)
+  const hasHeader = (bytes: Buffer) => bytes.subarray(0, 5).equals(first.subarray(0, 5))
+  if (id === 0 || !values.every(hasHeader)) return undefined
+  // Avro's integers and ASCII strings end with a byte below 0x80, and its encoding doubles positive integers.
+  const endsLikeAvro = values.every(bytes => bytes.readInt8(7) >= 0)
+  const isCounter = areClose(values) && values.some(bytes => bytes.readInt8(7) % 2 !== 0)
+  const isLikely =
+    others.some(({ bytes }) => hasHeader(bytes)) || (id < 10_000 && values.length >= 4 && endsLikeAvro && !isCounter)
+  return isLikely ? { others: [], unsupported: `Avro with schema id ${id}, which needs its registry or schema file` } : undefined
+}
+
+/** In little-endian numbers, the last byte is the most significant one, so it hardly varies. */
+function findLittleEndian(size: 2 | 4 | 8, values: readonly Buffer[]): Alternative | undefined {
+  const countDistinct = (at: number) => new Set(values.map(bytes => bytes[at])).size
+  if (countDistinct(size - 1) * 3 > values.length) return undefined
+  const reversed = values.map(bytes => Buffer.from(bytes.toReversed()))
+  const isFirstByteVaried = countDistinct(0) > Math.max(countDistinct(size - 1) + 1, Math.min(values.length, 64) / 3)
+  const likelihood = size === 2 ? 'no' : estimateFloatLikelihood(reversed)
+  if ((likelihood === 'certain' || likelihood === 'likely') && (isFirstByteVaried || reversed.every(isRound)))
+    return { others: ['hex'], unsupported: 'little-endian floats' }
+  const areIntegers = isFirstByteVaried && shareOf(reversed, isSmallInteger) >= 0.9
+  return areIntegers ? { others: ['hex'], unsupported: 'little-endian integers' } : undefined
+}
+
+/** Whether the first byte holds nothing but the sign of a big-endian integer. */
+const isSmallInteger = (bytes: Uint8Array): boolean => bytes[0] === 0 || bytes[0] === 0xff
+
+/**
+ * Applies a decoder to all values of this size, except those that describe themselves. A value that is typical of the sample is decoded
+ * even if it happens to look like text. JSON is always left as it is.
+ */
+function applyToSize(decoder: Decoder, size: number, isTypical: (bytes: Uint8Array) => boolean): Decoder {
   const reason = `${size} bytes, like other records of this topic`
   return {
     ...decoder,
     recognise(bytes) {
       if (bytes.length !== size) return undefined
-      const isFitting = fits(bytes)
-      if (isFitting && bytes[0] !== 0x7b && bytes[0] !== 0x5b) return reason
+      const matchesSample = isTypical(bytes)
+      if (matchesSample && bytes[0] !== 0x7b && bytes[0] !== 0x5b) return reason
       const format = detectDecoder(bytes)
       if (format === 'json' || (size === 16 && isMarkup(bytes)) || (format === 'protobuf' && decoder === hex)) return undefined
-      return isFitting || !isSelfDescribing(format) ? reason : undefined
+      return matchesSample || !isSelfDescribing(format) ? reason : undefined
     },
   }
 }
@@ -103,23 +174,33 @@ function readFloat(bytes: Uint8Array): number {
 /** A quarter of all 32-bit integers, and 3% of 64-bit ones, are floats of such a magnitude. Counters and current timestamps are not. */
 const isOrdinary = (value: number): boolean => Math.abs(value) >= 1e-7 && Math.abs(value) < 1e13
 
+/** Physical quantities and probabilities have a wider range, which includes 13% of all 64-bit integers. */
+const isScientificDouble = (bytes: Uint8Array): boolean =>
+  bytes.length === 8 && Math.abs(Math.log10(Math.abs(readFloat(bytes)))) < 40
+
 /** Whether the float has as few digits as people write. This is true of 1% of random 32-bit values, and of no 64-bit ones. */
 function isRound(bytes: Buffer): boolean {
   const value = readFloat(bytes)
   if (!Number.isFinite(value)) return bytes.subarray(2).every(byte => byte === 0)
-  if (isSmall(bytes) || value === 0) return false
+  if (isSmallInteger(bytes) || value === 0) return false
   return bytes.length === 4 ? digitsOf(shortestFloat32(value)) <= 5 : digitsOf(value) <= 12
 }
 
-/** Returns how much speaks for floats rather than integers. */
-function weighFloats(values: readonly Buffer[]): 'certain' | 'likely' | 'possible' | 'no' {
+/** Estimates how likely it is that the values are floats rather than integers. */
+function estimateFloatLikelihood(values: readonly Buffer[]): 'certain' | 'likely' | 'possible' | 'no' {
   const isFloat32 = values[0]?.length === 4
   const round = shareOf(values, isRound)
   const ordinary = shareOf(values, bytes => isOrdinary(readFloat(bytes)) || isRound(bytes))
   if (round >= 0.9)
     return values.length > 1 || !isFloat32 || values.every(it => isOrdinary(readFloat(it))) ? 'certain' : 'possible'
+  if (ordinary < 0.9 && values.length > 1 && shareOf(values, isScientificDouble) >= 0.9 && !areClose(values))
+    return values.length >= convincingCount ? 'certain' : 'likely'
   if (ordinary < 0.9) return ordinary >= 0.5 || round >= 0.2 ? 'possible' : 'no'
-  if (areClose(values)) return 'possible'
+  const steps = values.length >= convincingCount ? [...new Set(computeGaps(values))].map(Number) : []
+  // The gaps between ids are equal or random. A measurement that changes steadily is rounded to gaps that are nearly equal.
+  const isSteady = steps.length > 1 && Math.min(...steps) > 2 && Math.max(...steps) < 2 * Math.min(...steps)
+  if (areClose(values)) return isSteady ? 'likely' : 'possible'
+  if (steps.length === 1 && isFloat32 && steps.every(step => step % 10 === 0)) return 'possible'
   if (!isFloat32) return values.length > 1 ? 'certain' : 'likely'
   // These are also the epoch seconds of 2011 to 2015.
   if (values.every(bytes => readFloat(bytes) >= 1e9)) return 'possible'
@@ -129,9 +210,14 @@ function weighFloats(values: readonly Buffer[]): 'certain' | 'likely' | 'possibl
   return hasBothSigns && values.length >= convincingCount ? 'certain' : 'likely'
 }
 
+/** Returns the differences between the sorted values, read as integers. */
+function computeGaps(values: readonly Buffer[]): bigint[] {
+  const sorted = values.toSorted(Buffer.compare).map(bytes => BigInt(`0x${bytes.toString('hex')}`))
+  return sorted.slice(1).map((value, index) => value - (sorted[index] as bigint))
+}
+
 /** Whether neighbours differ as ids do. As floats, they would differ only in their last digits. */
 function areClose(values: readonly Buffer[]): boolean {
-  const sorted = values.toSorted(Buffer.compare).map(bytes => BigInt(`0x${bytes.toString('hex')}`))
-  const gaps = sorted.slice(1).map((value, index) => value - (sorted[index] as bigint))
+  const gaps = computeGaps(values)
   return shareOf(gaps, gap => gap <= 16n) > 0.5 || (gaps.length > 0 && gaps.reduce((sum, gap) => sum + gap) < 8_192n)
 }

@@ -9,14 +9,22 @@ export interface SampledValue {
   readonly format: DecoderName
   /** Whether it could be text in another encoding than UTF-8. */
   readonly isEncodedText: boolean
+  /** How many of the sampled records have this value. */
+  count: number
 }
 
 /** What a sample says about values that don't describe themselves. */
 export interface Guess {
   /** Recognises the values that it applies to. Without one, they are detected one by one. */
   readonly decoder?: Decoder
-  /** Set if the bytes are ambiguous. */
-  readonly doubt?: { readonly current: DecoderName; readonly others: readonly DecoderName[] }
+  readonly ambiguity?: Ambiguity
+}
+
+export interface Ambiguity {
+  readonly current: DecoderName
+  readonly others: readonly DecoderName[]
+  /** Describes a possible format that no decoder in the menu reads. */
+  readonly unsupported?: string
 }
 
 const textFormats: ReadonlySet<DecoderName> = new Set(['json', 'xml', 'text'])
@@ -29,6 +37,8 @@ export const isSelfDescribing = (format: DecoderName): boolean => textFormats.ha
 
 export const shareOf = <T>(items: readonly T[], test: (item: T) => boolean): number =>
   items.filter(test).length / Math.max(1, items.length)
+
+export const countRecords = (values: readonly SampledValue[]): number => values.reduce((sum, { count }) => sum + count, 0)
 
 /** A leading zero byte is a schema id or a small integer, both of which occur beside other formats. */
 export const isOtherBinary = ({ bytes, format, isEncodedText }: SampledValue): boolean =>

@@ -29,16 +29,20 @@ export function createTopicFormat(readSample: () => Promise<readonly SampledReco
   }
 }
 
-/** A group of values that cannot be told apart one by one. Each is decided when its first value appears, which may be late in a scan. */
-type Group = FixedSize | 'encoding'
-const groups: readonly Group[] = [...fixedSizes, 'encoding']
+/**
+ * Values of one shape share one guess: those of a number's size, or text that is not UTF-8. A shape is decided when its first value
+ * appears, which may be late in a scan.
+ */
+type Shape = FixedSize | 'encoding'
+const shapes: readonly Shape[] = [...fixedSizes, 'encoding']
 
-/** A group's guess is final after this many distinct values, or after `sampleMax` values. */
+/** A shape's guess is final after this many distinct values, or after `sampleMax` values. */
 const enoughValues = 16
 const sampleMax = 200
 const excerptBytes = 1_024
 
-const toBits = (sizes: readonly number[]): number => sizes.reduce((bits, size) => bits | (1 << size), 0)
+/** Returns a bit mask in which bit N stands for a size of N bytes. Masks are used because every record of a scan is tested. */
+const toSizeMask = (sizes: readonly number[]): number => sizes.reduce((bits, size) => bits | (1 << size), 0)
 
 /** Chooses the format of keys or values from the records that are read anyway. */
 export class SampledFormat {
@@ -46,12 +50,14 @@ export class SampledFormat {
   decoders: readonly Decoder[] = []
   hint: FormatHint | undefined
   readonly #part: 'key' | 'value'
-  readonly #guesses = new Map<Group, Guess>()
-  /** The sizes that are still being sampled, and those that have a decoder. They are bits, because every record of a scan is tested. */
-  #openSizes = toBits(fixedSizes)
+  readonly #guesses = new Map<Shape, Guess>()
+  /** The sizes that are still being sampled, and those that have a decoder. */
+  #openSizes = toSizeMask(fixedSizes)
   #decodedSizes = 0
   #isEncodingOpen = true
-  readonly #counts = new Map<Group, number>()
+  readonly #counts = new Map<Shape, number>()
+  /** An uncertain guess is checked once against the topic's oldest records, so that it depends less on the range being read. */
+  readonly #oldestChecks = new Map<Shape, 'pending' | 'done'>()
   readonly #sample = new Map<string, SampledValue>()
   /** What each of the first values suggests. */
   readonly #first: (FormatHint | undefined)[] = []
@@ -60,95 +66,111 @@ export class SampledFormat {
     this.#part = part
   }
 
-  /** The sizes at which plain text may turn out to be a number, as bits. */
+  /** A bit mask in which bit N is set if plain text of N bytes may turn out to be a number. */
   get numberSizes(): number {
-    return this.#decodedSizes | toBits(fixedSizes.filter(size => !this.#guesses.has(size)))
+    return this.#decodedSizes | toSizeMask(fixedSizes.filter(size => !this.#guesses.has(size)))
   }
 
   appliesTo(bytes: Uint8Array): boolean {
     return this.decoders.length > 0 && this.decoders.some(decoder => decoder.recognise(bytes, true) !== undefined)
   }
 
-  /** Adds records to the sample, except those that a schema describes. Returns true if they were too few to decide on. */
+  /** Adds records to the sample, except those that a schema describes. Returns true if the topic's oldest records are needed. */
   learn(
     records: readonly SampledRecord[],
     findSchema: (bytes: Uint8Array, record: SampledRecord) => Decoder | undefined,
+    areOldest: boolean,
   ): boolean {
-    const open = new Set<Group>()
+    const open = new Set<Shape>(areOldest ? this.#findPending() : [])
+    for (const shape of open) this.#reopen(shape)
     const context: Uint8Array[] = []
     for (const record of records) {
       const bytes = record[this.#part]
       if (bytes === null || bytes.length === 0) continue
       if (this.#first.length < enoughValues) this.#first.push(suggestDecoder(this.#part, bytes, findSchema(bytes, record)))
-      const group = this.#findOpenGroup(bytes)
-      if (group === undefined) {
+      const shape = this.#findOpenShape(bytes)
+      if (shape === undefined) {
         if (context.length < sampleMax / 2) context.push(bytes)
       } else if (findSchema(bytes, record) === undefined) {
-        open.add(group)
-        const count = (this.#counts.get(group) ?? 0) + 1
-        this.#counts.set(group, count)
-        if (count === sampleMax) this.#close(group)
+        open.add(shape)
+        const count = (this.#counts.get(shape) ?? 0) + 1
+        this.#counts.set(shape, count)
+        if (count === sampleMax) this.#close(shape)
         this.#add(bytes)
       }
     }
-    const needsMore = open.size > 0 && this.#decideAll(open, context)
+    if (open.size > 0) this.#decideAll(open, context)
     const suggestions = this.#first.filter(it => it !== undefined)
-    this.hint = suggestions.length * 4 >= this.#first.length ? suggestions[0] : this.#describeDoubt()
-    return needsMore
+    this.hint = suggestions.length * 4 >= this.#first.length ? suggestions[0] : this.#describeAmbiguity()
+    return this.#findPending().length > 0
   }
 
-  #findOpenGroup(bytes: Uint8Array): Group | undefined {
+  #findPending(): Shape[] {
+    return shapes.filter(shape => this.#oldestChecks.get(shape) === 'pending')
+  }
+
+  #reopen(shape: Shape): void {
+    this.#oldestChecks.set(shape, 'done')
+    if (shape === 'encoding') this.#isEncodingOpen = true
+    else this.#openSizes |= 1 << shape
+  }
+
+  #findOpenShape(bytes: Uint8Array): Shape | undefined {
     const bit = bytes.length <= 16 ? 1 << bytes.length : 0
     // Zero is the same in every type.
     if ((bit & this.#openSizes) !== 0) return bytes.some(byte => byte !== 0) ? (bytes.length as FixedSize) : undefined
     return this.#isEncodingOpen && (bit & this.#decodedSizes) === 0 && mayBeEncodedText(bytes) ? 'encoding' : undefined
   }
 
-  #close(group: Group): void {
-    if (group === 'encoding') this.#isEncodingOpen = false
-    else this.#openSizes &= ~(1 << group)
+  #close(shape: Shape): void {
+    if (shape === 'encoding') this.#isEncodingOpen = false
+    else this.#openSizes &= ~(1 << shape)
   }
 
-  #decideAll(open: Set<Group>, context: readonly Uint8Array[]): boolean {
+  #decideAll(open: Set<Shape>, context: readonly Uint8Array[]): void {
     for (const bytes of context) if (this.#sample.size < 2 * sampleMax) this.#add(bytes)
     // Text in another encoding may have the size of a number.
     if (this.#isEncodingOpen) open.add('encoding')
-    const needsMore = groups.filter(group => open.has(group)).map(group => this.#decide(group))
-    this.decoders = groups.flatMap(group => this.#guesses.get(group)?.decoder ?? [])
-    this.#decodedSizes = toBits(fixedSizes.filter(size => this.#guesses.get(size)?.decoder !== undefined))
-    return needsMore.includes(true)
+    for (const shape of shapes) if (open.has(shape)) this.#decide(shape)
+    this.decoders = shapes.flatMap(shape => this.#guesses.get(shape)?.decoder ?? [])
+    this.#decodedSizes = toSizeMask(fixedSizes.filter(size => this.#guesses.get(size)?.decoder !== undefined))
   }
 
   #add(bytes: Uint8Array): void {
     const excerpt = excerptOf(bytes)
     const name = excerpt.toString('latin1')
-    if (this.#sample.has(name)) return
+    const known = this.#sample.get(name)
+    if (known !== undefined) {
+      known.count += 1
+      return
+    }
     const format = detectDecoder(bytes)
     const isOtherFormat = format === 'protobuf' || (isSelfDescribing(format) && !isTextName(format))
-    this.#sample.set(name, { bytes: excerpt, format, isEncodedText: !isOtherFormat && mayBeEncodedText(bytes) })
+    this.#sample.set(name, { bytes: excerpt, format, isEncodedText: !isOtherFormat && mayBeEncodedText(bytes), count: 1 })
   }
 
-  #decide(group: Group): boolean {
+  #decide(shape: Shape): void {
     const isNumber = ({ bytes }: SampledValue) => this.#guesses.get(bytes.length as FixedSize)?.decoder !== undefined
-    const all = [...this.#sample.values()].filter(value => group !== 'encoding' || !isNumber(value))
-    const isMember = (value: SampledValue) => (group === 'encoding' ? value.isEncodedText : value.bytes.length === group)
+    const all = [...this.#sample.values()].filter(value => shape !== 'encoding' || !isNumber(value))
+    const isMember = (value: SampledValue) => (shape === 'encoding' ? value.isEncodedText : value.bytes.length === shape)
     const values = all.filter(value => isMember(value) && value.bytes.some(byte => byte !== 0))
     const others = all.filter(value => !isMember(value))
-    const guess = group === 'encoding' ? guessEncoding(values, others) : guessFixedSize(group, values, others)
-    this.#guesses.set(group, guess)
-    if (values.length >= enoughValues) this.#close(group)
-    const count = this.#counts.get(group) ?? 0
+    const guess = shape === 'encoding' ? guessEncoding(values, others) : guessFixedSize(shape, values, others)
+    this.#guesses.set(shape, guess)
+    const count = this.#counts.get(shape) ?? 0
+    if (values.length >= enoughValues || count >= sampleMax) this.#close(shape)
     // A few bytes can look like anything, unless they begin with zero.
-    const isTiny = group !== 'encoding' && count * group < 7 && values.every(({ bytes }) => bytes[0] !== 0)
-    return Math.max(count, values.length) < enoughValues && (guess.doubt !== undefined || isTiny)
+    const isTiny = shape !== 'encoding' && count * shape < 7 && values.every(({ bytes }) => bytes[0] !== 0)
+    if ((guess.ambiguity !== undefined || isTiny) && !this.#oldestChecks.has(shape)) this.#oldestChecks.set(shape, 'pending')
   }
 
-  #describeDoubt(): FormatHint | undefined {
-    const doubts = groups.flatMap(group => this.#guesses.get(group)?.doubt ?? [])
-    if (doubts[0] === undefined) return undefined
-    const { current } = doubts[0]
-    const choices = [...new Set(doubts.flatMap(({ others }) => others))]
-    const text = `The format of the ${this.#part}s is ambiguous. They are shown as ${findDecoderInfo(current)?.title}.`
+  #describeAmbiguity(): FormatHint | undefined {
+    const ambiguities = shapes.flatMap(shape => this.#guesses.get(shape)?.ambiguity ?? [])
+    if (ambiguities[0] === undefined) return undefined
+    const { current, unsupported } = ambiguities[0]
+    const choices = [...new Set(ambiguities.flatMap(({ others }) => others))]
+    const alternative = unsupported === undefined ? '' : `, but may be ${unsupported}`
+    const text = `The format of the ${this.#part}s is ambiguous. They are shown as ${findDecoderInfo(current)?.title}${alternative}.`
     return { part: this.#part, text, current: current as DecoderInMenu, choices: choices as DecoderInMenu[] }
   }
 }

@@ -34,6 +34,7 @@ async function open(values: readonly Uint8Array[], rest: readonly Uint8Array[] =
   }
 }
 
+const times = <T>(length: number, create: (index: number) => T): T[] => Array.from({ length }, (_, index) => create(index))
 const between = (min: number, max: number) => fc.noBias(fc.integer({ min, max }))
 const fraction = between(0, 2 ** 40).map(number => number / 2 ** 40)
 const long = (min: bigint, max: bigint) =>
@@ -55,6 +56,9 @@ const topics: [string, DecoderInMenu, boolean, fc.Arbitrary<Uint8Array>][] = [
   ['temperatures', 'float32', false, fraction.map(part => float(20 + part))],
   ['signed floats', 'float32', true, fraction.map(part => float(part * 200 - 100))],
   ['doubles', 'float64', true, fraction.map(part => double(part ** 4 * 1e10))],
+  ['tiny doubles', 'float64', true, fraction.map(part => double(part * 1e-10))],
+  ['epoch seconds as longs', 'int64', true, long(1_700_000_000n, 1_700_100_000n)],
+  ['daily epoch seconds', 'int32', true, between(19_000, 20_000).map(day => int(day * 86_400 + 65))],
   ['any shorts', 'int16', true, between(-32_768, 32_767).map(short)],
   ['UUIDs', 'uuid', true, fc.noBias(fc.uuid({ version: 4 })).map(text => hex(text.replaceAll('-', '')))],
   ['Latin-1', 'windows-1252', true, words('Köln Bonn München Nürnberg Zürich Orléans Málaga Århus São Besançon', 'windows-1252')],
@@ -96,6 +100,51 @@ describe('the format of a topic', () => {
     expect((await open(digits.split(' ').map(hex))).texts.join(' ')).toBe(text)
   })
 
+  it.each([
+    ['AAPL MSFT GOOG TSLA', 'deadbeef'],
+    ['AAPL MSFT', 'deadbeef 00000001 00000002 41a40000 ffffffff 80010203 00000003 00000004'],
+    ['US DE FR GB', '0001'],
+    ['US DE', '0001 0002 5500 fffe'],
+    ['ping', '00000001 00000002'],
+    ['ACCEPTED REJECTED', '0000000000000007'],
+  ])('keeps a few repeated words beside binary outliers: %s', async (list, outliers) => {
+    const codes = list.split(' ')
+    const expected = times(60, index => codes[index % codes.length] as string)
+    const { texts, hint } = await open([...expected.map(latin1), ...outliers.split(' ').map(hex)])
+    expect([texts.slice(0, 60), hint]).toEqual([expected, undefined])
+  })
+
+  it('reads a counter whose bytes are mostly printable', async () => {
+    expect(new Set((await open(times(70, index => int(0x41424344 + index)))).formats)).toEqual(new Set(['int32']))
+  })
+
+  const utf16 = (text: string) => Buffer.from(text, 'utf16le')
+  it.each<[string, Uint8Array[], DecoderInMenu, string[], string]>([
+    ['few words and an outlier', [...['US', 'DE', 'FR'].map(latin1), hex('0001')], 'text', ['int16'], ''],
+    ['a GPS track', times(60, index => float(52.520008 + index * 0.000021)), 'float32', ['int32'], ''],
+    ['scattered ids around a billion', times(60, index => int(1e9 + index ** 2 * 7_919)), 'float32', ['int32'], ''],
+    ['ids in steps of 1,000', times(60, index => int(1.1e9 + index * 1_000)), 'int32', ['float32'], ''],
+    ['little-endian floats', times(40, index => float(20.5 + index * 0.13).reverse()), 'int32', ['hex'], 'little-endian floats'],
+    ['round little-endian floats', times(9, index => float(20.5 + index).reverse()), 'int32', ['hex'], 'little-endian floats'],
+    ['little-endian integers', times(40, index => int(index + 1).reverse()), 'int32', ['hex'], 'little-endian integers'],
+    ['framed Avro', times(20, index => Buffer.of(0, 0, 0, 0, 7, index * 2, 2, 0x61)), 'int64', [], 'schema id 7'],
+    ['framed Avro of two sizes', [hex('0000000007020261'), hex('000000000702046162')], 'int64', [], 'schema id 7'],
+    ['Turkish', ['Ýstanbul þubesi açýldý', 'Iþýk söndü'].map(latin1), 'windows-1252', ['hex'], 'Windows-1254'],
+    ['UTF-16', ['Hi', 'OK', 'Test', 'Hello world'].map(utf16), 'float32', ['utf-16le'], ''],
+    ['UTF-16 BE', ['OK', 'Test'].map(text => utf16(text).swap16()), 'int32', ['utf-16be'], ''],
+  ])('names the alternative: %s', async (_name, values, current, choices, text) => {
+    const { hint } = await open(values)
+    expect(hint).toMatchObject({ current, choices })
+    expect(hint?.text).toContain(text)
+  })
+
+  it.each([1, 30, 300])('checks %i ambiguous values against the oldest records', async count => {
+    const newest = times(count, index => int(1.1e9 + index ** 2 * 1_001))
+    const { formats, readSample } = await open(newest, times(64, int))
+    expect(new Set(formats)).toEqual(new Set(['int32']))
+    expect(readSample).toHaveBeenCalledOnce()
+  })
+
   it('leaves records that describe themselves as they are', async () => {
     const strays = [Buffer.from('oops'), Buffer.from('[12]'), Buffer.from('{"a":1}'), hex('81a16101')]
     for (const numbers of [[1, 2, 3, 4].map(int), [1.5, 2.5, 20.1, 7].map(float)])
@@ -118,10 +167,10 @@ describe('the format of a topic', () => {
     expect(decoding.compact('value', latin1(text))).toBe(text)
   })
 
-  it('reads more records only if those at hand are too few to decide on', async () => {
+  it('reads more records only if those at hand leave the format uncertain', async () => {
     const temperatures = Array.from({ length: 20 }, (_, index) => float(20 + index / 21))
     expect((await open([Buffer.from('AHaH')], temperatures)).formats).toEqual(['float32'])
-    for (const values of [temperatures, [int(7)], [Buffer.from('user-123')], [Buffer.from('{"a":1}')]])
+    for (const values of [[float(20.5), float(21)], [int(7)], [Buffer.from('user-123')], [Buffer.from('{"a":1}')]])
       expect((await open(values)).readSample).not.toHaveBeenCalled()
   })
 
