@@ -20,6 +20,9 @@ export function sumLags(lags: readonly Lag[]): Lag {
   return records === 0 ? unknownLag : { kind: 'at-least', records }
 }
 
+/** Groups of other protocol types, such as that of Kafka Connect's workers, only elect a leader and have no lag. */
+export const isConsumerProtocol = (protocolType: string): boolean => ['consumer', 'share', 'streams'].includes(protocolType)
+
 interface PartitionOffsets {
   readonly lag: number | null
   readonly startOffset: number | null

@@ -55,7 +55,7 @@ export interface GroupLag {
   readonly uncommitted: readonly TopicPartition[]
   readonly lag: Lag
   /** True if the last poll could not read the group. `partitions` then has the last known committed offsets. */
-  readonly isMissed: boolean
+  readonly isStale: boolean
   readonly lagMs: number | null
   readonly worst: PartitionLag | undefined
   readonly committedPerSecond: number | null
@@ -81,7 +81,7 @@ export interface GroupLagTracker {
    */
   add(atMs: number, committed: readonly Committed[], ends: Ends): LagSample | undefined
   /** Adds a sample in which the committed offsets could not be read. */
-  miss(atMs: number): void
+  addFailure(atMs: number): void
 }
 
 export interface Ends {
@@ -136,8 +136,8 @@ export function createGroupLagTracker(group: string, samplesMax: number): GroupL
       const sample = record(atMs)
       return isChanged ? undefined : sample
     },
-    miss(atMs) {
-      now = { ...noLag, isMissed: true, partitions: now.partitions.map(it => partitionLag(atMs, it, noEnds)) }
+    addFailure(atMs) {
+      now = { ...noLag, isStale: true, partitions: now.partitions.map(it => partitionLag(atMs, it, noEnds)) }
       record(atMs)
     },
   }
@@ -149,7 +149,7 @@ const noLag: GroupLag = {
   partitions: [],
   uncommitted: [],
   lag: unknownLag,
-  isMissed: false,
+  isStale: false,
   lagMs: null,
   worst: undefined,
   committedPerSecond: null,
@@ -256,7 +256,7 @@ function lagNow(lags: readonly PartitionLag[], uncommitted: readonly TopicPartit
     partitions: lags,
     uncommitted,
     lag,
-    isMissed: false,
+    isStale: false,
     lagMs: lag.kind === 'unknown' ? null : lagMsOf(known),
     worst: known.reduce<PartitionLag | undefined>((worst, it) => ((it.lag ?? 0) > (worst?.lag ?? -1) ? it : worst), undefined),
     committedPerSecond,

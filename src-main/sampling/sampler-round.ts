@@ -4,7 +4,7 @@ import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import type { Failure } from '../contract/failure.ts'
 import { liveHistoryMs } from '../contract/limits.ts'
 import type { ClusterEvent, RateSample } from '../contract/views/cluster.ts'
-import { type Lag, knownRecords, sumLags, unknownLag } from '../contract/lag.ts'
+import { isConsumerProtocol, type Lag, knownRecords, sumLags, unknownLag } from '../contract/lag.ts'
 import { toFailure } from '../base/failures.ts'
 import { mapConcurrently } from '../base/async.ts'
 import type { Feed, Watched } from '../base/watch.ts'
@@ -138,7 +138,7 @@ export async function sampleOnce(
     // A cluster hides the topics that its user may not describe, and then also its controller.
     const isBlind = reported.size === 0 && (cluster.topics.size > 0 || controllerId === -1)
     const groupsFailure = 'code' in sampled ? sampled : silentBrokersFailure(sampled)
-    const lag = sumClusterLag(state.trackers, groupsFailure === null)
+    const lag = sumClusterLag(state.trackers, groups, groupsFailure === null)
     recordTotals(state, { atMs, lag, brokers: isBlind ? [] : ends.byBroker() })
     publish(state, atMs, {
       asOfMs: atMs,
@@ -161,10 +161,14 @@ export async function sampleOnce(
   }
 }
 
-/** A group without committed offsets, such as that of Kafka Connect's workers, does not count. */
-function sumClusterLag(trackers: SamplerState['trackers'], areAllListed: boolean): Lag {
-  const groups = [...trackers.values()].filter(({ now }) => now.partitions.length > 0 || now.isMissed)
-  return sumLags([...groups.map(({ now }) => now.lag), ...(areAllListed ? [] : [unknownLag])])
+/** A group without committed offsets only counts while it has consumers. */
+function sumClusterLag(trackers: SamplerState['trackers'], groups: readonly SampledGroup[], areAllListed: boolean): Lag {
+  const lags = groups.flatMap(group => {
+    const now = trackers.get(group.group)?.now
+    const hasConsumers = group.state !== 'Empty' && isConsumerProtocol(group.protocolType)
+    return now !== undefined && (now.partitions.length > 0 || now.isStale || hasConsumers) ? [now.lag] : []
+  })
+  return sumLags([...lags, ...(areAllListed ? [] : [unknownLag])])
 }
 
 function recordTotals({ rates, trackers, listeners }: SamplerState, sample: Pick<RateSample, 'atMs' | 'lag' | 'brokers'>): void {
@@ -244,14 +248,14 @@ function updateLags(
     const tracker = trackers.get(it.group) ?? createGroupLagTracker(it.group, samplesFor(sampled))
     trackers.set(it.group, tracker)
     if (it.error !== null) {
-      tracker.miss(atMs)
+      tracker.addFailure(atMs)
       continue
     }
     const sinceMs = tracker.history.samples.at(-1)?.atMs ?? atMs
     tracker.add(atMs, it.committed, known)
     if (tracker.now.reset !== null) resets.push({ ...tracker.now.reset, group: it.group, atMs, sinceMs })
   }
-  for (const { group } of kept) trackers.get(group)?.miss(atMs)
+  for (const { group } of kept) trackers.get(group)?.addFailure(atMs)
 }
 
 /** Keeps fewer samples for each group when there are many groups or partitions. */

@@ -10,11 +10,9 @@ export const checkpointPauseMs = 150_000
 const timeoutShare = 0.75
 
 /** Whether an open transaction is worth reporting. `row` is undefined if no coordinator knows it. */
-export function isBlocking(row: TransactionRow | undefined, lastWrittenAtMs: number, nowMs: number): boolean {
-  const startedAtMs = row?.startedAtMs ?? lastWrittenAtMs
+export function isBlocking(row: TransactionRow | undefined, lastActiveAtMs: number, nowMs: number): boolean {
+  const startedAtMs = row?.startedAtMs ?? lastActiveAtMs
   if (nowMs - startedAtMs >= Math.max(pauseMinMs, timeoutShare * (row?.timeoutMs ?? Number.POSITIVE_INFINITY))) return true
-  // The application sets the timestamps of its records, so they may be older than the transaction.
-  const activeAtMs = Math.max(startedAtMs, lastWrittenAtMs)
-  const usualPauseMs = Math.min(pauseMaxMs, Math.max(pauseMinMs, activeAtMs - startedAtMs))
-  return nowMs - activeAtMs >= (checkpointId.test(row?.transactionalId ?? '') ? checkpointPauseMs : usualPauseMs)
+  const usualPauseMs = Math.min(pauseMaxMs, Math.max(pauseMinMs, lastActiveAtMs - startedAtMs))
+  return nowMs - lastActiveAtMs >= (checkpointId.test(row?.transactionalId ?? '') ? checkpointPauseMs : usualPauseMs)
 }

@@ -8,6 +8,7 @@ import {
   type ActiveProducer,
   describeListedTransactions,
 } from '../../../broker-core/client/admin/transactions.ts'
+import { pause } from '../../../broker-core/client/cancel.ts'
 import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { isUnsupported } from '../../../broker-core/client/unsupported-api.ts'
@@ -22,6 +23,7 @@ import { partitionName, type TopicPartition } from '../../../broker-core/kafka/m
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import { mapConcurrently } from '../../base/async.ts'
 import { isBlocking } from './blocking.ts'
+import { ProducerActivity } from './producer-activity.ts'
 import { BudgetExhausted } from '../../records/reading/background-reads.ts'
 
 async function describeRows(
@@ -103,14 +105,43 @@ export async function findHeldPartitions(client: KafkaClient, sources: HeldSourc
   // Kafka 2.8 names the producers, but not their transactions, so all of them would seem to be hanging.
   if (named === undefined) return { held: [], leftOut: 0, unnamed: blocked }
   const transactions = [...sources.transactions, ...named]
-  const byTime = holders.map(it => it.producer).sort((a, b) => a.lastTimestampMs - b.lastTimestampMs)
-  const lastWrites = new Map(byTime.map(it => [it.producerId, it.lastTimestampMs]))
+  const lastWrites = await findLastWrites(client, holders, { ...sources, transactions })
   const held = await mapConcurrently(holders, concurrency, async holder => ({
     ...describeHolder(holder, transactions, nowMs(), lastWrites.get(holder.producer.producerId)),
     waitingGroups: await waitingGroups(client, holder.ends, sources.groups, signal),
   }))
   const explained = new Set(holders.map(it => it.ends))
   return { held, leftOut: Math.max(0, blocked.length - checkedPartitionsMax), unnamed: blocked.filter(it => !explained.has(it)) }
+}
+
+/** All callers that poll through one client share what it has seen, so that they agree. */
+const activities = new WeakMap<KafkaClient, ProducerActivity>()
+const recheckAfterMs = 1_000
+
+/** Returns when each producer last wrote. One whose pause would make it blocking is polled again, unless it was seen idle. */
+async function findLastWrites(
+  client: KafkaClient,
+  holders: readonly Holder[],
+  { cluster, transactions, nowMs, signal }: HeldSources,
+): Promise<ReadonlyMap<number, number>> {
+  const activity = activities.get(client) ?? new ProducerActivity()
+  activities.set(client, activity)
+  activity.prune(nowMs())
+  const lastWrites = new Map<number, number>()
+  const observe = ({ ends, producer }: Holder) => {
+    const { activeAtMs, isIdle } = activity.observe(ends, producer, nowMs())
+    lastWrites.set(producer.producerId, Math.max(activeAtMs, lastWrites.get(producer.producerId) ?? 0))
+    return isIdle
+  }
+  const blocks = (holder: Holder, activeAtMs?: number) => describeHolder(holder, transactions, nowMs(), activeAtMs).isBlocking
+  const doubtful = holders
+    .filter(it => !observe(it))
+    .filter(it => blocks(it, lastWrites.get(it.producer.producerId)) && !blocks(it, nowMs()))
+    .map(it => it.ends)
+  if (doubtful.length === 0) return lastWrites
+  await pause(client.env.timers, recheckAfterMs, signal)
+  for (const holder of await findHolders(client, doubtful, cluster, signal)) observe(holder)
+  return lastWrites
 }
 
 /** Sends one request per leader. An unresponsive leader must not hide the results of the others. */
@@ -179,16 +210,20 @@ export function describeHolder(
 ): Omit<HeldPartition, 'waitingGroups'> {
   const { producerId, producerEpoch, lastTimestampMs } = holder.producer
   const owner = ownerOf(holder, transactions)
+  // A record's event time may be older than its transaction.
+  const lastActiveAtMs = Math.max(owner?.startedAtMs ?? 0, activeAtMs)
+  // A producer with a hanging transaction may have moved on to other partitions.
   const isQuiet = nowMs - lastTimestampMs > longestTransactionMs
   return {
     ...holder.ends,
     producerId,
     producerEpoch,
     lastWrittenAtMs: lastTimestampMs,
+    lastActiveAtMs,
     transactionalId: owner?.transactionalId ?? null,
     idOfProducer: transactions.find(it => it.producerId === producerId)?.transactionalId ?? null,
     isHanging: owner === undefined && isQuiet,
-    isBlocking: isBlocking(owner, owner === undefined ? lastTimestampMs : activeAtMs, nowMs),
+    isBlocking: isBlocking(owner, owner === undefined ? lastTimestampMs : lastActiveAtMs, nowMs),
   }
 }
 

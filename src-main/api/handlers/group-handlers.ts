@@ -4,11 +4,12 @@ import { localConnection } from '../../connections/connections.ts'
 import type { Handlers, HandlersOf } from '../../base/calls/handlers.ts'
 import { liveHistoryMs } from '../../contract/limits.ts'
 import { listFetchLags } from '../../monitoring/applications/fetch-lags.ts'
-import { judgeTrend } from '../../monitoring/diagnosis/groups/lag-trend.ts'
+import { toListedTrend } from '../../monitoring/diagnosis/groups/lag-trend.ts'
 import { createLagCollector } from '../../sampling/lag-series.ts'
 import { snapshotThenUpdates } from '../../base/watch.ts'
 import { loadStoredRebalances } from '../../monitoring/timeline/group-events.ts'
 import type { Workbench } from '../workbench.ts'
+import { getDiagnoses } from './finding-handlers.ts'
 
 const linesMax = 50
 
@@ -23,9 +24,10 @@ export function groupHandlers(sources: Workbench): HandlersOf<'groups'> {
       const failure = sample.failure ?? groupsFailure
       const silent = groups.filter(group => group.error !== null).map(group => `${group.group} (${group.error})`)
       const summaries = groups.map(group => summarizeGroup(group, sampler.group(group.group), sampler.memberCount(group.group)))
+      const diagnoses = getDiagnoses(sources)(connection)
       return {
         asOfMs,
-        groups: summaries.map(it => ({ ...it, trend: judgeTrend(it, it.lagGrowthPerSecond) })),
+        groups: summaries.map(it => ({ ...it, ...toListedTrend(it, diagnoses.lastOfGroup(it.group)) })),
         lag: sample.lag,
         missing: [...(failure === null ? [] : [failure.message]), ...silent],
       }

@@ -115,6 +115,8 @@ export interface GroupDiagnosis {
   readonly members: readonly MemberState[]
   /** The lag that the verdict and the findings refer to. */
   readonly lag: Lag
+  /** The same lag by topic. Absent if the group could not be diagnosed. */
+  readonly topicLags?: readonly { readonly topic: string; readonly lag: Lag }[]
   readonly trend: LagTrend
   /** The names of the partitions whose records are merely awaiting the next commit. */
   readonly keepingUp: readonly string[]

@@ -49,7 +49,8 @@ export type LagTrend = 'caught-up' | 'keeping-up' | 'steady' | 'growing' | 'shri
 
 export interface GroupList {
   readonly asOfMs: number
-  readonly groups: readonly (GroupSummary & { readonly trend: LagTrend })[]
+  /** The trend and its rate come from the group's last diagnosis. `lagGrowthPerSecond` only covers the last few seconds. */
+  readonly groups: readonly (GroupSummary & { readonly trend: LagTrend; readonly trendPerSecond: number | null })[]
   /** The sampler's total of all groups. */
   readonly lag: Lag
   readonly missing: readonly string[]

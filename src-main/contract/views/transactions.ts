@@ -23,8 +23,10 @@ export interface HeldPartition {
   readonly endOffset: number
   readonly producerId: number
   readonly producerEpoch: number
-  /** When the producer last wrote to the partition. */
+  /** The timestamp of the producer's last record in the partition. The application may have set it to an event time. */
   readonly lastWrittenAtMs: number
+  /** When the producer last wrote to any blocked partition, judged by the advance of its sequence between polls. */
+  readonly lastActiveAtMs: number
   /** Null if no coordinator knows the transaction. */
   readonly transactionalId: string | null
   /**

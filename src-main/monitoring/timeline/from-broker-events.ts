@@ -249,14 +249,14 @@ function problem(event: HostEvent, at: Partition): ReportedEvent[] {
 
 const spanOf = (transactionalId: string): string => `transaction ${transactionalId}`
 
-/** Reports a long-running transaction, which blocks read_committed consumers. */
-function fromLastingTransaction({ fields }: HostEvent): ReportedEvent {
+/** A long transaction is normal for a job that commits at checkpoints. Only `isBlocking` decides whether it is a problem. */
+function fromLastingTransaction({ fields, atMs }: HostEvent): ReportedEvent {
   const transactionalId = String(fields['transactionalId'])
-  const event = newEvent('transaction', `Transaction of ${transactionalId} is blocking consumers`, {
-    atMs: Number(fields['startMs']),
+  const startMs = Number(fields['startMs'])
+  const openMs = Math.floor((atMs - startMs) / 1_000) * 1_000
+  const event = newEvent('transaction', `Transaction of ${transactionalId} open for more than ${durationText(openMs)}`, {
+    atMs: startMs,
     isOpen: true,
-    level: 'warning',
-    reason: 'consumers with isolation.level=read_committed are waiting for it to end',
     transactionalId,
     ...aboutTopics(fields),
   })
@@ -290,9 +290,9 @@ function fromEndedTransaction({ fields, atMs }: HostEvent): EventEnd {
     ...aboutTopics(fields),
   })
   const text = (count: number) => `${countOf(count, 'unusual transaction')} of ${transactionalId}`
-  const ending = `, until it was ${end}${reason === null ? '' : `: ${reason}`}`
+  const ending = `, then ${end}${reason === null ? '' : `: ${reason}`}`
   const otherwise = { event, similar: { key: `transaction ${transactionalId} ${why}`, text } }
-  return { finished: spanOf(transactionalId), atMs, ending, otherwise }
+  return { finished: spanOf(transactionalId), atMs, ending, level: event.level, otherwise }
 }
 
 /** Reports ordinary short transactions as one event whose count grows. */

@@ -55,6 +55,8 @@ export interface EventEnd {
   readonly atMs: number
   /** Continues the sentence of the event: ` and started again`. */
   readonly ending?: string
+  /** Replaces the level of the event. */
+  readonly level?: NewEvent['level']
   /** Reported instead if no such event is ongoing. */
   readonly otherwise?: ReportedEvent
 }

@@ -223,7 +223,7 @@ const describedAtOnce = 8
 const spanOf = (transactionalId: string): string => `transaction ${transactionalId}`
 
 /**
- * Returns a function that polls for long-running transactions, which block consumers. Of the transactions that start and end between two
+ * Returns a function that polls for long-running transactions. Of the transactions that start and end between two
  * polls, it reports the newest per transactional id.
  */
 function createTransactionPoll(
@@ -260,7 +260,7 @@ function createTransactionPoll(
     const found = await describeTransaction(client, transactionalId, { signal, timeoutMs: 5_000 }).catch(() => undefined)
     const ending =
       found?.state === 'CompleteCommit' ? ', then committed' : found?.state === 'CompleteAbort' ? ', then aborted' : ''
-    return { finished: spanOf(transactionalId), atMs, ending }
+    return { finished: spanOf(transactionalId), atMs, ending, level: found?.state === 'CompleteAbort' ? 'warning' : 'info' }
   }
 
   return async (atMs, signal) => {
@@ -288,7 +288,6 @@ function longTransaction({ transactionalId, startTimestampMs, partitions }: Tran
   const event = newEvent('transaction', `Transaction of ${transactionalId} open for more than ${durationText(longMs)}`, {
     atMs: startTimestampMs,
     isOpen: true,
-    level: 'warning',
     transactionalId,
     topic: topics.length === 1 ? (topics[0] ?? null) : null,
     topics: topics.length > 1 ? topics : [],

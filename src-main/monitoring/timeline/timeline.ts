@@ -54,10 +54,11 @@ export function openTimeline({ store, nowMs, after }: TimelineOptions): Timeline
   const similar = createEventCombiner(event => ({ id: store.nextId(), ...event }))
   let waiting: (ReportedEvent | EventEnd)[] = []
 
-  function finish({ finished, atMs, ending = '' }: EventEnd): TimelineEvent[] {
+  function finish({ finished, atMs, ending = '', level }: EventEnd): TimelineEvent[] {
     const event = store.spans.get(finished)
     if (event === undefined) return []
-    const ended = { ...event, text: `${event.text}${ending}`, isOpen: false, untilMs: Math.max(atMs, event.atMs) }
+    const text = `${event.text}${ending}`
+    const ended = { ...event, text, level: level ?? event.level, isOpen: false, untilMs: Math.max(atMs, event.atMs) }
     store.put(ended, finished)
     return [ended]
   }

@@ -17,12 +17,14 @@ import {
   formatPartitionLag,
 } from './lag-text.ts'
 import { alarmTone, levelTones } from '../../common/monitoring/group-findings.tsx'
+import { partitionName } from '../../common/topics/partition-name.ts'
 import { texts } from './texts.ts'
 
 const words = texts.groups.columns
 
 export interface GroupRow extends GroupSummary {
   readonly trend: LagTrend
+  readonly trendPerSecond: number | null
   /** The most severe finding. Null if there is none, and undefined until the cluster has been diagnosed. */
   readonly finding: Finding | null | undefined
 }
@@ -123,7 +125,7 @@ const columns: readonly Column<GroupRow>[] = [
     spare: 2,
     widthPx: 118,
     value: ({ worstLag, pastEnd }) => {
-      if (pastEnd !== null && pastEnd !== undefined) return formatPartitionLag({ ...pastEnd, lag: -pastEnd.records })
+      if (pastEnd !== null && pastEnd !== undefined) return texts.pastEnd.one(partitionName(pastEnd), pastEnd.records)
       return worstLag === null || worstLag.lag === 0 ? null : formatPartitionLag(worstLag)
     },
     render: group => <WorstPartition group={group} />,
@@ -143,8 +145,8 @@ const columns: readonly Column<GroupRow>[] = [
     title: words.trend,
     widthPx: 122,
     spare: 7,
-    value: group => formatLagTrend(group.trend, group.lagGrowthPerSecond).text,
-    render: group => <TrendText trend={group.trend} growthPerSecond={group.lagGrowthPerSecond} />,
+    value: group => formatLagTrend(group.trend, group.trendPerSecond).text,
+    render: group => <TrendText trend={group.trend} growthPerSecond={group.trendPerSecond} />,
   },
   {
     id: 'catchUp',
@@ -172,7 +174,7 @@ function WorstPartition({ group: { worstLag, pastEnd } }: { readonly group: Grou
   if (pastEnd !== null && pastEnd !== undefined)
     return (
       <span className="bad" title={texts.pastEnd.hint}>
-        {formatPartitionLag({ ...pastEnd, lag: -pastEnd.records })}
+        {texts.pastEnd.one(partitionName(pastEnd), pastEnd.records)}
       </span>
     )
   return worstLag === null || worstLag.lag === 0 ? unknownText : formatPartitionLag(worstLag)

@@ -34,7 +34,8 @@ export function formatCatchUp(input: CatchUp): string {
   const { lag, isPastEnd, isKeepingUp, secondsToCatchUp, growthPerSecond, committedPerSecond, hasConsumer, hasProblem } = input
   if (isPastEnd) return texts.trend.pastEnd
   if (lag.kind !== 'exact') return unknownText
-  if (hasConsumer === false) return texts.trend.noConsumer
+  // A job that commits without joining has no members, but may well be keeping up.
+  if (hasConsumer === false && !isKeepingUp) return texts.trend.noConsumer
   if (isCaughtUp(lag)) return texts.trend.caughtUp
   if (isKeepingUp) return texts.trend.keepingUp
   if (secondsToCatchUp !== null) return formatDuration(Math.max(1_000, secondsToCatchUp * 1_000))

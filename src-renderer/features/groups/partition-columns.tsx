@@ -9,7 +9,7 @@ import { formatCatchUp, hasConsumers, formatTimeLag } from './lag-text.ts'
 import { alarmTone } from '../../common/monitoring/group-findings.tsx'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { consumerNames } from '../../../src-main/contract/text/member-name.ts'
-import { secondsToCatchUp, toLag } from '../../../src-main/contract/lag.ts'
+import { formatLag, secondsToCatchUp, toLag } from '../../../src-main/contract/lag.ts'
 import { texts } from './texts.ts'
 
 const words = texts.partitions
@@ -158,7 +158,7 @@ export const sharePartitionColumns = partitionLagColumns.map(column =>
 export const LagCount = ({ lag, tone }: { readonly lag: number | null; readonly tone?: Tone | undefined }) =>
   lag !== null && lag < 0 ? (
     <span className="bad" title={texts.pastEnd.hint}>
-      {formatCount(lag)}
+      {formatLag(toLag(lag))}
     </span>
   ) : (
     <span className={tone}>{formatCount(lag)}</span>

@@ -68,6 +68,18 @@ describe('the sampler', () => {
     expect(pauseMs).toBe(1_000)
   })
 
+  it.each([
+    ['Stable', 'consumer', '≥ 2'],
+    ['Empty', 'consumer', '2'],
+    ['Stable', 'connect', '2'],
+  ])('with a %s %s group that has no commits, the total lag is %s', async (state, protocolType, total) => {
+    const groups = [groupOf('a', 1), { ...groupOf('b', 1), state, protocolType, committed: [] }]
+    const sampler = startSampler({ probe: probe({ groups: async () => ({ groups, silent: new Map() }) }), nowMs: () => 5_000 })
+    await sampler.nextRound(2_000)
+    sampler.stop()
+    expect(formatLag(sampler.now.value.lag)).toBe(total)
+  })
+
   it('has end offsets, groups and lag after one round', async () => {
     const sampler = startSampler({ probe: probe(), nowMs: () => 5_000 })
     await sampler.nextRound(2_000)

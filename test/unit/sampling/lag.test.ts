@@ -83,6 +83,15 @@ describe('lag of a group', () => {
     expect(book.history.samples).toHaveLength(11)
   })
 
+  it('has no produce rate while an end offset is unknown', () => {
+    const tracker = createGroupLagTracker('g', 10)
+    for (const second of [0, 1, 2]) {
+      const end = ({ partition }: { readonly partition: number }) => (partition === 0 ? 100 + second * 10 : undefined)
+      tracker.add(second * 1_000, [committed(second), committed(0, 1)], { end, history: () => undefined })
+    }
+    expect(tracker.now).toMatchObject({ committedPerSecond: 1, appendedPerSecond: null, growthPerSecond: null })
+  })
+
   it('reports commits past the end, whose lag is unknown', () => {
     const book = createGroupLagTracker('g', 5)
     book.add(0, [committed(90), committed(7, 1), committed(12, 2)], ends(10))

@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import type { GroupDiagnosis, Verdict } from '../../../contract/views/findings.ts'
@@ -70,6 +71,8 @@ const obstacleTimeoutMs = 3_000
 /** Four samples, two seconds apart, span the 5 s commit interval of most clients. */
 const samplesMax = 4
 const sampleIntervalMs = 2_000
+const attemptsMax = 8
+const retryAfterMs = 400
 
 export const formatVerdict = ({ main, rest }: Pick<Verdict, 'main' | 'rest'>): string => `${main} ${rest}`.trim()
 
@@ -87,8 +90,18 @@ export class GroupDiagnoses {
     this.#running = running
   }
 
-  async verdictOn(group: string, signal: AbortSignal): Promise<Verdict> {
-    return (await this.#diagnosis(group, signal)).verdict
+  /** A local cluster diagnoses its last sample. If that is older than the lag that the caller has `read`, waits for the next one. */
+  async diagnoseSince(
+    group: string,
+    read: { readonly atMs: number; readonly lag: Lag },
+    signal: AbortSignal,
+  ): Promise<GroupDiagnosis> {
+    for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+      const diagnosis = await this.#diagnosis(group, signal)
+      if (diagnosis.asOfMs >= read.atMs || isDeepStrictEqual(diagnosis.lag, read.lag)) return diagnosis
+      await setTimeout(retryAfterMs, undefined, { signal })
+    }
+    return await this.#fromOffsets(group, signal)
   }
 
   /** For a one-off diagnosis. If one sample does not show how fast the members consume, waits a few seconds for a commit. */

@@ -9,7 +9,7 @@ import { command } from '../../shell/command.ts'
 import { listConsumerGroups } from '../../kafka/groups/consumer-groups.ts'
 import { GroupDiagnoses, formatVerdict, fetchLags, sumPartitionLags } from './group-diagnoses.ts'
 import { flag, texts, integer } from '../../shell/options.ts'
-import { formatLag, isCaughtUp, knownRecords, type Lag } from '../../../contract/lag.ts'
+import { formatLag, isCaughtUp, knownRecords, type Lag, sumLags } from '../../../contract/lag.ts'
 import { findOfflineCoordinators } from '../../../sampling/offline-coordinators.ts'
 
 const defaultIntervalMs = 2_000
@@ -53,13 +53,17 @@ export const lag = command({
       return rows.flat()
     }
     do {
-      const rows = await fetchRows()
+      const atMs = Date.now()
+      const fetched = await fetchRows()
+      const { rows, reasons } = given.json
+        ? { rows: fetched, reasons: [] }
+        : await explainLags(fetched, atMs, diagnoses, io.signal)
       const json = rows.map(it => ({ ...it, lag: knownRecords(it.lag), lagKind: it.lag.kind }))
       if (given.json) await io.write(`${JSON.stringify(given.watch ? { time: new Date().toISOString(), lag: json } : json)}\n`)
       else await io.write(`${given.watch && io.isTerminal ? clearScreen : ''}${tableOf(rows, before)}`)
       for (const { group, topic, removed } of before.size === 0 && !given.json ? rows : [])
         if (removed !== undefined) io.printError(`${group} never consumed ${removed} records of ${topic} that have been removed`)
-      for (const reason of given.json ? [] : await reasonsFor(rows, diagnoses, io.signal)) io.printError(reason)
+      for (const reason of reasons) io.printError(reason)
       for (const line of await describeFetchLags(running, given.group)) io.printError(line)
       for (const it of rows) before.set(`${it.group} ${it.topic}`, it.lag)
       if (given.watch) await pause(given.every ?? defaultIntervalMs, io.signal)
@@ -93,16 +97,30 @@ function lagOf(group: string, offsets: Awaited<ReturnType<typeof fetchLags>>): r
   })
 }
 
-/** Returns an explanation for each group with lag or findings. Groups that cannot be diagnosed, such as deleted ones, are skipped. */
-async function reasonsFor(rows: readonly TopicLag[], diagnoses: GroupDiagnoses, signal: AbortSignal): Promise<string[]> {
+/**
+ * Explains each group with lag or findings, unless it cannot be diagnosed. Its rows, which were read at `atMs`, take their lag from the
+ * diagnosis, so that the table and the explanation agree on a busy topic.
+ */
+export async function explainLags(
+  rows: readonly TopicLag[],
+  atMs: number,
+  diagnoses: Pick<GroupDiagnoses, 'keepOnly' | 'troubled' | 'diagnoseSince'>,
+  signal: AbortSignal,
+): Promise<{ readonly rows: readonly TopicLag[]; readonly reasons: readonly string[] }> {
   diagnoses.keepOnly(new Set(rows.map(it => it.group)))
   const troubled = await diagnoses.troubled()
   const groups = [...new Set(rows.filter(it => !isCaughtUp(it.lag) || troubled.has(it.group)).map(it => it.group))]
-  const lines = await mapConcurrently(groups, concurrentDiagnosesMax, async group => {
-    const verdict = await diagnoses.verdictOn(group, signal).catch(() => undefined)
-    return verdict === undefined ? [] : [`${group}: ${formatVerdict(verdict)}`]
+  const results = await mapConcurrently(groups, concurrentDiagnosesMax, async group => {
+    const read = { atMs, lag: sumLags(rows.filter(it => it.group === group).map(it => it.lag)) }
+    const diagnosis = await diagnoses.diagnoseSince(group, read, signal).catch(() => undefined)
+    return diagnosis === undefined ? [] : [[group, diagnosis] as const]
   })
-  return lines.flat()
+  const byGroup = new Map(results.flat())
+  const findLag = ({ group, topic }: TopicLag) => byGroup.get(group)?.topicLags?.find(it => it.topic === topic)?.lag
+  return {
+    rows: rows.map(it => ({ ...it, lag: findLag(it) ?? it.lag })),
+    reasons: [...byGroup].map(([group, { verdict }]) => `${group}: ${formatVerdict(verdict)}`),
+  }
 }
 
 /** Consumers that never commit have no rows. An app of an earlier release does not know the call. */

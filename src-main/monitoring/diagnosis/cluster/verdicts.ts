@@ -7,7 +7,7 @@ import { findPartitionProblems } from './partitions.ts'
 import { type Draft, plainVerdict, verdictOf, toFinding, rankDrafts, levelOf, isAdvice } from '../finding.ts'
 import { countWithVerb } from '../wording.ts'
 import { formatList } from '../../../contract/text/lists.ts'
-import { formatLag, knownRecords } from '../../../contract/lag.ts'
+import { formatLag, isConsumerProtocol, knownRecords } from '../../../contract/lag.ts'
 
 /** What the diagnoses of groups and clients have found. */
 export interface OtherFindings {
@@ -58,8 +58,7 @@ function healthyClusterVerdict({ brokers, groups, isPartial, local }: ClusterSta
   const count = local?.brokers.length ?? brokers.length
   const running = `${countWithVerb(count, 'broker', 'is', 'are')} running`
   if (groups === null) return plainVerdict('good', inSync, `${running}. The state of the groups is not known yet.`)
-  // Other groups, such as that of Kafka Connect's workers, only elect a leader.
-  const consumers = groups.filter(it => it.topics.length > 0 || ['consumer', 'share', 'streams'].includes(it.protocolType))
+  const consumers = groups.filter(it => it.topics.length > 0 || isConsumerProtocol(it.protocolType))
   const consuming = describeGroups(consumers)
   const rest = `${running}${consuming === '' ? '' : `, and ${consuming}`}.`
   const doubt = lateGroup(consumers, hints) ?? ageIsUnknown(consumers) ?? lagIsUnknown(consumers)

@@ -99,6 +99,10 @@ export class ConnectionFindings {
     return await this.#groups.of(group, () => this.now())
   }
 
+  lastOfGroup(group: string): GroupDiagnosis | undefined {
+    return this.#groups.last(group)
+  }
+
   /** Null if the clients of this connection cannot be observed. */
   async coverage(): Promise<Coverage | null> {
     const activity = await (this.#sources.host?.traffic ?? this.#proxyTraffic())?.activity('all')

@@ -42,6 +42,7 @@ const configsFreshMs = 60_000
 const lateMs = 3_000
 /** Further suspects take turns, and keep their findings meanwhile. A new suspect is diagnosed immediately. */
 const diagnosedPerRound = 200
+const lastDiagnosisMaxAgeMs = 30_000
 const firstRoundMs = 3_000
 /** Heartbeats are usually 3 or 5 s apart. */
 const quietMs = 6_000
@@ -52,7 +53,7 @@ export class GroupFindings {
   readonly #obstacles: GroupObstacles
   #progress = new Map<string, { readonly progress: GroupProgress; lag: unknown }>()
   /** The last findings of each suspect. */
-  #found = new Map<string, { readonly atMs: number; readonly findings: readonly Draft[] }>()
+  #found = new Map<string, Examined & { readonly atMs: number }>()
   /** The groups that a caller has requested since the last round. */
   readonly #shown = new Set<string>()
   #followed: ClusterSample | undefined
@@ -97,17 +98,17 @@ export class GroupFindings {
       troubled.has(group) || this.#shown.has(group) ? -1 : (before.get(group)?.atMs ?? -1)
     const due = new Set(suspects.toSorted((one, other) => turnOf(one) - turnOf(other)).slice(0, diagnosedPerRound))
     this.#shown.clear()
-    const all = new Map<string, { readonly atMs: number; readonly findings: readonly Draft[] }>()
+    const all = new Map<string, Examined & { readonly atMs: number }>()
     const pauseIfDue = createTimeSlicer()
     for (const group of suspects) {
       await pauseIfDue()
       const kept = due.has(group) ? undefined : before.get(group.group)
-      const found = kept ?? { atMs: sample.asOfMs, findings: this.#examine(group, round).drafts }
+      const found = kept ?? { atMs: sample.asOfMs, ...this.#examine(group, round) }
       all.set(group.group, found)
-      if (found.findings.length > 0 || troubled.has(group.group)) sampler.describeSoon(group.group)
+      if (found.drafts.length > 0 || troubled.has(group.group)) sampler.describeSoon(group.group)
     }
     this.#found = all
-    return [...all.values()].flatMap(it => it.findings)
+    return [...all.values()].flatMap(it => it.drafts)
   }
 
   /** `refresh` must call `all`, unless that just happened. Returns null if the cluster does not list the group. */
@@ -121,6 +122,12 @@ export class GroupFindings {
     const round = this.#round
     const group = round && (find(round.sample) ?? find(sampler.now.value))
     return round === undefined || group === undefined ? null : this.#examine(group, round).diagnosis
+  }
+
+  /** Starts no diagnosis. Undefined if the group was no suspect in the last round, or if that was long ago. */
+  last(name: string): GroupDiagnosis | undefined {
+    const ageMs = this.#sources.sampler.now.value.asOfMs - (this.#round?.sample.asOfMs ?? 0)
+    return ageMs < lastDiagnosisMaxAgeMs ? this.#found.get(name)?.diagnosis : undefined
   }
 
   /** A cheap filter: other groups cannot have findings. */
@@ -141,7 +148,7 @@ export class GroupFindings {
     for (const { group, state, coordinatorId } of groups) {
       const known = before.get(group) ?? { progress: new GroupProgress(), lag: undefined }
       const lag = this.#sources.sampler.group(group)?.now
-      if (lag !== undefined && lag !== known.lag && !lag.isMissed)
+      if (lag !== undefined && lag !== known.lag && !lag.isStale)
         known.progress.add({ atMs, state, coordinatorId, partitions: lag.partitions, isReset: lag.reset !== null })
       known.lag = lag
       this.#progress.set(group, known)

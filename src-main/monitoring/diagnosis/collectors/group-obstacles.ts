@@ -92,6 +92,6 @@ function heldByUnknown(ends: HeldPartitions['unnamed'][number], groups: ClusterS
   const isBefore = ({ topic, partition, offset }: Offset) =>
     topic === ends.topic && partition === ends.partition && offset >= ends.lastStableOffset - 1
   const waitingGroups = groups.filter(it => it.committed.some(isBefore)).map(it => it.group)
-  const producer = { producerId: -1, producerEpoch: -1, transactionalId: null, lastWrittenAtMs: nowMs, isHanging: false }
-  return { ...ends, ...producer, isBlocking: false, waitingGroups }
+  const producer = { producerId: -1, producerEpoch: -1, transactionalId: null, isHanging: false }
+  return { ...ends, ...producer, lastWrittenAtMs: nowMs, lastActiveAtMs: nowMs, isBlocking: false, waitingGroups }
 }

@@ -1,3 +1,5 @@
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
+import { sumLags, toPartitionLag } from '../../../contract/lag.ts'
 import { isShareGroup } from '../../../contract/text/member-name.ts'
 import type { GroupDiagnosis, MemberState, StalledPartition } from '../../../contract/views/findings.ts'
 import { type Absence, describeAbsences, findAbsentMembers, sessionEndOf } from './absent-members.ts'
@@ -148,12 +150,14 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
   )
   // A group that commits rarely keeps up although its lag grows most of the time.
   const keepsUp = worst === undefined && !hasStopped && isKeepingUp(context)
+  const byTopic = groupedBy(context.partitions, it => it.topic)
   const diagnosis: GroupDiagnosis = {
     asOfMs: context.nowMs,
     verdict: worst === undefined ? verdictWithDeleted(context) : verdictOf(worst),
     findings,
     members,
     lag: summary.lag,
+    topicLags: [...byTopic].map(([topic, some]) => ({ topic, lag: sumLags(some.map(toPartitionLag)) })),
     trend: keepsUp && trend !== 'caught-up' ? 'keeping-up' : trend,
     keepingUp: context.partitions.filter(it => keepsUp || isAwaitingCommit(it)).map(it => it.name),
     held,

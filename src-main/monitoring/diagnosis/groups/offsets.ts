@@ -96,7 +96,7 @@ export function checkTransactions(context: GroupContext): Draft[] {
   const isNamed = held.producerId >= 0
   const owner = held.transactionalId ?? held.idOfProducer ?? (isNamed ? `producer ${held.producerId}` : 'its producer')
   const who = isNamed
-    ? `${owner} last produced ${formatSeconds(context.nowMs - held.lastWrittenAtMs)} ago.`
+    ? `${owner} last produced ${formatSeconds(context.nowMs - held.lastActiveAtMs)} ago.`
     : 'The cluster does not report its producer.'
   return [
     groupDraft(context, {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { longestTransactionMs } from '../../../../broker-core/client/admin/hanging-transactions.ts'
 import { firstOpen, describeHolder } from '../../../../src-main/admin/transactions/open-transactions.ts'
+import { ProducerActivity } from '../../../../src-main/admin/transactions/producer-activity.ts'
 
 const ends = { topic: 'orders', partition: 1, lastStableOffset: 10, endOffset: 25 }
 const nowMs = () => 10_000_000
@@ -60,4 +61,18 @@ it.each([
 ])('whether a transaction is blocking that %s', (_, id, openSeconds, quietSeconds, isBlocking) => {
   const row = { ...transaction(id, 7, 1), timeoutMs: 600_000, startedAtMs: nowMs() - openSeconds * 1_000 }
   expect(describeHolder({ ends, producer: producer(7, 10, quietSeconds * 1_000) }, [row], nowMs())).toMatchObject({ isBlocking })
+})
+
+it.each([
+  ['past', 60_000],
+  ['future', -60_000],
+])('a producer with event times in the %s is active only while its sequence advances', (_, ageMs) => {
+  const activity = new ProducerActivity()
+  const poll = (seconds: number, lastSequence: number) =>
+    activity.observe(ends, { ...producer(7, 10, ageMs), lastSequence }, nowMs() + seconds * 1_000)
+  expect(poll(0, 1).isIdle).toBe(false)
+  const { activeAtMs } = poll(1, 4)
+  expect(activeAtMs).toBeGreaterThanOrEqual(nowMs())
+  expect(activeAtMs).toBeLessThanOrEqual(nowMs() + 1_000)
+  expect(poll(40, 4)).toEqual({ activeAtMs, isIdle: true })
 })

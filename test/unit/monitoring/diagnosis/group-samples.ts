@@ -65,7 +65,8 @@ export const held: HeldPartition = {
   producerEpoch: 0,
   isHanging: false,
   isBlocking: true,
-  lastWrittenAtMs: startMs - 40_000,
+  lastWrittenAtMs: startMs - 900_000,
+  lastActiveAtMs: startMs - 40_000,
   transactionalId: 'payments',
   waitingGroups: ['g'],
 }

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest'
 import { type Lag, toLag } from '../../../../src-main/contract/lag.ts'
-import { judgeTrend } from '../../../../src-main/monitoring/diagnosis/groups/lag-trend.ts'
+import { judgeTrend, toListedTrend } from '../../../../src-main/monitoring/diagnosis/groups/lag-trend.ts'
+import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
+import { one } from './group-samples.ts'
 
 it.each<[Lag, number | null, number, string]>([
   [toLag(3_411), null, 18.2, 'growing'],
@@ -14,3 +16,10 @@ it.each<[Lag, number | null, number, string]>([
 ])('a lag of %j and %s ms that grows by %d/s is %s', (lag, lagMs, growthPerSecond, trend) =>
   expect(judgeTrend({ lag, lagMs }, growthPerSecond)).toBe(trend),
 )
+
+it('the list has the trend of the diagnosis, not the growth since the last commit', () => {
+  const input = one([0, 33_000, null], { lagMs: 30_000, lagGrowthPerSecond: 1_109 })
+  const diagnosis = { ...diagnoseGroup(input), trend: 'keeping-up', readPerSecond: 1_100, writtenPerSecond: 1_109 } as const
+  expect(toListedTrend(input.detail.summary, diagnosis)).toEqual({ trend: 'keeping-up', trendPerSecond: 9 })
+  expect(toListedTrend(input.detail.summary, undefined)).toEqual({ trend: 'unknown', trendPerSecond: null })
+})

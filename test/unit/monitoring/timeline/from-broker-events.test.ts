@@ -114,11 +114,13 @@ describe('broker log events', () => {
     const read = createBrokerEventReader()
     const [lasting] = read(event('transaction.lasts', { transactionalId: 'pay', startMs: noon - 10_000, topics: 'orders' }))
     expect(lasting).toMatchObject({ event: { isOpen: true, atMs: noon - 10_000, topic: 'orders' }, span: 'transaction pay' })
+    expect(lasting).toMatchObject({ event: { text: 'Transaction of pay open for more than 10 s', level: 'info' } })
     const why = { why: 'timed-out', lastedMs: 61_000, timeoutMs: 60_000 }
     const [ended] = read(event('transaction.ended', { transactionalId: 'pay', isCommitted: false, ...why, topics: 'orders' }))
     expect(ended).toMatchObject({
       finished: 'transaction pay',
-      ending: ', until it was aborted: its producer did not end it within 1 min',
+      ending: ', then aborted: its producer did not end it within 1 min',
+      level: 'warning',
       otherwise: { event: { text: 'Transaction of pay aborted after 1 min 1 s', topic: 'orders' } },
     })
   })

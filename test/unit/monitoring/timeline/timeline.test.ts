@@ -57,6 +57,12 @@ describe('a timeline', () => {
     abort.abort()
   })
 
+  it('lets the end of an event raise its level', async () => {
+    const { timeline } = open()
+    timeline.add(down, { finished: 'down 2', atMs: noon, level: 'warning' })
+    expect((await timeline.window(everything)).events).toMatchObject([{ isOpen: false, level: 'warning' }])
+  })
+
   it('shows an ongoing event once, and its end after a restart', async () => {
     const first = open()
     first.timeline.add(down, down)

@@ -11,7 +11,7 @@ import {
   applyLagItem,
   rankPartitionsByLag,
 } from '../../../../src-renderer/features/groups/lag-feed.ts'
-import { buildPartitionRows } from '../../../../src-renderer/features/groups/partition-columns.tsx'
+import { buildPartitionRows, LagCount } from '../../../../src-renderer/features/groups/partition-columns.tsx'
 import { formatCatchUp, formatGroupState } from '../../../../src-renderer/features/groups/lag-text.ts'
 
 const sample = (atMs: number, ...lags: (number | null)[]): LagSample => ({
@@ -53,13 +53,19 @@ describe('lag text', () => {
     expect(formatCatchUp({ ...base, lag: toLag(0) })).toBe('caught up')
     expect(formatCatchUp({ ...base, isKeepingUp: true, growthPerSecond: 1 })).toBe('keeping up')
     expect(formatCatchUp({ ...base, lag: { kind: 'at-least', records: 3 }, isKeepingUp: true })).toBe('—')
-    expect(formatCatchUp({ ...base, isKeepingUp: true, hasConsumer: false })).toBe('no members')
+    expect(formatCatchUp({ ...base, isKeepingUp: true, hasConsumer: false })).toBe('keeping up')
+    expect(formatCatchUp({ ...base, hasConsumer: false })).toBe('no members')
     expect(formatCatchUp({ ...base, isPastEnd: true })).toBe('past the end')
   })
 
   it('separates the words of group states', () => {
     expect(['PreparingRebalance', 'Stable', 'Empty'].map(formatGroupState)).toEqual(['Preparing rebalance', 'Stable', 'Empty'])
   })
+})
+
+it('shows the lag of a commit past the end as unknown', () => {
+  expect(LagCount({ lag: -470 })).toMatchObject({ props: { children: 'unknown' } })
+  expect(LagCount({ lag: 470 })).toMatchObject({ props: { children: '470' } })
 })
 
 describe('applyLagItem', () => {

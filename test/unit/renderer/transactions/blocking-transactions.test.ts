@@ -16,6 +16,7 @@ const held = (topic: string, partition: number, records: number, more: Partial<H
   isHanging: false,
   isBlocking: true,
   lastWrittenAtMs: nowMs - 60_000,
+  lastActiveAtMs: nowMs - 60_000,
   waitingGroups: [],
   ...more,
 })
