@@ -4,7 +4,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { Cut, RecordPage, RecordSession } from '../../contract/views/records.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
-import { badInput, notFound, reasonOf, refused } from '../../base/failures.ts'
+import { badInput, notFound, plainReason, reasonOf, refused } from '../../base/failures.ts'
 import type { Caller, CallContext } from '../../base/calls/handlers.ts'
 import {
   backwardCursor,
@@ -19,6 +19,7 @@ import { readPage } from './page.ts'
 import { type PartitionSource, rangedSource } from '../reading/partition-source.ts'
 import { rowColumns, type RowColumns } from './row-columns.ts'
 import { lookAhead } from '../reading/row-order.ts'
+import type { StartOffsets } from '../reading/start-offsets.ts'
 import { TopicReader } from '../reading/topic-reader.ts'
 import { inTimeRange } from '../reading/time-range.ts'
 import { BatchCache } from '../reading/batch-cache.ts'
@@ -49,6 +50,8 @@ interface Session {
   readonly anchor: Cut | undefined
   /** The cursors of the last page in each direction, so that the next page can use their prefetched records. */
   readonly lastCursors: Map<'forward' | 'backward', { readonly cursors: readonly PartitionCursor[]; readonly cut: Cut }>
+  /** Partitions that no page can read, because their start is unknown, with the reasons. */
+  readonly skipped: readonly string[]
   /** Partitions that the current page could not read, with the reasons. */
   missing: string[]
   /** Settles when the previous page is done. A session builds one page at a time. */
@@ -99,15 +102,10 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
       ])
       const partitions = start.partitions.map(it => it.partition)
       evictIfFull(sessions, caller.id)
-      const ranges = new Map(start.ranges)
-      // Without its lookup, a partition would be read from offset 0, which is right only for the oldest records.
-      for (const partition of start.unreadable.keys())
-        if (request.start.kind === 'oldest') reader.ignoreFailedLookup(partition)
-        else ranges.set(partition, { from: 0, to: 0 })
-      const source = rangedSource(reader, ranges)
+      const { source, skipped } = limitToStart(reader, start, request.start.kind === 'oldest')
       const include = createRecordPredicate(request)
       const anchor = request.start.kind === 'time' || request.untilMs !== null ? undefined : start.anchor
-      const reading = { reader, source, batches, partitions, include, decoding, columns, anchor }
+      const reading = { reader, source, skipped, batches, partitions, include, decoding, columns, anchor }
       const session = { caller: caller.id, ...reading, bounds: [...start.partitions] }
       sessions.set(id, newSession(session, nowMs()))
       forgetWhenGone(caller)
@@ -145,6 +143,19 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
   }
 }
 
+/** A partition whose lookup has failed would be read from offset 0, which is right only for the oldest records. */
+function limitToStart(reader: TopicReader, start: StartOffsets, isFromOldest: boolean): Pick<Session, 'source' | 'skipped'> {
+  const ranges = new Map(start.ranges)
+  const skipped: string[] = []
+  for (const [partition, error] of start.unreadable)
+    if (isFromOldest) reader.ignoreFailedLookup(partition)
+    else {
+      ranges.set(partition, { from: 0, to: 0 })
+      skipped.push(`partition ${partition}: ${plainReason(error)}`)
+    }
+  return { source: rangedSource(reader, ranges), skipped }
+}
+
 const newSession = (session: Omit<Session, 'lastCursors' | 'missing' | 'last' | 'usedAtMs'>, usedAtMs: number): Session => ({
   ...session,
   lastCursors: new Map(),
@@ -161,7 +172,7 @@ async function pageOf(
 ): Promise<RecordPage> {
   const startMs = nowMs()
   signal.throwIfAborted()
-  session.missing = []
+  session.missing = [...session.skipped]
   const cursors = cursorsFor(session, request)
   session.lastCursors.delete(request.direction)
   const bytesMax = Math.min(cursorBytesMax, Math.max(cursorBytesMin, Math.floor(readBytesMax / cursors.length)))

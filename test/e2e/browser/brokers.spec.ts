@@ -92,7 +92,7 @@ test('reads topics that have other replicas while a broker is down', async ({ pa
 
 test('names the partition without a leader, and shows the messages of the others', async ({ page }) => {
   await open(page, 'split', 'messages')
-  await expect(panel(page).getByText(/Some data could not be loaded:.*partition 0/)).toBeVisible()
+  await expect(panel(page).getByText(/^Partition 0 could not be read/)).toBeVisible()
   await expect(recordRows(page).filter({ hasText: 'split-' })).toHaveCount(3)
   await page.evaluate(() => (location.hash = '#/local/topics'))
   const listed = panel(page).getByRole('grid', { name: 'Topics' }).getByRole('row').filter({ hasText: 'split' })
