@@ -170,6 +170,7 @@ test('an open window follows a restore that another program has started', async 
   await produce('needle')
   await expect(rowsWith('needle')).toHaveCount(1)
 
+  await workbench(page).startAt('Newest')
   await workbench(page).search('needle')
   await expect(searchProgress(page)).toContainText('Done')
   await expect(rowsWith('needle')).toHaveCount(1)
