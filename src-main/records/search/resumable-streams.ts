@@ -37,8 +37,8 @@ export function endScan(progress: Progress, reason: ScanEnd, message: string | n
   const failed = new Set(coverage.gaps.filter(isFailedRead).flatMap(gap => gap.partitions))
   const unread = remaining.filter(({ partition }) => !failed.has(partition))
   const records = unread.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
-  const cause = reason === 'hits-reached' ? 'the search stopped at its limit of matches' : 'the search stopped early'
-  const detail = `${cause}, with up to ${plural(records, 'record')} left`
+  const left = `up to ${plural(records, 'record has', 'records have')} not been searched`
+  const detail = reason === 'hits-reached' ? `the search has reached its limit of matches, so ${left}` : left
   const limits = records === 0 ? [] : [createGap('limit', { partitions: unread.map(it => it.partition), records, detail })]
   return { ...progress, coverage: toCoverage(coverage.gaps, limits), kind: 'done', reason, message }
 }
