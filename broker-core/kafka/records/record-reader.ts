@@ -16,7 +16,7 @@ import { CorruptRecords, VarintReader } from './record-varint.ts'
 export { CorruptRecords } from './record-varint.ts'
 
 /** The largest size of a decompressed batch: 128 times the default message.max.bytes. */
-export const decompressedBytesMax = 128 * 1024 * 1024
+const decompressedBytesMax = 128 * 1024 * 1024
 
 /**
  * Reads the records of one batch without allocating. After `next()` returned true, the fields give the positions of the record's
