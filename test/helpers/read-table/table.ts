@@ -110,6 +110,9 @@ export async function fillTopic(
   replicas = [1, 3, 2],
 ): Promise<ModelRecord[]> {
   await createTopics(client, [{ name: topic, assignments: replicas.map(broker => [broker]) }])
+  // Brokers learn of a new topic one by one. It is known everywhere once all its leaders respond.
+  const partitions = replicas.map((_, partition) => ({ topic, partition }))
+  await expect.poll(() => offsetRanges(client, partitions), { timeout: 30_000 }).toHaveLength(partitions.length)
   const model: ModelRecord[] = []
   const produce = async (producer: KafkaProducer, records: readonly ModelRecord[]) => {
     const valueOf = (partition: number) => (partition === 1 ? avroValue : text(`{"n":${needle}}`))
