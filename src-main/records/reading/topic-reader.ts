@@ -29,8 +29,8 @@ type Following = Pick<TailOptions, 'connectionName' | 'signal' | 'newPartitions'
 }
 
 /**
- * Reads one topic for one result, and keeps track of what it could not read. Features fetch records only through this class, which
- * `test/tidy` checks, so none of them can lose records without noticing.
+ * Reads one topic for one result, and keeps track of what it could not read. `test/tidy` checks that every scan and live view
+ * uses this class. Samples and lookups of single records still fetch by themselves.
  */
 export class TopicReader implements PartitionSource {
   /** The id of the topic, so that reads notice if it is recreated. */
