@@ -1,5 +1,6 @@
 import type { Disk, DiskErrorKind, DiskFile, DiskLock } from '../../broker-core/kafka/env/disk.ts'
 import { DiskError } from '../../broker-core/kafka/env/disk.ts'
+import { type FileRules, fileRules } from './file-rules.ts'
 import { joined } from './sim-bytes.ts'
 import { seededRandom } from './sim-random.ts'
 
@@ -43,6 +44,17 @@ interface Inode {
   durable: Content
   pending: PendingWrite[]
   modifiedMs: number
+  /** How often our process has it open. */
+  openCount: number
+  hold: Hold | undefined
+}
+
+/** What another program that has a file open still allows: every program lets others read, and most let them write. */
+export type Sharing = 'read-write' | 'read' | 'nothing'
+
+interface Hold {
+  readonly untilMs: number
+  readonly sharing: Sharing
 }
 
 /** Zeros between the written bytes and `size` take no memory, as in a sparse file. */
@@ -107,6 +119,12 @@ export class SimulatedDisk implements Disk {
   freeBytes = 1e12
   /** The limit of open files, as with `ulimit -n`. */
   openFilesMax = Number.POSITIVE_INFINITY
+  /** Whether other programs open files at random, if the rules have any. */
+  isScanned = true
+  /** How long a background sync keeps its file open. */
+  syncDelay: (() => Promise<void>) | undefined
+  /** How many calls were refused because a file was open. */
+  busyCount = 0
   #openFiles = 0
   #names: Names = new Map()
   #durableNames: Names = new Map()
@@ -114,9 +132,11 @@ export class SimulatedDisk implements Disk {
   readonly #locks = new Set<string>()
   readonly #fraction: () => number
   readonly #nowMs: () => number
+  readonly #rules: FileRules
   #generation = 0
 
-  constructor(fraction: () => number, nowMs: () => number = () => 0) {
+  constructor(fraction: () => number, nowMs: () => number = () => 0, rules: FileRules = fileRules.linux) {
+    this.#rules = rules
     this.#fraction = fraction
     this.#nowMs = nowMs
   }
@@ -135,25 +155,36 @@ export class SimulatedDisk implements Disk {
     this.#openFiles = 0
   }
 
-  open(path: string, mode: 'read' | 'write' | 'create'): DiskFile {
+  /** Another program keeps the file open for a while. */
+  hold(path: string, forMs: number, sharing: Sharing = 'read-write'): void {
+    this.#fileOf(path).hold = { untilMs: this.#nowMs() + forMs, sharing }
+  }
+
+  open(given: string, mode: 'read' | 'write' | 'create'): DiskFile {
+    const path = this.#stored(given)
     let inode = this.#names.get(path)
+    if (inode !== undefined && inode !== 'directory') {
+      const sharing = this.#holdOn(inode)?.sharing
+      if (sharing === 'nothing' || (sharing === 'read' && mode !== 'read')) this.#refuseAsBusy(path)
+    }
     if (inode === undefined && mode === 'create') {
       this.#change('create', path)
       this.#requireParent(path)
-      const made: Inode = { live: new Content(), durable: new Content(), pending: [], modifiedMs: this.#nowMs() }
+      const made = this.#newInode()
       this.#record(names => names.set(path, made))
       inode = made
     }
     if (inode === undefined || inode === 'directory') throw new DiskError('not-found', path, 'no such file')
     if (this.#openFiles >= this.openFilesMax) throw new DiskError('too-many-open', path, 'too many open files')
-    return this.#file(path, inode, mode === 'read')
+    return this.#file(given, inode, mode === 'read')
   }
 
   exists(path: string): boolean {
-    return this.#names.has(path)
+    return this.#names.has(this.#stored(path))
   }
 
-  list(path: string): string[] {
+  list(given: string): string[] {
+    const path = this.#stored(given)
     this.#check('list', path)
     if (this.#names.get(path) !== 'directory') throw new DiskError('not-found', path, 'no such directory')
     const prefix = `${path}/`
@@ -164,7 +195,7 @@ export class SimulatedDisk implements Disk {
   }
 
   isDirectory(path: string): boolean {
-    return this.#names.get(path) === 'directory'
+    return this.#names.get(this.#stored(path)) === 'directory'
   }
 
   sizeOf(path: string): number {
@@ -180,7 +211,8 @@ export class SimulatedDisk implements Disk {
     this.#fileOf(path).modifiedMs = modifiedMs
   }
 
-  makeDirectory(path: string): void {
+  makeDirectory(given: string): void {
+    const path = this.#stored(given)
     if (this.#names.has(path)) return
     this.#change('makeDirectory', path)
     const parts = path.split('/')
@@ -190,7 +222,11 @@ export class SimulatedDisk implements Disk {
     }
   }
 
-  rename(from: string, to: string): void {
+  rename(givenFrom: string, givenTo: string): void {
+    const from = this.#stored(givenFrom)
+    const to = this.#stored(givenTo)
+    this.#requireUnused(from)
+    this.#requireUnused(to)
     this.#change('rename', from)
     if (!this.#names.has(from)) throw new DiskError('not-found', from, 'no such file')
     this.#record(names => {
@@ -200,14 +236,18 @@ export class SimulatedDisk implements Disk {
     })
   }
 
-  remove(path: string): void {
+  remove(given: string): void {
+    const path = this.#stored(given)
     if (!this.#names.has(path)) return
+    this.#requireUnused(path)
     this.#change('remove', path)
     this.#record(names => names.delete(path))
   }
 
-  async removeInBackground(path: string): Promise<void> {
+  async removeInBackground(given: string): Promise<void> {
+    const path = this.#stored(given)
     if (!this.#names.has(path)) return
+    this.#requireUnused(path)
     this.#change('remove', path)
     this.#record(names => {
       for (const name of [...names.keys()]) if (name === path || name.startsWith(`${path}/`)) names.delete(name)
@@ -232,6 +272,8 @@ export class SimulatedDisk implements Disk {
   lock(path: string): DiskLock | undefined {
     if (this.#locks.has(path)) return undefined
     this.#locks.add(path)
+    // A real lock leaves a file, which is the only entry of a new directory whose spelling can be tried.
+    if (this.#rules.ignoresCase && !this.exists(path)) this.#names.set(path, this.#newInode())
     return { release: () => this.#locks.delete(path) }
   }
 
@@ -244,8 +286,49 @@ export class SimulatedDisk implements Disk {
     return [...this.#names.keys()].sort()
   }
 
+  /** The path as it is stored: each part that exists has the spelling with which it was created. */
+  #stored(path: string): string {
+    if (!this.#rules.ignoresCase || this.#names.has(path)) return path
+    const slash = path.lastIndexOf('/')
+    const inParent = slash <= 0 ? path : this.#stored(path.slice(0, slash)) + path.slice(slash)
+    const folded = inParent.toLowerCase()
+    for (const name of this.#names.keys()) if (name.length === folded.length && name.toLowerCase() === folded) return name
+    return inParent
+  }
+
+  #newInode(): Inode {
+    return { live: new Content(), durable: new Content(), pending: [], modifiedMs: this.#nowMs(), openCount: 0, hold: undefined }
+  }
+
+  /** Another program may have opened the file just now: mostly for a moment, sometimes for seconds. */
+  #holdOn(inode: Inode): Hold | undefined {
+    if (inode.hold !== undefined && inode.hold.untilMs > this.#nowMs()) return inode.hold
+    const { scannedShare } = this.#rules
+    if (scannedShare === 0 || !this.isScanned || this.#fraction() >= scannedShare) return undefined
+    const untilMs = this.#nowMs() + 1 + this.#below(this.#fraction() < 0.1 ? 10_000 : 300)
+    // It cannot deny what we are already doing.
+    inode.hold = { untilMs, sharing: inode.openCount === 0 && this.#fraction() < 0.3 ? 'read' : 'read-write' }
+    return inode.hold
+  }
+
+  #requireUnused(path: string): void {
+    if (!this.#rules.protectsOpenFiles) return
+    const entry = this.#names.get(path)
+    const entries =
+      entry === 'directory' ? [...this.#names].filter(([name]) => name.startsWith(`${path}/`)).map(([, it]) => it) : [entry]
+    for (const inode of entries) {
+      if (inode === undefined || inode === 'directory') continue
+      if (inode.openCount > 0 || this.#holdOn(inode) !== undefined) this.#refuseAsBusy(path)
+    }
+  }
+
+  #refuseAsBusy(path: string): never {
+    this.busyCount++
+    throw new DiskError('busy', path, 'the file is open')
+  }
+
   #fileOf(path: string): Inode {
-    const inode = this.#names.get(path)
+    const inode = this.#names.get(this.#stored(path))
     if (inode === undefined || inode === 'directory') throw new DiskError('not-found', path, 'no such file')
     return inode
   }
@@ -254,6 +337,7 @@ export class SimulatedDisk implements Disk {
     const generation = this.#generation
     let isOpen = true
     this.#openFiles++
+    inode.openCount++
     const use = () => {
       if (!isOpen || generation !== this.#generation) throw new DiskError('io', path, 'the file is closed')
     }
@@ -287,9 +371,13 @@ export class SimulatedDisk implements Disk {
         // If the power is lost during asynchronous work, the promise never settles.
         if (this.changeCount + 1 >= this.crashAt) await new Promise<never>(() => this.changeCount++)
         sync()
+        if (this.syncDelay !== undefined) await this.syncDelay()
       },
       close: () => {
-        if (isOpen && generation === this.#generation) this.#openFiles--
+        if (isOpen && generation === this.#generation) {
+          this.#openFiles--
+          inode.openCount--
+        }
         isOpen = false
       },
     }
@@ -323,6 +411,7 @@ export class SimulatedDisk implements Disk {
     }
     inode.live = inode.durable.copy()
     inode.pending = []
+    inode.openCount = 0
   }
 
   #record(change: (names: Names) => void): void {

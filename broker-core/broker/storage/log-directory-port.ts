@@ -60,6 +60,8 @@ export interface LogDirectory {
    * (KIP-966).
    */
   readonly previousBrokerEpoch: number | undefined
+  /** Whether its file system takes `orders` and `Orders` for the same name. */
+  readonly ignoresCase: boolean
   /** Defined once the directory is offline: its logs throw StorageFailure. */
   readonly failure: StorageFailure | undefined
   logs(): Iterable<PartitionLog>

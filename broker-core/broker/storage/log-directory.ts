@@ -1,5 +1,6 @@
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import { type DiskLock, DiskError } from '../../kafka/env/disk.ts'
+import { ignoresCase } from '../../kafka/env/ignores-case.ts'
 import {
   partitionDirectoryName,
   suffixedDirectoryName,
@@ -75,6 +76,7 @@ class OpenLogDirectory implements LogDirectory {
   readonly path: string
   readonly directoryId: string
   readonly previousBrokerEpoch: number | undefined
+  readonly ignoresCase: boolean
   readonly metadataLogPath: string
   readonly checkpoints: DirectoryCheckpoints
   readonly #options: LogDirectoryOptions
@@ -99,6 +101,7 @@ class OpenLogDirectory implements LogDirectory {
     this.#files = new DirectoryFiles(env.disk, options.path, failure => this.#failed(failure))
     this.#removal = new DelayedRemoval(this.#files, env.clock, env.timers)
     this.directoryId = identifyDirectory(this.#files, options, env)
+    this.ignoresCase = ignoresCase(options.path, this.#files)
     this.previousBrokerEpoch = takeCleanShutdownMarker(this.#files)
     this.checkpoints = new DirectoryCheckpoints(this.#files, () => this.#logsAndFutures())
     this.#context = {

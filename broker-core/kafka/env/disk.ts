@@ -56,7 +56,8 @@ export interface DiskLock {
   release(): void
 }
 
-export type DiskErrorKind = 'not-found' | 'no-space' | 'not-permitted' | 'too-many-open' | 'io'
+/** `busy`: the file is in use, on Windows usually by a virus scanner or a backup program. The same call may succeed later. */
+export type DiskErrorKind = 'not-found' | 'no-space' | 'not-permitted' | 'busy' | 'too-many-open' | 'io'
 
 export class DiskError extends Error {
   override readonly name = 'DiskError'
