@@ -1,5 +1,6 @@
-import { appendFileSync, mkdirSync, renameSync, statSync } from 'node:fs'
+import { appendFileSync, mkdirSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { renamePathSync } from './file-operations.ts'
 
 const bytesMax = 1_000_000
 const keptFiles = 3
@@ -29,9 +30,13 @@ export function openAppLog(path: string, nowMs: () => number): AppLog {
 }
 
 function rotate(path: string): void {
-  for (let number = keptFiles - 1; number > 0; number -= 1) {
-    const from = number === 1 ? path : `${path}.${number - 1}`
-    if (statSync(from, { throwIfNoEntry: false }) !== undefined) renameSync(from, `${path}.${number}`)
+  try {
+    for (let number = keptFiles - 1; number > 0; number -= 1) {
+      const from = number === 1 ? path : `${path}.${number - 1}`
+      if (statSync(from, { throwIfNoEntry: false }) !== undefined) renamePathSync(from, `${path}.${number}`, 0)
+    }
+  } catch {
+    // A viewer has the log open. The next line tries again.
   }
 }
 

@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto'
-import { accessSync, constants, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { accessSync, constants, mkdirSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { cachedDataVersionTag } from 'node:v8'
 import { Script } from 'node:vm'
 import { getEnvironmentData } from 'node:worker_threads'
+import { replaceFileSync } from './file-operations.ts'
 
 const digestBytes = 32
 
@@ -70,14 +71,11 @@ function readCompiled(path: string, source: Uint8Array): Buffer | undefined {
 }
 
 function saveCompiled(path: string, source: Uint8Array, script: Script): void {
-  // Several threads may do this at the same time.
-  const written = `${path}.${process.pid}-${process.hrtime.bigint()}`
   try {
     mkdirSync(dirname(path), { recursive: true })
     accessSync(dirname(path), constants.W_OK)
     const data = script.createCachedData()
-    writeFileSync(written, Buffer.concat([digestOf(source, data), data]))
-    renameSync(written, path)
+    replaceFileSync(path, Buffer.concat([digestOf(source, data), data]), { mode: 0o666, flush: false, waitMs: 0 })
   } catch {
     // An installed app often cannot write to its own folder. Each thread then compiles the code itself.
   }

@@ -7,13 +7,14 @@ const otherFolder = 'Choose another folder.'
 const descriptions: Readonly<Record<string, readonly [description: string, hint: string]>> = {
   EACCES: ['permission denied', otherFolder],
   EPERM: ['permission denied', otherFolder],
+  EBUSY: ['another program is using it', 'Close that program, and try again.'],
   EROFS: ['the file system is read-only', otherFolder],
   EISDIR: ['it is a folder', 'Name a file.'],
 }
 
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException | undefined)?.code ?? ''
 
-function isDiskFull(error: unknown): boolean {
+export function isDiskFull(error: unknown): boolean {
   return error instanceof DiskError ? error.kind === 'no-space' : ['ENOSPC', 'EDQUOT'].includes(codeOf(error))
 }
 

@@ -1,10 +1,11 @@
-import { appendFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { auditMax } from '../contract/limits.ts'
 import { tryParseJson } from '../contract/text/try-parse-json.ts'
 import type { AuditEntry } from '../contract/views/app.ts'
 import { feed } from '../base/watch.ts'
+import { replaceFileSync, retryWhileLockedSync } from '../base/file-operations.ts'
 
 const entry = z.object({
   atMs: z.number(),
@@ -46,12 +47,8 @@ export function openAuditLog(dataDirectory: string, reportProblem: (problem: str
   const append = (one: Omit<AuditEntry, 'id'>) => {
     mkdirSync(dataDirectory, { recursive: true, mode: 0o700 })
     const lineBreak = load() ? '' : '\n'
-    if (knownLines.length + 1 >= auditMax * 2) {
-      const temporary = `${path}.${process.pid}.tmp`
-      writeFileSync(temporary, `${knownLines.slice(-auditMax).join('\n')}\n`, { mode: 0o600, flush: true })
-      renameSync(temporary, path)
-    }
-    appendFileSync(path, `${lineBreak}${JSON.stringify(one)}\n`, { mode: 0o600 })
+    if (knownLines.length + 1 >= auditMax * 2) trim(path, knownLines.slice(-auditMax))
+    retryWhileLockedSync(() => appendFileSync(path, `${lineBreak}${JSON.stringify(one)}\n`, { mode: 0o600 }))
   }
   let isBroken = false
   return {
@@ -75,6 +72,14 @@ export function openAuditLog(dataDirectory: string, reportProblem: (problem: str
         clearInterval(timer)
       }
     },
+  }
+}
+
+function trim(path: string, keptLines: readonly string[]): void {
+  try {
+    replaceFileSync(path, `${keptLines.join('\n')}\n`)
+  } catch {
+    // The new entry matters more than the size of the file. The next entry tries again.
   }
 }
 

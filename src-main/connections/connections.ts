@@ -85,7 +85,7 @@ export function openConnections(options: ConnectionsOptions): Connections {
       services.write(id, { connect, glue })
       writeSecrets(store, id, mergeSecrets(noSecrets, secrets))
       // Saved last, because other processes show the connection from then on.
-      if (isKept) options.settings.changeProfiles(profiles => [...profiles, added])
+      if (isKept) options.settings.changeProfiles(profiles => [...profiles.filter(other => other.id !== id), added])
       else fixedNow = [...fixedNow, { ...added, kind: 'foreign' }]
       publish()
       return get(id)

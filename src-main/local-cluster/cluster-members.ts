@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
-import { readdir, rm } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { removePath } from '../base/file-operations.ts'
 import type { LocalBrokerView } from '../contract/views/local-cluster.ts'
 import { FailureError } from '../contract/failure.ts'
 import type { BrokerEvent, RunBroker } from './broker-runner.ts'
@@ -175,11 +176,11 @@ export function brokerFiles(dataDirectory: string): BrokerFiles {
     has: brokerId => existsSync(brokerDirectory(dataDirectory, brokerId)),
     async remove(brokerId, what) {
       const path = brokerDirectory(dataDirectory, brokerId)
-      if (what === 'all') return await rm(path, { recursive: true, force: true })
+      if (what === 'all') return await removePath(path, { recursive: true })
       // Sorting removes the clean-shutdown marker early. Without that marker, the controller correctly treats this broker as having lost
       // its data.
       const names = (await readdir(path)).filter(name => !quorumFiles.has(name)).sort()
-      for (const name of names) await rm(join(path, name), { recursive: true, force: true })
+      for (const name of names) await removePath(join(path, name), { recursive: true })
     },
   }
 }

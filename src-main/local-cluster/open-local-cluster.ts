@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs'
-import { readdir, rm } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { formatDirectories, parseInitialControllers } from '../../broker-core/broker/cluster/format-directories.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
+import { removePath } from '../base/file-operations.ts'
 import { FailureError } from '../contract/failure.ts'
 import { brokerFiles } from './cluster-members.ts'
 import type { BrokerEvent, RunBroker } from './broker-runner.ts'
@@ -76,7 +77,7 @@ const host = '127.0.0.1'
 export async function openLocalCluster(request: LocalClusterOptions, env: LocalClusterEnv): Promise<LocalCluster> {
   const own = Object.keys(request.overrides).find(name => ownProperties.includes(name))
   if (own !== undefined) throw new ClusterRefusal(`--override ${own} is not allowed: Brokerbench sets it for each broker`)
-  const directory = openDirectory(request, env)
+  const directory = await openDirectory(request, env)
   const reservations = createPortReservations()
   const release = () => {
     reservations.release()
@@ -264,10 +265,10 @@ function withCheckedProperties(shape: ClusterShape, env: LocalClusterEnv): Clust
   }
 }
 
-function openDirectory(request: LocalClusterOptions, env: LocalClusterEnv) {
+async function openDirectory(request: LocalClusterOptions, env: LocalClusterEnv) {
   try {
     const onProblem = (problem: string) => env.notice('warning', 'Data directory', problem)
-    finishEarlierRestore(request.dataDirectory, env.lock, onProblem)
+    await finishEarlierRestore(request.dataDirectory, env.lock, onProblem)
     return openDataDirectory(request.dataDirectory, { brokers: request.brokers }, env.lock, onProblem)
   } catch (error) {
     throw error instanceof DataDirectoryError ? new ClusterRefusal(error.message) : error
@@ -303,6 +304,6 @@ async function takeClientPorts(
 async function resetDirectory(directory: DataDirectory): Promise<void> {
   directory.remember({ isResetting: true })
   const names = (await readdir(directory.path)).filter(name => /^broker-\d+$/.test(name))
-  for (const name of names) await rm(join(directory.path, name), { recursive: true, force: true, maxRetries: 3 })
+  for (const name of names) await removePath(join(directory.path, name), { recursive: true })
   directory.remember({ ...newIdentity(directory.file.brokers), ...formatForNewLevels(directory.file), isResetting: false })
 }

@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { readdir, rm, rmdir, stat } from 'node:fs/promises'
+import { mkdtempSync } from 'node:fs'
+import { readdir, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
 import { hasReason } from '../base/failures.ts'
+import { discardPathSync, removePath } from '../base/file-operations.ts'
 import { temporaryClusterPrefix as prefix } from '../settings/directories.ts'
 
 export interface TemporaryData {
@@ -15,16 +16,7 @@ export interface TemporaryData {
 /** Creates a temporary data directory. */
 export function temporaryData(): TemporaryData {
   const folder = mkdtempSync(join(tmpdir(), prefix))
-  return {
-    folder,
-    remove() {
-      try {
-        rmSync(folder, { recursive: true, force: true, maxRetries: 3 })
-      } catch {
-        // On some systems, the files of a thread that has just ended stay locked for a moment.
-      }
-    },
-  }
+  return { folder, remove: () => discardPathSync(folder, { recursive: true }) }
 }
 
 /** Another program may take a port between the check that it is free and the start of the broker. */
@@ -71,11 +63,10 @@ async function removeIfOrphaned(folder: string): Promise<void> {
   if (lock === undefined) return
   try {
     const content = (await readdir(folder)).filter(name => name !== lockName)
-    for (const name of content) await rm(join(folder, name), { recursive: true, force: true })
+    for (const name of content) await removePath(join(folder, name), { recursive: true, waitMs: 0 })
   } finally {
     lock.release()
   }
-  // Removed only after the release. On Linux the lock is tied to the inode, which a new lock file of another cluster may reuse.
-  await rm(join(folder, lockName), { force: true })
-  await rmdir(folder)
+  // The lock file is removed only after the release. On Linux the lock is tied to the inode, which a new lock file of another cluster may reuse.
+  await removePath(folder, { recursive: true, waitMs: 0 })
 }

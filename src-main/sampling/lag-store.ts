@@ -1,7 +1,8 @@
-import { createReadStream, appendFileSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { createReadStream, appendFileSync, mkdirSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
+import { discardPathSync } from '../base/file-operations.ts'
 import { tryParseJson } from '../contract/text/try-parse-json.ts'
 import type { GroupLagLine, LagHistory, LagSample, Stall } from '../contract/views/groups.ts'
 import type { GroupLagTracker } from './group-lag.ts'
@@ -103,7 +104,7 @@ const rounded = (value: number | null): number | null => (value === null ? null 
 
 function removeOld(folder: string, atMs: number): void {
   for (const name of filesOf(folder))
-    if (name < `${dayOf(atMs - daysKept * dayMs)}.jsonl`) rmSync(join(folder, name), { force: true })
+    if (name < `${dayOf(atMs - daysKept * dayMs)}.jsonl`) discardPathSync(join(folder, name), { waitMs: 0 })
 }
 
 function filesOf(folder: string): string[] {

@@ -1,6 +1,7 @@
 import { posix, win32, join } from 'node:path'
 import { randomUUID } from 'node:crypto'
-import { readdir, rm } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
+import { discardPath } from '../base/file-operations.ts'
 
 const rootOf = (dataDirectory: string): string => join(dataDirectory, 'staging')
 
@@ -12,7 +13,7 @@ export async function removeAbandonedStaging(dataDirectory: string): Promise<voi
   const root = rootOf(dataDirectory)
   for (const name of await readdir(root).catch(() => [])) {
     const owner = /^([1-9]\d*)-[0-9a-f-]{36}$/.exec(name)?.[1]
-    if (owner !== undefined && isGone(Number(owner))) await rm(join(root, name), { recursive: true }).catch(() => undefined)
+    if (owner !== undefined && isGone(Number(owner))) await discardPath(join(root, name), { recursive: true })
   }
 }
 

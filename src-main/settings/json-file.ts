@@ -1,6 +1,7 @@
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { z } from 'zod'
+import { renamePathSync, replaceFile, replaceFileSync, retryWhileLockedSync } from '../base/file-operations.ts'
 
 /**
  * Reads a small JSON file and validates it. If the content is invalid, the file is renamed to `<name>.bad`, `onProblem` is
@@ -21,7 +22,7 @@ export function readJsonFile<S extends z.ZodType>(
     return schema.parse(content)
   } catch (error) {
     if (error instanceof NewerFormatError) throw error
-    renameSync(path, `${path}.bad`)
+    renamePathSync(path, `${path}.bad`)
     onProblem(`${path} is not valid and was renamed to ${path}.bad (${(error as Error).message.split('\n')[0]})`)
     return fallback
   }
@@ -30,7 +31,7 @@ export function readJsonFile<S extends z.ZodType>(
 /** Undefined for a file that is missing or damaged. */
 export function tryReadJson(path: string): unknown {
   try {
-    return JSON.parse(readFileSync(path, 'utf8'))
+    return JSON.parse(readText(path))
   } catch {
     return undefined
   }
@@ -39,19 +40,22 @@ export function tryReadJson(path: string): unknown {
 /** Writes atomically: after a crash the file has either the old or the new content. */
 export function writeJsonFile(path: string, value: unknown): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-  const temporary = `${path}.${process.pid}.tmp`
-  try {
-    writeFileSync(temporary, `${JSON.stringify(value, null, 2)}\n`, { mode: 0o600, flush: true })
-    renameSync(temporary, path)
-  } catch (error) {
-    rmSync(temporary, { force: true })
-    throw error
-  }
+  replaceFileSync(path, formatJson(value))
 }
+
+/** Like `writeJsonFile`, but waits longer for a locked file, and without blocking. */
+export async function writeJsonFileAsync(path: string, value: unknown): Promise<void> {
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
+  await replaceFile(path, formatJson(value))
+}
+
+const formatJson = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`
+
+const readText = (path: string): string => retryWhileLockedSync(() => readFileSync(path, 'utf8'))
 
 function readIfExists(path: string): string | undefined {
   try {
-    return readFileSync(path, 'utf8')
+    return readText(path)
   } catch (error) {
     if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined
     throw error

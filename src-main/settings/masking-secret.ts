@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto'
-import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, linkSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { badInput } from '../base/failures.ts'
+import { discardPathSync, FileLockedError, renamePathSync, temporaryPathFor } from '../base/file-operations.ts'
 import { decodeText } from '../contract/text/decode-text.ts'
 
 export const maskingSecretFile = (dataDirectory: string): string => join(dataDirectory, 'masking-secret')
@@ -33,6 +34,7 @@ function secretIn(path: string, isOwn: boolean): string {
     if (isOwn && !existsSync(path)) create(path)
     return decodeText(readFileSync(path)).text
   } catch (error) {
+    if (error instanceof FileLockedError) throw error
     const reason = (error as NodeJS.ErrnoException).code ?? 'it is not text'
     throw badInput(`cannot use ${path} as the secret for masking: ${reason}`, `Name another file in ${fileVariable}.`)
   }
@@ -41,14 +43,14 @@ function secretIn(path: string, isOwn: boolean): string {
 /** Creating a hard link fails if the file exists, so two processes that start at the same time agree on one secret. */
 function create(path: string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-  const temporary = `${path}.${process.pid}.tmp`
+  const temporary = temporaryPathFor(path)
   try {
     writeFileSync(temporary, `${randomBytes(32).toString('hex')}\n`, { mode: 0o600, flush: true })
     linkSync(temporary, path)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).syscall !== 'link') throw error
-    if (!existsSync(path)) renameSync(temporary, path)
+    if (!existsSync(path)) renamePathSync(temporary, path)
   } finally {
-    rmSync(temporary, { force: true })
+    discardPathSync(temporary)
   }
 }

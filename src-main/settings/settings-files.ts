@@ -1,7 +1,8 @@
-import { existsSync, readFileSync, renameSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
+import { renamePathSync } from '../base/file-operations.ts'
 import { security } from '../contract/calls/app.ts'
 import { registry, registryPort } from '../contract/calls/registry.ts'
 import { route } from '../contract/calls/tunnel.ts'
@@ -165,7 +166,7 @@ export function mergeRenamedSettings(path: string, current: SettingsContent): Se
 const initialOf = (key: string): unknown => (initialMain as Record<string, unknown>)[key]
 
 /** Call this when the restored settings are saved, so that a connection that is deleted later does not come back. */
-export const markRestored = (path: string): void => renameSync(`${path}.bad`, `${path}.restored`)
+export const markRestored = (path: string): void => renamePathSync(`${path}.bad`, `${path}.restored`)
 
 function readRenamedSettings(path: string): MainFile | undefined {
   if (!existsSync(path)) return undefined

@@ -1,12 +1,14 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
+import { isDiskFull } from '../base/file-errors.ts'
+import { FileLockedError, sleepSync } from '../base/file-operations.ts'
 
 /** A value in a file that several processes may change, such as the settings. */
 export interface SharedValue<T> {
   /** As of the last `change` or `refresh`. */
   readonly value: T
-  /** `change` receives the file's current content and must replace only its own part. If it throws, nothing is changed. */
+  /** `change` receives the file's current content and must replace only its own part. It may be applied repeatedly. If it throws, nothing changes. */
   change(change: (before: T) => T): void
   /** Reloads what other processes have written. Keeps the current value if the file cannot be read, or if a local change is unsaved. */
   refresh(): void
@@ -17,37 +19,61 @@ export interface SharedFile<T> {
   readonly folder: string
   read(): T
   write(value: T): void
-  /** Called when a change could not be written. It still applies in memory until the process exits. */
+  /** Called when a change could not be written. It applies in memory, and is saved as soon as a later write succeeds. */
   readonly onUnsaved: (error: Error) => void
 }
+
+type Change<T> = (before: T) => T
+
+const retryIntervalMs = 10_000
+/** Beyond this many unsaved changes, they are merged into one, which overwrites what other processes have saved meanwhile. */
+const unsavedMax = 100
 
 /** Reads the file immediately, and again before every write. Throws what `read` throws. */
 export function sharedValue<T>(file: SharedFile<T>): SharedValue<T> {
   let value = file.read()
-  let isSaved = true
+  let unsaved: readonly Change<T>[] = []
+  let retryTimer: NodeJS.Timeout | undefined
+  function withUnsaved(stored: T): T {
+    try {
+      return unsaved.reduce((before, change) => change(before), stored)
+    } catch {
+      // They no longer apply to what another process has saved.
+      return value
+    }
+  }
+  function save(change: Change<T>): Error | undefined {
+    clearTimeout(retryTimer)
+    try {
+      value = whileLocked(file.folder, () => {
+        const next = change(withUnsaved(file.read()))
+        file.write(next)
+        return next
+      })
+      unsaved = []
+      return undefined
+    } catch (error) {
+      if (error instanceof FileLockedError || isDiskFull(error))
+        retryTimer = setTimeout(save, retryIntervalMs, (same: T) => same).unref()
+      return error as Error
+    }
+  }
   return {
     get value() {
       return value
     },
     change(change) {
       // Try the change first, so that an error from `change` is thrown before the file is touched.
-      const unsaved = change(value)
-      try {
-        value = whileLocked(file.folder, () => {
-          const next = change(file.read())
-          file.write(next)
-          return next
-        })
-        isSaved = true
-      } catch (error) {
-        value = unsaved
-        isSaved = false
-        file.onUnsaved(error as Error)
-      }
+      const next = change(value)
+      const error = save(change)
+      if (error === undefined) return
+      value = next
+      unsaved = unsaved.length < unsavedMax ? [...unsaved, change] : [() => next]
+      file.onUnsaved(error)
     },
     refresh() {
       try {
-        if (isSaved) value = file.read()
+        if (unsaved.length === 0) value = file.read()
       } catch {
         // The next change reports it.
       }
@@ -67,7 +93,7 @@ function whileLocked<T>(folder: string, action: () => T): T {
   const path = join(folder, 'settings.lock')
   let lock = lockFile(path)
   for (let waitedMs = 0; lock === undefined && waitedMs < waitMaxMs; waitedMs += tryEveryMs) {
-    sleep(tryEveryMs)
+    sleepSync(tryEveryMs)
     lock = lockFile(path)
   }
   try {
@@ -76,5 +102,3 @@ function whileLocked<T>(folder: string, action: () => T): T {
     lock?.release()
   }
 }
-
-const sleep = (ms: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)

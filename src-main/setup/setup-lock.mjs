@@ -9,6 +9,12 @@ const pollIntervalMs = 100
 const lockTimeoutMs = 20 * 60_000
 
 /**
+ * Retries for about five seconds, because a virus scanner on Windows may have a new file open.
+ * @param {string} path
+ */
+export const removePath = path => rmSync(path, { recursive: true, force: true, maxRetries: 10 })
+
+/**
  * Runs `work` while holding the lock at `path`. Calls `onWait` once, with the owner's process id, if it has to wait.
  * @template T
  * @param {string} path
@@ -54,7 +60,7 @@ function tryAcquire(path) {
     renameSync(candidate, path)
     return true
   } catch (error) {
-    rmSync(candidate, { recursive: true })
+    removePath(candidate)
     // Windows reports an existing target as EPERM.
     if (['ENOTEMPTY', 'EEXIST', 'EPERM'].includes(readErrorCode(error))) return false
     throw error
@@ -66,7 +72,7 @@ function tryAcquire(path) {
  * @param {number | undefined} owner
  */
 function release(path, owner) {
-  if (owner !== undefined) rmSync(join(path, String(owner)), { force: true })
+  if (owner !== undefined) removePath(join(path, String(owner)))
   try {
     rmdirSync(path)
   } catch {

@@ -3,10 +3,10 @@
 // starts one does the work and the others wait for it.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { withLock } from './setup-lock.mjs'
+import { removePath, withLock } from './setup-lock.mjs'
 
 /** @typedef {(text: string) => void} Say Reports progress to the user. */
 
@@ -113,7 +113,7 @@ function updateStamp(stamp, expected, say, step) {
     return withLock(setupLock, onWait, () => {
       if (readStamp(stamp) === expected) return false
       // An interrupted step must not leave a stamp that vouches for half-written files.
-      rmSync(stamp, { force: true })
+      removePath(stamp)
       step()
       writeFileSync(stamp, expected)
       return true

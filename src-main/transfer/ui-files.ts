@@ -1,8 +1,9 @@
-import { mkdir, open, realpath, rm, stat } from 'node:fs/promises'
+import { mkdir, open, realpath, stat } from 'node:fs/promises'
 import { join, sep } from 'node:path'
 import type { ParsedOf } from '../contract/contract.ts'
 import type { BytesChunk } from '../contract/views/records.ts'
 import { badInput, refused } from '../base/failures.ts'
+import { discardPath, retryWhileLocked } from '../base/file-operations.ts'
 
 const bytesMax = 1_073_741_824
 
@@ -22,7 +23,7 @@ export function openUiFiles(dataDirectory: string): UiFiles {
   const exports = join(dataDirectory, 'exports')
   let isReady: Promise<unknown> | undefined
   const prepare = async () => {
-    await rm(uploads, { recursive: true, force: true })
+    await discardPath(uploads, { recursive: true })
     await mkdir(uploads, { recursive: true })
   }
   return {
@@ -33,7 +34,7 @@ export function openUiFiles(dataDirectory: string): UiFiles {
         throw refused('the file is larger than 1 GiB', 'Enter its path instead: files on this computer have no limit.')
       await (isReady ??= prepare())
       const path = join(uploads, name)
-      const file = await open(path, from === 0 ? 'w' : 'r+')
+      const file = await retryWhileLocked(() => open(path, from === 0 ? 'w' : 'r+'))
       try {
         if ((await file.stat()).size !== from) throw badInput('the pieces of a file must follow each other')
         await file.write(bytes, 0, bytes.length, from)

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { checkFolder, fillFolder, writeExport } from '../../src-main/local-cluster/to-kafka/write-export.ts'
+import { reallyIgnoresCase, RuledFolder, ruleSets } from '../helpers/file-rules.ts'
 import { readSourceCluster } from '../../src-main/local-cluster/to-kafka/source-cluster.ts'
 import { readMetadata } from '../../src-main/local-cluster/to-kafka/stored-metadata.ts'
 import { runBuilt, scratchFolder, servicesIn } from '../helpers/exported-cluster.ts'
@@ -74,6 +75,27 @@ it('leaves nothing behind when it is interrupted, or the disk is full', async ()
   })
   await expect(failing).rejects.toThrow(`nothing was exported to ${parent}: the disk is full`)
   expect(readdirSync(parent)).toEqual([])
+})
+
+it('rejects a folder that cannot keep two topics apart', async ({ skip }) => {
+  const [data, target] = [oldCluster(), new RuledFolder(ruleSets.macOS)]
+  skip(reallyIgnoresCase(target.path), 'the source needs a case-sensitive file system')
+  for (const name of ['bills-0', 'Bills-0']) mkdirSync(join(data, 'broker-1', name))
+  const job = { source: readSourceCluster(data), from: data, to: target.path, port: undefined, overrides: {} }
+  const exporting = writeExport({ ...job, signal: new AbortController().signal }, env)
+  await expect(exporting).rejects.toThrow('the partitions “Bills-0” and “bills-0” differ only in case')
+  expect(readdirSync(target.path)).toEqual([])
+})
+
+it('stays marked as unfinished if a locked file cannot be removed', async () => {
+  const target = new RuledFolder()
+  const failing = fillFolder(target.path, () => {
+    writeFileSync(join(target.path, 'compose.yaml'), '')
+    target.lock(join(target.path, 'compose.yaml'))
+    return Promise.reject(new Error('it was interrupted'))
+  })
+  await expect(failing).rejects.toThrow('it was interrupted')
+  expect(readdirSync(target.path).sort()).toEqual(['UNFINISHED', 'compose.yaml'])
 })
 
 it('does not mistake a secured cluster that lost its passwords for an open one', () => {

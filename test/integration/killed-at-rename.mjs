@@ -2,12 +2,12 @@
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 
-const { renameSync } = fs
+const { rename } = fs.promises
 let left = Number(new URL(import.meta.url).search.slice(1))
 let hasBegun = false
-fs.renameSync = (from, to) => {
+fs.promises.rename = (from, to) => {
   hasBegun ||= String(from).includes('restore.unfinished')
   if (hasBegun && (left -= 1) === 0) process.kill(process.pid, 'SIGKILL')
-  renameSync(from, to)
+  return rename(from, to)
 }
 syncBuiltinESMExports()

@@ -1,8 +1,8 @@
-import { rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import type { Dispatcher } from '../../base/calls/handlers.ts'
 import { notFound } from '../../base/failures.ts'
 import { listenOnLoopback } from '../../base/listen-on-loopback.ts'
+import { discardPathSync, replaceFileSync } from '../../base/file-operations.ts'
 import type { Transport } from '../../contract/calls/common.ts'
 import { isObject } from '../../contract/is-object.ts'
 import { type RunningFile, runningFileOf } from '../../settings/running-file.ts'
@@ -87,18 +87,17 @@ export async function startControlServer(target: ControlTarget): Promise<Control
     http.close()
     server.close()
     for (const socket of sockets) socket.destroy()
-    replacePrivateFile(path, undefined)
+    discardPathSync(path)
   }
   return { httpApi: http, close }
 }
 
-/** Removes the file first, because an existing one may have other permissions. */
-function replacePrivateFile(path: string, text: string | undefined): void {
+function replacePrivateFile(path: string, text: string): void {
   try {
-    rmSync(path, { force: true })
-    if (text !== undefined) writeFileSync(path, text, { mode: 0o600, flag: 'wx' })
+    replaceFileSync(path, text, { flush: false })
   } catch {
     // The cluster can run without the file, for example on a full disk. Commands then report that they cannot reach it.
+    discardPathSync(path)
   }
 }
 

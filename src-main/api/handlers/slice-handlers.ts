@@ -1,7 +1,8 @@
-import { rm, stat } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
 import { emitted, newest } from '../../base/calls/emitted.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { badInput, cancelled, refused } from '../../base/failures.ts'
+import { discardPath } from '../../base/file-operations.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { jobsMax } from '../../contract/limits.ts'
 import type { SliceProgress } from '../../contract/views/slices.ts'
@@ -100,14 +101,14 @@ function read(workbench: Workbench, request: TakeRequest, signal: AbortSignal): 
 
 async function* takeIntoCluster(workbench: Workbench, request: TakeRequest, names: Names, signal: AbortSignal) {
   const target = localTarget(workbench)
-  await checkImport(target.client, { topics: (request.topics ?? []).map(topic => localName(names, topic)), groups: [] })
+  await checkImport(target, { topics: (request.topics ?? []).map(topic => localName(names, topic)), groups: [] })
   const stagingFolder = newStagingFolder(target.host.shape.dataDirectory)
   try {
     let before = noProgress
     for await (before of read(workbench, { ...request, stagingFolder }, signal)) if (before.report === null) yield before
     yield* runImport(workbench, () => openStaged(stagingFolder), { names, signal, before })
   } finally {
-    await rm(stagingFolder, { recursive: true, force: true })
+    await discardPath(stagingFolder, { recursive: true })
   }
 }
 

@@ -1,6 +1,7 @@
-import { readFileSync, rmSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { dropOldest } from '../../../broker-core/kafka/base/newest-entries.ts'
+import { discardPathSync } from '../../base/file-operations.ts'
 
 /** Precautions that a worker takes when it decodes. */
 export interface DecodeGuard {
@@ -31,7 +32,7 @@ export function crashingValues(folder: string): CrashingValues {
   const known = new Set<string>()
   let notes = 0
   const discard = ({ notePath }: DecodeGuard) => {
-    if (notePath !== null) rmSync(notePath, { force: true })
+    if (notePath !== null) discardPathSync(notePath)
   }
   return {
     guard(takesNotes) {

@@ -1,5 +1,6 @@
-import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { removePathSync } from '../../base/file-operations.ts'
 import { shellQuoted } from '../../contract/text/shell-text.ts'
 import { command } from '../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
@@ -83,7 +84,7 @@ function writeAll(folder: string, files: readonly Shim[]): void {
     mkdirSync(folder, { recursive: true })
     for (const { file, content } of files) {
       const path = join(folder, file)
-      if (content === undefined) rmSync(path, { force: true })
+      if (content === undefined) removePathSync(path)
       else {
         writeFileSync(path, content)
         chmodSync(path, 0o755)

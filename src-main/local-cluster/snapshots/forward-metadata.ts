@@ -1,4 +1,4 @@
-import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { RaftLog } from '../../../broker-core/broker/consensus/ports.ts'
 import { metadataVersionOf } from '../../../broker-core/broker/controller/feature-levels.ts'
@@ -12,6 +12,7 @@ import { encodePartitionOffsets } from '../../../broker-core/broker/storage/chec
 import { metadataDirectoryName } from '../../../broker-core/broker/storage/directory-opening.ts'
 import { restoredEpochsName } from '../../../broker-core/broker/storage/offset-checkpoints.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
+import { removePath } from '../../base/file-operations.ts'
 import { brokerFoldersIn } from './linked-copy.ts'
 
 const batchRecordsMax = 1_000
@@ -29,7 +30,7 @@ interface Stored {
  * - the next producer id, because running producers keep their ids;
  * - the passwords of `users`, because the client files have the current ones.
  */
-export function forwardMetadata(incoming: string, present: string, users: readonly string[]): void {
+export async function forwardMetadata(incoming: string, present: string, users: readonly string[]): Promise<void> {
   const newest = newestLogIn(incoming)
   if (newest === undefined) return
   const now = storedIfReadable(present)
@@ -42,7 +43,7 @@ export function forwardMetadata(incoming: string, present: string, users: readon
     return forward
   })
   // Every broker gets the same log and no stored vote, so any election winner has these records.
-  rmSync(join(newest, 'quorum-state'), { force: true })
+  await removePath(join(newest, 'quorum-state'))
   const epochs = encodePartitionOffsets(
     records.flatMap(it =>
       it.type === 'PartitionRecord' ? { topic: it.topicId, partition: it.partitionId, offset: it.leaderEpoch } : [],
@@ -52,7 +53,7 @@ export function forwardMetadata(incoming: string, present: string, users: readon
     writeFileSync(join(incoming, broker, restoredEpochsName), epochs)
     const own = join(incoming, broker, metadataDirectoryName)
     if (own === newest) continue
-    rmSync(own, { recursive: true, force: true })
+    await removePath(own, { recursive: true })
     cpSync(newest, own, { recursive: true })
   }
 }

@@ -9,6 +9,7 @@ import type { LocalBroker } from '../local-broker.ts'
 import { type Latch, newLatch, openLatch } from '../broker-blocking.ts'
 import type { SnapshotStore, StagedRestore, WhileHeld } from './snapshot-store.ts'
 import { diskFullFailure } from '../../base/file-errors.ts'
+import { FileLockedError } from '../../base/file-operations.ts'
 
 /** Held brokers wait for the slowest one. After about this time, they would start to take over its partitions. */
 const holdTimeoutMs = 3_000
@@ -50,7 +51,7 @@ export function hostSnapshots(parts: SnapshotParts): HostSnapshots {
     try {
       return await done
     } catch (error) {
-      if (error instanceof FailureError) throw error
+      if (error instanceof FailureError && !(error instanceof FileLockedError)) throw error
       const context = `the snapshot could not be ${verb}`
       throw diskFullFailure(error, context) ?? refused(`${context}: ${messageOf(error)}`)
     } finally {
@@ -75,23 +76,25 @@ export function hostSnapshots(parts: SnapshotParts): HostSnapshots {
 async function restore(name: string, store: SnapshotStore, { replaceBrokers }: SnapshotParts): Promise<RestoredSnapshot> {
   let replaced = ''
   await replaceBrokers({ cause: 'restore', summary: `the snapshot “${name.trim()}” was restored` }, async host => {
-    const staged = await stageAndCommit(name, store, host)
-    host.commit()
-    const done = staged.finish()
+    const done = await stageAndApply(name, store, host)
     replaced = done.replaced
     return done.shape
   })
   return { replaced: store.view(replaced) }
 }
 
-async function stageAndCommit(name: string, store: SnapshotStore, host: ReplacementHost): Promise<StagedRestore> {
+async function stageAndApply(name: string, store: SnapshotStore, host: ReplacementHost): ReturnType<StagedRestore> {
+  let isReplaced = false
   try {
-    const staged = await store.stage(name, host.shape)
+    const apply = await store.stage(name, host.shape)
     await host.stop()
-    staged.commit()
-    return staged
+    return await apply(() => {
+      isReplaced = true
+      host.commit()
+    })
   } catch (error) {
-    store.unstage()
+    // An unfinished restore cannot be completed without its staged files.
+    if (!isReplaced) await store.unstage()
     throw error
   }
 }

@@ -1,8 +1,19 @@
-import * as fs from 'node:fs'
+import {
+  constants,
+  copyFileSync,
+  linkSync,
+  mkdirSync,
+  readdirSync,
+  statfsSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import { cleanShutdownName, metadataDirectoryName } from '../../../broker-core/broker/storage/directory-opening.ts'
 import { baseOffsetsIn, parseSegmentFileName, segmentFileName } from '../../../broker-core/kafka/model/file-names.ts'
 import { refused } from '../../base/failures.ts'
+import { discardPathSync } from '../../base/file-operations.ts'
 import { formatBytes } from '../../contract/text/numbers.ts'
 
 export interface BrokerFile {
@@ -20,9 +31,9 @@ export interface Volume {
 }
 
 export const realVolume: Volume = {
-  link: fs.linkSync,
+  link: linkSync,
   freeBytes(path) {
-    const { bavail, bsize } = fs.statfsSync(path)
+    const { bavail, bsize } = statfsSync(path)
     return bavail * bsize
   },
 }
@@ -35,7 +46,7 @@ const blockBytes = 4_096
 
 const isTemporaryFile = (name: string): boolean => /^\.lock$|\.(deleted|cleaned|tmp|part)$|\.[0-9a-f]{32}-delete$/.test(name)
 
-export const brokerFoldersIn = (folder: string): string[] => fs.readdirSync(folder).filter(name => /^broker-\d+$/.test(name))
+export const brokerFoldersIn = (folder: string): string[] => readdirSync(folder).filter(name => /^broker-\d+$/.test(name))
 
 /**
  * Lists the files that the brokers in `folder` need. `isComplete` is true for a broker that has finalized its indexes as on a clean
@@ -43,20 +54,20 @@ export const brokerFoldersIn = (folder: string): string[] => fs.readdirSync(fold
  */
 export function brokerFilesIn(folder: string, isComplete: (broker: string) => boolean = () => false): BrokerFile[] {
   return brokerFoldersIn(folder).flatMap(broker => {
-    const names = fs.readdirSync(join(folder, broker))
+    const names = readdirSync(join(folder, broker))
     const hasIndexes = isComplete(broker) || names.includes(cleanShutdownName)
     return names.flatMap(name => {
       const path = `${broker}/${name}`
       if (isTemporaryFile(name)) return []
-      const found = fs.statSync(join(folder, path))
+      const found = statSync(join(folder, path))
       return found.isDirectory() ? logFiles(folder, path, hasIndexes) : [{ path, bytes: found.size, isLinkable: false }]
     })
   })
 }
 
 function logFiles(folder: string, log: string, hasIndexes: boolean): BrokerFile[] {
-  const names = fs.readdirSync(join(folder, log)).filter(name => !isTemporaryFile(name))
-  const sizeOf = (name: string) => fs.statSync(join(folder, log, name)).size
+  const names = readdirSync(join(folder, log)).filter(name => !isTemporaryFile(name))
+  const sizeOf = (name: string) => statSync(join(folder, log, name)).size
   const active = baseOffsetsIn(names, '.log').at(-1)
   const isActiveLarge = active !== undefined && sizeOf(segmentFileName(active, '.log')) > copiedBytesMax
   // The metadata log is small, and keeps its files open.
@@ -83,11 +94,11 @@ export function requireSpace(folder: string, bytes: number, volume: Volume): voi
  * fit.
  */
 export function copyFiles(files: readonly BrokerFile[], from: string, to: string, volume: Volume): void {
-  fs.mkdirSync(to, { recursive: true, mode: 0o700 })
+  mkdirSync(to, { recursive: true, mode: 0o700 })
   const hasLinks = canLink(to, volume)
   const copied = files.filter(file => !(file.isLinkable && hasLinks))
   requireSpace(to, bytesOf(copied) + copied.length * blockBytes, volume)
-  for (const folder of new Set(files.map(({ path }) => dirname(path)))) fs.mkdirSync(join(to, folder), { recursive: true })
+  for (const folder of new Set(files.map(({ path }) => dirname(path)))) mkdirSync(join(to, folder), { recursive: true })
   for (const { path, isLinkable } of files)
     if (!(isLinkable && hasLinks && isLinked(join(from, path), join(to, path), volume))) copy(join(from, path), join(to, path))
 }
@@ -95,9 +106,10 @@ export function copyFiles(files: readonly BrokerFile[], from: string, to: string
 function canLink(folder: string, volume: Volume): boolean {
   const one = join(folder, 'one.tmp')
   const other = join(folder, 'other.tmp')
-  fs.writeFileSync(one, '')
+  writeFileSync(one, '')
   const isPossible = isLinked(one, other, volume)
-  for (const path of [one, other]) fs.rmSync(path, { force: true })
+  // This must not wait, because the brokers may be held.
+  for (const path of [one, other]) discardPathSync(path, { waitMs: 0 })
   return isPossible
 }
 
@@ -112,11 +124,11 @@ function isLinked(from: string, to: string, volume: Volume): boolean {
 }
 
 function copy(from: string, to: string): void {
-  fs.copyFileSync(from, to, fs.constants.COPYFILE_FICLONE)
+  copyFileSync(from, to, constants.COPYFILE_FICLONE)
   if (!from.endsWith('.log')) return
   // Retention uses the modification time if the records have no timestamp.
-  const { atime, mtime } = fs.statSync(from)
-  fs.utimesSync(to, atime, mtime)
+  const { atime, mtime } = statSync(from)
+  utimesSync(to, atime, mtime)
 }
 
 export const bytesOf = (files: readonly BrokerFile[]): number => files.reduce((sum, file) => sum + file.bytes, 0)

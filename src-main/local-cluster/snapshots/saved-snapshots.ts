@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto'
-import { existsSync, readdirSync, renameSync } from 'node:fs'
-import { rm } from 'node:fs/promises'
+import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { badInput, notFound, refused } from '../../base/failures.ts'
+import { discardPath } from '../../base/file-operations.ts'
 import { snapshotNameMax } from '../../contract/limits.ts'
 import type { SnapshotView } from '../../contract/views/snapshots.ts'
-import { tryReadJson, writeJsonFile } from '../../settings/json-file.ts'
+import { tryReadJson, writeJsonFileAsync } from '../../settings/json-file.ts'
 import { clusterFile } from '../data-directory.ts'
 
 /** Increase this when older releases would misread a snapshot. */
@@ -70,8 +70,8 @@ export function descriptionOf({ description: known, view }: SavedSnapshot): Snap
   return known
 }
 
-export function writeDescription(folder: string, content: SnapshotDescription): void {
-  writeJsonFile(join(folder, descriptionName), content)
+export async function writeDescription(folder: string, content: SnapshotDescription): Promise<void> {
+  await writeJsonFileAsync(join(folder, descriptionName), content)
 }
 
 /** Throws FailureError. */
@@ -82,19 +82,11 @@ export function validateSnapshotName(given: unknown): string {
   return name
 }
 
-/** Renames the folder at once, and deletes it in the background or else at the next start. Only the rename can fail. */
-export function discardSnapshot(folder: string): Promise<void> {
-  if (!existsSync(folder)) return Promise.resolve()
-  const aside = join(folder, '..', `${newSnapshotId()}.removed`)
-  renameSync(folder, aside)
-  return rm(aside, { recursive: true, force: true, maxRetries: 3 }).catch(() => undefined)
-}
-
 /** Removes what a crash left of a save, a removal, or a restore that had not changed anything yet. */
 export async function removeLeftovers(dataDirectory: string): Promise<void> {
   const root = snapshotsFolderOf(dataDirectory)
   const names = existsSync(root)
     ? readdirSync(root).filter(name => /^([0-9a-f]{16}|restore)\.(unfinished|removed)$/.test(name))
     : []
-  for (const name of names) await rm(join(root, name), { recursive: true, force: true }).catch(() => undefined)
+  for (const name of names) await discardPath(join(root, name), { recursive: true })
 }

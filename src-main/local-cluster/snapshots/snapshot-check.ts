@@ -1,18 +1,20 @@
-import * as fs from 'node:fs'
+import { closeSync, constants, copyFileSync, existsSync, openSync, readSync, statSync, truncateSync, utimesSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { z } from 'zod'
-import { parseSegmentFileName } from '../../../broker-core/kafka/model/file-names.ts'
+import { parsePartitionDirectoryName, parseSegmentFileName } from '../../../broker-core/kafka/model/file-names.ts'
 import { batchHeaderBytes } from '../../../broker-core/kafka/records/batch-header.ts'
 import { refused } from '../../base/failures.ts'
 import { messageOf } from '../../base/process-end.ts'
-import { tryReadJson, writeJsonFile } from '../../settings/json-file.ts'
+import { discardPathSync, renamePathSync, temporaryPathFor } from '../../base/file-operations.ts'
+import { describeCaseConflict, findCaseConflict } from '../../base/letter-case.ts'
+import { tryReadJson, writeJsonFileAsync } from '../../settings/json-file.ts'
 import { type BrokerFile, brokerFilesIn, realVolume, requireSpace, type Volume } from './linked-copy.ts'
 import { brokersFolderOf, descriptionOf, findSnapshot } from './saved-snapshots.ts'
 
 const sizesName = 'sizes.json'
 
-export function writeSizes(snapshot: string, files: readonly BrokerFile[]): void {
-  writeJsonFile(join(snapshot, sizesName), Object.fromEntries(files.map(({ path, bytes }) => [path, bytes])))
+export async function writeSizes(snapshot: string, files: readonly BrokerFile[]): Promise<void> {
+  await writeJsonFileAsync(join(snapshot, sizesName), Object.fromEntries(files.map(({ path, bytes }) => [path, bytes])))
 }
 
 /**
@@ -22,6 +24,10 @@ export function writeSizes(snapshot: string, files: readonly BrokerFile[]): void
 export function verifySnapshotFiles(snapshot: string, volume: Volume = realVolume): BrokerFile[] {
   const sizes = z.record(z.string(), z.number()).safeParse(tryReadJson(join(snapshot, sizesName))).data
   if (sizes === undefined) throw new Error(`${join(snapshot, sizesName)} is missing or damaged`)
+  // Copying such a snapshot from Linux has merged the folders of both topics.
+  const topics = Object.keys(sizes).flatMap(path => parsePartitionDirectoryName(path.split('/')[1] ?? '')?.topic ?? [])
+  const conflict = findCaseConflict(snapshot, topics)
+  if (conflict !== undefined) throw new Error(describeCaseConflict('topics', conflict))
   const root = brokersFolderOf(snapshot)
   const found = new Map(brokerFilesIn(root).map(file => [file.path, file]))
   const added = [...found.keys()].find(path => path.endsWith('.log') && !Object.hasOwn(sizes, path))
@@ -46,12 +52,12 @@ function wasAppendedTo(path: string, savedBytes: number): boolean {
 const batchPrefixBytes = 12
 
 function hasBatchEndAt(path: string, end: number): boolean {
-  const file = fs.openSync(path, 'r')
+  const file = openSync(path, 'r')
   const chunk = Buffer.alloc(65_536)
   try {
     let position = 0
     while (position < end) {
-      const bytesRead = fs.readSync(file, chunk, 0, chunk.length, position)
+      const bytesRead = readSync(file, chunk, 0, chunk.length, position)
       let at = 0
       while (at + batchPrefixBytes <= bytesRead && position + at < end) {
         const batchBytes = batchPrefixBytes + chunk.readInt32BE(at + 8)
@@ -63,23 +69,23 @@ function hasBatchEndAt(path: string, end: number): boolean {
     }
     return position === end
   } finally {
-    fs.closeSync(file)
+    closeSync(file)
   }
 }
 
 /** Truncating the file itself would delete records of the cluster, which shares it. */
 function replaceWithPrefix(root: string, name: string, bytes: number, volume: Volume): void {
   const path = join(root, name)
-  const temporary = `${path}.${process.pid}.tmp`
-  const { atime, mtime, size } = fs.statSync(path)
+  const temporary = temporaryPathFor(path)
+  const { atime, mtime, size } = statSync(path)
   try {
     requireSpace(root, size, volume)
-    fs.copyFileSync(path, temporary, fs.constants.COPYFILE_FICLONE)
-    fs.truncateSync(temporary, bytes)
-    fs.utimesSync(temporary, atime, mtime)
-    fs.renameSync(temporary, path)
+    copyFileSync(path, temporary, constants.COPYFILE_FICLONE)
+    truncateSync(temporary, bytes)
+    utimesSync(temporary, atime, mtime)
+    renamePathSync(temporary, path)
   } catch (error) {
-    fs.rmSync(temporary, { force: true })
+    discardPathSync(temporary)
     throw new Error(`its file ${name} has grown, and could not be repaired (${messageOf(error)})`, { cause: error })
   }
 }
@@ -97,7 +103,7 @@ export function findDamage(snapshot: string): string | undefined {
 /** For a log directory that the user has named, which may be the `brokers` folder of a snapshot. */
 export function findDamageOfDirectory(directory: string): string | undefined {
   const snapshot = dirname(directory)
-  const isSnapshot = brokersFolderOf(snapshot) === directory && fs.existsSync(join(snapshot, sizesName))
+  const isSnapshot = brokersFolderOf(snapshot) === directory && existsSync(join(snapshot, sizesName))
   const damage = isSnapshot ? findDamage(snapshot) : undefined
   return damage && `${directory} belongs to a damaged snapshot: ${damage}`
 }

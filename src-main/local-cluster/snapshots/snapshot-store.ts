@@ -1,8 +1,10 @@
-import { renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
 import { badInput, refused } from '../../base/failures.ts'
 import { messageOf } from '../../base/process-end.ts'
+import { discardPath, removePath, renamePath } from '../../base/file-operations.ts'
+import { describeCaseConflict, findCaseConflict } from '../../base/letter-case.ts'
 import type { SnapshotView } from '../../contract/views/snapshots.ts'
 import type { ClusterShape } from '../cluster-shape.ts'
 import type { DataDirectory } from '../data-directory.ts'
@@ -10,17 +12,10 @@ import { brokersFitFirstFormat } from '../directory-format.ts'
 import { chooseAddedPorts, isPortFree } from '../port-choice.ts'
 import { forwardMetadata } from './forward-metadata.ts'
 import { type BrokerFile, brokerFilesIn, bytesOf, copyFiles, requireSpace, type Volume } from './linked-copy.ts'
-import {
-  brokersFolderOf,
-  validateSnapshotName,
-  writeDescription,
-  descriptionOf,
-  discardSnapshot,
-  newSnapshotId,
-} from './saved-snapshots.ts'
+import { brokersFolderOf, validateSnapshotName, writeDescription, descriptionOf, newSnapshotId } from './saved-snapshots.ts'
 import { savedSnapshots, type SnapshotDescription, snapshotFormat, findSnapshot, snapshotsFolderOf } from './saved-snapshots.ts'
 import { writeSizes, verifySnapshotFiles } from './snapshot-check.ts'
-import { finishRestore, isHalfRestored, commitRestore, restorePaths } from './swap-brokers.ts'
+import { restorePaths, swapBrokers } from './swap-brokers.ts'
 
 // At the first limit, saving fails. At the second, the oldest automatic snapshot is removed.
 const snapshotsMax = 200
@@ -29,13 +24,11 @@ const automaticMax = 5
 /** Calls `copy` while no broker is writing, with the in-memory files that the running brokers provided, by folder. */
 export type WhileHeld = (copy: (given: ReadonlyMap<string, StopFiles>) => void) => Promise<void>
 
-/** A restore whose files are ready. */
-export interface StagedRestore {
-  /** Commits to the restore. The brokers must be stopped. If this throws, nothing has changed. */
-  commit(): void
-  /** Returns the new shape, and the name of the automatic snapshot. If this throws, the next start of the app completes the restore. */
-  finish(): { readonly shape: ClusterShape; readonly replaced: string }
-}
+/**
+ * Applies a restore whose files are ready, and returns the new shape and the name of the automatic snapshot. The brokers must be stopped.
+ * If this throws before it has called `onReplaced`, nothing has changed. After that, the next start of the app completes the restore.
+ */
+export type StagedRestore = (onReplaced: () => void) => Promise<{ readonly shape: ClusterShape; readonly replaced: string }>
 
 /** The snapshots in a data directory. Callers make one change at a time. */
 export class SnapshotStore {
@@ -66,7 +59,7 @@ export class SnapshotStore {
   }
 
   async save(given: string, replaces: boolean, whileHeld: WhileHeld): Promise<SnapshotView> {
-    const name = replaces ? validateSnapshotName(given) : this.#freeName(given)
+    const name = this.#freeName(given, replaces ? validateSnapshotName(given) : undefined)
     const all = savedSnapshots(this.#path)
     const old = all.find(({ view }) => view.name === name)
     if (old === undefined && all.length >= snapshotsMax)
@@ -77,58 +70,58 @@ export class SnapshotStore {
       // Brokers write a little before they are held.
       requireSpace(this.#path, 0, this.#volume)
       await whileHeld(stopFiles => this.#copy(brokersFolderOf(unfinished), stopFiles))
-      this.#describe(unfinished, brokerFilesIn(brokersFolderOf(unfinished)), { name, isAutomatic: false })
-      renameSync(unfinished, folder)
+      await this.#describe(unfinished, brokerFilesIn(brokersFolderOf(unfinished)), { name, isAutomatic: false })
+      await renamePath(unfinished, folder)
     } catch (error) {
-      rmSync(unfinished, { recursive: true, force: true })
+      await discardPath(unfinished, { recursive: true })
       throw error
     }
-    if (old !== undefined) this.#discardSnapshot(old.folder)
+    try {
+      if (old !== undefined) await this.#discardSnapshot(old.folder)
+    } catch (error) {
+      // Two snapshots must not have the same name.
+      await this.#discardSnapshot(folder)
+      throw error
+    }
     return this.view(name)
   }
 
-  rename(name: string, to: string): SnapshotView {
+  async rename(name: string, to: string): Promise<SnapshotView> {
     const found = findSnapshot(this.#path, name)
-    const next = validateSnapshotName(to) === found.view.name ? found.view.name : this.#freeName(to)
-    writeDescription(found.folder, { ...descriptionOf(found), name: next, isAutomatic: false })
+    const next = this.#freeName(to, found.view.name)
+    await writeDescription(found.folder, { ...descriptionOf(found), name: next, isAutomatic: false })
     return this.view(next)
   }
 
-  remove(name: string): void {
-    this.#discardSnapshot(findSnapshot(this.#path, name).folder)
+  async remove(name: string): Promise<void> {
+    await this.#discardSnapshot(findSnapshot(this.#path, name).folder)
   }
 
-  /** Prepares a restore while the brokers may still be running. Call `unstage` if this or `commit` throws. */
+  /** Prepares a restore while the brokers may still be running. Call `unstage` if it fails without having changed anything. */
   async stage(name: string, shape: ClusterShape): Promise<StagedRestore> {
     const found = findSnapshot(this.#path, name)
     const { brokers, ...cluster } = descriptionOf(found).cluster
     const paths = restorePaths(this.#path)
-    this.unstage()
+    await removePath(paths.folder, { recursive: true })
     copyFiles(this.#usableFiles(found.folder, name, brokers), brokersFolderOf(found.folder), paths.incoming, this.#volume)
     const next = { ...this.#directory.file, ...cluster, added: await addedWithPorts(cluster.added, shape) }
     const users = shape.security === undefined ? [] : [shape.security.administrator.name, shape.security.application.name]
     const replaced = this.#automaticName()
-    return {
-      commit: () => {
-        forwardMetadata(paths.incoming, this.#path, users)
-        this.#describe(paths.replaced, brokerFilesIn(this.#path), { name: replaced, isAutomatic: true })
-        commitRestore(this.#path, next, newSnapshotId())
-      },
-      finish: () => {
-        finishRestore(this.#path)
-        this.#directory.adopt(next)
-        const automatic = savedSnapshots(this.#path).filter(({ view }) => view.isAutomatic && view.name !== replaced)
-        for (const { folder } of automatic.slice(automaticMax - 1)) this.#discardSnapshot(folder)
-        const { clusterId, voterDirectoryIds, added, properties: chosen } = next
-        return { shape: { ...shape, clusterId, voterDirectoryIds, added, chosen }, replaced }
-      },
+    return async onReplaced => {
+      await forwardMetadata(paths.incoming, this.#path, users)
+      await this.#describe(paths.replaced, brokerFilesIn(this.#path), { name: replaced, isAutomatic: true })
+      await swapBrokers(this.#path, this.#directory.file, next, onReplaced)
+      this.#directory.adopt(next)
+      const automatic = savedSnapshots(this.#path).filter(({ view }) => view.isAutomatic && view.name !== replaced)
+      // One that is locked is removed by the next restore.
+      for (const { folder } of automatic.slice(automaticMax - 1)) await this.#discardSnapshot(folder).catch(() => undefined)
+      const { clusterId, voterDirectoryIds, added, properties: chosen } = next
+      return { shape: { ...shape, clusterId, voterDirectoryIds, added, chosen }, replaced }
     }
   }
 
-  /** Keeps the staged files of a committed restore, because it cannot be completed without them. */
-  unstage(): void {
-    if (isHalfRestored(this.#path)) return
-    rmSync(restorePaths(this.#path).folder, { recursive: true, force: true })
+  async unstage(): Promise<void> {
+    await discardPath(restorePaths(this.#path).folder, { recursive: true })
   }
 
   #usableFiles(folder: string, name: string, voters: number): BrokerFile[] {
@@ -158,27 +151,34 @@ export class SnapshotStore {
     for (const [path, content] of given) writeFileSync(join(to, path), content, { flag: 'wx' })
   }
 
-  #describe(folder: string, files: readonly BrokerFile[], what: Pick<SnapshotDescription, 'name' | 'isAutomatic'>): void {
+  async #describe(folder: string, files: readonly BrokerFile[], what: Pick<SnapshotDescription, 'name' | 'isAutomatic'>) {
     const { clusterId, brokers, voterDirectoryIds, added, properties } = this.#directory.file
     const cluster = { clusterId, brokers, voterDirectoryIds, added, properties }
-    writeSizes(folder, files)
-    writeDescription(folder, { version: snapshotFormat, ...what, savedAtMs: this.#nowMs(), bytes: bytesOf(files), cluster })
+    await writeSizes(folder, files)
+    await writeDescription(folder, { version: snapshotFormat, ...what, savedAtMs: this.#nowMs(), bytes: bytesOf(files), cluster })
   }
 
-  #freeName(given: string): string {
+  /** `ownName` is that of the snapshot that is being renamed or replaced. */
+  #freeName(given: string, ownName: string | undefined): string {
     const name = validateSnapshotName(given)
-    if (this.list().some(view => view.name === name))
-      throw badInput(`a snapshot named “${name}” already exists`, 'Choose another name.')
+    const others = this.list().flatMap(view => (view.name === ownName ? [] : view.name))
+    if (others.includes(name)) throw badInput(`a snapshot named “${name}” already exists`, 'Choose another name.')
+    const conflict = findCaseConflict(this.#path, [name], others)
+    if (conflict !== undefined) throw badInput(describeCaseConflict('snapshots', conflict), 'Choose another name.')
     return name
   }
 
   #automaticName(): string {
-    const numbers = this.list().map(({ name }) => Number(/^Before restore (\d{1,9})$/.exec(name)?.[1] ?? 0))
+    const numbers = this.list().map(({ name }) => Number(/^Before restore (\d{1,9})$/i.exec(name)?.[1] ?? 0))
     return `Before restore ${Math.max(0, ...numbers) + 1}`
   }
 
-  #discardSnapshot(folder: string): void {
-    this.#removals = Promise.all([this.#removals, discardSnapshot(folder)]).then(() => undefined)
+  /** Renames the folder, and deletes it in the background or else at the next start. Only the rename can fail. */
+  async #discardSnapshot(folder: string): Promise<void> {
+    if (!existsSync(folder)) return
+    const aside = join(snapshotsFolderOf(this.#path), `${newSnapshotId()}.removed`)
+    await renamePath(folder, aside)
+    this.#removals = Promise.all([this.#removals, discardPath(aside, { recursive: true })]).then(() => undefined)
   }
 }
 

@@ -1,12 +1,15 @@
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, mkdirSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import { nodeDisk } from '../../../broker-core/kafka/env/node/disk.ts'
-import { tryReadJson, writeJsonFile } from '../../settings/json-file.ts'
+import { refused } from '../../base/failures.ts'
+import { messageOf } from '../../base/process-end.ts'
+import { discardPath, renamePath } from '../../base/file-operations.ts'
+import { tryReadJson, writeJsonFileAsync } from '../../settings/json-file.ts'
 import { DataDirectoryError, type Lock, takeLock } from '../data-directory.ts'
 import { restoringFormat } from '../directory-format.ts'
 import { brokerFoldersIn } from './linked-copy.ts'
-import { brokersFolderOf, snapshotsFolderOf } from './saved-snapshots.ts'
+import { brokersFolderOf, newSnapshotId, snapshotsFolderOf } from './saved-snapshots.ts'
 import { removeLocalHistory } from '../local-history.ts'
 
 /** The paths where a restore stages everything that needs disk space. */
@@ -32,47 +35,84 @@ const intentIn = (dataDirectory: string) => intent.safeParse(tryReadJson(join(da
 export const isHalfRestored = (dataDirectory: string): boolean => intentIn(dataDirectory) !== undefined
 
 /**
- * The commit point of a restore. Before it, nothing has changed; after it, `finishRestore` needs no more disk space. Until the restore
- * has finished, `cluster.json` has a format that older releases reject.
+ * Replaces the brokers' folders with the staged ones, and `current` with `next` in `cluster.json`. If a step fails, for example because a
+ * file is locked, the earlier steps are undone. Calls `onReplaced` once the previous cluster cannot be started any more: after the last
+ * step, or if undoing has failed too.
+ *
+ * Meanwhile, `cluster.json` records the intent, in a format that older releases reject. After a crash, the next start completes the
+ * restore, which needs no more disk space. Undoing passes through the same states in reverse, so this holds for it too.
  */
-export function commitRestore(dataDirectory: string, next: object, replacedId: string): void {
+export async function swapBrokers(dataDirectory: string, current: object, next: object, onReplaced: () => void): Promise<void> {
   const { folder, replaced, nextClusterFile } = restorePaths(dataDirectory)
+  const replacedId = newSnapshotId()
   mkdirSync(brokersFolderOf(replaced), { recursive: true })
-  writeJsonFile(nextClusterFile, next)
+  await writeJsonFileAsync(nextClusterFile, next)
   nodeDisk.syncDirectory(folder)
-  writeJsonFile(join(dataDirectory, 'cluster.json'), { ...next, version: restoringFormat, restoring: { replacedId } })
+  await writeJsonFileAsync(join(dataDirectory, 'cluster.json'), { ...next, version: restoringFormat, restoring: { replacedId } })
+  const moves: Move[] = []
+  try {
+    await moveIntoPlace(dataDirectory, replacedId, moves)
+  } catch (error) {
+    await undoMoves(dataDirectory, moves, current).catch((undoError: unknown) => {
+      onReplaced()
+      throw refused(`the restore is unfinished: ${messageOf(undoError)}`, 'Restart Brokerbench, which completes the restore.')
+    })
+    throw error
+  }
+  onReplaced()
+  await cleanUp(dataDirectory)
 }
 
-/** Only renames files, and resumes wherever an earlier attempt stopped. Does nothing unless a restore was committed. */
-export function finishRestore(dataDirectory: string): void {
-  const committed = intentIn(dataDirectory)
-  if (committed === undefined) return
+type Move = readonly [from: string, to: string]
+
+/** Only renames files, and resumes wherever an earlier attempt stopped. Adds each completed rename to `moves`. */
+async function moveIntoPlace(dataDirectory: string, replacedId: string, moves: Move[] = []): Promise<void> {
   const { folder, incoming, replaced, nextClusterFile } = restorePaths(dataDirectory)
+  const move = async (from: string, to: string) => {
+    await renamePath(from, to)
+    moves.push([from, to])
+  }
   if (existsSync(replaced)) {
     nodeDisk.syncDirectory(dataDirectory)
     for (const name of brokerFoldersIn(dataDirectory))
-      renameSync(join(dataDirectory, name), join(brokersFolderOf(replaced), name))
-    renameSync(replaced, join(snapshotsFolderOf(dataDirectory), committed.replacedId))
+      await move(join(dataDirectory, name), join(brokersFolderOf(replaced), name))
+    await move(replaced, join(snapshotsFolderOf(dataDirectory), replacedId))
     nodeDisk.syncDirectory(folder)
   }
-  for (const name of readdirSync(incoming)) renameSync(join(incoming, name), join(dataDirectory, name))
+  for (const name of brokerFoldersIn(incoming)) await move(join(incoming, name), join(dataDirectory, name))
   nodeDisk.syncDirectory(dataDirectory)
-  renameSync(nextClusterFile, join(dataDirectory, 'cluster.json'))
+  await renamePath(nextClusterFile, join(dataDirectory, 'cluster.json'))
+}
+
+async function undoMoves(dataDirectory: string, moves: readonly Move[], clusterFile: object): Promise<void> {
+  for (const [from, to] of moves.toReversed()) {
+    await renamePath(to, from)
+    nodeDisk.syncDirectory(dirname(from))
+  }
+  await writeJsonFileAsync(join(dataDirectory, 'cluster.json'), clusterFile)
   nodeDisk.syncDirectory(dataDirectory)
-  rmSync(folder, { recursive: true, force: true })
+}
+
+async function cleanUp(dataDirectory: string): Promise<void> {
+  nodeDisk.syncDirectory(dataDirectory)
+  await discardPath(restorePaths(dataDirectory).folder, { recursive: true })
 }
 
 /** Call this before opening a data directory. Throws DataDirectoryError. */
-export function finishEarlierRestore(
+export async function finishEarlierRestore(
   dataDirectory: string,
   lock: (path: string) => Lock | undefined,
   onProblem: (problem: string) => void,
-): void {
+): Promise<void> {
   if (!isHalfRestored(dataDirectory)) return
   const held = takeLock(dataDirectory, lock)
   try {
+    // Another process may have completed it before we got the lock.
+    const committed = intentIn(dataDirectory)
+    if (committed === undefined) return
     removeLocalHistory(dataDirectory, onProblem)
-    finishRestore(dataDirectory)
+    await moveIntoPlace(dataDirectory, committed.replacedId)
+    await cleanUp(dataDirectory)
   } catch (error) {
     throw new DataDirectoryError(`an earlier restore in ${dataDirectory} could not be completed: ${(error as Error).message}`)
   } finally {

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, constants, realpathSync } from 'node:fs'
-import { rm, writeFile, chmod, copyFile, mkdir, readdir, stat, utimes } from 'node:fs/promises'
+import { writeFile, chmod, copyFile, mkdir, readdir, stat, utimes } from 'node:fs/promises'
 import { join, basename, dirname, sep } from 'node:path'
 import { refuseNewerDirectory } from '../../../broker-core/broker/metadata-log/stored-levels.ts'
 import { metadataDirectoryName } from '../../../broker-core/broker/storage/directory-opening.ts'
@@ -14,6 +14,8 @@ import { needsStartError, type SourceCluster } from './source-cluster.ts'
 import { pickMostComplete, readMetadata, type StoredMetadata, writeMetadata } from './stored-metadata.ts'
 import { messageOf } from '../../base/process-end.ts'
 import { diskFullFailure } from '../../base/file-errors.ts'
+import { discardPath, removePath } from '../../base/file-operations.ts'
+import { describeCaseConflict, findCaseConflict } from '../../base/letter-case.ts'
 
 export interface ExportJob extends KafkaExportOptions {
   readonly source: SourceCluster
@@ -51,7 +53,7 @@ async function newestMetadata({ from, signal, source, to }: ExportJob, env: Env)
     refuseNewerDirectory(directory, env)
     await copyTree(join(directory, metadataDirectoryName), scratch, { signal })
     copies.push(readMetadata(scratch, source.file.clusterId, env))
-    await rm(scratch, { recursive: true })
+    await removePath(scratch, { recursive: true })
   }
   const newest = pickMostComplete(copies)
   if (newest === undefined) throw needsStartError('the cluster has no brokers')
@@ -84,7 +86,7 @@ export async function checkFolder(folder: string, dataDirectory: string): Promis
 }
 
 const realPathOf = (path: string): string =>
-  existsSync(path) || dirname(path) === path ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path))
+  existsSync(path) || dirname(path) === path ? realpathSync.native(path) : join(realPathOf(dirname(path)), basename(path))
 
 /** Lets `fill` write into a folder that `checkFolder` has accepted. If that fails, the folder is restored to its previous state. */
 export async function fillFolder<T>(folder: string, fill: () => Promise<T>): Promise<T> {
@@ -97,14 +99,21 @@ export async function fillFolder<T>(folder: string, fill: () => Promise<T>): Pro
     await writeFile(mark, '', { flag: 'wx' })
     isOurs = true
     const result = await fill()
-    await rm(mark)
+    await removePath(mark)
     return result
   } catch (error) {
-    if (isOurs) for (const name of await readdir(folder)) await rm(join(folder, name), { recursive: true, force: true })
-    if (created !== undefined && !existsSync(mark)) await rm(created, { recursive: true, force: true })
+    if (isOurs) await emptyFolder(folder)
+    if (created !== undefined && !existsSync(mark)) await discardPath(created, { recursive: true })
     const diskFull = diskFullFailure(error, `nothing was exported to ${folder}`, 'Free some space, or choose another disk.')
     throw diskFull ?? new Error(`nothing was exported: ${messageOf(error)}`, { cause: error })
   }
+}
+
+/** If a locked file stays behind, so does the mark that the export is unfinished. */
+async function emptyFolder(folder: string): Promise<void> {
+  for (const name of await readdir(folder))
+    if (name !== unfinishedName) await discardPath(join(folder, name), { recursive: true })
+  if ((await readdir(folder)).length === 1) await discardPath(join(folder, unfinishedName))
 }
 
 interface Copying {
@@ -122,8 +131,11 @@ async function copyTree(from: string, to: string, { except = [], signal }: Copyi
   const stats = await stat(from)
   if (stats.isDirectory()) {
     await mkdir(to, { recursive: true, mode: 0o700 })
-    for (const name of await readdir(from))
-      if (!except.includes(name)) await copyTree(join(from, name), join(to, name), { signal })
+    const names = (await readdir(from)).filter(name => !except.includes(name))
+    const conflict = findCaseConflict(to, names)
+    if (conflict !== undefined)
+      throw new Error(`${describeCaseConflict('partitions', conflict)}: choose a folder on another disk`)
+    for (const name of names) await copyTree(join(from, name), join(to, name), { signal })
     return
   }
   await copyFile(from, to, constants.COPYFILE_FICLONE)

@@ -1,6 +1,7 @@
-import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { discardPathSync } from '../../base/file-operations.ts'
 
 /** One file of lines for each day (UTC), named `2026-03-01.jsonl`. */
 export interface DayFiles {
@@ -66,12 +67,6 @@ export function openDayFiles(folder: string, reportProblem: (problem: string) =>
         return 0
       }
     },
-    remove(day) {
-      try {
-        rmSync(pathOf(day), { force: true })
-      } catch (error) {
-        report(error)
-      }
-    },
+    remove: day => discardPathSync(pathOf(day), { waitMs: 0 }),
   }
 }

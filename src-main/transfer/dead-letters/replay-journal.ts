@@ -1,19 +1,10 @@
 import { createHash } from 'node:crypto'
-import {
-  appendFileSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import { dropOldest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import { reasonOf, refused } from '../../base/failures.ts'
+import { discardPathSync, replaceFileSync, retryWhileLockedSync } from '../../base/file-operations.ts'
 import type { ReplayedRecords, ReplayState } from '../../contract/views/dead-letters.ts'
 import type { TopicReader } from './dead-letter-records.ts'
 
@@ -75,7 +66,7 @@ export class ReplayJournal {
     try {
       if (!existsSync(this.#path)) this.#makeRoom()
       else if (statSync(this.#path).size > this.#limits.fileBytes) this.#rewrite()
-      appendFileSync(this.#path, lineOf(entry), { mode: 0o600, flush: true })
+      retryWhileLockedSync(() => appendFileSync(this.#path, lineOf(entry), { mode: 0o600, flush: true }))
     } catch (error) {
       throw refused(`cannot write the replay journal: ${reasonOf(error)}`, `Check that ${this.#path} can be written.`)
     }
@@ -94,16 +85,15 @@ export class ReplayJournal {
   }
 
   #rewrite(): void {
-    const temporary = `${this.#path}.tmp`
-    writeFileSync(temporary, this.entries().map(lineOf).join(''), { mode: 0o600, flush: true })
-    renameSync(temporary, this.#path)
+    replaceFileSync(this.#path, this.entries().map(lineOf).join(''))
   }
 
   #makeRoom(): void {
     const folder = dirname(this.#path)
     mkdirSync(folder, { recursive: true })
     const files = readdirSync(folder).map(name => ({ path: join(folder, name), atMs: statSync(join(folder, name)).mtimeMs }))
-    for (const { path } of files.sort((a, b) => b.atMs - a.atMs).slice(this.#limits.topics - 1)) rmSync(path, { force: true })
+    for (const { path } of files.sort((a, b) => b.atMs - a.atMs).slice(this.#limits.topics - 1))
+      discardPathSync(path, { waitMs: 0 })
   }
 }
 

@@ -1,4 +1,4 @@
-import { createWriteStream, existsSync, mkdirSync, openSync, renameSync, rmSync, type WriteStream } from 'node:fs'
+import { createWriteStream, existsSync, mkdirSync, openSync, type WriteStream } from 'node:fs'
 import { dirname } from 'node:path'
 import { finished } from 'node:stream/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -13,6 +13,8 @@ import { createSearch, rangeGroups, readRange, resolveSelection } from '../../re
 import { LineBuffer } from './line-buffer.ts'
 import { csvHeader, writeRecordLine } from './record-line.ts'
 import { fileExists, writeFailure } from '../../base/file-errors.ts'
+import { discardPath, renamePath } from '../../base/file-operations.ts'
+import { findCaseConflict } from '../../base/letter-case.ts'
 import { listGaps } from '../../contract/coverage.ts'
 import { keyAndValue } from '../../records/reading/missing-schemas.ts'
 import { UncommittedRecords } from '../../records/reading/uncommitted-records.ts'
@@ -76,10 +78,10 @@ export async function exportRecords(context: ExportContext): Promise<void> {
     if (failure !== null) throw badInput(failure)
     await writer.finish()
     await file.close()
-    renameSync(partPath(path), path)
+    await renamePath(partPath(path), path)
     report(true)
   } catch (error) {
-    file.abandon()
+    await file.abandon()
     throw diskFailure(error, path)
   }
 }
@@ -133,7 +135,7 @@ interface ExportFile {
   write(bytes: Buffer): Promise<number>
   close(): Promise<void>
   /** Deletes the partial file. */
-  abandon(): void
+  abandon(): Promise<void>
 }
 
 function openFile(finalPath: string): ExportFile {
@@ -162,9 +164,9 @@ function openFile(finalPath: string): ExportFile {
       // `finished` reports a failure of the last write; the callback of `end` would not.
       await finished(stream)
     },
-    abandon() {
-      stream.destroy()
-      rmSync(path, { force: true })
+    async abandon() {
+      await finished(stream.destroy()).catch(() => undefined)
+      await discardPath(path)
     },
   }
 }
@@ -183,14 +185,15 @@ export async function* withUnfinishedFile<Progress>(
   path: string,
   run: () => AsyncIterable<Progress>,
 ): AsyncGenerator<Progress, void> {
-  if (inUse.has(path))
-    throw refused(`another export is writing to ${path}`, 'Wait until it has finished, or choose another name.')
+  const taken = inUse.has(path) ? path : findCaseConflict(dirname(path), [path], [...inUse])?.[0]
+  if (taken !== undefined)
+    throw refused(`another export is writing to ${taken}`, 'Wait until it has finished, or choose another name.')
   inUse.add(path)
   try {
     yield* run()
   } finally {
-    inUse.delete(path)
     // A complete file has already been renamed.
-    rmSync(partPath(path), { force: true })
+    await discardPath(partPath(path))
+    inUse.delete(path)
   }
 }

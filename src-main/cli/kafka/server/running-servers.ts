@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
+import { discardPathSync, removePathSync } from '../../../base/file-operations.ts'
 import { command } from '../../shell/command.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 import { text } from '../../shell/options.ts'
@@ -49,7 +50,7 @@ export function registerServer(server: RunningServer): void {
   mkdirSync(folder(), { recursive: true, mode: 0o700 })
   const file = join(folder(), `${process.pid}.json`)
   writeFileSync(file, JSON.stringify(server))
-  process.once('exit', () => rmSync(file, { force: true }))
+  process.once('exit', () => discardPathSync(file))
   const timer = setInterval(() => {
     if (existsSync(file)) return
     clearInterval(timer)
@@ -65,7 +66,7 @@ function stopServers(isChosen: (server: RunningServer) => boolean): number {
   const chosen = files.filter(name => {
     const isRunning = isAlive(Number.parseInt(name, 10))
     const isSelected = isRunning && isChosen(JSON.parse(readFileSync(join(folder(), name), 'utf8')) as RunningServer)
-    if (!isRunning || isSelected) rmSync(join(folder(), name), { force: true })
+    if (!isRunning || isSelected) removePathSync(join(folder(), name))
     return isSelected
   })
   return chosen.length

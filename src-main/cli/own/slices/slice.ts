@@ -1,5 +1,5 @@
 import { resolve, basename, join } from 'node:path'
-import { mkdir, rm } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { FailureError } from '../../../contract/failure.ts'
 import { formatBytes, formatCount, plural } from '../../../contract/text/numbers.ts'
 import type { SliceProgress, SliceReport } from '../../../contract/views/slices.ts'
@@ -18,6 +18,7 @@ import { commandDecoders } from '../records/command-decoding.ts'
 import { selectDecoding } from '../records/selection-options.ts'
 import { createClient } from '../../../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
+import { discardPath } from '../../../base/file-operations.ts'
 import { findDamageOfDirectory, snapshotFolder } from '../../../local-cluster/snapshots/snapshot-check.ts'
 import { commandRegistry } from '../../connection/command-registry.ts'
 import { defaultFolder } from '../../connection/default-folder.ts'
@@ -184,6 +185,6 @@ async function importIntoLocalCluster(
     const imported = (await cluster.run('slices.open', { path, names }, { signal: io.signal })).report as SliceReport
     return { ...imported, notes: [...notes, ...imported.notes] }
   } finally {
-    await rm(folder, { recursive: true, force: true })
+    await discardPath(folder, { recursive: true })
   }
 }

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { createWriteStream, type WriteStream } from 'node:fs'
-import { mkdir, rename, rm } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { Readable } from 'node:stream'
 import { finished, pipeline } from 'node:stream/promises'
@@ -16,6 +16,7 @@ import { plainBatches } from './plain-batches.ts'
 import type { SliceWriter } from './slice.ts'
 import { contentsBytesMax, contentsPath, formatContents, mayUnpackTo, type Piece, piecesMax } from './table-of-contents.ts'
 import { writingTo } from '../../../base/file-errors.ts'
+import { discardPath, renamePath } from '../../../base/file-operations.ts'
 
 /** Writes a bundle to `PATH.part`, and renames it to `PATH` once it is complete, replacing any existing file. Throws FailureError. */
 export function createBundleWriter(path: string): Promise<SliceWriter> {
@@ -37,6 +38,8 @@ class BundleWriter implements SliceWriter {
   readonly #zip = new ZipFile()
   readonly #collector = new PieceCollector((...piece) => this.#store(...piece))
   readonly #pieces: Piece[] = []
+  /** The topics so far, by their name in lower case. */
+  readonly #spellings = new Map<string, string[]>()
   readonly #sizes = { stored: 0, unpacked: 0 }
   /** The pieces that are being compressed or written, in order. Each one rejects if an earlier one failed. */
   readonly #storing: Promise<void>[] = []
@@ -64,14 +67,14 @@ class BundleWriter implements SliceWriter {
       this.#zip.addBuffer(text, contentsPath)
       this.#zip.end()
       await this.#written
-      await rename(`${this.#path}.part`, this.#path)
+      await renamePath(`${this.#path}.part`, this.#path)
     })
   }
 
   async abandon(): Promise<void> {
     this.#file.destroy()
     await finished(this.#file).catch(() => undefined)
-    await rm(`${this.#path}.part`, { force: true })
+    await discardPath(`${this.#path}.part`)
   }
 
   async #store(topic: string, partition: number, bytes: Uint8Array): Promise<void> {
@@ -90,9 +93,17 @@ class BundleWriter implements SliceWriter {
     const stored = isPacked ? packed : bytes
     this.#sizes.stored += stored.length
     const name = `${String(batchBaseOffset(bytes, 0)).padStart(20, '0')}.log${isPacked ? '.zst' : ''}`
-    const path = `${topic}-${partition}/${name}`
+    const path = `${this.#folderPrefixOf(topic)}-${partition}/${name}`
     this.#pieces.push({ path, topic, partition, bytes: bytes.length })
     await this.#add(path, streamOf(stored))
+  }
+
+  /** Numbers topics that differ only in case, as in `Orders~2`. Otherwise, extracting the bundle on Windows or macOS would merge them. */
+  #folderPrefixOf(topic: string): string {
+    const spellings = this.#spellings.get(topic.toLowerCase()) ?? []
+    if (!spellings.includes(topic)) spellings.push(topic)
+    this.#spellings.set(topic.toLowerCase(), spellings)
+    return spellings[0] === topic ? topic : `${topic}~${spellings.indexOf(topic) + 1}`
   }
 
   /** Adds the content as a stream, because the zip library retains every buffer until the archive is finished. */

@@ -1,4 +1,4 @@
-import { appendFile, mkdir, open, readFile, rm, writeFile } from 'node:fs/promises'
+import { appendFile, mkdir, open, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { PieceCollector } from './piece-collector.ts'
 import type { Slice, SliceWriter } from './slice.ts'
@@ -11,6 +11,7 @@ import {
   type TableOfContents,
 } from './table-of-contents.ts'
 import { writingTo } from '../../../base/file-errors.ts'
+import { discardPath, retryWhileLocked } from '../../../base/file-operations.ts'
 
 /*
  * A slice for the local cluster is staged in a folder until it is complete, so that a failing source leaves no trace in the cluster.
@@ -23,7 +24,7 @@ export function createStagingWriter(folder: string): SliceWriter {
   const pieces: Piece[] = []
   const inFolder = (write: () => Promise<void>) =>
     writingTo(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }).then(write))
-  const append = (bytes: Uint8Array) => inFolder(() => appendFile(join(folder, recordsPath), bytes))
+  const append = (bytes: Uint8Array) => inFolder(() => retryWhileLocked(() => appendFile(join(folder, recordsPath), bytes)))
   const collector = new PieceCollector(async (topic, partition, bytes) => {
     pieces.push({ path: recordsPath, topic, partition, bytes: bytes.length })
     await append(bytes)
@@ -35,7 +36,7 @@ export function createStagingWriter(folder: string): SliceWriter {
       await append(new Uint8Array(0))
       await inFolder(() => writeFile(join(folder, contentsPath), formatContents(contents, pieces)))
     },
-    abandon: () => rm(folder, { recursive: true, force: true }),
+    abandon: () => discardPath(folder, { recursive: true }),
   }
 }
 

@@ -1,10 +1,12 @@
 import { statfs } from 'node:fs/promises'
 import { listGroups } from '../../../../broker-core/client/admin/groups.ts'
-import { describeTopics } from '../../../../broker-core/client/admin/topics.ts'
+import { describeTopics, listTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { badInput, refused } from '../../../base/failures.ts'
 import { isReservedTopic } from '../../../base/internal-topics.ts'
+import { describeCaseConflict, findCaseConflict } from '../../../base/letter-case.ts'
 import type { SlicedGroup } from '../../../contract/slice-contents.ts'
+import type { ClusterHost } from '../../../local-cluster/cluster-host.ts'
 
 /** The topics and groups that an import would add. Topics have their local names. */
 export interface ImportContents {
@@ -17,15 +19,21 @@ export const findExistingTopics = async (client: KafkaClient, names: readonly st
   names.length === 0 ? [] : (await describeTopics(client, names)).map(topic => topic.name)
 
 /** Throws FailureError if a slice conflicts with the cluster's topics or groups. Changes nothing. */
-export async function checkImport(client: KafkaClient, { groups, topics }: ImportContents): Promise<void> {
+export async function checkImport(
+  { client, host }: { readonly client: KafkaClient; readonly host: Pick<ClusterHost, 'shape'> },
+  { groups, topics }: ImportContents,
+): Promise<void> {
   const hint = 'Give it another name here.'
   const reserved = topics.find(isReservedTopic)
   if (reserved !== undefined) throw badInput(`the topic ${reserved} belongs to the cluster, so a slice cannot bring it`, hint)
   const twice = topics.find((name, index) => topics.indexOf(name) < index)
   if (twice !== undefined) throw badInput(`two topics would both be named ${twice}`, hint)
-  const [taken] = await findExistingTopics(client, topics)
+  const existing = (await listTopics(client)).map(topic => topic.name)
+  const taken = topics.find(name => existing.includes(name))
   if (taken !== undefined)
     throw refused(`the local cluster already has a topic ${taken}`, 'Delete it, or give the new one another name.')
+  const conflict = findCaseConflict(host.shape.dataDirectory, topics, existing)
+  if (conflict !== undefined) throw refused(describeCaseConflict('topics', conflict), `Give ${conflict[1]} another name here.`)
   if (groups.length > 0) await checkGroups(client, groups)
 }
 

@@ -2,6 +2,7 @@ import { appendFile, mkdir, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { z } from 'zod'
 import { writingTo } from '../../../base/file-errors.ts'
+import { retryWhileLocked } from '../../../base/file-operations.ts'
 
 const journalFormat = 1
 
@@ -35,7 +36,8 @@ export class ImportJournal {
   async add(step: ImportStep): Promise<void> {
     await writingTo(this.path, async () => {
       if (this.steps.length === 0) await mkdir(dirname(this.path), { recursive: true, mode: 0o700 })
-      await appendFile(this.path, `${JSON.stringify({ format: journalFormat, ...step })}\n`, { mode: 0o600 })
+      const line = `${JSON.stringify({ format: journalFormat, ...step })}\n`
+      await retryWhileLocked(() => appendFile(this.path, line, { mode: 0o600 }))
     })
     this.steps.push(step)
   }

@@ -1,8 +1,8 @@
-import { rm } from 'node:fs/promises'
 import { listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import { createTopics, describeTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { brokerFailure, cancelled, badInput, refused } from '../../../base/failures.ts'
+import { discardPath, removePath } from '../../../base/file-operations.ts'
 import type { SliceContents, SlicedGroup, SlicedTopic } from '../../../contract/slice-contents.ts'
 import { waitForMetadataSync, pollUntil } from '../../../local-cluster/metadata-sync.ts'
 import type { ClusterHost } from '../../../local-cluster/cluster-host.ts'
@@ -80,15 +80,15 @@ class SliceImport {
 
   async run(): Promise<readonly string[]> {
     const { groups, topics } = this.#contents
-    const { client } = this.#target
-    await checkImport(client, { topics: topics.map(topic => this.#localName(topic.name)), groups })
+    await checkImport(this.#target, { topics: topics.map(topic => this.#localName(topic.name)), groups })
     await this.#createTopics()
     await this.#importSchemas()
     for (const topic of this.#topics) await this.#fill(topic)
     await this.#importGroups()
     this.#signal.throwIfAborted()
     await this.#openTopics()
-    await rm(this.#journal.path, { force: true })
+    // If the journal is locked, the next start finds that its import is complete.
+    await discardPath(this.#journal.path)
     return this.#notes
   }
 
@@ -104,7 +104,7 @@ class SliceImport {
       await restoreModes(registry, steps)
       await removeSchemas(registry, steps)
     }
-    await rm(path, { force: true })
+    await removePath(path)
   }
 
   #localName(topic: string): string {

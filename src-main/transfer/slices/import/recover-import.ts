@@ -1,4 +1,3 @@
-import { rm } from 'node:fs/promises'
 import { z } from 'zod'
 import { describeTopics, deleteTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
@@ -9,6 +8,7 @@ import { deleteGroups } from '../../../../broker-core/client/admin/groups.ts'
 import { shareOffsets } from '../../../../broker-core/client/admin/share-offsets.ts'
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import { brokerFailure } from '../../../base/failures.ts'
+import { removePath } from '../../../base/file-operations.ts'
 import { deleteSchemas } from '../../../connections/registry/changes.ts'
 import type { RegistryClient } from '../../../connections/registry/client.ts'
 import { subjectPath } from '../../../connections/registry/subjects.ts'
@@ -29,7 +29,7 @@ export async function recoverImport(
   if (opening !== undefined) {
     const closed = opening.topics.filter(({ name }) => unfinished.includes(name))
     for (const { name, settings } of closed) await openToProducers(client, name, settings)
-    await rm(journalPath)
+    await removePath(journalPath)
     return closed.map(({ name }) => `All records of ${name} had arrived, so the topic is now open to producers.`)
   }
   await removeTopics(client, unfinished)
@@ -38,7 +38,7 @@ export async function recoverImport(
   // A topic that was imported again or opened manually still needs the schemas.
   const subjects = registry === undefined || inUse.length > 0 ? [] : await removeSchemas(registry, steps)
   const needsRegistry = registry === undefined && stepsOfKind(steps, 'mode').length > 0
-  if (!needsRegistry) await rm(journalPath)
+  if (!needsRegistry) await removePath(journalPath)
   const removed = [
     ...listOf('topic', unfinished),
     ...listOf('group', groups),

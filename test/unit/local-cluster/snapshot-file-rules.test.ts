@@ -1,0 +1,155 @@
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import type { ClusterShape } from '../../../src-main/local-cluster/cluster-shape.ts'
+import { openDataDirectory } from '../../../src-main/local-cluster/data-directory.ts'
+import { hostSnapshots } from '../../../src-main/local-cluster/snapshots/host-snapshots.ts'
+import { realVolume } from '../../../src-main/local-cluster/snapshots/linked-copy.ts'
+import { findSnapshot } from '../../../src-main/local-cluster/snapshots/saved-snapshots.ts'
+import { SnapshotStore } from '../../../src-main/local-cluster/snapshots/snapshot-store.ts'
+import { finishEarlierRestore, restorePaths } from '../../../src-main/local-cluster/snapshots/swap-brokers.ts'
+import { type FileRules, reallyIgnoresCase, RuledFolder, ruleSets } from '../../helpers/file-rules.ts'
+
+const brokers = ['broker-1', 'broker-2']
+const segment = join('orders-0', '00000000000000000000.log')
+const noLock = () => ({ release: () => undefined })
+
+/** The files of two brokers that are not running, with the snapshot “seeded”. Their content is “later”, and that of the snapshot “saved”. */
+async function openSnapshots(rules?: FileRules) {
+  const folder = new RuledFolder(rules)
+  const { path } = folder
+  const directory = openDataDirectory(path, { brokers: 2 }, noLock, () => undefined)
+  const store = new SnapshotStore(directory, Date.now, realVolume)
+  const shape: ClusterShape = {
+    clusterId: '',
+    host: '127.0.0.1',
+    ports: [],
+    controllerPorts: [],
+    added: [],
+    dataDirectory: path,
+    overrides: {},
+  }
+  const host = { shape, commits: 0, stop: () => Promise.resolve(), commit: () => void (host.commits += 1) }
+  const snapshots = hostSnapshots({
+    store: () => Promise.resolve(store),
+    brokers: () => [],
+    replaceBrokers: async (_why, work) => void (await work(host)),
+  })
+  onTestFinished(() => snapshots.settled())
+  const write = (text: string) => {
+    for (const file of brokers.map(broker => join(path, broker, segment))) {
+      mkdirSync(dirname(file), { recursive: true })
+      writeFileSync(file, text)
+    }
+  }
+  const save = (name: string, replaces = false) => snapshots.save(name, { replaces })
+  write('saved')
+  await save('seeded')
+  write('later')
+  return {
+    folder,
+    path,
+    host,
+    snapshots,
+    save,
+    contents: () => brokers.map(broker => readFileSync(join(path, broker, segment), 'utf8')),
+    names: () =>
+      store
+        .list()
+        .map(({ name }) => name)
+        .sort(),
+    clusterFile: () => readFileSync(join(path, 'cluster.json'), 'utf8'),
+  }
+}
+
+it.each(Object.entries(ruleSets))('snapshots are saved, replaced, renamed, restored and deleted on %s', async (_name, rules) => {
+  const { snapshots, save, contents, names, path } = await openSnapshots(rules)
+  await snapshots.rename('seeded', 'Seeded')
+  await snapshots.restore('Seeded')
+  await save('Seeded', true)
+  await snapshots.remove('Before restore 1')
+  await snapshots.settled()
+  expect([contents(), names()]).toEqual([['saved', 'saved'], ['Seeded']])
+  expect(readdirSync(join(path, 'snapshots'))).toHaveLength(1)
+})
+
+it('rejects a snapshot name that differs only in case where the file system ignores case', async () => {
+  const { snapshots, save, names } = await openSnapshots(ruleSets.macOS)
+  const conflict = 'the snapshots “seeded” and “Seeded” differ only in case'
+  await save('before restore 1')
+  await expect(save('Seeded')).rejects.toThrow(conflict)
+  await expect(save('Seeded', true)).rejects.toThrow(conflict)
+  await expect(snapshots.rename('before restore 1', 'Seeded')).rejects.toThrow(conflict)
+  await snapshots.restore('seeded')
+  expect(names()).toEqual(['Before restore 2', 'before restore 1', 'seeded'])
+})
+
+it('accepts such a name elsewhere', async ({ skip }) => {
+  const { path, save, names } = await openSnapshots()
+  skip(reallyIgnoresCase(path), 'needs a case-sensitive file system')
+  await save('Seeded')
+  expect(names()).toEqual(['Seeded', 'seeded'])
+})
+
+it('names both topics if a snapshot from Linux has two that differ only in case', async () => {
+  const { path, snapshots, contents } = await openSnapshots(ruleSets.macOS)
+  const sizes = join(findSnapshot(path, 'seeded').folder, 'sizes.json')
+  writeFileSync(sizes, readFileSync(sizes, 'utf8').replace('broker-2/orders', 'broker-1/Orders'))
+  await expect(snapshots.restore('seeded')).rejects.toThrow('the topics “orders” and “Orders” differ only in case')
+  expect(contents()).toEqual(['later', 'later'])
+})
+
+it.each<[string, (path: string) => string]>([
+  ['cluster.json', path => join(path, 'cluster.json')],
+  ['a file of the first broker', path => join(path, 'broker-1', segment)],
+  ['a file of the second broker', path => join(path, 'broker-2', segment)],
+  ['a file of the automatic snapshot', path => join(restorePaths(path).replaced, 'sizes.json')],
+  ['a staged file', path => join(restorePaths(path).incoming, 'broker-2', segment)],
+  ['the staged cluster.json', path => restorePaths(path).nextClusterFile],
+])('a restore changes nothing while %s is locked, and succeeds afterwards', async (_name, fileIn) => {
+  const { folder, path, host, snapshots, contents, names, clusterFile } = await openSnapshots()
+  const before = clusterFile()
+  const unlock = folder.lock(fileIn(path))
+  await expect(snapshots.restore('seeded')).rejects.toThrow(/^the snapshot could not be restored: .* is in use .* try again$/)
+  expect([contents(), names(), clusterFile(), host.commits]).toEqual([['later', 'later'], ['seeded'], before, 0])
+  unlock()
+  await snapshots.restore('seeded')
+  expect([contents(), names(), host.commits]).toEqual([['saved', 'saved'], ['Before restore 1', 'seeded'], 1])
+})
+
+it('the next start completes a restore that could be neither finished nor undone', async () => {
+  const { folder, path, host, snapshots, contents, names, clusterFile } = await openSnapshots()
+  let unlock = (): void => undefined
+  folder.beforeRename = from => {
+    if (basename(from) === 'replaced') unlock = folder.lock(join(path, 'cluster.json'))
+  }
+  await expect(snapshots.restore('seeded')).rejects.toThrow(`the restore is unfinished: ${join(path, 'cluster.json')} is in use`)
+  expect(host.commits).toBe(1)
+  const start = () => finishEarlierRestore(path, noLock, () => undefined)
+  await expect(start()).rejects.toThrow('cluster.json is in use')
+  unlock()
+  await start()
+  expect([contents(), names()]).toEqual([
+    ['saved', 'saved'],
+    ['Before restore 1', 'seeded'],
+  ])
+  expect(clusterFile()).not.toContain('restoring')
+})
+
+it('a snapshot with a locked file is neither replaced nor deleted, but can be restored', async () => {
+  const { folder, path, snapshots, save, contents, names } = await openSnapshots()
+  const saved = findSnapshot(path, 'seeded').folder
+  folder.lock(join(saved, 'sizes.json'))
+  await expect(save('seeded', true)).rejects.toThrow(`the snapshot could not be saved: ${saved} is in use`)
+  await expect(snapshots.remove('seeded')).rejects.toThrow(`the snapshot could not be deleted: ${saved} is in use`)
+  expect(names()).toEqual(['seeded'])
+  await snapshots.restore('seeded')
+  expect(contents()).toEqual(['saved', 'saved'])
+})
+
+it('a restore changes nothing if the disk fills up after the brokers have stopped', async () => {
+  const { folder, path, host, snapshots, contents } = await openSnapshots()
+  host.stop = async () => void (folder.isFull = true)
+  await expect(snapshots.restore('seeded')).rejects.toThrow('the snapshot could not be restored: the disk is full')
+  expect([contents(), host.commits, readdirSync(join(path, 'snapshots')).length]).toEqual([['later', 'later'], 0, 1])
+})
