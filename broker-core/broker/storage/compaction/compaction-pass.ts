@@ -25,7 +25,7 @@ export function* compactLog(
   mapBytesMax: number,
   syncMode: SyncMode,
 ): Generator<Pause, CompactionResult | undefined> {
-  const rewriter = new SegmentRewriter(log, context, syncMode)
+  const rewriter = new SegmentRewriter(log, context, syncMode, cleanable.firstUncleanableOffset)
   try {
     return yield* new CompactionRun(log, context.env, { cleanable, mapBytesMax }, rewriter).run()
   } finally {
@@ -40,9 +40,11 @@ class SegmentRewriter implements CompactionOutput {
   readonly #generation: number
   readonly #nowMs: number
   readonly #syncMode: SyncMode
+  readonly #endOffset: number
   #unfinished: Segment | undefined
 
-  constructor(log: Log, context: LogContext, syncMode: SyncMode) {
+  constructor(log: Log, context: LogContext, syncMode: SyncMode, endOffset: number) {
+    this.#endOffset = endOffset
     this.#log = log
     this.#context = context
     this.#generation = log.generation
@@ -79,6 +81,8 @@ class SegmentRewriter implements CompactionOutput {
     target.seal()
     yield* this.#sync(target)
     if (this.isStale) return
+    // Old values may go only when the records that supersede them survive a loss of power.
+    if (this.#log.recoveryPoint < this.#endOffset) this.#log.flush()
     this.#unfinished = undefined
     this.#log.replaceSegments(group, target)
   }
