@@ -74,11 +74,13 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
     `received damaged records of ${partitionOf(fields)}, and is fetching them again: ${fields['error']}`,
   'follower.out-of-range': fields => `its replica of ${partitionOf(fields)} did not match the leader’s and was corrected`,
   'log-directory.close-failed': ({ directory, error }) => `could not close the log directory ${directory} cleanly: ${error}`,
+  'log-directory.file-in-use': ({ error }) =>
+    `is waiting for another program, such as a virus scanner or a backup, to close a file, and keeps working meanwhile: ${error}`,
   'log-directory.open-failed': ({ directory, error }) => `cannot open the log directory ${directory}: ${error}`,
   'log-directory.offline': ({ directory, error, kind }) =>
     kind === 'no-space'
       ? `stopped, because the disk with ${directory} is full: free some space, then start the broker again`
-      : `took the log directory ${directory} offline after an error: ${error}`,
+      : `took the log directory ${directory} offline ${kind === 'busy' ? 'because a file is locked or may not be changed' : 'after an error'}: ${error}`,
   'log.truncated': ({ partition, offset }) =>
     `found damage at the end of ${partition} and removed everything from offset ${offset} on`,
   'log.uncleanable': ({ partition, error }) => `cannot compact ${partition}: ${error}`,

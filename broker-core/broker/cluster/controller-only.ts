@@ -66,7 +66,7 @@ export async function startControllerOnly(config: BrokerConfig, env: Env): Promi
   async function stop(): Promise<void> {
     await node.stop()
     await listener.close()
-    for (const directory of storage.directories.online) directory.close(-1)
+    for (const directory of storage.directories.online) await directory.settleAndClose(-1)
     env.logger.write('info', 'controller.stopped', { node: config.nodeId })
   }
   async function kill(): Promise<void> {

@@ -157,7 +157,7 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
   const voters = votersOf(options)
   const directoryId = storage.directories.all[0]?.directoryId
   assert(directoryId !== undefined, 'metadata: no log directory')
-  const disk = guardedDisk(env.disk, options.bug)
+  const disk = guardedDisk(storage.metadataDisk, options.bug)
   const log = openRaftLog({ directory, disk, clock: env.clock, codecs: env, logger: env.logger })
   const requestTimeoutMs = configNumber(config, 'controller.quorum.request.timeout.ms')
   const known: { raft?: RaftNode } = {}

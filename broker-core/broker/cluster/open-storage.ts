@@ -1,5 +1,6 @@
-import { DiskError } from '../../kafka/env/disk.ts'
+import { type Disk, DiskError } from '../../kafka/env/disk.ts'
 import type { Env } from '../../kafka/env/env.ts'
+import { readSettled } from '../../kafka/env/postponed/settled-view.ts'
 import {
   LogDirectoryRefused,
   type LogDirectory,
@@ -19,6 +20,7 @@ export interface OpenStorage {
   readonly directories: LogDirectories
   /** The directory that contains `__cluster_metadata-0`: the first of `log.dirs`. */
   readonly metadataLogPath: string
+  readonly metadataDisk: Disk
   /** KIP-966: the epoch of the previous run if it stopped cleanly in all directories; otherwise undefined. */
   readonly previousBrokerEpoch: number | undefined
 }
@@ -63,6 +65,7 @@ export function openStorage(
     clusterId,
     directories: new LogDirectories(opened, env.disk, { ...options, unopened }),
     metadataLogPath: first.metadataLogPath,
+    metadataDisk: first.disk,
     previousBrokerEpoch: epochs.every(epoch => epoch === epochs[0]) ? epochs[0] : undefined,
   }
 }
@@ -84,14 +87,16 @@ export const maintenanceIntervals = (config: BrokerConfig): Partial<MaintenanceI
 })
 
 function storedClusterId(config: BrokerConfig, env: Env): string | undefined {
-  for (const directory of config.logDirectories) {
-    const clusterId = storedProperties(directory, env)?.clusterId
+  for (const [index, directory] of config.logDirectories.entries()) {
+    // Only the first directory is indispensable.
+    const clusterId = (index === 0 ? storedProperties : readableProperties)(directory, env)?.clusterId
     if (clusterId !== undefined) return clusterId
   }
   return undefined
 }
 
-function storedProperties(directory: string, { disk }: Env): MetaProperties | undefined {
+function storedProperties(directory: string, env: Env): MetaProperties | undefined {
+  const disk = readSettled(directory, env.disk)
   const path = `${directory}/meta.properties`
   return disk.exists(path) ? parseMetaProperties(new TextDecoder().decode(readWhole(path, disk))) : undefined
 }

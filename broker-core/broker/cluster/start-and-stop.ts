@@ -132,12 +132,12 @@ async function stop(parts: BrokerParts, registration: RunningRegistration | unde
   await Promise.all([listeners.client, ...listeners.others].map(listener => listener.close()))
   await node.stop()
   await listeners.controller?.close()
-  for (const directory of storage.directories.all) closeDirectory(parts, directory)
+  await Promise.all(storage.directories.all.map(directory => closeDirectory(parts, directory)))
   env.logger.write('info', 'broker.stopped', { broker: config.nodeId })
 }
 
 /** A disk failure costs this directory its clean-shutdown marker, not the others. The lock is released anyway. */
-function closeDirectory({ config, env, node }: BrokerParts, directory: LogDirectory): void {
+async function closeDirectory({ config, env, node }: BrokerParts, directory: LogDirectory): Promise<void> {
   let toldMs = env.clock.monotonicMs()
   // Closing thousands of logs takes seconds. Report progress, so that the caller can tell this from a broker that hangs.
   const tellProgress = (): void => {
@@ -146,7 +146,7 @@ function closeDirectory({ config, env, node }: BrokerParts, directory: LogDirect
     env.logger.write('info', 'broker.closing-logs', { broker: config.nodeId, directory: directory.path })
   }
   try {
-    directory.close(node.brokerEpoch(), tellProgress)
+    await directory.settleAndClose(node.brokerEpoch(), tellProgress)
   } catch (error) {
     const { path } = directory
     env.logger.write('error', 'log-directory.close-failed', { broker: config.nodeId, directory: path, error: String(error) })

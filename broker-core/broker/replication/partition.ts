@@ -1,4 +1,5 @@
 import { assert } from '../../kafka/base/assert.ts'
+import { isBusy } from '../../kafka/env/disk.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import { StorageFailure, type PartitionLog, type ReadQuery, type ReadResult } from '../storage/partition-log.ts'
 import { WatchList } from './delayed/watch-list.ts'
@@ -158,7 +159,7 @@ export class Partition {
     return this.isLeader || mayBeFollower ? undefined : 'NOT_LEADER_OR_FOLLOWER'
   }
 
-  /** Whole batches as stored; undefined when the disk failed. The caller must have checked the offset (FETCH-02). */
+  /** Whole batches as stored; undefined when the disk failed, or a file is locked. The caller must have checked the offset (FETCH-02). */
   read(query: ReadQuery): ReadResult | undefined {
     return this.#guardDisk(() => this.#log.read(query))
   }
@@ -290,6 +291,7 @@ export class Partition {
     try {
       return work()
     } catch (error) {
+      if (isBusy(error)) return undefined
       if (!(error instanceof StorageFailure)) throw error
       this.goOffline()
       this.#ports.storageFailed(error)

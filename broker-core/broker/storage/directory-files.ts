@@ -1,4 +1,4 @@
-import { type Disk, type DiskFile, DiskError } from '../../kafka/env/disk.ts'
+import { type Disk, type DiskFile, DiskError, isBusy } from '../../kafka/env/disk.ts'
 import { StorageFailure } from './partition-log.ts'
 
 const utf8 = new TextEncoder()
@@ -6,6 +6,8 @@ const text = new TextDecoder('utf-8')
 
 /** Files kept open per log directory. Beyond it, the one that was unused for longest is closed. */
 const openFilesMax = 2000
+/** Each background sync holds a descriptor, and Node's thread pool runs no more than these at once anyway. */
+const backgroundSyncsMax = 4
 
 /**
  * All disk access of one log directory. It keeps a limited number of files open, so callers name files by path and may rename or
@@ -17,7 +19,11 @@ export class DirectoryFiles {
   readonly #disk: Disk
   readonly #onFailure: (failure: StorageFailure) => void
   readonly #open = new Map<string, DiskFile>()
-  #openMax: number
+  readonly #openMax: number
+  #syncCount = 0
+  /** At most one for each log and checkpoint. */
+  readonly #waitingSyncs: (() => void)[] = []
+  #toleratesBusy = false
   #isReleased = false
   #failure: StorageFailure | undefined
 
@@ -55,7 +61,20 @@ export class DirectoryFiles {
 
   /** Uses a file handle of its own that is not closed early. Rejects with StorageFailure. */
   async syncInBackground(path: string): Promise<void> {
-    const file = this.#guard(() => this.#openFile(path, 'write'))
+    try {
+      if (this.#syncCount++ >= backgroundSyncsMax) {
+        await new Promise<void>(resolve => this.#waitingSyncs.push(resolve))
+        if (this.#isReleased || !this.exists(path)) return
+      }
+      await this.#syncWithOwnHandle(path)
+    } finally {
+      this.#syncCount--
+      this.#waitingSyncs.shift()?.()
+    }
+  }
+
+  async #syncWithOwnHandle(path: string): Promise<void> {
+    const file = this.#guard(() => this.#disk.open(path, 'write'))
     try {
       await file.syncInBackground()
     } catch (error) {
@@ -128,7 +147,7 @@ export class DirectoryFiles {
   readAll(path: string): Uint8Array | undefined {
     if (!this.exists(path)) return undefined
     return this.#guard(() => {
-      const file = this.#openFile(path, 'read')
+      const file = this.#disk.open(path, 'read')
       try {
         const bytes = new Uint8Array(file.size())
         return bytes.subarray(0, file.readAt(bytes, 0))
@@ -170,7 +189,7 @@ export class DirectoryFiles {
   writeWhole(path: string, content: Uint8Array, durable: boolean): void {
     this.close(path)
     this.#guard(() => {
-      const file = this.#openFile(path, 'create')
+      const file = this.#disk.open(path, 'create')
       try {
         file.resize(content.length)
         file.writeAt([content], 0)
@@ -199,9 +218,19 @@ export class DirectoryFiles {
     for (const path of [...this.#open.keys()]) this.close(path)
   }
 
-  /** Takes the directory offline for a reason other than a disk error, such as a corrupt checkpoint. */
-  fail(detail: string): StorageFailure {
-    return this.#failed(new Error(detail))
+  /** Takes the directory offline for a reason that no call has met, such as a corrupt checkpoint. */
+  fail(reason: string | DiskError): StorageFailure {
+    return this.#failed(typeof reason === 'string' ? new Error(reason) : reason)
+  }
+
+  /** For work that changes nothing: if another program has locked a file against reading, it throws DiskError, and the directory stays online. */
+  toleratingLocks<T>(read: () => T): T {
+    this.#toleratesBusy = true
+    try {
+      return read()
+    } finally {
+      this.#toleratesBusy = false
+    }
   }
 
   #file(path: string): DiskFile {
@@ -213,21 +242,9 @@ export class DirectoryFiles {
       return open
     }
     if (this.#open.size >= this.#openMax) for (const oldest of this.#open.keys()) return (this.close(oldest), this.#file(path))
-    const file = this.#openFile(path, 'create')
+    const file = this.#disk.open(path, 'create')
     this.#open.set(path, file)
     return file
-  }
-
-  /** The system may allow fewer open files than this class; then fewer are used from now on. */
-  #openFile(path: string, mode: 'read' | 'write' | 'create'): DiskFile {
-    try {
-      return this.#disk.open(path, mode)
-    } catch (error) {
-      if (!(error instanceof DiskError) || error.kind !== 'too-many-open' || this.#open.size === 0) throw error
-      this.#openMax = Math.max(1, Math.floor(this.#open.size / 2))
-      for (const oldest of [...this.#open.keys()].slice(0, this.#open.size - this.#openMax)) this.close(oldest)
-      return this.#disk.open(path, mode)
-    }
   }
 
   #guard<T>(work: () => T): T {
@@ -235,7 +252,7 @@ export class DirectoryFiles {
     try {
       return work()
     } catch (error) {
-      if (error instanceof DiskError) throw this.#failed(error)
+      if (error instanceof DiskError && !(this.#toleratesBusy && isBusy(error))) throw this.#failed(error)
       throw error
     }
   }

@@ -1,5 +1,6 @@
 import { uuidFromRandom, zeroUuid } from '../../kafka/base/bytes/uuid.ts'
-import { type Disk, DiskError, type DiskLock } from '../../kafka/env/disk.ts'
+import { type Disk, DiskError, type DiskLock, type ReadableDisk } from '../../kafka/env/disk.ts'
+import { readSettled } from '../../kafka/env/postponed/settled-view.ts'
 import { readWhole } from '../../kafka/env/whole-file.ts'
 import { baseOffsetsIn, parsePartitionDirectoryName, partitionDirectoryName } from '../../kafka/model/file-names.ts'
 import { CorruptCheckpoint } from './checkpoints.ts'
@@ -28,7 +29,7 @@ export const cleanShutdownName = '.kafka_cleanshutdown'
  */
 export function claimDirectory(path: string, disk: Disk): void {
   disk.makeDirectory(path, { isPrivate: true })
-  if (isFormatted(path, disk)) return
+  if (isFormatted(path, readSettled(path, disk))) return
   const foreign = disk.list(path).find(name => isReservedEntry(path, name, disk))
   if (foreign !== undefined)
     throw new LogDirectoryRefused(
@@ -36,7 +37,7 @@ export function claimDirectory(path: string, disk: Disk): void {
     )
 }
 
-function isFormatted(path: string, disk: Disk): boolean {
+function isFormatted(path: string, disk: ReadableDisk): boolean {
   const file = `${path}/meta.properties`
   if (!disk.exists(file)) return false
   const { clusterId, nodeId } = parseMetaProperties(new TextDecoder().decode(readWhole(file, disk)))

@@ -95,6 +95,8 @@ export interface LogDirectory {
   deleteFuture(topic: string, partition: number): void
   /** The directory of the metadata log, which does not belong to any topic. Created when missing. */
   readonly metadataLogPath: string
+  /** For the metadata log, which must see the directory as its logs do. */
+  readonly disk: Disk
   /** Starts the periodic work in steps of a few ms: checkpoints, flush intervals, retention, compaction, delayed deletion. */
   startMaintenance(intervals?: Partial<MaintenanceIntervals>): void
   /**
@@ -110,6 +112,8 @@ export interface LogDirectory {
   readyForCopy(brokerEpoch: number): StopFiles
   /** Syncs all logs, writes all checkpoints and the clean-shutdown marker, and releases the lock. Calls `onProgress` after each log. */
   close(brokerEpoch: number, onProgress?: () => void): void
+  /** The same, but first gives postponed changes a moment to finish, so that other programs find the files under their final names. */
+  settleAndClose(brokerEpoch: number, onProgress?: () => void): Promise<void>
   /** Releases files and lock without the marker, like a crash. */
   abandon(): void
 }

@@ -1,6 +1,7 @@
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import { type DiskLock, DiskError } from '../../kafka/env/disk.ts'
 import { ignoresCase } from '../../kafka/env/ignores-case.ts'
+import { PostponingDisk } from '../../kafka/env/postponed/postponing-disk.ts'
 import {
   partitionDirectoryName,
   suffixedDirectoryName,
@@ -60,15 +61,21 @@ const tailBytesMaxDefault = 16 * 1024 * 1024
 /** Room for about four million keys. Allocated only during a pass, and never more than the dirty part needs. */
 const cleanerMapBytesMaxDefault = 128 * 1024 * 1024
 const producerIdExpirationMsDefault = 86_400_000
+/** A clean stop must fit into 5 s. */
+const settleAtStopMs = 1_000
 
 /** Opens one `log.dirs` entry and all logs in it. Throws LogDirectoryRefused or StorageFailure. */
 export function openLogDirectory(options: LogDirectoryOptions, env: StorageEnv): LogDirectory {
   const lock = lockDirectory(options.path, env)
+  let disk: PostponingDisk | undefined
   try {
-    return new OpenLogDirectory(options, env, lock)
+    disk = new PostponingDisk(options.path, env, error => directory.fail(error))
+    const directory: OpenLogDirectory = new OpenLogDirectory(options, env, disk, lock)
+    return directory
   } catch (error) {
+    disk?.close()
     lock.release()
-    throw error
+    throw error instanceof DiskError ? new StorageFailure(options.path, error.message, { cause: error }) : error
   }
 }
 
@@ -78,6 +85,7 @@ class OpenLogDirectory implements LogDirectory {
   readonly previousBrokerEpoch: number | undefined
   readonly ignoresCase: boolean
   readonly metadataLogPath: string
+  readonly disk: PostponingDisk
   readonly checkpoints: DirectoryCheckpoints
   readonly #options: LogDirectoryOptions
   readonly #env: StorageEnv
@@ -93,12 +101,13 @@ class OpenLogDirectory implements LogDirectory {
   #hasNewNames = true
   #isClosed = false
 
-  constructor(options: LogDirectoryOptions, env: StorageEnv, lock: DiskLock) {
+  constructor(options: LogDirectoryOptions, env: StorageEnv, disk: PostponingDisk, lock: DiskLock) {
+    this.disk = disk
     this.path = options.path
     this.#options = options
     this.#env = env
     this.#lock = lock
-    this.#files = new DirectoryFiles(env.disk, options.path, failure => this.#failed(failure))
+    this.#files = new DirectoryFiles(disk, options.path, failure => this.#failed(failure))
     this.#removal = new DelayedRemoval(this.#files, env.clock, env.timers)
     this.directoryId = identifyDirectory(this.#files, options, env)
     this.ignoresCase = ignoresCase(options.path, this.#files)
@@ -239,19 +248,26 @@ class OpenLogDirectory implements LogDirectory {
 
   close(brokerEpoch: number, onProgress?: () => void): void {
     if (this.#isClosed) return
-    this.#stop()
     try {
-      if (this.failure !== undefined) return
-      for (const log of this.#logsAndFutures()) {
-        log.close()
-        onProgress?.()
-      }
-      this.checkpoints.writeAll()
-      const marker = `${this.path}/${cleanShutdownName}`
-      this.#files.replaceText(marker, formatCleanShutdown(brokerEpoch))
+      this.#stopCleanly(brokerEpoch, onProgress)
     } finally {
       this.#letGo()
     }
+  }
+
+  async settleAndClose(brokerEpoch: number, onProgress?: () => void): Promise<void> {
+    if (this.#isClosed) return
+    try {
+      this.#stopCleanly(brokerEpoch, onProgress)
+      if (this.disk.hasPostponedChanges) await this.disk.settle(settleAtStopMs)
+    } finally {
+      this.#letGo()
+    }
+  }
+
+  /** A postponed change has failed. */
+  fail(error: DiskError): void {
+    this.#files.fail(error)
   }
 
   abandon(): void {
@@ -273,9 +289,21 @@ class OpenLogDirectory implements LogDirectory {
     this.checkpoints.stop()
   }
 
+  #stopCleanly(brokerEpoch: number, onProgress: (() => void) | undefined): void {
+    this.#stop()
+    if (this.failure !== undefined) return
+    for (const log of this.#logsAndFutures()) {
+      log.close()
+      onProgress?.()
+    }
+    this.checkpoints.writeAll()
+    this.#files.replaceText(`${this.path}/${cleanShutdownName}`, formatCleanShutdown(brokerEpoch))
+  }
+
   #letGo(): void {
     for (const log of this.#logsAndFutures()) log.abandon()
     this.#files.closeAll()
+    this.disk.close()
     this.#lock.release()
   }
 

@@ -141,7 +141,8 @@ export class Log implements PartitionLog {
   read(query: ReadQuery): ReadResult {
     if (query.fromOffset >= query.belowOffset || query.fromOffset >= this.#state.logEndOffset) return emptyRead(query.fromOffset)
     if (query.fromOffset >= this.#state.tail.startOffset) return this.#state.tail.read(query)
-    return readSegments(this.segments, query)
+    const read = () => readSegments(this.segments, query)
+    return query.toleratesLocks === true ? this.#state.context.files.toleratingLocks(read) : read()
   }
 
   advanceHighWatermark(to: number): boolean {

@@ -97,6 +97,8 @@ export interface ReadQuery {
   readonly atLeastOneBatch: boolean
   /** Memory for what is read from a file. Default: a new buffer. */
   readonly allocate?: ((sizeBytes: number) => Uint8Array) | undefined
+  /** For callers that can try again later: a segment that another program has locked throws DiskError `busy`, and stays online. */
+  readonly toleratesLocks?: boolean
 }
 
 export interface ReadResult {

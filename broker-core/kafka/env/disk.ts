@@ -1,7 +1,7 @@
 /**
  * Synchronous on purpose: a broker has a thread of its own, and appends go to the page cache. Paths are relative or absolute with
  * `/` between parts; the implementation translates them. Open files are never renamed or deleted, because Windows does not allow
- * it.
+ * it. A running broker reaches its log directories only through `PostponingDisk`.
  */
 export interface Disk {
   /** `create` creates a missing file; `read` refuses writes. Throws DiskError. */
@@ -22,10 +22,10 @@ export interface Disk {
   setModifiedMs(path: string, modifiedMs: number): void
   /** Also creates missing parents. With `isPrivate`, only the owner can enter the directory; one that exists keeps its mode. */
   makeDirectory(path: string, options?: { readonly isPrivate: boolean }): void
-  /** Replaces an existing target. */
-  rename(from: string, to: string): void
-  /** Removing a missing file is not an error. */
-  remove(path: string): void
+  /** Replaces an existing target. If a file is in use, it blocks for up to two seconds before it throws, unless `waits` is false. */
+  rename(from: string, to: string, options?: { readonly waits: boolean }): void
+  /** Removing a missing file is not an error. Waits like `rename`. */
+  remove(path: string, options?: { readonly waits: boolean }): void
   /** Removes a file, or a directory with its content, without holding up the thread: a gigabyte can take half a second. */
   removeInBackground(path: string): Promise<void>
   /** Makes creations, renames and removals in this directory durable. Does nothing where the system has no such call. */
@@ -34,6 +34,12 @@ export interface Disk {
   space(path: string): { totalBytes: number; freeBytes: number }
   /** An exclusive advisory lock, held until it is released or the process ends; `undefined` when another process holds it. */
   lock(path: string): DiskLock | undefined
+  /** How many files and sockets the whole process may have open, if the system says so. */
+  openFilesLimit?(): number | undefined
+}
+
+export interface ReadableDisk extends Pick<Disk, 'exists' | 'list' | 'isDirectory'> {
+  open(path: string, mode: 'read'): DiskFile
 }
 
 export interface DiskFile {
@@ -69,3 +75,5 @@ export class DiskError extends Error {
     this.path = path
   }
 }
+
+export const isBusy = (error: unknown): error is DiskError => error instanceof DiskError && error.kind === 'busy'

@@ -1,6 +1,6 @@
-import type { Disk } from './disk.ts'
+import type { Disk, ReadableDisk } from './disk.ts'
 
-export function readWhole(path: string, disk: Disk): Uint8Array {
+export function readWhole(path: string, disk: ReadableDisk): Uint8Array {
   const file = disk.open(path, 'read')
   try {
     const bytes = new Uint8Array(file.size())

@@ -11,6 +11,8 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { cleanShutdownName, metadataDirectoryName } from '../../../broker-core/broker/storage/directory-opening.ts'
+import { nodeDisk } from '../../../broker-core/kafka/env/node/disk.ts'
+import { readSettled, type SettledView } from '../../../broker-core/kafka/env/postponed/settled-view.ts'
 import { baseOffsetsIn, parseSegmentFileName, segmentFileName } from '../../../broker-core/kafka/model/file-names.ts'
 import { refused } from '../../base/failures.ts'
 import { discardPathSync } from '../../base/file-operations.ts'
@@ -19,6 +21,8 @@ import { formatBytes } from '../../contract/text/numbers.ts'
 export interface BrokerFile {
   /** Such as `broker-1/orders-0/00000000000000000000.log`. */
   readonly path: string
+  /** The same, unless the broker had to postpone a rename. */
+  readonly storedPath: string
   readonly bytes: number
   /** Whether a hard link is safe: brokers will not write to the file again, or will copy it first. */
   readonly isLinkable: boolean
@@ -54,22 +58,28 @@ export const brokerFoldersIn = (folder: string): string[] => readdirSync(folder)
  */
 export function brokerFilesIn(folder: string, isComplete: (broker: string) => boolean = () => false): BrokerFile[] {
   return brokerFoldersIn(folder).flatMap(broker => {
-    const names = readdirSync(join(folder, broker))
+    const view = readSettled(`${folder}/${broker}`, nodeDisk)
+    const names = view.list(`${folder}/${broker}`)
     const hasIndexes = isComplete(broker) || names.includes(cleanShutdownName)
     return names.flatMap(name => {
       const path = `${broker}/${name}`
       if (isTemporaryFile(name)) return []
-      const found = statSync(join(folder, path))
-      return found.isDirectory() ? logFiles(folder, path, hasIndexes) : [{ path, bytes: found.size, isLinkable: false }]
+      if (view.isDirectory(`${folder}/${path}`)) return logFiles(view, folder, path, hasIndexes)
+      return [{ ...locateFile(view, folder, path), isLinkable: false }]
     })
   })
 }
 
-function logFiles(folder: string, log: string, hasIndexes: boolean): BrokerFile[] {
-  const names = readdirSync(join(folder, log)).filter(name => !isTemporaryFile(name))
-  const sizeOf = (name: string) => statSync(join(folder, log, name)).size
+function locateFile(view: SettledView, folder: string, path: string): Omit<BrokerFile, 'isLinkable'> {
+  const location = view.locate(`${folder}/${path}`)
+  return { path, storedPath: location.slice(folder.length + 1), bytes: statSync(location).size }
+}
+
+function logFiles(view: SettledView, folder: string, log: string, hasIndexes: boolean): BrokerFile[] {
+  const names = view.list(`${folder}/${log}`).filter(name => !isTemporaryFile(name))
+  const locate = (name: string) => locateFile(view, folder, `${log}/${name}`)
   const active = baseOffsetsIn(names, '.log').at(-1)
-  const isActiveLarge = active !== undefined && sizeOf(segmentFileName(active, '.log')) > copiedBytesMax
+  const isActiveLarge = active !== undefined && locate(segmentFileName(active, '.log')).bytes > copiedBytesMax
   // The metadata log is small, and keeps its files open.
   const isMetadata = log.endsWith(`/${metadataDirectoryName}`)
   return names.flatMap(name => {
@@ -77,7 +87,7 @@ function logFiles(folder: string, log: string, hasIndexes: boolean): BrokerFile[
     // After a crash these indexes are megabytes of zeros, and recovery rebuilds them.
     if (!hasIndexes && file?.offset === active && (file?.kind === '.index' || file?.kind === '.timeindex')) return []
     const isOfSegment = file !== undefined && file.kind !== '.snapshot' && !isMetadata
-    return [{ path: `${log}/${name}`, bytes: sizeOf(name), isLinkable: isOfSegment && (file.offset !== active || isActiveLarge) }]
+    return [{ ...locate(name), isLinkable: isOfSegment && (file.offset !== active || isActiveLarge) }]
   })
 }
 
@@ -99,8 +109,10 @@ export function copyFiles(files: readonly BrokerFile[], from: string, to: string
   const copied = files.filter(file => !(file.isLinkable && hasLinks))
   requireSpace(to, bytesOf(copied) + copied.length * blockBytes, volume)
   for (const folder of new Set(files.map(({ path }) => dirname(path)))) mkdirSync(join(to, folder), { recursive: true })
-  for (const { path, isLinkable } of files)
-    if (!(isLinkable && hasLinks && isLinked(join(from, path), join(to, path), volume))) copy(join(from, path), join(to, path))
+  for (const { path, storedPath, isLinkable } of files) {
+    const source = join(from, storedPath)
+    if (!(isLinkable && hasLinks && isLinked(source, join(to, path), volume))) copy(source, join(to, path))
+  }
 }
 
 function canLink(folder: string, volume: Volume): boolean {
@@ -125,7 +137,7 @@ function isLinked(from: string, to: string, volume: Volume): boolean {
 
 function copy(from: string, to: string): void {
   copyFileSync(from, to, constants.COPYFILE_FICLONE)
-  if (!from.endsWith('.log')) return
+  if (!to.endsWith('.log')) return
   // Retention uses the modification time if the records have no timestamp.
   const { atime, mtime } = statSync(from)
   utimesSync(to, atime, mtime)

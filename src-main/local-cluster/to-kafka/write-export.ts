@@ -16,6 +16,7 @@ import { messageOf } from '../../base/process-end.ts'
 import { diskFullFailure } from '../../base/file-errors.ts'
 import { discardPath, removePath } from '../../base/file-operations.ts'
 import { describeCaseConflict, findCaseConflict } from '../../base/letter-case.ts'
+import { readSettled } from '../../../broker-core/kafka/env/postponed/settled-view.ts'
 
 export interface ExportJob extends KafkaExportOptions {
   readonly source: SourceCluster
@@ -50,6 +51,8 @@ async function newestMetadata({ from, signal, source, to }: ExportJob, env: Env)
   for (const { brokerId } of source.members) {
     const directory = brokerDirectory(from, brokerId)
     if (!existsSync(join(directory, metadataDirectoryName))) throw needsStartError(`broker ${brokerId} has no metadata log`)
+    if (readSettled(directory, env.disk).hasPostponedChanges)
+      throw needsStartError(`broker ${brokerId} stopped while another program was using its files`)
     refuseNewerDirectory(directory, env)
     await copyTree(join(directory, metadataDirectoryName), scratch, { signal })
     copies.push(readMetadata(scratch, source.file.clusterId, env))

@@ -62,6 +62,16 @@ async function openSnapshots(rules?: FileRules) {
   }
 }
 
+it('a snapshot has the files as the broker sees them, also while it has postponed a rename', async () => {
+  const { snapshots, save, contents, path } = await openSnapshots()
+  writeFileSync(join(path, 'broker-1', 'orders-0', '.1f.tmp'), 'newest')
+  const change = { id: 0, from: 'orders-0/.1f.tmp', to: `orders-0/${basename(segment)}` }
+  writeFileSync(join(path, 'broker-1', '.postponed-changes-1'), `${JSON.stringify(change)}\n`)
+  await save('postponed')
+  await snapshots.restore('postponed')
+  expect([contents(), readdirSync(join(path, 'broker-1'))]).toEqual([['newest', 'later'], ['orders-0']])
+})
+
 it.each(Object.entries(ruleSets))('snapshots are saved, replaced, renamed, restored and deleted on %s', async (_name, rules) => {
   const { snapshots, save, contents, names, path } = await openSnapshots(rules)
   await snapshots.rename('seeded', 'Seeded')

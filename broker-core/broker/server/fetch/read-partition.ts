@@ -194,6 +194,7 @@ function readRecords(
     maxBytes: limitBytes,
     atLeastOneBatch,
     allocate: replyMemory,
+    toleratesLocks: true,
   })
   if (read === undefined) return failed(directory, reader, entry, 'KAFKA_STORAGE_ERROR')
   if (reader.version < zstdSince && read.chunks.some(holdsZstd)) {

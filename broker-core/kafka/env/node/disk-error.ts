@@ -6,8 +6,10 @@ const kinds: Readonly<Record<string, DiskErrorKind>> = {
   ENOSPC: 'no-space',
   EDQUOT: 'no-space',
   EFBIG: 'no-space',
-  EACCES: 'not-permitted',
-  EPERM: 'not-permitted',
+  // Windows reports a file in use with any of these three. A missing permission looks the same there, but it lasts.
+  EBUSY: 'busy',
+  EPERM: 'busy',
+  EACCES: process.platform === 'win32' ? 'busy' : 'not-permitted',
   EROFS: 'not-permitted',
   EMFILE: 'too-many-open',
   ENFILE: 'too-many-open',

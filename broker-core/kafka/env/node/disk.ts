@@ -1,7 +1,7 @@
 import * as fs from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { bytesAfter } from '../../base/bytes/bytes-after.ts'
-import type { Disk, DiskFile } from '../disk.ts'
+import { type Disk, type DiskFile, DiskError, isBusy } from '../disk.ts'
 import { systemCodeOf, diskError, withDiskErrors } from './disk-error.ts'
 import { lockFile } from './disk-lock.ts'
 
@@ -43,16 +43,20 @@ export const nodeDisk: Disk = {
       fs.mkdirSync(path, { recursive: true, mode: options?.isPrivate === true ? 0o700 : 0o777 })
     })
   },
-  rename(from, to) {
-    withDiskErrors(from, () => fs.renameSync(from, to))
+  rename(from, to, options) {
+    whenUnused(from, options?.waits ?? true, () => fs.renameSync(from, to))
   },
-  remove(path) {
-    withDiskErrors(path, () => fs.rmSync(path, { force: true }))
+  remove(path, options) {
+    whenUnused(path, options?.waits ?? true, () => fs.rmSync(path, { force: true }))
   },
   removeInBackground(path) {
     const removed = removals.then(() => fs.promises.rm(path, { recursive: true, force: true }))
     removals = removed.catch(() => undefined)
-    return removed.catch((error: unknown) => Promise.reject(diskError(path, error)))
+    return removed.catch((error: unknown) => {
+      // Windows keeps the name of a removed file until the last program has closed it.
+      if (systemCodeOf(error) === 'ENOTEMPTY') throw new DiskError('busy', path, 'a file in this directory is still open')
+      throw diskError(path, error)
+    })
   },
   syncDirectory(path) {
     // Windows opens no directories, and its file system keeps renames in its own journal.
@@ -64,6 +68,31 @@ export const nodeDisk: Disk = {
       return { totalBytes: bsize * blocks, freeBytes: bsize * bavail }
     }),
   lock: path => lockFile(path),
+  openFilesLimit() {
+    const limits = fs.existsSync('/proc/self/limits') ? fs.readFileSync('/proc/self/limits', 'latin1') : ''
+    const limit = /^Max open files +(\d+)/m.exec(limits)?.[1]
+    return limit === undefined ? undefined : Number(limit)
+  },
+}
+
+const busyRetryMs = 20
+const busyRetriesMax = 100
+/** Waiting for these has been in vain, so each further call for them blocks the thread no longer. */
+const stillInUse = new Set<string>()
+
+/** Runs a call of `node:fs`, and if `waits`, repeats it while another program is using the file. */
+function whenUnused<T>(path: string, waits: boolean, call: () => T): T {
+  for (let retries = 0; ; retries++) {
+    try {
+      const result = withDiskErrors(path, call)
+      stillInUse.delete(path)
+      return result
+    } catch (error) {
+      if (!isBusy(error) || !waits || stillInUse.has(path)) throw error
+      if (retries === busyRetriesMax) stillInUse.add(path)
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, busyRetryMs)
+    }
+  }
 }
 
 function syncDescriptor(path: string, flags = fs.constants.O_RDONLY): void {
@@ -98,7 +127,8 @@ function copyInPlace(path: string, close: () => void): void {
 }
 
 function diskFile(path: string, mode: keyof typeof openFlags): DiskFile {
-  let fd = withDiskErrors(path, () => fs.openSync(path, openFlags[mode], 0o644))
+  // A write can go to a copy of the file, but a read can only wait.
+  let fd = whenUnused(path, mode === 'read', () => fs.openSync(path, openFlags[mode], 0o644))
   let isOpen = true
   /** Appends ask only once: they must stay one system call. */
   let isOwn = false

@@ -10,6 +10,7 @@ import {
   testStorage,
   type StoredRecord,
   type TestStorage,
+  windowsStorage,
 } from './storage-env.ts'
 
 const config = {
@@ -91,7 +92,7 @@ function checkAfter(env: TestStorage, witness: Witness, survival: Survival, wher
   directory.runCompaction()
   expect(latest(readAll(log)), where).toEqual(expected)
   expect(
-    env.disk.paths().filter(path => /cleaned|swap$/.test(path)),
+    directory.disk.list('data/t-0').filter(name => /cleaned|swap$/.test(name)),
     where,
   ).toEqual([])
   directory.close(1)
@@ -129,6 +130,19 @@ describe('a crash at any write of a compaction', () => {
     },
     60_000,
   )
+
+  it('DISK-39: the same while other programs have files open', () => {
+    for (let at = 5; at <= 600; at += 23) {
+      const env = windowsStorage(at)
+      const witness = newWitness()
+      env.disk.crashAt = at
+      crashed(() => scenario(env, witness))
+      witness.directory?.abandon()
+      const survival = at % 2 === 0 ? 'some' : 'everything'
+      env.disk.restart(survival)
+      checkAfter(env, witness, survival, `crash at change ${at}`)
+    }
+  })
 
   it('DISK-30, DISK-31: a crash at any write of the recovery can be recovered from, too', () => {
     const whole = testStorage(1)

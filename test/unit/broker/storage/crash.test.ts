@@ -15,6 +15,7 @@ import {
   readBatches,
   testStorage,
   type TestStorage,
+  windowsStorage,
 } from './storage-env.ts'
 
 /** Per crash point; `CRASH_SEEDS=25` for a long run. */
@@ -160,6 +161,20 @@ describe('a crash at any write', () => {
     },
     60_000 * seeds,
   )
+
+  it('DISK-39: the same while other programs have files open', async () => {
+    for (let at = 5; at <= 600; at += seeds > 1 ? 1 : 23) {
+      const env = windowsStorage(at)
+      const witness = newWitness()
+      env.disk.crashAt = at
+      await run(env, witness)
+      expect(witness.directory?.failure?.cause ?? {}).not.toMatchObject({ kind: 'busy' })
+      witness.directory?.abandon()
+      const survival = at % 2 === 0 ? 'some' : 'everything'
+      env.disk.restart(survival)
+      checkAfter(env, witness, survival, `crash at change ${at}`)
+    }
+  })
 
   it('DISK-38: whichever call the disk refuses, completely or halfway, the directory goes offline but no acknowledged record is lost', async () => {
     /** Refuses call number `at`; returns how many there were. */

@@ -7,6 +7,7 @@ import { recordsOf } from '../../../../broker-core/kafka/records/record-reader.t
 import { openLogDirectory } from '../../../../broker-core/broker/storage/log-directory.ts'
 import type { LogDirectoryOptions, StorageEnv } from '../../../../broker-core/broker/storage/log-directory-port.ts'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
+import { type FileRules, fileRules } from '../../../simulation/file-rules.ts'
 import { SimulatedDisk } from '../../../simulation/sim-disk.ts'
 import { seededRandom } from '../../../simulation/sim-random.ts'
 
@@ -22,7 +23,7 @@ export interface TestStorage extends StorageEnv {
   setNow(ms: number): void
 }
 
-export function testStorage(seed = 1, startMs = 1_700_000_000_000): TestStorage {
+export function testStorage(seed = 1, startMs = 1_700_000_000_000, rules: FileRules = fileRules.linux): TestStorage {
   const random = seededRandom(seed)
   let nowMs = startMs
   let monotonicMs = 0
@@ -48,6 +49,7 @@ export function testStorage(seed = 1, startMs = 1_700_000_000_000): TestStorage 
     disk: new SimulatedDisk(
       () => random.fraction(),
       () => nowMs,
+      rules,
     ),
     logger: { write: (level, event) => events.push(`${level} ${event}`) },
     events,
@@ -65,6 +67,9 @@ export function testStorage(seed = 1, startMs = 1_700_000_000_000): TestStorage 
     },
   }
 }
+
+/** On it, other programs often have files open, so that many renames and removals are postponed. */
+export const windowsStorage = (seed: number): TestStorage => testStorage(seed, undefined, fileRules.windows)
 
 export const openTestDirectory = (env: StorageEnv, options: Partial<LogDirectoryOptions> = {}) =>
   openLogDirectory({ path: 'data', clusterId: 'test-cluster', nodeId: 1, configOf: () => ({}), ...options }, env)

@@ -1,0 +1,280 @@
+import type { CancelTimer } from '../clock.ts'
+import { type Disk, type DiskFile, type DiskLock, DiskError, isBusy } from '../disk.ts'
+import type { Env } from '../env.ts'
+import { ignoresCase } from '../ignores-case.ts'
+import { ChangeJournal, readJournal } from './change-journal.ts'
+import { type Change, ChangeQueue } from './change-queue.ts'
+import { FileHandles } from './file-handles.ts'
+import { SettledView } from './settled-view.ts'
+
+type PostponingEnv = Pick<Env, 'disk' | 'timers' | 'random' | 'logger'>
+
+const firstRetryMs = 10
+const retryMsMax = 1_000
+/** A refusal is logged when it has lasted this long. */
+const warningAfterMs = 10_000
+/** A refusal that lasts this long is a failure. Only time spent retrying counts, so a computer that was asleep has used none. */
+export const lastingRefusalMs = 600_000
+/** With more postponed changes than this, a refusal is a failure. */
+const changesMax = 4_096
+/** One process runs several brokers, and needs most of its descriptors for sockets. */
+const descriptorShare = 1 / 8
+const copyBlockBytes = 1_048_576
+
+const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/'))
+
+/**
+ * The disk of one log directory, on which a file in use never stops a rename, a removal or a write (DISK-39). A refused change is noted
+ * in a journal and retried in the background. Callers see it as done, also after a crash, so they need not know about such refusals.
+ */
+export class PostponingDisk extends SettledView implements Disk {
+  readonly #env: PostponingEnv
+  readonly #journal: ChangeJournal
+  readonly #handles: FileHandles
+  readonly #onFailure: (error: DiskError) => void
+  readonly #refusedMs = new WeakMap<Change, number>()
+  #waiters: ((waitedMs: number) => void)[] = []
+  #retryMs = firstRetryMs
+  #cancelRetry: CancelTimer | undefined
+  #isClosed = false
+
+  /** Continues with the changes of an earlier run. `onFailure` is called if a postponed change fails. Throws DiskError. */
+  constructor(root: string, env: PostponingEnv, onFailure: (error: DiskError) => void) {
+    const { disk } = env
+    const stored = readJournal(root, disk)
+    super(disk, new ChangeQueue(stored.pending, ignoresCase(root, disk)))
+    this.#env = env
+    this.#onFailure = onFailure
+    this.#journal = new ChangeJournal(root, disk, stored)
+    this.#handles = new FileHandles(
+      { open: (path, mode) => this.#openAt(this.locate(path), mode), replaceByCopy: path => this.#replaceByCopy(path) },
+      Math.ceil((disk.openFilesLimit?.() ?? Number.POSITIVE_INFINITY) * descriptorShare),
+    )
+    try {
+      this.#retryChanges(0)
+    } catch (error) {
+      this.close()
+      throw error
+    }
+  }
+
+  override open(path: string, mode: 'read' | 'write' | 'create'): DiskFile {
+    if (mode === 'read') return this.#handles.create(path, mode, this.#openAt(this.locate(path), mode))
+    return this.#handles.create(path, 'write', this.#openForWriting(path, mode))
+  }
+
+  override list(path: string): string[] {
+    return this.#handles.withDescriptor(() => super.list(path))
+  }
+
+  sizeOf(path: string): number {
+    return this.disk.sizeOf(this.locate(path))
+  }
+
+  isShared(path: string): boolean {
+    return this.disk.isShared(this.locate(path))
+  }
+
+  modifiedMs(path: string): number {
+    return this.disk.modifiedMs(this.locate(path))
+  }
+
+  setModifiedMs(path: string, modifiedMs: number): void {
+    this.disk.setModifiedMs(this.locate(path), modifiedMs)
+  }
+
+  makeDirectory(path: string): void {
+    const location = this.queue.locate(path)
+    if (location !== undefined) return this.disk.makeDirectory(location)
+    this.makeDirectory(parentOf(path))
+    const temporary = this.#temporaryBeside(path)
+    this.disk.makeDirectory(this.locate(temporary))
+    this.#postpone(temporary, path)
+  }
+
+  rename(from: string, to: string): void {
+    if (this.#changeNow(from, to)) return
+    if (!this.exists(from)) throw new DiskError('not-found', from, 'there is nothing to rename')
+    this.#postpone(from, to)
+  }
+
+  remove(path: string): void {
+    if (!this.#changeNow(path, undefined) && this.exists(path)) this.#postpone(path, undefined)
+  }
+
+  /** Needs no journal and never fails because of a file in use: the next start removes such files by their suffix. */
+  async removeInBackground(path: string): Promise<void> {
+    for (let waitedMs = 0; waitedMs < lastingRefusalMs && !this.#isClosed; waitedMs += await this.#nextRetry()) {
+      if (this.queue.affects(path)) continue
+      try {
+        return await this.disk.removeInBackground(path)
+      } catch (error) {
+        if (!isBusy(error) && !(error instanceof DiskError && error.kind === 'too-many-open')) throw error
+      }
+    }
+  }
+
+  syncDirectory(path: string): void {
+    this.#handles.withDescriptor(() => this.disk.syncDirectory(this.locate(path)))
+  }
+
+  space(path: string): { totalBytes: number; freeBytes: number } {
+    return this.disk.space(path)
+  }
+
+  lock(path: string): DiskLock | undefined {
+    return this.disk.lock(path)
+  }
+
+  /** Resolves when no change is postponed any more, or after about `timeoutMs`. */
+  async settle(timeoutMs: number): Promise<void> {
+    this.#retryMs = firstRetryMs
+    let waitedMs = 0
+    while (waitedMs < timeoutMs && this.hasPostponedChanges && !this.#isClosed) waitedMs += await this.#nextRetry()
+  }
+
+  /** Changes that are still postponed stay in the journal for the next run. */
+  close(): void {
+    this.#isClosed = true
+    this.#cancelRetry?.()
+    this.#journal.close()
+    for (const wake of this.#waiters.splice(0)) wake(0)
+  }
+
+  #openAt(location: string, mode: 'read' | 'write' | 'create'): DiskFile {
+    return this.#handles.withDescriptor(() => this.disk.open(location, mode))
+  }
+
+  /** Undefined if another program has the file open and lets nobody write. */
+  #openForWriting(path: string, mode: 'write' | 'create'): DiskFile | undefined {
+    if (mode === 'create' && this.queue.locate(path) === undefined) return this.#createAside(path)
+    try {
+      return this.#openAt(this.locate(path), mode)
+    } catch (error) {
+      if (!isBusy(error)) throw error
+      if (this.exists(path)) return undefined
+      // On Windows, the name of a removed file can stay taken until the last program has closed it.
+      if (mode === 'create') return this.#createAside(path)
+      throw error
+    }
+  }
+
+  /** Creates the file under another name, because its own is still taken. */
+  #createAside(path: string, fill?: (file: DiskFile) => void): DiskFile {
+    const temporary = this.#temporaryBeside(path)
+    const file = this.#openAt(this.locate(temporary), 'create')
+    try {
+      fill?.(file)
+      this.#postpone(temporary, path)
+      return file
+    } catch (error) {
+      file.close()
+      throw error
+    }
+  }
+
+  #replaceByCopy(path: string): DiskFile {
+    const location = this.locate(path)
+    this.#handles.release(open => this.queue.isWithin(open, location))
+    const source = this.#openAt(location, 'read')
+    try {
+      return this.#createAside(path, copy => copyContent(source, copy))
+    } finally {
+      source.close()
+    }
+  }
+
+  #temporaryBeside(path: string): string {
+    const hex = [...this.#env.random.bytes(8)].map(byte => byte.toString(16).padStart(2, '0')).join('')
+    return `${parentOf(path)}/.${hex}.tmp`
+  }
+
+  /** Returns false if the change has to wait. */
+  #changeNow(from: string, to: string | undefined): boolean {
+    return !this.queue.affects(from) && !this.queue.affects(to) && this.#attempt(from, to) === undefined
+  }
+
+  /** Returns the error if a file is in use. */
+  #attempt(from: string, to: string | undefined): DiskError | undefined {
+    try {
+      if (to === undefined) this.disk.remove(from, { waits: false })
+      else this.disk.rename(from, to, { waits: false })
+      return undefined
+    } catch (error) {
+      if (isBusy(error)) return error
+      throw error
+    }
+  }
+
+  #postpone(from: string, to: string | undefined): void {
+    if (this.#isClosed) throw new DiskError('busy', from, 'the file is in use, and its log directory is closed')
+    if (this.queue.changes.length >= changesMax)
+      throw new DiskError('busy', from, `${changesMax} changes are waiting for files in use`)
+    // The journal must never name a file that a loss of power can still take away.
+    this.syncDirectory(parentOf(from))
+    this.queue.add(this.#handles.withDescriptor(() => this.#journal.add(from, to)))
+    if (this.#cancelRetry === undefined) this.#retryMs = firstRetryMs
+    this.#scheduleRetry()
+  }
+
+  /** Resolves after the next round of retries, with its delay. */
+  #nextRetry(): Promise<number> {
+    if (this.#isClosed) return Promise.resolve(0)
+    this.#scheduleRetry()
+    return new Promise(resolve => this.#waiters.push(resolve))
+  }
+
+  #scheduleRetry(): void {
+    if (this.#cancelRetry !== undefined) return
+    const delayMs = this.#retryMs
+    this.#retryMs = Math.min(retryMsMax, delayMs * 2)
+    this.#cancelRetry = this.#env.timers.after(delayMs, () => {
+      this.#cancelRetry = undefined
+      try {
+        this.#retryChanges(delayMs)
+      } catch (error) {
+        if (!(error instanceof DiskError)) throw error
+        this.close()
+        this.#onFailure(error)
+      }
+      for (const wake of this.#waiters.splice(0)) wake(delayMs)
+    })
+  }
+
+  #retryChanges(waitedMs: number): void {
+    for (const change of this.queue.changes) if (this.queue.isIndependent(change)) this.#retry(change, waitedMs)
+    if (this.hasPostponedChanges || !this.#handles.withDescriptor(() => this.#journal.clear())) this.#scheduleRetry()
+  }
+
+  #retry(change: Change, waitedMs: number): void {
+    const { from, to } = change
+    this.#handles.release(open => this.queue.isWithin(open, from) || this.queue.isWithin(open, to ?? from))
+    // If the file is gone, an earlier run did the change and ended before it could note that.
+    const refusal = this.disk.exists(from) ? this.#attempt(from, to) : undefined
+    if (refusal !== undefined) return this.#countRefusal(change, refusal, waitedMs)
+    this.#handles.withDescriptor(() => {
+      if (this.disk.exists(parentOf(from))) this.disk.syncDirectory(parentOf(from))
+      this.#journal.markDone(change)
+    })
+    this.queue.delete(change)
+  }
+
+  #countRefusal(change: Change, refusal: DiskError, waitedMs: number): void {
+    const beforeMs = this.#refusedMs.get(change) ?? 0
+    const refusedMs = beforeMs + waitedMs
+    this.#refusedMs.set(change, refusedMs)
+    if (beforeMs < warningAfterMs && refusedMs >= warningAfterMs)
+      this.#env.logger.write('warn', 'log-directory.file-in-use', { error: refusal.message })
+    if (refusedMs >= lastingRefusalMs) throw refusal
+  }
+}
+
+function copyContent(source: DiskFile, copy: DiskFile): void {
+  const block = new Uint8Array(Math.min(source.size(), copyBlockBytes))
+  let position = 0
+  for (let count = source.readAt(block, 0); count > 0; count = source.readAt(block, position)) {
+    copy.writeAt([block.subarray(0, count)], position)
+    position += count
+  }
+  copy.sync()
+}

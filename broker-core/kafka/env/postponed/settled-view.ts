@@ -1,0 +1,55 @@
+import { type Disk, type DiskFile, DiskError, type ReadableDisk } from '../disk.ts'
+import { ignoresCase } from '../ignores-case.ts'
+import { isJournalName, readJournal } from './change-journal.ts'
+import { ChangeQueue } from './change-queue.ts'
+
+/** For reading a log directory that no broker has open, or whose broker is blocked. */
+export function readSettled(root: string, disk: Disk): SettledView {
+  const { pending } = readJournal(root, disk)
+  const queue = new ChangeQueue(pending, pending.length > 0 && ignoresCase(root, disk))
+  // The broker may have ended between doing a change and noting that.
+  for (const change of pending.filter(it => queue.isIndependent(it) && !disk.exists(it.from))) queue.delete(change)
+  return new SettledView(disk, queue)
+}
+
+/** Shows a log directory as it will be once its postponed changes are done. */
+export class SettledView implements ReadableDisk {
+  protected readonly disk: Disk
+  protected readonly queue: ChangeQueue
+
+  constructor(disk: Disk, queue: ChangeQueue) {
+    this.disk = disk
+    this.queue = queue
+  }
+
+  get hasPostponedChanges(): boolean {
+    return this.queue.changes.length > 0
+  }
+
+  /** The path under which the file is stored now. Throws DiskError `not-found`. */
+  locate(path: string): string {
+    const location = this.queue.locate(path)
+    if (location === undefined) throw new DiskError('not-found', path, 'it was renamed or removed')
+    return location
+  }
+
+  open(path: string, mode: 'read'): DiskFile {
+    return this.disk.open(this.locate(path), mode)
+  }
+
+  exists(path: string): boolean {
+    const location = this.queue.locate(path)
+    return location !== undefined && this.disk.exists(location)
+  }
+
+  isDirectory(path: string): boolean {
+    const location = this.queue.locate(path)
+    return location !== undefined && this.disk.isDirectory(location)
+  }
+
+  list(path: string): string[] {
+    const stored = this.disk.list(this.locate(path)).filter(name => !isJournalName(name))
+    if (!this.queue.affects(path)) return stored
+    return this.queue.possibleNames(stored).filter(name => this.exists(`${path}/${name}`))
+  }
+}
