@@ -12,6 +12,7 @@ import { expect, it } from 'vitest'
  *   same bytes;
  * - churn: the same while topics are created and deleted, partitions added, and replicas and leaders moved (LEAD-09). A created
  *   topic stays, and the journal gets all its replicas back;
+ * - cleanup: the churn while segments roll, expire and are compacted;
  * - ledger: transactions over several partitions, a reader of committed data, and groups that commit offsets. The records of a
  *   transaction are read all or not at all, as its producer was told (TXN-30), none twice; no transaction stays open, and no
  *   committed offset is lost (OFF-01). In every other run the cluster starts with transaction.version 1, and its producers are
@@ -19,7 +20,7 @@ import { expect, it } from 'vitest'
  * - groups: groups of both protocols read the journal while members join, leave and crash. A group receives everything that was
  *   acknowledged, without gaps.
  *
- * More seeds with `npm run sim -- --seeds N --from S`.
+ * They also alternate between the file rules of Windows, Linux and macOS (DISK-39). More seeds with `npm run sim -- --seeds N --from S`.
  */
 it('whole clusters keep what they acknowledged, with each workload', () => {
   // The bundle that this script runs is more than twice as fast as the modules that Vitest loads.

@@ -48,7 +48,7 @@ say(survivors.length === 0 ? `each of ${chosen.length} planted bugs was found` :
 process.exit(survivors.length === 0 ? 0 : 1)
 
 function simulate({ workload = 'churn', about }, from, count) {
-  const args = ['--first', '--from', from, '--seeds', count, `--${workload}`, '--faults-seconds', faultsSeconds]
+  const args = ['--first', '--linux', '--from', from, '--seeds', count, `--${workload}`, '--faults-seconds', faultsSeconds]
   if (about !== undefined) args.push('--about', about)
   return spawnSync(process.execPath, [join(outDir, 'simulate.js'), ...args.map(String)], { encoding: 'utf8' })
 }

@@ -1,4 +1,5 @@
 import { createFaultInjector, planOf, type Fault, type PlanOptions } from './faults.ts'
+import { type FileRules, fileRules } from './file-rules.ts'
 import { flavourOf } from './flavour.ts'
 import { createHistory } from './history.ts'
 import { startJournal } from './journal-workload.ts'
@@ -10,6 +11,10 @@ import type { Run, StartWorkload, Workload } from './workload.ts'
 export interface ScenarioOptions extends PlanOptions {
   readonly partitions?: number
   readonly cluster?: SimClusterOptions
+  /** Added to the broker properties of the seed. */
+  readonly properties?: Readonly<Record<string, string>> | undefined
+  /** Default: those of Linux. */
+  readonly fileRules?: FileRules
   /** The clients of the cluster. Default: the journal. */
   readonly workload?: StartWorkload
   /** Replaces the faults of the seed, to replay some of them. */
@@ -20,6 +25,8 @@ export interface Outcome {
   readonly seed: number
   readonly violations: readonly string[]
   readonly acknowledged: number
+  /** How many calls the disks refused because a file was in use. */
+  readonly busyCount: number
   readonly events: number
   /** A digest of all events and of all bytes between processes. */
   readonly digest: number
@@ -43,7 +50,13 @@ export async function runScenario(seed: number, options: ScenarioOptions = {}): 
   const watch: SimClusterOptions['watch'] = (id, event, { role, epoch }) => {
     if (event === 'raft.role-changed' && role === 'leader') history.sawLeader('the quorum', Number(epoch), id)
   }
-  const cluster = createSimCluster(world, { logLevel: 'info', watch, properties: flavour.properties, ...options.cluster })
+  const cluster = createSimCluster(world, {
+    logLevel: 'info',
+    watch,
+    properties: { ...flavour.properties, ...options.properties },
+    fileRules: options.fileRules ?? fileRules.linux,
+    ...options.cluster,
+  })
   const run: Run = { world, cluster, history, partitions: options.partitions ?? 2, producers: flavour.producersPerPartition }
   const plan = options.plan ?? planOf(world.random.fork('faults'), run.cluster.ids, options)
   let acknowledged = 0
@@ -65,6 +78,7 @@ export async function runScenario(seed: number, options: ScenarioOptions = {}): 
     plan,
     violations: run.history.violations,
     acknowledged,
+    busyCount: cluster.ids.reduce((sum, id) => sum + cluster.diskOf(id).busyCount, 0),
     events: world.time.eventCount(),
     digest: world.time.digest(),
     virtualMs: world.time.nowMs(),
@@ -86,6 +100,7 @@ async function play(run: Run, plan: readonly Fault[], startWorkload: StartWorklo
   clients.stopProducing()
   world.network.heal()
   for (const id of cluster.ids) {
+    cluster.diskOf(id).isScanned = false
     cluster.running(id)?.node.process.resume()
     if (!cluster.isRunning(id)) cluster.start(id)
   }

@@ -147,7 +147,7 @@ async function sendUntilKnown(
   return undefined
 }
 
-async function sendOnce(
+export async function sendOnce(
   client: KafkaClient,
   topic: string,
   partition: number,

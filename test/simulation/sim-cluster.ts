@@ -2,6 +2,7 @@ import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker, type RunningBroker } from '../../broker-core/broker/cluster/broker.ts'
 import type { Env } from '../../broker-core/kafka/env/env.ts'
 import type { LogLevel } from '../../broker-core/kafka/env/logger.ts'
+import type { FileRules } from './file-rules.ts'
 import type { RunningProcess, SimWorld } from './sim-env.ts'
 import { epochMs } from './sim-clock.ts'
 import { SimulatedDisk, type Survival } from './sim-disk.ts'
@@ -46,6 +47,7 @@ export interface SimClusterOptions {
   readonly brokers?: number
   /** Kafka properties for all brokers. */
   readonly properties?: Readonly<Record<string, string>>
+  readonly fileRules?: FileRules
   /** Called with every event that a broker logs, at any level. */
   readonly watch?: (id: number, event: string, fields: LogFields) => void
   /** The lowest log level that is kept. */
@@ -61,7 +63,9 @@ const ranks: Record<LogLevel, number> = { debug: 0, info: 1, warn: 2, error: 3 }
 export function createSimCluster(world: SimWorld, options: SimClusterOptions = {}): SimCluster {
   const ids = Array.from({ length: options.brokers ?? 3 }, (_, index) => index + 1)
   const wallMs = () => epochMs + Math.floor(world.time.nowMs())
-  const disks = new Map(ids.map(id => [id, new SimulatedDisk(world.random.fork(`disk-${id}`).fraction, wallMs)]))
+  const disks = new Map(
+    ids.map(id => [id, new SimulatedDisk(world.random.fork(`disk-${id}`).fraction, wallMs, options.fileRules)]),
+  )
   const live = new Map<number, SimBroker>()
   const failures: string[] = []
   const log: string[] = []
@@ -119,6 +123,9 @@ export function createSimCluster(world: SimWorld, options: SimClusterOptions = {
       const clockRate = clock.between(0.98, 1.02)
       const clockOffsetMs = Math.round(clock.between(-5_000, 5_000))
       const node = world.start({ name: `broker-${id}`, disk: diskOf(id), logger, clockRate, clockOffsetMs })
+      // A file stays open during a background sync, which matters only where that prevents renames.
+      if (options.fileRules?.protectsOpenFiles === true)
+        diskOf(id).syncDelay = () => new Promise(resolve => node.env.timers.after(node.env.random.fraction() * 300, resolve))
       const one: SimBroker = {
         node,
         broker: undefined,

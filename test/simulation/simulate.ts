@@ -1,6 +1,7 @@
+import { type FileRulesName, fileRules, fileRulesNames } from './file-rules.ts'
 import { report, shortened } from './shorten.ts'
 import { runScenario, type Outcome, type ScenarioOptions } from './scenario.ts'
-import { workloadNames, workloadOf, workloads, type WorkloadName } from './workloads.ts'
+import { workloadNames, workloadOf, workloadProperties, workloads, type WorkloadName } from './workloads.ts'
 
 /** Stops after this many failures. */
 const failuresMax = 20
@@ -12,6 +13,7 @@ interface Tally {
   seeds: number
   virtualMs: number
   acknowledged: number
+  busyCount: number
   events: number
   readonly failed: number[]
 }
@@ -19,8 +21,9 @@ interface Tally {
 /**
  * `npm run sim -- --seeds N --from S` prints shortened failures and the speed. Exit status 1 when a seed failed. Options:
  *
- * - `--journal`, `--churn`, `--ledger`, `--old-ledger`, `--groups`, `--relay`, `--library`, `--queue`: only this workload; otherwise the
+ * - `--journal`, `--churn`, `--cleanup`, `--ledger`, `--old-ledger`, `--groups`, `--relay`, `--library`, `--queue`: only this workload; otherwise the
  *   seeds alternate;
+ * - `--linux`, `--macos`, `--windows`: only the file rules of this system; otherwise the seeds alternate;
  * - `--faults-seconds N`;
  * - `--trace`: everything that brokers log;
  * - `--first`: only the first failure, as JSON; with `--about TEXT` the first one that contains this text;
@@ -29,11 +32,11 @@ interface Tally {
 async function main(): Promise<number> {
   const count = argument('seeds', 100)
   const from = argument('from', 1)
-  const tally: Tally = { seeds: 0, virtualMs: 0, acknowledged: 0, events: 0, failed: [] }
+  const tally: Tally = { seeds: 0, virtualMs: 0, acknowledged: 0, busyCount: 0, events: 0, failed: [] }
   const startedMs = performance.now()
   for (let seed = from; seed < from + count && tally.failed.length < failuresMax; seed++) {
     const name = workloadNames.find(isAsked) ?? workloadOf(seed)
-    const outcome = await cheaply(() => runScenario(seed, optionsOf(name)))
+    const outcome = await cheaply(() => runScenario(seed, optionsOf(name, seed)))
     note(tally, outcome)
     const violation = outcome.violations.find(it => it.includes(text('about')))
     if (violation !== undefined && isAsked('first')) return say(JSON.stringify({ seed, violation })) ?? 1
@@ -60,15 +63,20 @@ async function cheaply(run: () => Promise<Outcome>): Promise<Outcome> {
 }
 
 async function reportOf(outcome: Outcome, name: WorkloadName): Promise<string> {
-  const shortest = await shortened(outcome, optionsOf(name))
-  return [...(isAsked('trace') ? shortest.trace : []), report(shortest, wayOf(name))].join('\n')
+  const shortest = await shortened(outcome, optionsOf(name, outcome.seed))
+  return [...(isAsked('trace') ? shortest.trace : []), report(shortest, wayOf(name, outcome.seed))].join('\n')
 }
 
-const wayOf = (name: WorkloadName): string =>
-  isAsked('faults-seconds') ? `${name} --faults-seconds ${text('faults-seconds')}` : name
+const systemOf = (seed: number): FileRulesName =>
+  fileRulesNames.find(isAsked) ?? fileRulesNames[(seed + 1) % fileRulesNames.length] ?? 'linux'
 
-const optionsOf = (name: WorkloadName): ScenarioOptions => ({
+const wayOf = (name: WorkloadName, seed: number): string =>
+  `${name} --${systemOf(seed)}${isAsked('faults-seconds') ? ` --faults-seconds ${text('faults-seconds')}` : ''}`
+
+const optionsOf = (name: WorkloadName, seed: number): ScenarioOptions => ({
   workload: workloads[name],
+  properties: workloadProperties[name],
+  fileRules: fileRules[systemOf(seed)],
   faultsMs: argument('faults-seconds', usualFaultsSeconds) * 1_000,
   ...(isAsked('trace') ? { cluster: { logLevel: 'debug' } } : {}),
 })
@@ -77,19 +85,21 @@ function note(tally: Tally, outcome: Outcome): void {
   tally.seeds++
   tally.virtualMs += outcome.virtualMs
   tally.acknowledged += outcome.acknowledged
+  tally.busyCount += outcome.busyCount
   tally.events += outcome.events
   if (outcome.violations.length > 0) tally.failed.push(outcome.seed)
 }
 
 function summary(tally: Tally, from: number, startedMs: number): string {
-  const { acknowledged, events, failed, seeds, virtualMs } = tally
+  const { acknowledged, busyCount, events, failed, seeds, virtualMs } = tally
   const seconds = (performance.now() - startedMs) / 1000
   const cpuSeconds = process.cpuUsage().user / 1e6
   return (
     `${seeds} seeds from ${from}: ${failed.length} failed${failed.length > 0 ? ` (${failed.join(', ')})` : ''}; ` +
     `${(seeds / seconds).toFixed(1)} seeds per second, ${(seeds / cpuSeconds).toFixed(1)} per second of processor time, ` +
     `${(virtualMs / 1000 / seconds).toFixed(0)} simulated seconds per second, ` +
-    `${(events / 1000 / seconds).toFixed(0)} thousand events per second, ${acknowledged} acknowledged records checked`
+    `${(events / 1000 / seconds).toFixed(0)} thousand events per second, ${acknowledged} acknowledged records checked, ` +
+    `${busyCount} calls refused for files in use`
   )
 }
 

@@ -1,4 +1,5 @@
 import { startChurn } from './churn-workload.ts'
+import { cleanupProperties, startCleanup } from './cleanup-workload.ts'
 import { startGroups } from './group-workload.ts'
 import { startJournal } from './journal-workload.ts'
 import { startLedger, startOldLedger } from './ledger-workload.ts'
@@ -7,12 +8,13 @@ import { startQueue } from './queue-workload.ts'
 import { startRelay } from './relay-workload.ts'
 import type { StartWorkload } from './workload.ts'
 
-export type WorkloadName = 'journal' | 'churn' | 'ledger' | 'old-ledger' | 'groups' | 'relay' | 'library' | 'queue'
+export type WorkloadName = 'journal' | 'churn' | 'cleanup' | 'ledger' | 'old-ledger' | 'groups' | 'relay' | 'library' | 'queue'
 
 /** The workloads by the name of their flag in `npm run sim`. */
 export const workloads: Readonly<Record<WorkloadName, StartWorkload>> = {
   journal: startJournal,
   churn: startChurn,
+  cleanup: startCleanup,
   ledger: startLedger,
   'old-ledger': startOldLedger,
   groups: startGroups,
@@ -21,10 +23,13 @@ export const workloads: Readonly<Record<WorkloadName, StartWorkload>> = {
   queue: startQueue,
 }
 
+/** Broker properties that a workload needs beside those of its seed. */
+export const workloadProperties: Partial<Record<WorkloadName, Readonly<Record<string, string>>>> = { cleanup: cleanupProperties }
+
 export const workloadNames = Object.keys(workloads) as WorkloadName[]
 
 /** The relay is as slow as ten of the others; it, the library and the queue run only when requested by name. */
-const mixed: readonly WorkloadName[] = ['journal', 'churn', 'ledger', 'groups', 'journal', 'churn', 'old-ledger', 'groups']
+const mixed: readonly WorkloadName[] = ['journal', 'cleanup', 'ledger', 'groups', 'cleanup', 'churn', 'old-ledger', 'groups']
 
 /** The seeds of a mixed run alternate between workloads. */
 export const workloadOf = (seed: number): WorkloadName => mixed[seed % mixed.length] ?? 'journal'
