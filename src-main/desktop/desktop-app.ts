@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setEnvironmentData } from 'node:worker_threads'
 import { BrowserWindow, Menu, app, dialog } from 'electron'
+import { onFallbackWarning } from '../../broker-core/kafka/env/node/fallback-warning.ts'
 import { deferred } from '../base/async.ts'
 import { readPackageInfo, type PackageInfo } from '../base/installation.ts'
 import { printError, endWith, messageOf, onComplaint } from '../base/process-end.ts'
@@ -87,6 +88,7 @@ async function start(mainFolder: string, request: WindowRequest, { isEnding, qui
   ensureProfile()
   const log = openAppLog(join(app.getPath('userData'), 'logs', 'brokerbench.log'), Date.now)
   onComplaint(log.add)
+  onFallbackWarning(log.add)
   const packageInfo = readPackageInfo(mainFolder)
   const icon = join(mainFolder, '..', '..', 'assets', 'icon.png')
   logStartup(packageInfo, log)

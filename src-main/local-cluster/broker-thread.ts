@@ -1,6 +1,7 @@
 import { setFlagsFromString } from 'node:v8'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
 import type { RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
+import { shareFallbackWarning } from '../../broker-core/kafka/env/node/fallback-warning.ts'
 import { deferred } from '../base/async.ts'
 import { refused } from '../base/failures.ts'
 import { postponeForcedExit } from '../base/process-end.ts'
@@ -71,6 +72,7 @@ export function brokersInThreads(entryPath: string, internal?: InternalConnectio
   const newThread = () => {
     // A test cluster starts often and is rarely busy.
     if (internal === undefined) raiseHeapFloor()
+    shareFallbackWarning()
     return new Worker(entryPath, { name: 'broker' })
   }
   return {

@@ -57,6 +57,12 @@ describe('imports', () => {
     ])
   })
 
+  it('only one file loads the native codecs, so that each has a fallback', () => {
+    const loadsCodec = /'(@node-rs\/crc32|lz4-napi|@toondepauw\/node-zstd)'|(from |import\(|require\(|load\()'snappy'/
+    const loaders = sourceFiles(['broker-core', 'src-main']).filter(file => loadsCodec.test(file.text))
+    expect(loaders.map(file => file.path)).toEqual(['broker-core/kafka/env/node/native-codecs.ts'])
+  })
+
   it('only src-main/desktop imports electron', () => {
     const files = sourceFiles(['src-main', 'src-renderer', 'broker-core']).filter(file => importsOf(file).includes('electron'))
     expect(

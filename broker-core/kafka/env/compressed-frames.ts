@@ -45,7 +45,7 @@ export function snappyBlockBytes(block: Uint8Array): number {
 
 const lz4Magic = 0x184d2204
 const lz4IndependentBlocksBit = 0x20
-const lz4BlockBytes: Readonly<Record<number, number>> = { 4: 65536, 5: 262144, 6: 1048576, 7: 4194304 }
+export const lz4BlockBytes: Readonly<Record<number, number>> = { 4: 65536, 5: 262144, 6: 1048576, 7: 4194304 }
 export const lz4BlockBytesMax = 4194304
 /** An LZ4 block decompresses to at most 255 times its size. */
 const lz4RatioMax = 255
@@ -149,4 +149,4 @@ export function checkFraming(codec: CompressionName | undefined, bytes: Uint8Arr
   if (codec === 'zstd' && findZstdFrames(bytes).end < bytes.length) throw new CompressionError('zstd: bytes after the last frame')
 }
 
-const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+export const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)

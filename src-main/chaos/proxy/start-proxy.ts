@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { nodeClock } from '../../../broker-core/kafka/env/node/clock.ts'
+import { shareFallbackWarning } from '../../../broker-core/kafka/env/node/fallback-warning.ts'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
 import {
   type ClusterId,
@@ -106,6 +107,7 @@ class ProxyThread implements RunningProxy {
   constructor(host: ProxyHost) {
     raiseHeapFloor()
     this.#host = host
+    shareFallbackWarning()
     this.#worker = new Worker(join(host.mainFolder, 'proxy-thread.js'), { name: 'proxy' })
     const exited = awaitExit(this.#worker)
     this.#thread = rpcClient(

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
+import { shareFallbackWarning } from '../../../broker-core/kafka/env/node/fallback-warning.ts'
 import { connectThread } from './connect-thread.ts'
 import { isTestRun, threadOptions } from './host-process.ts'
 import { trackUnmatchedFaults } from './unmatched-faults.ts'
@@ -307,6 +308,7 @@ export interface Cluster extends AsyncDisposable {
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   requireNode()
   const workerData = knownOptions(options)
+  shareFallbackWarning()
   const thread = new Worker(threadEntry(), { workerData, name: 'brokerbench', ...threadOptions(process) })
   const client = await connectThread(thread, () => isTestRun(process, globalThis))
   const { call } = client

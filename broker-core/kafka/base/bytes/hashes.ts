@@ -32,3 +32,24 @@ export function crc32(bytes: Uint8Array, from = 0, to = bytes.length): number {
   for (let at = from; at < to; at++) sum = (sum >>> 8) ^ crcTable[(sum ^ bytes[at]!) & 0xff]!
   return (sum ^ 0xffffffff) >>> 0
 }
+
+const primes = [0x9e3779b1, 0x85ebca77, 0xc2b2ae3d, 0x27d4eb2f, 0x165667b1] as const
+const rotate = (value: number, bits: number): number => (value << bits) | (value >>> (32 - bits))
+
+/** xxHash32 with seed 0, unsigned: the checksum of LZ4 frames. */
+export function xxh32(bytes: Uint8Array): number {
+  const readWord = (at: number) => bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)
+  const lanes = Int32Array.of(primes[0] + primes[1], primes[1], 0, -primes[0])
+  let at = 0
+  for (; at < (bytes.length & ~15); at += 4) {
+    const lane = (at >> 2) & 3
+    lanes[lane] = Math.imul(rotate(lanes[lane]! + Math.imul(readWord(at), primes[1]), 13), primes[0])
+  }
+  const merged = rotate(lanes[0]!, 1) + rotate(lanes[1]!, 7) + rotate(lanes[2]!, 12) + rotate(lanes[3]!, 18)
+  let hash = ((at === 0 ? primes[4] : merged) + bytes.length) | 0
+  for (; at + 4 <= bytes.length; at += 4) hash = Math.imul(rotate(hash + Math.imul(readWord(at), primes[2]), 17), primes[3])
+  for (; at < bytes.length; at++) hash = Math.imul(rotate(hash + Math.imul(bytes[at]!, primes[4]), 11), primes[0])
+  hash = Math.imul(hash ^ (hash >>> 15), primes[1])
+  hash = Math.imul(hash ^ (hash >>> 13), primes[2])
+  return (hash ^ (hash >>> 16)) >>> 0
+}

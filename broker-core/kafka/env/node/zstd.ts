@@ -1,11 +1,10 @@
 import { promisify } from 'node:util'
 import * as zlib from 'node:zlib'
-import type { Decoder, Encoder } from '@toondepauw/node-zstd'
 import { DecompressionLimitError } from '../codec.ts'
-import { nodeZstd } from './native-codecs.ts'
 import { findZstdFrames, zstdBlockBytesMax } from '../compressed-frames.ts'
+import { fastestCodecs, type ZstdCodec } from './native-codecs.ts'
 
-interface Zstd {
+export interface Zstd {
   compress(bytes: Uint8Array, level: number): Uint8Array
   decompress(bytes: Uint8Array, maxBytes: number): Uint8Array
 }
@@ -38,31 +37,22 @@ export function builtInZstd(from: ZlibWithZstd = zlib as ZlibWithZstd): Zstd | u
   }
 }
 
-/** The native package. Its decoder accepts no limit, so block sizes are added up first. */
-export function packagedZstd(): Zstd {
-  let decoder: Decoder | undefined
-  const encoders = new Map<number, Encoder>()
+/** zstd of a package. Its decoder accepts no limit, so block sizes are added up first. */
+export function packagedZstd(codec: () => ZstdCodec = fastestCodecs.zstd): Zstd {
   return {
-    compress(bytes, level) {
-      let encoder = encoders.get(level)
-      if (encoder === undefined) encoders.set(level, (encoder = new (nodeZstd().Encoder)(level)))
-      return encoder.encodeSync(asBuffer(bytes))
-    },
+    compress: (bytes, level) => codec().compress(bytes, level),
     decompress(bytes, maxBytes) {
       const bound = findZstdFrames(bytes).frames.reduce((sum, frame) => sum + frame.bound, 0)
       if (bound > maxBytes + zstdBlockBytesMax) throw new DecompressionLimitError(maxBytes)
-      decoder ??= new (nodeZstd().Decoder)()
-      return decoder.decodeSync(asBuffer(bytes))
+      return codec().decompress(bytes, bound)
     },
   }
 }
 
-const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-
-export const zstd: Zstd = builtInZstd() ?? packagedZstd()
-
-/** Compresses at the usual level in a thread of the runtime, so that this one can go on. */
-export function zstdInBackground(bytes: Uint8Array): Promise<Uint8Array> {
+/** Compresses at the usual level, if possible in a thread of the runtime, so that this one can go on. */
+export async function zstdInBackground(bytes: Uint8Array): Promise<Uint8Array> {
   const { zstdCompress } = zlib as ZlibWithZstd
-  return zstdCompress === undefined ? new (nodeZstd().Encoder)(3).encode(asBuffer(bytes)) : promisify(zstdCompress)(bytes)
+  if (zstdCompress !== undefined) return await promisify(zstdCompress)(bytes)
+  const codec = fastestCodecs.zstd()
+  return await (codec.compressInBackground?.(bytes, 3) ?? codec.compress(bytes, 3))
 }

@@ -1,0 +1,29 @@
+// Each thread loads native modules for itself, but the user should hear only once that they are missing.
+import { BroadcastChannel, getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
+
+const key = 'brokerbench-fallback-warning'
+
+/** Call this before starting a thread, which then inherits the flag that says whether the warning has been printed. */
+export function shareFallbackWarning(): Int32Array {
+  const isPrinted = (getEnvironmentData(key) as Int32Array | undefined) ?? new Int32Array(new SharedArrayBuffer(4))
+  setEnvironmentData(key, isPrinted)
+  return isPrinted
+}
+
+export function warnOfFallback(moduleName: string): void {
+  if (Atomics.exchange(shareFallbackWarning(), 0, 1) === 1) return
+  const { platform, arch } = process
+  const runtime = platform === 'win32' ? 'install the Microsoft Visual C++ Redistributable, and ' : ''
+  const warning =
+    `the native module ${moduleName} cannot be loaded, so slower code is used instead. ` +
+    `For full speed, ${runtime}make sure that the module's binary for ${platform}-${arch} is installed and not blocked.`
+  process.stderr.write(`brokerbench: ${warning}\n`)
+  const channel = new BroadcastChannel(key)
+  channel.postMessage(warning)
+  channel.close()
+}
+
+/** Also passes the warning of any thread to `listener`, because an app that was started from its icon has no terminal. */
+export function onFallbackWarning(listener: (warning: string) => void): void {
+  new BroadcastChannel(key).unref().addEventListener('message', event => listener((event as MessageEvent).data as string))
+}
