@@ -77,7 +77,7 @@ export function metadataNode(options: MetadataNodeOptions): MetadataNode {
     ...env,
     raft,
     metadata,
-    defaults: controllerDefaults(config),
+    defaults: { ...controllerDefaults(config), ignoresCase: storage.directories.ignoresCase },
     bootstrap: bootstrapOf(config, env),
     watch: brokerWatch(env, options.bug),
   })

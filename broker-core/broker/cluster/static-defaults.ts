@@ -3,7 +3,7 @@ import type { TopicDefaults } from './topic-creation.ts'
 import { configBoolean, configNumber, type BrokerConfig } from '../config/broker-config.ts'
 
 /** What the controller takes from `server.properties`: defaults for requests, and the lowest layer of topic configurations. */
-export function controllerDefaults(config: BrokerConfig): ControllerDefaults {
+export function controllerDefaults(config: BrokerConfig): Omit<ControllerDefaults, 'ignoresCase'> {
   return {
     numPartitions: configNumber(config, 'num.partitions'),
     defaultReplicationFactor: configNumber(config, 'default.replication.factor'),

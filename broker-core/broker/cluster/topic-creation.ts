@@ -1,6 +1,8 @@
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import type { MetadataView } from '../controller/image.ts'
+import { findCaseTwins } from '../controller/topic-names.ts'
 import type { InternalTopicPlan, InternalTopics } from '../coordinator/ports.ts'
+import { dropOldest } from '../../kafka/base/newest-entries.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
 import { errorName, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { RequestOf } from '../../kafka/protocol/api.ts'
@@ -33,13 +35,26 @@ export interface TopicCreators {
   createWith(name: string, configs: Readonly<Record<string, string>>): Promise<KafkaErrorName>
 }
 
+const reportedNamesMax = 1_000
+
+/** META-13: a Metadata response cannot say why a name is rejected, so the broker logs it: once, however often clients retry. */
+function createTwinReporter({ logger, metadata }: TopicCreationOptions): (topic: string, error: string) => void {
+  const reported = new Set<string>()
+  return (topic, error) => {
+    if (reported.has(topic) || findCaseTwins(metadata.image(), topic).length === 0) return
+    dropOldest(reported.add(topic), reportedNamesMax)
+    logger.write('warn', 'topic.creation-failed', { topic, error })
+  }
+}
+
 export function topicCreation(options: TopicCreationOptions): TopicCreators {
+  const onInvalidName = createTwinReporter(options)
   /** One request per name at a time. Everyone who asks meanwhile gets the same response. */
   const underWay = new Map<string, Promise<KafkaErrorName>>()
   const create = (topic: CreatableTopic): Promise<KafkaErrorName> => {
     const present = underWay.get(topic.name)
     if (present !== undefined) return present
-    const answer = ask(options, topic).finally(() => underWay.delete(topic.name))
+    const answer = ask(options, topic, onInvalidName).finally(() => underWay.delete(topic.name))
     underWay.set(topic.name, answer)
     return answer
   }
@@ -66,7 +81,11 @@ export function topicCreation(options: TopicCreationOptions): TopicCreators {
   }
 }
 
-async function ask(options: TopicCreationOptions, topic: CreatableTopic): Promise<KafkaErrorName> {
+async function ask(
+  options: TopicCreationOptions,
+  topic: CreatableTopic,
+  onInvalidName: (topic: string, error: string) => void,
+): Promise<KafkaErrorName> {
   const { controller, logger, timeoutMs } = options
   const notController = (result: { errorCode: number }) => errorName(result.errorCode) === 'NOT_CONTROLLER'
   try {
@@ -75,7 +94,9 @@ async function ask(options: TopicCreationOptions, topic: CreatableTopic): Promis
       { topics: [topic], timeoutMs, validateOnly: false },
       { timeoutMs, isMisdirected: response => response.topics.some(notController) },
     )
-    return errorName(answer.topics[0]?.errorCode ?? -1)
+    const error = errorName(answer.topics[0]?.errorCode ?? -1)
+    if (error === 'INVALID_TOPIC_EXCEPTION') onInvalidName(topic.name, answer.topics[0]?.errorMessage ?? error)
+    return error
   } catch (error) {
     logger.write('warn', 'topic.creation-failed', { topic: topic.name, error: String(error) })
     return 'COORDINATOR_NOT_AVAILABLE'

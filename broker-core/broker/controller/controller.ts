@@ -40,7 +40,7 @@ export interface BrokerSessions {
   shutdownOffset(brokerId: number): number | undefined
 }
 
-/** Defaults for requests, from server.properties. */
+/** Defaults for requests, from server.properties, and what the node's disks allow. */
 export interface ControllerDefaults {
   readonly numPartitions: number
   readonly defaultReplicationFactor: number
@@ -50,6 +50,8 @@ export interface ControllerDefaults {
   readonly sessionTimeoutMs: number
   /** leader.imbalance.check.interval.seconds; undefined: no automatic balance (auto.leader.rebalance.enable=false). */
   readonly leaderBalanceIntervalMs: number | undefined
+  /** META-13: the file system of one of this node's log directories ignores the case of names. */
+  readonly ignoresCase: boolean
 }
 
 export interface ControllerDecision<Reply> {

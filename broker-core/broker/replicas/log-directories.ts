@@ -47,6 +47,11 @@ export class LogDirectories {
     return this.#directories.filter(directory => directory.failure === undefined)
   }
 
+  /** Whether the file system of any of them ignores the case of names. */
+  get ignoresCase(): boolean {
+    return this.#directories.some(directory => directory.ignoresCase)
+  }
+
   /** KIP-1066: paths of those that take no new replicas. */
   get cordoned(): readonly string[] {
     return this.#cordoned(this.paths)

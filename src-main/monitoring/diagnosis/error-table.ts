@@ -99,7 +99,7 @@ const table: Readonly<Record<KafkaErrorName, ReturnType<typeof fatal>>> = {
   NOT_COORDINATOR: coordinatorMoved,
   INVALID_TOPIC_EXCEPTION: fatal(
     'Use at most 249 letters, digits, dots, hyphens and underscores in the topic name.',
-    'The topic name is invalid, or the topic is internal.',
+    'The topic name is invalid or collides with that of another topic, or the topic is internal.',
   ),
   RECORD_LIST_TOO_LARGE: fatal('Send smaller batches, or raise segment.bytes of the topic.'),
   NOT_ENOUGH_REPLICAS: tooFewReplicas,

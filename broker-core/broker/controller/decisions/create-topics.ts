@@ -1,5 +1,6 @@
 import { uuidFromRandom, zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { resourceTypes } from '../../../kafka/model/config-values.ts'
+import { internalTopics } from '../../../kafka/model/internal-topics.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import { topicConfigProblem, topicConfigsProblem } from '../../../kafka/model/topic-config-checks.ts'
 import { topicConfig, topicConfigs } from '../../../kafka/model/topic-configs.ts'
@@ -9,7 +10,7 @@ import type { ControllerDecision, ControllerState } from '../controller.ts'
 import type { BrokerRegistration, MetadataImage } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { placeReplicas } from '../placement.ts'
-import { foldedTopicName, topicNameProblem } from '../topic-names.ts'
+import { findCaseTwins, foldedTopicName, topicNameProblem } from '../topic-names.ts'
 import { clusterWideConfig } from '../topic-settings.ts'
 import { isActiveBroker, isRefusal, refusal, refusalFields, type Refusal } from './decision.ts'
 
@@ -24,7 +25,7 @@ export const partitionsPerRequestMax = 10_000
 /** CreateTopics (19), META-05. Each topic succeeds or fails on its own. */
 export function decideCreateTopics(state: ControllerState, request: Request): ControllerDecision<Response> {
   const records: MetadataRecord[] = []
-  const names = new NamesTaken(state.image, request.topics)
+  const names = new NamesTaken(state, request.topics)
   const budget = { partitionsLeft: partitionsPerRequestMax }
   const answers = request.topics
     .filter((topic, index) => request.topics.findIndex(other => other.name === topic.name) === index)
@@ -38,24 +39,30 @@ export function decideCreateTopics(state: ControllerState, request: Request): Co
   return { records: request.validateOnly ? [] : records, reply: { throttleTimeMs: 0, topics: answers } }
 }
 
+const metadataTopic = '__cluster_metadata'
+
 /** Names that exist, that collide with others, or that this request contains twice. */
 class NamesTaken {
   private readonly image: MetadataImage
+  private readonly ignoresCase: boolean
   private readonly repeated: ReadonlySet<string>
   private folded: Map<string, string> | undefined
   private readonly taken = new Set<string>()
+  /** By lower-case name. Internal topics are reserved before they exist, or a twin would prevent their creation. */
+  private readonly reserved = new Map([metadataTopic, ...internalTopics].map(name => [name, name]))
 
-  constructor(image: MetadataImage, topics: readonly RequestedTopic[]) {
+  constructor({ image, defaults }: ControllerState, topics: readonly RequestedTopic[]) {
     this.image = image
+    this.ignoresCase = defaults.ignoresCase
     const seen = new Set<string>()
     this.repeated = new Set(topics.filter(topic => seen.size === seen.add(topic.name).size).map(topic => topic.name))
   }
 
   problem(name: string): Refusal | undefined {
     if (this.repeated.has(name)) return refusal('INVALID_REQUEST', 'Duplicate topic name.')
-    if (name === '__cluster_metadata') return refusal('INVALID_REQUEST', `Creation of internal topic ${name} is prohibited.`)
+    if (name === metadataTopic) return refusal('INVALID_REQUEST', `Creation of internal topic ${name} is prohibited.`)
     if (this.image.topicsByName.has(name)) return refusal('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`)
-    const problem = topicNameProblem(name)
+    const problem = topicNameProblem(name) ?? this.caseProblem(name)
     if (problem !== undefined) return refusal('INVALID_TOPIC_EXCEPTION', problem)
     const other = /[._]/.test(name) ? this.colliding(name) : undefined
     return other === undefined
@@ -65,6 +72,15 @@ class NamesTaken {
 
   take(name: string): void {
     this.taken.add(name)
+    this.reserved.set(name.toLowerCase(), name)
+  }
+
+  /** META-13: the partitions of both topics would share their directories. */
+  private caseProblem(name: string): string | undefined {
+    if (!this.ignoresCase) return undefined
+    const twin = findCaseTwins(this.image, name)[0]?.name ?? this.reserved.get(name.toLowerCase())
+    if (twin === undefined || twin === name) return undefined
+    return `Topic '${name}' collides with topic '${twin}': the names differ only in case, which the cluster's file system ignores. Choose another name.`
   }
 
   private colliding(name: string): string | undefined {

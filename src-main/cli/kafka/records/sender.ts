@@ -1,3 +1,5 @@
+import { createTopics } from '../../../../broker-core/client/admin/topics.ts'
+import { errorCode } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { KafkaProducer } from '../../../../broker-core/client/producer/producer.ts'
@@ -57,11 +59,17 @@ export function boundedSend(producer: KafkaProducer): SendRecord {
 export async function ensureTopic(client: KafkaClient, name: string): Promise<void> {
   if (client.cluster().topics.get(name)?.error === 'NONE') return
   const body = { ...metadata.request.zero, topics: [{ topicId: zeroUuid, name }], allowAutoTopicCreation: true }
-  await client.send(metadata, body, { to: 'any' }, { versionMin: 4 })
+  const { topics } = await client.send(metadata, body, { to: 'any' }, { versionMin: 4 })
   try {
     await client.topic(name)
   } catch (error) {
     if (!(error instanceof KafkaClientError) || error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error
+    if (topics[0]?.errorCode === errorCode('INVALID_TOPIC_EXCEPTION')) {
+      // The name collides with another topic's. Only CreateTopics says with which.
+      const [checked] = await createTopics(client, [{ name }], { validateOnly: true })
+      if (checked?.error === 'INVALID_TOPIC_EXCEPTION')
+        throw new KafkaClientError(checked.error, { topic: name }, checked.message)
+    }
     throw new KafkaClientError(error.code, { topic: name }, `The topic ${name} does not exist, and the brokers do not create it.`)
   }
 }

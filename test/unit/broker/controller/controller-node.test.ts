@@ -40,6 +40,7 @@ class Node {
       staticConfigs: new Map(),
       sessionTimeoutMs: 9000,
       leaderBalanceIntervalMs: options.leaderBalanceIntervalMs,
+      ignoresCase: false,
     }
     this.start()
   }

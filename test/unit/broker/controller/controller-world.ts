@@ -50,6 +50,7 @@ export class ControllerWorld {
       staticConfigs: new Map(),
       sessionTimeoutMs: 9000,
       leaderBalanceIntervalMs: undefined,
+      ignoresCase: false,
       ...options.defaults,
     }
     this.sessions = openSessions({ sessionTimeoutMs: 9000, image: () => this.image, nowMs: () => this.nowMs })

@@ -289,3 +289,35 @@ describe('META-07: CreatePartitions', () => {
     expect(grow(world, 'absent', 5)).toContain('UNKNOWN_TOPIC_OR_PARTITION')
   })
 })
+
+describe('META-13: names that differ only in case', () => {
+  const createWorld = (ignoresCase: boolean) => new ControllerWorld({ defaults: { ignoresCase } }).join(1).topic('orders', [[1]])
+  const collision = (name: string, twin: string) =>
+    `INVALID_TOPIC_EXCEPTION: Topic '${name}' collides with topic '${twin}': the names differ only in case, which the cluster's file system ignores. Choose another name.`
+
+  it.each([
+    ['Orders', 'orders'],
+    ['__Consumer_Offsets', '__consumer_offsets'],
+    ['__CLUSTER_METADATA', '__cluster_metadata'],
+  ])('%s collides with %s only where the file system ignores case', (name, twin) => {
+    expect(create(createWorld(true), [asked(name)])).toEqual([collision(name, twin)])
+    expect(create(createWorld(true), [asked(name)], true)).toEqual([collision(name, twin)])
+    expect(create(createWorld(false), [asked(name)])).toEqual(['NONE'])
+  })
+
+  it('the second twin in one request is rejected, unless the first one failed', () => {
+    expect(create(createWorld(true), [asked('Bills'), asked('bills')])).toEqual(['NONE', collision('bills', 'Bills')])
+    expect(create(createWorld(true), [asked('Bills', { numPartitions: 0 }), asked('bills')])[1]).toBe('NONE')
+  })
+
+  it('accepts internal topics, and names that get different directories', () => {
+    expect(create(createWorld(true), [asked('__consumer_offsets'), asked('a.b'), asked('A_b')])).toEqual(['NONE', 'NONE', 'NONE'])
+  })
+
+  it('the name is free as soon as its twin is deleted', () => {
+    const world = createWorld(true)
+    expect(create(world, [asked('Orders')])).toEqual([collision('Orders', 'orders')])
+    world.perform(decideDeleteTopics, { topics: [], topicNames: ['orders'], timeoutMs: 0 })
+    expect(create(world, [asked('Orders')])).toEqual(['NONE'])
+  })
+})
