@@ -81,6 +81,8 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
     kind === 'no-space'
       ? `stopped, because the disk with ${directory} is full: free some space, then start the broker again`
       : `took the log directory ${directory} offline ${kind === 'busy' ? 'because a file is locked or may not be changed' : 'after an error'}: ${error}`,
+  'log.directory-taken': ({ partition, directory }) =>
+    `cannot store ${partition}, because ${directory} is in the way: delete one of two topics whose names differ only in case, or move that directory away and restart the broker`,
   'log.truncated': ({ partition, offset }) =>
     `found damage at the end of ${partition} and removed everything from offset ${offset} on`,
   'log.uncleanable': ({ partition, error }) => `cannot compact ${partition}: ${error}`,
@@ -90,6 +92,10 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
   'raft.majority-lost': () => 'can no longer reach a majority of the controllers',
   'raft.records-damaged': ({ leader }) => `received damaged cluster metadata from node ${leader}, and is fetching it again`,
   'raft.snapshot-damaged': ({ leader }) => `received a damaged metadata snapshot from node ${leader}, and is fetching it again`,
+  'replica.names-collide': ({ topic, twin }) =>
+    `keeps partitions of the topics ${topic} and ${twin} offline: the names differ only in case, which this file system ignores. Delete one of the two topics. The other then works again, but may start empty; the old records stay on disk`,
+  'replica.set-aside': ({ directory, count }) =>
+    `kept the old records of topics whose names differed only in case in ${directory}${count === 1 ? '' : ` and ${Number(count) - 1} more -stray directories beside it`}. They may belong to either topic; read them with brokerbench open`,
   'replica-move.corrupt-records': fields =>
     `cannot move ${partitionOf(fields)} to another log directory, because its records are damaged: ${fields['error']}`,
   'request.failed': ({ api, peer, error }) => `could not answer a ${api} request from ${peer}: ${error}`,

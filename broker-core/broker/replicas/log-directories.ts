@@ -86,7 +86,7 @@ export class LogDirectories {
   /**
    * Returns the existing log, or the copy that was about to replace it, or a new log. A new one goes to the requested directory,
    * otherwise to the one with the fewest logs that is not cordoned. If all are cordoned, it still goes to one of them, because
-   * the controller chose this broker. Throws StorageFailure.
+   * the controller chose this broker. Throws StorageFailure or DirectoryTaken.
    */
   createLog(spec: LogSpec, requestedPath?: string): PartitionLog {
     const home = this.#homeOf(spec)

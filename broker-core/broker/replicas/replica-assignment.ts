@@ -8,7 +8,9 @@ import type { PartitionPorts } from '../replication/partition-types.ts'
 import { Partition } from '../replication/partition.ts'
 import type { Replicas } from '../replication/replicas.ts'
 import { effectiveTopicConfig, type BrokerLayers } from '../server/config-layers.ts'
+import { DirectoryTaken } from '../storage/log-directory-port.ts'
 import { StorageFailure } from '../storage/partition-log.ts'
+import { CaseTwins } from './case-twins.ts'
 import type { DirectoryChoice } from './directory-choices.ts'
 import type { LogDirectories } from './log-directories.ts'
 import type { ReplicaMoves } from './replica-moves.ts'
@@ -48,11 +50,13 @@ export class ReplicaAssignment {
   /** Leaderships that were reported, with their epoch. A replica whose disk failed is no longer a leader when it resigns. */
   readonly #led = new Map<Partition, number>()
   readonly #work: SteppedWork
+  readonly #twins: CaseTwins
 
   constructor(options: ReplicaAssignmentOptions) {
     this.#options = options
     const { clock, timers } = options.partitionPorts
     this.#work = new SteppedWork({ clock, timers, stretchMs, bug: options.bug })
+    this.#twins = new CaseTwins(options)
   }
 
   /** Changes are applied in the order of the calls. A change of a few partitions is applied when this returns. */
@@ -67,19 +71,33 @@ export class ReplicaAssignment {
 
   *#stepsOf(delta: MetadataDelta): Generator<void> {
     for (const topic of delta.deletedTopics) yield* this.#removeTopic(topic)
-    for (const topicId of delta.changedTopicIds) {
+    for (const topicId of new Set([...delta.changedTopicIds, ...this.#releaseTwins(delta.next)])) {
       const topic = delta.next.topicsById.get(topicId)
-      if (topic !== undefined) yield* this.#assignTopic(topic)
+      if (topic !== undefined) yield* this.#assignTopic(topic, delta.next)
     }
     yield* this.#applyConfigs(delta.changedConfigKeys, delta.next)
   }
 
   *#firstSteps(image: MetadataImage): Generator<void> {
-    for (const topic of image.topicsById.values()) yield* this.#assignTopic(topic)
-    this.#options.directories.setStraysAside(log => {
-      const partition = image.topicsById.get(log.topicId)?.partitions[log.partition]
-      return partition?.replicas.includes(this.#options.nodeId) === true
-    })
+    const { directories, nodeId } = this.#options
+    const isAssigned = (topic: TopicImage | undefined, partition: number) =>
+      topic?.partitions[partition]?.replicas.includes(nodeId) === true
+    // The log of a deleted `orders` must make way for that of a new `Orders`.
+    directories.setStraysAside(log => isAssigned(image.topicsByName.get(log.topic), log.partition))
+    for (const topic of image.topicsById.values()) yield* this.#assignTopic(topic, image)
+    directories.setStraysAside(
+      log => isAssigned(image.topicsById.get(log.topicId), log.partition) || this.#twins.isBlocked(log.topic, log.partition),
+    )
+  }
+
+  #releaseTwins(image: MetadataImage): Iterable<string> {
+    try {
+      return this.#twins.release(image)
+    } catch (error) {
+      if (!(error instanceof StorageFailure)) throw error
+      this.#options.partitionPorts.storageFailed(error)
+      return []
+    }
   }
 
   /** Ends every role because the broker stops. Logs stay as they are, and no more metadata is applied. */
@@ -104,20 +122,19 @@ export class ReplicaAssignment {
     }
   }
 
-  *#assignTopic(topic: TopicImage): Generator<void> {
+  *#assignTopic(topic: TopicImage, image: MetadataImage): Generator<void> {
     const { nodeId, replicas } = this.#options
     for (const partition of topic.partitions) {
       const replica = replicas.getById(topic.topicId, partition.partition)
-      if (partition.replicas.includes(nodeId)) this.#assign(topic, partition, replica)
+      if (partition.replicas.includes(nodeId)) this.#assign(partition, replica ?? this.#create(topic, partition, image))
       else if (replica !== undefined) this.#remove(replica, 'NOT_LEADER_OR_FOLLOWER')
       else replicas.forgetOutOfReach(topic.topicId, partition.partition)
       yield
     }
   }
 
-  #assign(topic: TopicImage, partition: PartitionImage, present: Partition | undefined): void {
+  #assign(partition: PartitionImage, replica: Partition | undefined): void {
     const { nodeId, followers } = this.#options
-    const replica = present ?? this.#create(topic, partition)
     if (replica === undefined || replica.isOffline) return
     this.#reportDirectory(replica, partition)
     if (partition.leader === nodeId) followers.unfollow(replica)
@@ -138,9 +155,10 @@ export class ReplicaAssignment {
     this.#options.directoryChosen({ topicId: replica.topicId, partition, directoryId })
   }
 
-  #create(topic: TopicImage, partition: PartitionImage): Partition | undefined {
+  #create(topic: TopicImage, partition: PartitionImage, image: MetadataImage): Partition | undefined {
     const { directories, layers, moves, nodeId, partitionPorts, replicas } = this.#options
-    if (directories.isOutOfReach(partition.directories[partition.replicas.indexOf(nodeId)])) {
+    const directoryId = partition.directories[partition.replicas.indexOf(nodeId)]
+    if (directories.isOutOfReach(directoryId) || this.#twins.blockIfColliding(image, topic, partition)) {
       replicas.setOutOfReach(topic.topicId, partition.partition)
       return undefined
     }
@@ -153,11 +171,13 @@ export class ReplicaAssignment {
       const replica = new Partition(log, nodeId, partition, partitionPorts)
       replica.setMinInsyncReplicas(Number(config['min.insync.replicas']))
       replicas.add(replica)
+      replicas.forgetOutOfReach(topic.topicId, partition.partition)
       moves.opened(replica)
       return replica
     } catch (error) {
-      if (!(error instanceof StorageFailure)) throw error
-      partitionPorts.storageFailed(error)
+      if (error instanceof DirectoryTaken) replicas.setOutOfReach(topic.topicId, partition.partition)
+      else if (error instanceof StorageFailure) partitionPorts.storageFailed(error)
+      else throw error
       return undefined
     }
   }

@@ -6,7 +6,7 @@ import type { Partition } from '../replication/partition.ts'
 import type { Replicas } from '../replication/replicas.ts'
 import type { MoveThrottle } from '../server/quotas/move-throttle.ts'
 import { futureNameFits } from '../../kafka/model/file-names.ts'
-import type { LogDirectory } from '../storage/log-directory-port.ts'
+import { DirectoryTaken, type LogDirectory } from '../storage/log-directory-port.ts'
 import { StorageFailure, type LogConfigInput } from '../storage/partition-log.ts'
 import type { DirectoryChoice } from './directory-choices.ts'
 import type { LogDirectories } from './log-directories.ts'
@@ -126,8 +126,13 @@ export class ReplicaMoves {
   }
 
   #begin(replica: Partition, target: LogDirectory): boolean {
-    const isOpen = this.#guard(() => target.openFuture(replica.log, this.#options.configOf(replica.topic)) !== undefined)
-    if (isOpen !== true) return false
+    try {
+      target.openFuture(replica.log, this.#options.configOf(replica.topic))
+    } catch (error) {
+      // The directory reports both itself.
+      if (error instanceof StorageFailure || error instanceof DirectoryTaken) return false
+      throw error
+    }
     this.#moves.set(replica, { replica, target, reportedMs: undefined })
     this.#tell('replica-move.begun', replica, target)
     this.#schedule(0)
@@ -188,6 +193,10 @@ export class ReplicaMoves {
     try {
       return this.#guard(() => this.#advance(move)) === true
     } catch (error) {
+      if (error instanceof DirectoryTaken) {
+        this.#giveUp(replica)
+        return false
+      }
       // The copy refuses damaged bytes of the old disk, and the replica stays where it is.
       if (!(error instanceof CorruptRecords)) throw error
       const { topic, partition } = replica

@@ -7,7 +7,7 @@ export class Replicas {
   readonly #byId = new Map<string, (Partition | undefined)[]>()
   readonly #byName = new Map<string, (Partition | undefined)[]>()
 
-  /** Partitions whose replica on this broker cannot be opened, because its directory has been offline since the start. */
+  /** Partitions whose replica on this broker cannot be opened, because its directory has been offline since the start, or is another's. */
   readonly #outOfReach = new Map<string, Set<number>>()
 
   get(topic: string, partition: number): Partition | undefined {

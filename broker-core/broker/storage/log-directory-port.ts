@@ -66,7 +66,7 @@ export interface LogDirectory {
   readonly failure: StorageFailure | undefined
   logs(): Iterable<PartitionLog>
   log(topic: string, partition: number): PartitionLog | undefined
-  /** Returns the existing log if it has that topic id. A log with another id becomes stray first. */
+  /** Returns the existing log if it has that topic id. A log with another id becomes stray first. Throws DirectoryTaken. */
   createLog(spec: {
     readonly topic: string
     readonly partition: number
@@ -75,12 +75,12 @@ export interface LogDirectory {
   }): PartitionLog
   /** Renames the log to `…-delete` at once; the files are removed after `file.delete.delay.ms`. Without a log, does nothing. */
   deleteLog(topic: string, partition: number): void
-  /** Renames to `…-stray` a log that was found on disk but is not assigned to this broker. */
-  setStray(topic: string, partition: number): void
+  /** Renames to `…-stray` a log that was found on disk but is not assigned to this broker. Returns its new path. */
+  setStray(topic: string, partition: number): string | undefined
   /** REPL-18: replicas that are being moved here from another directory of the broker, as `…-future`. */
   futures(): Iterable<PartitionLog>
   future(topic: string, partition: number): PartitionLog | undefined
-  /** Creates an empty copy, or opens the existing one of that topic id and removes what `current` does not have. */
+  /** Creates an empty copy, or opens the existing one of that topic id and removes what `current` does not have. Throws DirectoryTaken. */
   openFuture(current: PartitionLog, config: LogConfigInput): PartitionLog
   /** Copies about `maxBytes`, and at least one batch. Returns the bytes copied; 0 when the copy has caught up. */
   copyToFuture(current: PartitionLog, maxBytes: number): number
@@ -88,7 +88,8 @@ export interface LogDirectory {
   flushFutureAhead(topic: string, partition: number): void
   /**
    * Turns the copy into this directory's log of the partition, with its name durable when this returns. `current` still exists,
-   * and the caller deletes it. Without `current` the copy is all that is left, after a crash or the loss of a disk.
+   * and the caller deletes it. Without `current` the copy is all that is left, after a crash or the loss of a disk. Throws
+   * DirectoryTaken.
    */
   promoteFuture(spec: { topic: string; partition: number; config: LogConfigInput; current?: PartitionLog }): PartitionLog
   /** Gives up the move: the copy is renamed to `…-delete` and removed soon. Without a copy, does nothing. */
@@ -140,4 +141,9 @@ export interface MaintenanceIntervals {
 /** This node may not use the directory: it is locked, belongs to another cluster or node, or has someone else's files. */
 export class LogDirectoryRefused extends Error {
   override readonly name = 'LogDirectoryRefused'
+}
+
+/** DISK-40: a log's directory exists already and is not its own. The log directory has logged this, and stays online. */
+export class DirectoryTaken extends Error {
+  override readonly name = 'DirectoryTaken'
 }

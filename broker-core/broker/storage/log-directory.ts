@@ -21,7 +21,14 @@ import {
 } from './directory-opening.ts'
 import { FutureLogs, type PartitionIdentity } from './future-logs.ts'
 import type { LogContext } from './log-context.ts'
-import type { LogDirectory, LogDirectoryOptions, MaintenanceIntervals, StopFiles, StorageEnv } from './log-directory-port.ts'
+import {
+  DirectoryTaken,
+  type LogDirectory,
+  type LogDirectoryOptions,
+  type MaintenanceIntervals,
+  type StopFiles,
+  type StorageEnv,
+} from './log-directory-port.ts'
 import { loadLog } from './log-loading.ts'
 import type { Log } from './log.ts'
 import { startMaintenance } from './maintenance.ts'
@@ -172,6 +179,7 @@ class OpenLogDirectory implements LogDirectory {
       return present
     }
     if (present !== undefined) this.setStray(spec.topic, spec.partition)
+    this.#requireFreeName(spec)
     const name = partitionDirectoryName(spec.topic, spec.partition)
     const directory = `${this.path}/${name}`
     this.#makePartitionDirectory(directory, spec)
@@ -195,9 +203,9 @@ class OpenLogDirectory implements LogDirectory {
     this.#removal.add(path, log.config.fileDeleteDelayMs)
   }
 
-  setStray(topic: string, partition: number): void {
+  setStray(topic: string, partition: number): string | undefined {
     const log = this.log(topic, partition)
-    if (log !== undefined) this.#setAside(log, '-stray')
+    return log === undefined ? undefined : this.#setAside(log, '-stray')
   }
 
   futures(): Iterable<Log> {
@@ -207,6 +215,7 @@ class OpenLogDirectory implements LogDirectory {
     return this.#futures.get(topic, partition)
   }
   openFuture(current: PartitionLog, config: LogConfigInput): PartitionLog {
+    this.#requireFreeName(current)
     return this.#futures.open(current, config)
   }
   copyToFuture(current: PartitionLog, maxBytes: number): number {
@@ -216,6 +225,7 @@ class OpenLogDirectory implements LogDirectory {
     this.#futures.flushAhead(topic, partition)
   }
   promoteFuture(spec: { topic: string; partition: number; config: LogConfigInput; current?: PartitionLog }): PartitionLog {
+    this.#requireFreeName(spec)
     const log = this.#futures.promote(spec)
     this.#logs.set(partitionDirectoryName(spec.topic, spec.partition), log)
     return log
@@ -331,6 +341,16 @@ class OpenLogDirectory implements LogDirectory {
 
   #uniqueHex(): string {
     return [...this.#env.random.bytes(16)].map(byte => byte.toString(16).padStart(2, '0')).join('')
+  }
+
+  /** DISK-40. Only the file system knows which names it takes for the same. */
+  #requireFreeName({ topic, partition }: Omit<PartitionIdentity, 'topicId'>): void {
+    const name = partitionDirectoryName(topic, partition)
+    if (!this.#files.exists(`${this.path}/${name}`)) return
+    const existing = this.#files.list(this.path).find(entry => entry.toLowerCase() === name.toLowerCase()) ?? name
+    const directory = `${this.path}/${existing}`
+    this.#env.logger.write('error', 'log.directory-taken', { broker: this.#options.nodeId, partition: name, directory })
+    throw new DirectoryTaken(`${directory} does not belong to ${name}`)
   }
 
   #makePartitionDirectory(directory: string, { topic, partition, topicId }: PartitionIdentity): void {

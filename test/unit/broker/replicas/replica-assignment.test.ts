@@ -8,18 +8,20 @@ import { FollowerLoop } from '../../../../broker-core/broker/replication/followe
 import { Followers } from '../../../../broker-core/broker/replication/followers.ts'
 import { Replicas } from '../../../../broker-core/broker/replication/replicas.ts'
 import { MoveThrottle } from '../../../../broker-core/broker/server/quotas/move-throttle.ts'
+import { fileRules, type FileRules } from '../../../simulation/file-rules.ts'
+import { SimulatedDisk } from '../../../simulation/sim-disk.ts'
 import { batchOf, limitByHand } from '../replication/replica-world.ts'
 import { imageOf, partitionOf, topicOf } from '../server/images.ts'
-import { openTestDirectory, testStorage } from '../storage/storage-env.ts'
+import { append, openTestDirectory, readAll, testStorage } from '../storage/storage-env.ts'
 
 const idA = 'AAAAAAAAAAAAAAAAAAAAAw'
 const idB = 'AAAAAAAAAAAAAAAAAAAABA'
 
 /** Broker 1 with real logs on a disk in memory; its follower loops never reach a leader. */
-function world(unopened: readonly string[] = []) {
-  const env = testStorage()
+function world(unopened: readonly string[] = [], env = testStorage(), otherPaths: readonly string[] = []) {
   const directory = openTestDirectory(env)
-  const directories = new LogDirectories([directory], env.disk, { unopened })
+  const others = otherPaths.map(path => openTestDirectory(env, { path }))
+  const directories = new LogDirectories([directory, ...others], env.disk, { unopened })
   const replicas = new Replicas()
   const changes: string[] = []
   const followed: string[] = []
@@ -63,7 +65,7 @@ function world(unopened: readonly string[] = []) {
     bug,
     throttle: new MoveThrottle(layers, clock.monotonicMs),
     configOf: () => ({}),
-    directoryOnRecord: () => undefined,
+    directoryOnRecord: () => others.at(-1)?.directoryId,
   })
   const assignment = new ReplicaAssignment({
     nodeId: 1,
@@ -113,7 +115,7 @@ function world(unopened: readonly string[] = []) {
     changes.length = 0
     return told
   }
-  return { env, directory, replicas, assignment, apply, taken, followed, chosen, imageNow: () => image }
+  return { env, directory, directories, moves, replicas, assignment, apply, taken, followed, chosen, imageNow: () => image }
 }
 const led = (partition: number, more: Partial<PartitionImage> = {}) => partitionOf(partition, { leader: 1, ...more })
 const followedAt2 = (partition: number, more: Partial<PartitionImage> = {}) => partitionOf(partition, { leader: 2, ...more })
@@ -251,5 +253,114 @@ describe('the replicas of a broker follow the metadata', () => {
     assignment.resignAll()
     expect(taken().sort()).toEqual(['a-0/4 resigns', 'a-1/4 resigns'])
     expect([...directory.logs()].length).toBe(2)
+  })
+})
+
+describe('topics whose names differ only in case', () => {
+  const lower = topicOf('orders', idA, [led(0)])
+  const upper = topicOf('Orders', idB, [led(0)])
+
+  function createStorage(rules: FileRules = fileRules.macos) {
+    const env = testStorage()
+    return { ...env, disk: new SimulatedDisk(env.random.fraction, env.clock.nowMs, rules) }
+  }
+
+  /** Starts on a directory `orders-0` that has one record, and whose `partition.metadata` has this id. */
+  function startOnOldLog(topicId: string, topics: readonly TopicImage[]) {
+    const env = createStorage()
+    const before = openTestDirectory(env)
+    append(before.createLog({ topic: 'orders', partition: 0, topicId, config: {} }), [{ value: 'old' }])
+    before.close(1)
+    const broker = world([], env)
+    void broker.assignment.applyAll(imageOf(topics))
+    broker.apply(topics, { changedTopicIds: new Set() })
+    return broker
+  }
+
+  type Broker = ReturnType<typeof world>
+  const readValues = ({ replicas }: Broker, topic: string) => {
+    const replica = replicas.get(topic, 0)
+    return replica === undefined ? 'offline' : readAll(replica.log).map(record => record.value)
+  }
+  const listProblems = ({ env }: Broker) => env.events.filter(event => /^(warn|error) /.test(event))
+  const countStraysWithRecords = ({ env: { disk } }: Broker) =>
+    disk.paths().filter(path => /-stray\/\d+\.log$/.test(path) && disk.sizeOf(path) > 0).length
+
+  it.each([
+    ['macos', 'offline', ['error replica.names-collide']],
+    ['linux', [], []],
+  ] as const)('DISK-41: a twin that arrives later leaves the first topic alone on %s', (rules, twinValues, problems) => {
+    const broker = world([], createStorage(fileRules[rules]))
+    broker.apply([lower])
+    append(broker.replicas.get('orders', 0)!.log, [{ value: 'first' }], {}, 4)
+    broker.apply([lower, upper])
+    broker.apply([lower, upper])
+    expect([readValues(broker, 'orders'), readValues(broker, 'Orders')]).toEqual([['first'], twinValues])
+    expect(listProblems(broker)).toEqual(problems)
+    broker.apply([upper], { changedTopicIds: new Set() })
+    expect(readValues(broker, 'Orders')).toEqual([])
+    expect(broker.replicas.isOutOfReach(idB, 0)).toBe(false)
+  })
+
+  it('META-06: Orders starts empty after orders was deleted, also while the broker was down', () => {
+    const running = startOnOldLog(idA, [lower])
+    running.apply([upper])
+    const restarted = startOnOldLog(idA, [upper])
+    expect([readValues(running, 'Orders'), readValues(restarted, 'Orders')]).toEqual([[], []])
+    expect([...listProblems(running), ...listProblems(restarted)]).toEqual([])
+  })
+
+  it.each([idA, idB])('DISK-41: stored twins are offline, and retention skips their directory (topic id %s)', topicId => {
+    const broker = startOnOldLog(topicId, [topicOf('orders', idA, [led(0), led(1)]), upper])
+    expect([idA, idB].map(id => broker.replicas.isOutOfReach(id, 0))).toEqual([true, true])
+    expect(broker.replicas.get('orders', 1)?.isLeader).toBe(true)
+    expect(listProblems(broker)).toEqual(['error replica.names-collide'])
+    broker.env.advance(30 * 86_400_000)
+    broker.directory.runRetention()
+    expect(readAll(broker.directory.log('orders', 0)!)).toHaveLength(1)
+  })
+
+  it.each([
+    ['keeps a log with its name and id', idA, lower, ['old']],
+    ['does not get a log with the other id', idB, lower, []],
+    ['does not get a log with the other name', idB, upper, []],
+    ['does not get the log of the deleted topic', idA, upper, []],
+    ['sets its log aside if it follows', idA, topicOf('orders', idA, [followedAt2(0)]), []],
+  ])('DISK-41: the topic that remains %s', (_, topicId, survivor, values) => {
+    const broker = startOnOldLog(topicId, [survivor, survivor === upper ? lower : upper])
+    broker.apply([survivor], { changedTopicIds: new Set() })
+    expect(readValues(broker, survivor.name)).toEqual(values)
+    expect(countStraysWithRecords(broker)).toBe(1 - values.length)
+    expect(listProblems(broker).includes('warn replica.set-aside')).toBe(values.length === 0)
+  })
+
+  it('DISK-41: twins on different brokers work', () => {
+    const broker = startOnOldLog(idA, [
+      topicOf('orders', idA, [led(0, { replicas: [1], isr: [1] })]),
+      topicOf('Orders', idB, [followedAt2(0, { replicas: [2], isr: [2] })]),
+    ])
+    expect([readValues(broker, 'orders'), listProblems(broker)]).toEqual([['old'], []])
+  })
+
+  it('DISK-40: twins in different log directories work, and cannot be moved into the same one', () => {
+    const broker = world([], createStorage(), ['second', 'third'])
+    const { directories, env, moves } = broker
+    directories.createLog({ topic: 'orders', partition: 0, topicId: idA, config: {} }, 'data')
+    directories.createLog({ topic: 'Orders', partition: 0, topicId: idB, config: {} }, 'second')
+    broker.apply([lower, upper])
+    expect(moves.alter('data', 'Orders', 0)).toBe('KAFKA_STORAGE_ERROR')
+    expect(['orders', 'Orders'].map(topic => moves.alter('third', topic, 0))).toEqual(['NONE', 'NONE'])
+    env.advance(1_000)
+    expect(['orders', 'Orders'].map(topic => directories.directoryOf(topic, 0))).toEqual(['third', 'second'])
+    expect(directories.online.flatMap(directory => [...directory.futures()])).toEqual([])
+    expect(listProblems(broker)).toEqual(['error log.directory-taken', 'error log.directory-taken'])
+  })
+
+  it('DISK-40: a log is not created in a directory that is not its own', () => {
+    const broker = world([], createStorage())
+    broker.apply([topicOf('__Cluster_Metadata', idB, [led(0)]), lower])
+    expect(broker.replicas.isOutOfReach(idB, 0)).toBe(true)
+    expect(broker.env.disk.list(broker.directory.metadataLogPath)).toEqual([])
+    expect([readValues(broker, 'orders'), listProblems(broker)]).toEqual([[], ['error log.directory-taken']])
   })
 })
