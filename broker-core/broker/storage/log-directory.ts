@@ -1,8 +1,10 @@
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
+import { groupedBy } from '../../kafka/base/grouped-by.ts'
 import { type DiskLock, DiskError } from '../../kafka/env/disk.ts'
 import { ignoresCase } from '../../kafka/env/ignores-case.ts'
 import { PostponingDisk } from '../../kafka/env/postponed/postponing-disk.ts'
 import {
+  parsePartitionDirectoryName,
   partitionDirectoryName,
   suffixedDirectoryName,
   type DirectorySuffix,
@@ -144,6 +146,7 @@ class OpenLogDirectory implements LogDirectory {
     })
     this.metadataLogPath = `${this.path}/${metadataDirectoryName}`
     this.#files.makeDirectory(this.metadataLogPath)
+    if (this.ignoresCase) this.#setSharedDirectoriesAside()
     const wasClean = this.previousBrokerEpoch !== undefined
     loadLogs({ options, context: this.#context, checkpoints: this.checkpoints, wasClean }, (log, { name, isFuture }) => {
       if (isFuture) this.#futures.found(log)
@@ -341,6 +344,30 @@ class OpenLogDirectory implements LogDirectory {
 
   #uniqueHex(): string {
     return [...this.#env.random.bytes(16)].map(byte => byte.toString(16).padStart(2, '0')).join('')
+  }
+
+  /** DISK-41: two logs have overwritten each other in these directories. Recovery would cut off what follows the first overlap. */
+  #setSharedDirectoriesAside(): void {
+    const twins = this.checkpoints.findCaseTwins()
+    if (twins.size === 0) return
+    const found = this.#files.list(this.path).flatMap(name => parsePartitionDirectoryName(name) ?? [])
+    const inUse = found.filter(({ suffix }) => suffix === undefined || suffix === '-future')
+    const byName = groupedBy(inUse, ({ topic, partition }) => partitionDirectoryName(topic, partition).toLowerCase())
+    const strays = [...twins].flatMap(name => {
+      const [shared, other] = byName.get(name) ?? []
+      // Twins that are being moved here have a directory each.
+      if (shared === undefined || shared.suffix !== undefined || other !== undefined) return []
+      const path = `${this.path}/${suffixedDirectoryName(shared.topic, shared.partition, this.#uniqueHex(), '-stray')}`
+      this.#files.renameDirectory(`${this.path}/${partitionDirectoryName(shared.topic, shared.partition)}`, path)
+      return [path]
+    })
+    if (strays.length === 0) return
+    this.#files.syncDirectory(this.path)
+    this.#env.logger.write('warn', 'replica.set-aside', {
+      broker: this.#options.nodeId,
+      directory: strays[0],
+      count: strays.length,
+    })
   }
 
   /** DISK-40. Only the file system knows which names it takes for the same. */

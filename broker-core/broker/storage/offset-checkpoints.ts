@@ -1,3 +1,4 @@
+import { groupedBy } from '../../kafka/base/grouped-by.ts'
 import { CorruptCheckpoint, decodePartitionOffsets, encodePartitionOffsets, type CheckpointEntry } from './checkpoints.ts'
 import type { DirectoryFiles } from './directory-files.ts'
 import type { Log } from './log.ts'
@@ -43,6 +44,12 @@ export class DirectoryCheckpoints {
       highWatermark: this.#highWatermarks.offsets.get(name),
       firstDirtyOffset: this.#cleanerOffsets.offsets.get(name),
     }
+  }
+
+  /** The lower-case names of partitions that one file listed in several spellings when the directory was opened. */
+  findCaseTwins(): Set<string> {
+    const groups = this.#all.flatMap(({ offsets }) => [...groupedBy(offsets.keys(), name => name.toLowerCase())])
+    return new Set(groups.filter(([, spellings]) => spellings.length > 1).map(([name]) => name))
   }
 
   names(topic: string, partition: number): boolean {

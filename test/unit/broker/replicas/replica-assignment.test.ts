@@ -12,7 +12,7 @@ import { fileRules, type FileRules } from '../../../simulation/file-rules.ts'
 import { SimulatedDisk } from '../../../simulation/sim-disk.ts'
 import { batchOf, limitByHand } from '../replication/replica-world.ts'
 import { imageOf, partitionOf, topicOf } from '../server/images.ts'
-import { append, openTestDirectory, readAll, testStorage } from '../storage/storage-env.ts'
+import { append, openTestDirectory, readAll, testStorage, text } from '../storage/storage-env.ts'
 
 const idA = 'AAAAAAAAAAAAAAAAAAAAAw'
 const idB = 'AAAAAAAAAAAAAAAAAAAABA'
@@ -332,6 +332,38 @@ describe('topics whose names differ only in case', () => {
     expect(readValues(broker, survivor.name)).toEqual(values)
     expect(countStraysWithRecords(broker)).toBe(1 - values.length)
     expect(listProblems(broker).includes('warn replica.set-aside')).toBe(values.length === 0)
+  })
+
+  it.each([
+    ['macos', 1],
+    ['linux', 0],
+  ] as const)(
+    'DISK-41: a directory that a checkpoint lists under both names is set aside before recovery on %s',
+    (rules, strayCount) => {
+      const env = createStorage(fileRules[rules])
+      const before = openTestDirectory(env)
+      append(before.createLog({ topic: 'orders', partition: 0, topicId: idA, config: {} }), [{ value: 'old' }])
+      before.abandon()
+      const segment = env.disk.open('data/orders-0/00000000000000000000.log', 'write')
+      segment.writeAt([text('overwritten')], 0)
+      const checkpoint = env.disk.open('data/replication-offset-checkpoint', 'create')
+      checkpoint.writeAt([text('0\n2\norders 0 1\nOrders 0 1\n')], 0)
+      const broker = world([], env)
+      expect(countStraysWithRecords(broker)).toBe(strayCount)
+      expect(listProblems(broker)).toEqual([strayCount === 0 ? 'warn log.truncated' : 'warn replica.set-aside'])
+    },
+  )
+
+  it('META-06, DISK-39: Orders starts empty while the directory of the deleted orders is still locked', () => {
+    const broker = world([], createStorage({ ...fileRules.windows, scannedShare: 0 }))
+    broker.apply([lower])
+    append(broker.replicas.get('orders', 0)!.log, [{ value: 'old' }], {}, 4)
+    broker.env.disk.hold('data/orders-0/00000000000000000000.log', 2_000)
+    broker.apply([upper])
+    append(broker.replicas.get('Orders', 0)!.log, [{ value: 'new' }], {}, 4)
+    broker.env.advance(5_000)
+    expect([readValues(broker, 'Orders'), listProblems(broker)]).toEqual([['new'], []])
+    expect(broker.env.disk.list('data')).toContain('Orders-0')
   })
 
   it('DISK-41: twins on different brokers work', () => {
