@@ -34,6 +34,7 @@ export default defineConfig({
   projects: [
     { name: 'smoke', outputDir: '../../test-results/smoke', testMatch: 'smoke/**/*.spec.ts', use: chromium },
     { name: 'browser', outputDir: '../../test-results/browser', testMatch: 'browser/**/*.spec.ts', use: chromium },
+    { name: 'wine', outputDir: '../../test-results/wine', testMatch: 'wine/**/*.spec.ts', use: chromium },
     { name: 'window', outputDir: '../../test-results/window', testMatch: 'window/**/*.spec.ts' },
   ],
 })

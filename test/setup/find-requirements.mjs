@@ -15,6 +15,7 @@ import {
   findPythonClients,
   findPythonTools,
   findSshd,
+  findWindowsNode,
 } from './requirements.mjs'
 
 const finders = {
@@ -31,6 +32,7 @@ const finders = {
   'python-clients': findPythonClients,
   'python-tools': findPythonTools,
   sshd: findSshd,
+  'windows-node': findWindowsNode,
 }
 const thisFile = fileURLToPath(import.meta.url)
 

@@ -10,7 +10,7 @@ export interface Outcome {
 
 export type EndedSuite =
   | { readonly name: string; readonly outcome: Outcome; readonly seconds: number }
-  | { readonly name: string; readonly reason: string }
+  | { readonly name: string; readonly reason: string; readonly isOptional?: boolean }
 
 export function checkedOutcome(outcome: Outcome | undefined, status: number): Outcome
 

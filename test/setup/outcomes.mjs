@@ -56,12 +56,13 @@ export const countsLine = ({ passed, failed, skipped }) => `${passed} passed, ${
 
 /**
  * Each of `suites` has a `name`, and either an `outcome` with its `seconds`, or the `reason` why it could not run. If the run `isStrict`,
- * such a suite counts as a failure, and otherwise as skipped.
+ * such a suite counts as a failure unless it `isOptional`, and otherwise as skipped.
  */
 export function closingLines(suites, isStrict) {
   const ran = suites.filter(suite => suite.outcome !== undefined)
   const absent = suites.filter(suite => suite.outcome === undefined)
-  const total = { passed: 0, failed: 0, skipped: 0, [isStrict ? 'failed' : 'skipped']: absent.length }
+  const failed = absent.filter(suite => isStrict && !suite.isOptional).length
+  const total = { passed: 0, failed, skipped: absent.length - failed }
   for (const { outcome } of ran) for (const [key, count] of Object.entries(countsOf(outcome))) total[key] += count
   const lines = [
     ...slowestLines(ran.flatMap(suite => suite.outcome.files)),

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { delimiter, join } from 'node:path'
+import { delimiter, join, resolve } from 'node:path'
 import { projectFolder } from '../../src-main/setup/steps.mjs'
 
 const downloadTimeoutMs = 300_000
@@ -57,6 +57,14 @@ export function findKdc() {
 export function findMicrosocks() {
   const path = onPath(['microsocks'])
   return path ? { path } : { reason: 'microsocks is not on this machine' }
+}
+
+/** Optional, because only some machines have Wine and a Windows Node. Whoever sets the variable expects the suite to run. */
+export function findWindowsNode() {
+  const command = process.env.BROKERBENCH_WINDOWS_NODE
+  if (!command) return { reason: 'BROKERBENCH_WINDOWS_NODE is not set', isOptional: true }
+  if (!existsSync(command)) return { reason: `BROKERBENCH_WINDOWS_NODE names ${command}, which does not exist` }
+  return onPath(['wineserver']) ? { path: resolve(command) } : { reason: 'Wine is not on this machine (wine, wine64)' }
 }
 
 /** librdkafka with its Python binding, in a virtual environment in the user's cache. `path` is the Python that can load it. */

@@ -28,8 +28,8 @@ export async function runSuites(count, suites, requirements, say) {
         continue
       }
       const [suite] = waiting.splice(index, 1)
-      const reason = suite.needs.map(need => found[need].reason).find(Boolean)
-      results.set(suite, reason === undefined ? await runSuite(suite, found, say) : { reason })
+      const missing = suite.needs.map(need => found[need]).find(need => need.reason)
+      results.set(suite, missing ?? (await runSuite(suite, found, say)))
     }
   }
   await Promise.all(Array.from({ length: count }, runWaiting))

@@ -9,6 +9,7 @@ const variables = {
   kcat: 'BROKERBENCH_KCAT',
   librdkafka: 'BROKERBENCH_LIBRDKAFKA',
   sshd: 'BROKERBENCH_SSHD',
+  'windows-node': 'BROKERBENCH_WINDOWS_NODE',
 }
 const environmentFor = (needs, found) =>
   Object.fromEntries(needs.filter(need => need in variables).map(need => [variables[need], found[need].path]))
@@ -32,8 +33,8 @@ const vitestSuites = tier =>
       splitIntoShards(name, shards, needs, (output, env, options) => runVitest([name], output, env, options)),
     )
 
-const browserSuites = (name, project, shards) =>
-  splitIntoShards(name, shards, ['chromium'], (output, env, options) => runPlaywright(project, output, env, options))
+const browserSuites = (name, project, shards, needs = []) =>
+  splitIntoShards(name, shards, [...needs, 'chromium'], (output, env, options) => runPlaywright(project, output, env, options))
 
 const script = (name, commandLine, needs = []) => ({ name, needs, run: output => runCheck(commandLine.split(' '), output) })
 
@@ -48,6 +49,7 @@ const quick = [
 const extended = [
   ...browserSuites('browser', 'browser', 2),
   ...vitestSuites('extended'),
+  ...browserSuites('wine', 'wine', 1, ['windows-node', 'kcat']),
   { name: 'window', needs: ['electron', 'display'], run: runWindowTests },
   script('exports', 'node_modules/knip/bin/knip.js --include exports,types'),
 ]

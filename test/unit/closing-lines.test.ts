@@ -28,10 +28,11 @@ it('names skipped tests with their reason, and never counts them as passed', () 
 })
 
 it.each([
-  [true, { passed: 0, failed: 1, skipped: 0 }],
-  [false, { passed: 0, failed: 0, skipped: 1 }],
-])('names a suite that could not run (strict: %s)', (isStrict, counts) => {
-  const { lines, total } = closingLines([{ name: 'window', reason: 'no display' }], isStrict)
+  [true, false, { passed: 0, failed: 1, skipped: 0 }],
+  [true, true, { passed: 0, failed: 0, skipped: 1 }],
+  [false, false, { passed: 0, failed: 0, skipped: 1 }],
+])('names a suite that could not run (strict: %s, optional: %s)', (isStrict, isOptional, counts) => {
+  const { lines, total } = closingLines([{ name: 'window', reason: 'no display', isOptional }], isStrict)
   expect(total).toEqual(counts)
   expect(lines).toContain('did not run: window: no display')
 })
