@@ -1,6 +1,6 @@
-import { existsSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { discardPathSync, temporaryPathFor } from './file-operations.ts'
+import { dirname } from 'node:path'
+import { ignoresCase } from '../../broker-core/kafka/env/ignores-case.ts'
+import { nodeDisk } from '../../broker-core/kafka/env/node/disk.ts'
 
 /**
  * Finds one of `names` that differs only in case from an earlier one or from one of `existing`, and returns both, the earlier one first.
@@ -14,24 +14,16 @@ export function findCaseConflict(
   const spellings = new Map(existing.map(name => [name.toLowerCase(), name]))
   for (const name of names) {
     const first = spellings.get(name.toLowerCase()) ?? name
-    if (first !== name) return ignoresCase(folder) ? [first, name] : undefined
+    if (first !== name) return ignoresCase(findFolderWithEntries(folder), nodeDisk) ? [first, name] : undefined
     spellings.set(name.toLowerCase(), name)
   }
   return undefined
 }
 
-/** Tries it out, because any system can have volumes of both kinds. False for a folder that cannot be written. */
-function ignoresCase(folder: string): boolean {
-  if (!existsSync(folder) && dirname(folder) !== folder) return ignoresCase(dirname(folder))
-  const name = temporaryPathFor('case-probe')
-  try {
-    writeFileSync(join(folder, name), '')
-    return existsSync(join(folder, name.toUpperCase()))
-  } catch {
-    return false
-  } finally {
-    discardPathSync(join(folder, name))
-  }
+/** Only the entries of a folder show whether it ignores case. */
+function findFolderWithEntries(folder: string): string {
+  const isUsable = dirname(folder) === folder || (nodeDisk.isDirectory(folder) && nodeDisk.list(folder).length > 0)
+  return isUsable ? folder : findFolderWithEntries(dirname(folder))
 }
 
 export const describeCaseConflict = (kind: string, [first, second]: readonly [string, string]): string =>

@@ -65,21 +65,20 @@ describe('file operations', () => {
 
 describe('names that differ only in case', () => {
   it('conflict where the file system ignores case, also in a folder that does not exist yet', () => {
-    const { path } = new RuledFolder(ruleSets.macOS)
+    const { path } = folderWith('file', '', new RuledFolder(ruleSets.macOS)).folder
     expect(findCaseConflict(join(path, 'new'), ['a', 'orders', 'b', 'Orders'])).toEqual(['orders', 'Orders'])
     expect(findCaseConflict(path, ['ÄB'], ['äb'])).toEqual(['äb', 'ÄB'])
     expect(findCaseConflict(path, ['a', 'a'], ['b', 'B'])).toBeUndefined()
-    expect(readdirSync(path)).toEqual([])
   })
 
   it('do not conflict elsewhere', ({ skip }) => {
-    const { path } = new RuledFolder()
+    const { path } = folderWith('file', '').folder
     skip(reallyIgnoresCase(path), 'needs a case-sensitive file system')
     expect(findCaseConflict(path, ['orders', 'Orders'])).toBeUndefined()
   })
 
   it('are not exported to at the same time', async () => {
-    const { path } = new RuledFolder(ruleSets.macOS)
+    const { path } = folderWith('file', '', new RuledFolder(ruleSets.macOS)).folder
     const exportTo = (name: string) => withUnfinishedFile(join(path, name), () => Readable.from([1]))
     const first = exportTo('orders.csv')
     await first.next()
