@@ -42,6 +42,12 @@ function downloadBlob(name: string, blob: Blob): void {
 export const fileNameOf = (group: string, what: string, ending: string): string =>
   `${group.replaceAll(/[^A-Za-z0-9._-]+/g, '-').slice(0, 80) || 'group'}-${what}.${ending}`
 
-/** The paths are those of the app's computer, which may use either separator. */
+/** The paths are those of the app's computer. Only on Windows does an absolute path not start with a slash. */
+const separatorOf = (path: string): string => (path.startsWith('/') ? '/' : '\\')
+
+/** A data directory that is the root of a drive already ends with a separator. */
+export const exportsFolderOf = (dataDirectory: string): string =>
+  `${dataDirectory.replace(/[\\/]$/, '')}${separatorOf(dataDirectory)}exports`
+
 export const isInExports = (path: string, dataDirectory: string): boolean =>
-  ['/exports/', '\\exports\\'].some(folder => path.startsWith(`${dataDirectory}${folder}`))
+  path.startsWith(`${exportsFolderOf(dataDirectory)}${separatorOf(dataDirectory)}`)

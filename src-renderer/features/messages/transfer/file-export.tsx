@@ -7,6 +7,7 @@ import { Dialog } from '../../../widgets/dialog.tsx'
 import { TextField } from '../../../widgets/fields.tsx'
 import { Select } from '../../../widgets/select.tsx'
 import { formatTime } from '../../../widgets/time.ts'
+import { exportsFolderOf } from '../../../common/files/file-transfer.ts'
 import { fileFormats, fileName, type FileFormat } from './file-names.ts'
 import { TransferActions, TransferState } from './transfer-progress.tsx'
 import { isFileExistsError, startTransfer, useTransferRuns } from './transfer-runs.ts'
@@ -79,7 +80,7 @@ const ExistsNote = () => (
 /** Says which folder a bare file name is saved in. */
 export function FolderHint() {
   const { data } = useCall('app.info', undefined)
-  return words.folder(data?.dataDirectory === null || data === undefined ? words.ownFolder : `${data.dataDirectory}/exports`)
+  return words.folder(data?.dataDirectory === null || data === undefined ? words.ownFolder : exportsFolderOf(data.dataDirectory))
 }
 
 interface FormActionsProps {
