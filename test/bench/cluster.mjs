@@ -112,6 +112,9 @@ export function observeProcesses(listRoots) {
 /** Counts memory that processes share in proportion. */
 export const readProportionalMb = processId => (readKilobytes(processId, 'smaps_rollup', 'Pss') * 1024) / 1e6
 
+/** The part of that memory which no file backs: heaps, stacks and buffers. */
+export const readPrivateMb = processId => (readKilobytes(processId, 'smaps_rollup', 'Pss_Anon') * 1024) / 1e6
+
 function listProcessTree(processId) {
   const threads = readProc(processId, 'task', readdirSync) || []
   const children = threads.flatMap(thread => readProc(processId, `task/${thread}/children`).match(/\d+/g) ?? [])

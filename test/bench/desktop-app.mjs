@@ -1,42 +1,74 @@
-// One start of the packaged app, watched through Chromium's debugging port. The page notes its own times, so that they do not
-// depend on how soon this script asks.
+// One start of the packaged app, or of a blank Electron app, watched through Chromium's debugging port. The page notes its own times, so
+// that they do not depend on how soon this script asks.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as pause } from 'node:timers/promises'
 import { WebSocket } from 'ws'
-import { observeProcesses, readProc, readProportionalMb } from './cluster.mjs'
+import { observeProcesses, readPrivateMb, readProc, readProportionalMb } from './cluster.mjs'
 
 const withinMs = 120_000
 
-/** Runs in the page. Resolves when it shows three running brokers. */
-const pageTimes = `new Promise(resolve => {
-  const look = () => {
-    const cards = [...document.querySelectorAll('[aria-label=Brokers] li')].filter(card => /running/i.test(card.textContent))
-    const [paint] = performance.getEntriesByName('first-contentful-paint')
-    if (cards.length === 3 && paint) resolve({ windowAtMs: performance.timeOrigin + paint.startTime, brokersAtMs: Date.now() })
-    else setTimeout(look, 10)
+/** Runs in the page. Resolves to the time at which a change of the document makes `condition` true. */
+const timeWhen = condition => `new Promise(resolve => {
+  const check = () => {
+    if (!(${condition})) return
+    observer.disconnect()
+    resolve(Date.now())
   }
-  look()
+  const observer = new MutationObserver(check)
+  observer.observe(document, { subtree: true, childList: true, characterData: true })
+  check()
 })`
 
-/** `folder` keeps the app's files between starts. */
-export async function startApp(program, folder, env) {
-  const args = [
+const sidebarTime = timeWhen(`document.querySelector('[role=tree] [role=treeitem]')`)
+const brokersTime = timeWhen(
+  `[...document.querySelectorAll('[aria-label=Brokers] li')].filter(card => /running/i.test(card.textContent)).length === 3`,
+)
+const paintTime = `new Promise(resolve => {
+  new PerformanceObserver(() => {
+    const [paint] = performance.getEntriesByName('first-contentful-paint')
+    if (paint) resolve(performance.timeOrigin + paint.startTime)
+  }).observe({ type: 'paint', buffered: true })
+})`
+
+/** Resolves when the window shows three running brokers. `folder` keeps the app's files between starts. */
+export function startApp(program, folder, env) {
+  const args = ['--data', join(folder, 'data'), '--port', '0', '--registry-port', '0']
+  return launch({ program, args, folder, env, title: 'Brokerbench' }, async reach => {
+    const sidebar = await reach(sidebarTime)
+    const brokers = await reach(brokersTime)
+    return { sidebar, brokers, window: await reach(paintTime) }
+  })
+}
+
+const blankApp = `const { app, BrowserWindow } = require('electron')
+app.whenReady().then(() => new BrowserWindow({ width: 1440, height: 900 }).loadURL('data:text/html,<title>Blank</title>Blank'))
+`
+
+/** Resolves when a window with a single word has been painted. This is the cost of Electron itself. */
+export function startBlankApp(electron, folder, env) {
+  mkdirSync(folder, { recursive: true })
+  const script = join(folder, 'blank.cjs')
+  writeFileSync(script, blankApp)
+  return launch({ program: electron, args: [script], folder, env, title: 'Blank' }, async reach => ({
+    window: await reach(paintTime),
+  }))
+}
+
+/** `watch` gets a function that waits for an expression in the page, and returns the time and the CPU time since the click. */
+async function launch({ program, args, folder, env, title }, watch) {
+  const switches = [
     // Chromium's sandbox cannot run as root.
     ...(process.getuid() === 0 ? ['--no-sandbox'] : []),
     `--user-data-dir=${join(folder, 'profile')}`,
     '--remote-debugging-port=0',
-    '--data',
-    join(folder, 'data'),
-    '--port',
-    '0',
-    '--registry-port',
-    '0',
   ]
   const clickedAtMs = Date.now()
-  const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'], env: { ...process.env, ...env } })
+  const child = spawn(program, [...switches, ...args], { stdio: ['ignore', 'ignore', 'pipe'], env: { ...process.env, ...env } })
+  const { cpuSeconds, processIds } = observeProcesses(() => [child.pid])
   const ended = once(child, 'exit')
   /** Returns the milliseconds until the app has exited. */
   const quit = async () => {
@@ -47,9 +79,11 @@ export async function startApp(program, folder, env) {
   }
   try {
     const address = await inTime(debuggerAddress(child))
-    const { windowAtMs, brokersAtMs } = await inTime(timesOfPage(address))
-    const times = { windowMs: windowAtMs - clickedAtMs, brokersMs: brokersAtMs - clickedAtMs }
-    return { ...times, clickedAtMs, address, readMemory: () => readMemory(child.pid), quit }
+    const milestones = await watch(async expression => {
+      const atMs = await inTime(evaluateInPage(address, title, expression))
+      return { ms: atMs - clickedAtMs, cpuSeconds: cpuSeconds() }
+    })
+    return { ...milestones, clickedAtMs, address, cpuSeconds, processIds, readMemory: () => readMemory(processIds()), quit }
   } catch (error) {
     await quit()
     throw error
@@ -69,13 +103,13 @@ function debuggerAddress(child) {
   })
 }
 
-/** A page that is still being opened answers with an error, and is asked again. */
-async function timesOfPage(address) {
-  for (; ; await pause(100)) {
+/** A page that is still being opened responds with an error, so the expression is retried. */
+async function evaluateInPage(address, pageTitle, expression) {
+  for (; ; await pause(50)) {
     const pages = await (await fetch(`${address}/json/list`)).json()
-    const page = pages.find(({ type, title }) => type === 'page' && title.endsWith('Brokerbench'))
-    const times = page && (await evaluate(page.webSocketDebuggerUrl, pageTimes))
-    if (times !== undefined) return times
+    const page = pages.find(({ type, title }) => type === 'page' && title.endsWith(pageTitle))
+    const value = page && (await evaluate(page.webSocketDebuggerUrl, expression))
+    if (value !== undefined) return value
   }
 }
 
@@ -92,17 +126,20 @@ async function evaluate(address, expression) {
 
 const roles = [
   [/--type=renderer/, 'the page'],
-  [/NodeService/, 'the record worker'],
+  [/NodeService/, 'record workers'],
   [/--type=/, "Chromium's helpers"],
-  [/^/, 'the main process with the brokers'],
+  [/^/, 'the main process'],
 ]
 
-function readMemory(mainId) {
-  const figures = {}
-  for (const processId of observeProcesses(() => [mainId]).processIds()) {
+/** `totalMb` also counts mapped files, mostly Electron's code, and is what the status bar shows. */
+function readMemory(processIds) {
+  const memory = { totalMb: 0, privateMb: 0, privateMbByRole: Object.fromEntries(roles.map(([, role]) => [role, 0])) }
+  for (const processId of processIds) {
     const [, role] = roles.find(([pattern]) => pattern.test(readProc(processId, 'cmdline')))
-    const megabytes = readProportionalMb(processId)
-    for (const label of ['idle memory, MB', `idle memory of ${role}, MB`]) figures[label] = (figures[label] ?? 0) + megabytes
+    const privateMb = readPrivateMb(processId)
+    memory.totalMb += readProportionalMb(processId)
+    memory.privateMb += privateMb
+    memory.privateMbByRole[role] += privateMb
   }
-  return figures
+  return memory
 }

@@ -1,64 +1,95 @@
-// Start, memory and exit of the packaged app.
+// Start, memory and exit of the packaged app, beside a blank Electron app.
 import { spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { chromium } from 'playwright-core'
 import { findElectron } from '../../src-main/setup/electron-runtime.mjs'
-import { projectFolder } from '../../src-main/setup/steps.mjs'
 import { findDisplay } from '../setup/requirements.mjs'
 import { startDisplay } from '../setup/suites.mjs'
-import { startApp } from './desktop-app.mjs'
+import { startApp, startBlankApp } from './desktop-app.mjs'
 import { findMedians, prefixLabels, repeat } from './measure.mjs'
 
 const say = text => process.stdout.write(`${text}\n`)
+/** V8 returns the garbage of the start when a thread has become quiet, or after 100 s. The blank app has none. */
+const idleAfterMs = { ours: 120_000, blank: 10_000 }
 
-export const parts = { starts }
+export const parts = { starts, 'first-record': firstRecord }
 
-/** Returns a function that starts the app, always with the same data directory. */
+/** Returns functions that start the app and a blank one. Each takes the folder that keeps its files between starts. */
 export async function prepare(run) {
   const xvfb = findDisplay()
-  if (xvfb.reason) throw new Error(xvfb.reason)
-  const program = run.options.program ?? packageApp(run.scratch)
+  const electron = findElectron({ say })
+  for (const { reason } of [xvfb, electron]) if (reason) throw new Error(reason)
+  const program = run.options.program ?? packageApp(run.checkout, dirname(electron.path), createFolder(run))
   const display = xvfb.path && (await startDisplay(xvfb.path))
   run.defer(() => display?.stop())
-  return () => startApp(program, run.scratch, display ? { DISPLAY: display.display } : {})
+  const env = display ? { DISPLAY: display.display } : {}
+  return {
+    startOurs: folder => startApp(program, folder, env),
+    startBlank: folder => startBlankApp(electron.path, join(folder, 'blank'), env),
+  }
 }
 
-function packageApp(folder) {
-  const electron = findElectron({ say })
-  if (electron.reason) throw new Error(electron.reason)
-  const runtime = dirname(electron.path)
+const createFolder = run => mkdtempSync(join(run.scratch, 'desktop-'))
+
+function packageApp(checkout, runtime, folder) {
   const version = readFileSync(join(runtime, 'version'), 'utf8').trim().replace(/^v/, '')
   say(`Packaging with Electron ${version} …`)
   const args = [`-c.electronDist=${runtime}`, `-c.electronVersion=${version}`, `-c.directories.output=${folder}`]
-  const script = join(projectFolder, 'packaging', 'build-installers.mjs')
+  const script = join(checkout, 'packaging', 'build-installers.mjs')
   const { status, stdout, stderr } = spawnSync(process.execPath, [script, '--linux', 'dir', ...args], { encoding: 'utf8' })
   if (status !== 0) throw new Error(`${stdout}${stderr}`)
   const unpacked = readdirSync(folder).find(name => name.endsWith('-unpacked'))
   return join(folder, unpacked, 'brokerbench')
 }
 
-async function starts(run, start) {
-  const measureStart = async measure => {
-    const app = await start()
-    const figures = await measure(app).catch(async error => {
-      await app.quit()
-      throw error
-    })
-    const quitMs = await app.quit()
+/** A first start has a new profile and a new cluster. Each is followed by a later start with the same files. */
+async function starts(run, apps) {
+  const rounds = await repeat(run.scale(3), async () => {
+    const folder = createFolder(run)
     return {
-      'click to window, ms': app.windowMs,
-      'click to three brokers, ms': app.brokersMs,
-      ...figures,
-      'quitting, ms': quitMs,
+      ...prefixLabels('first start', await compareStart(run, apps, folder)),
+      ...prefixLabels('later starts', await compareStart(run, apps, folder)),
     }
+  })
+  return findMedians(rounds)
+}
+
+async function compareStart(run, { startOurs, startBlank }, folder) {
+  // One after the other, because processes that run at the same time would share the memory of Electron's code.
+  const blank = await leaveIdle(await startBlank(folder), run.scale(idleAfterMs.blank))
+  const ours = await leaveIdle(await startOurs(folder), run.scale(idleAfterMs.ours))
+  return {
+    'click to window, ms': ours.window.ms,
+    'click to three brokers, ms': ours.brokers.ms,
+    'CPU time of the blank app, s': blank.window.cpuSeconds,
+    'CPU time until the sidebar, s': ours.sidebar.cpuSeconds,
+    "CPU time until the sidebar, times the blank app's": ours.sidebar.cpuSeconds / blank.window.cpuSeconds,
+    'CPU time until three brokers, s': ours.brokers.cpuSeconds,
+    'CPU time until idle, s': ours.idleCpuSeconds,
+    'private memory of the blank app, MB': blank.memory.privateMb,
+    'private memory that we add, MB': ours.memory.privateMb - blank.memory.privateMb,
+    ...Object.fromEntries(
+      Object.entries(ours.memory.privateMbByRole).map(([role, megabytes]) => [
+        `… in ${role}, MB`,
+        megabytes - blank.memory.privateMbByRole[role],
+      ]),
+    ),
+    'all memory, MB': ours.memory.totalMb,
+    'quitting, ms': ours.quitMs,
   }
-  const first = await measureStart(async app => ({
-    'click to the first record, ms': (await seeOwnRecord(app.address)) - app.clickedAtMs,
-  }))
-  const later = await repeat(run.scale(3), () => measureStart(app => wait(run.scale(12_000)).then(app.readMemory)))
-  return { ...prefixLabels('first start', first), ...prefixLabels('later starts', findMedians(later)) }
+}
+
+async function leaveIdle(app, durationMs) {
+  await wait(durationMs)
+  return { ...app, idleCpuSeconds: app.cpuSeconds(), memory: app.readMemory(), quitMs: await app.quit() }
+}
+
+async function firstRecord(run, { startOurs }) {
+  const app = await startOurs(createFolder(run))
+  const seenAtMs = await seeOwnRecord(app.address).finally(app.quit)
+  return { 'first start: click to the first record, ms': seenAtMs - app.clickedAtMs }
 }
 
 async function seeOwnRecord(address) {
@@ -83,9 +114,6 @@ async function seeOwnRecord(address) {
   await inTree('first')
   await page.getByRole('grid', { name: 'Messages' }).getByText('my-own-key').first().waitFor()
   const seenAtMs = Date.now()
-  await inTree('Overview')
-  // The tabs are saved a moment later, and the next starts need the overview.
-  await wait(600)
   await browser.close()
   return seenAtMs
 }

@@ -9,7 +9,7 @@ import { ensureBuild, ensureDependencies, fail, projectFolder } from '../../src-
 const benchmarks = {
   throughput: { file: 'throughput.mjs', about: 'start, throughput, latency and idle cost', options: ['vs-kafka', 'vs-release'] },
   growth: { file: 'growth.mjs', about: 'ten times the usual size; needs 11 GB of disk' },
-  desktop: { file: 'desktop.mjs', about: 'start, memory and exit of the packaged app', options: ['program'] },
+  desktop: { file: 'desktop.mjs', about: 'start, memory and exit of the packaged app', options: ['program', 'vs-release'] },
   security: { file: 'security.mjs', about: 'SASL_SSL and ACLs', options: ['vs-kafka'] },
   failover: { file: 'failover.mjs', about: 'killed and stopped leaders, and many partitions', options: ['vs-kafka'] },
   groups: { file: 'groups.ts', about: 'consumer groups and transactions', options: ['vs-kafka'] },
