@@ -9,6 +9,7 @@ import { useTopicSummaries } from '../bridge/use-topics.ts'
 import { useRemembered } from '../preferences/use-remembered.ts'
 import { useConnection, useConnections } from '../common/cluster/connections.ts'
 import { useLocalOf } from '../common/cluster/local-cluster.ts'
+import { prepareWorker } from '../common/records/prepare-worker.ts'
 import { useTopicMarks, type Marks } from '../common/topics/topic-marks.ts'
 import { routeId, pageTitle } from '../navigation/route.ts'
 import type { Route } from '../navigation/pages.ts'
@@ -61,6 +62,7 @@ export function Palette() {
           onOpenAutoFocus={() => {
             opener.current = document.activeElement
             opened.current = null
+            prepareWorker()
           }}
           onCloseAutoFocus={() =>
             opened.current === null ? returnFocus(opener.current) : focusMainControl(opened.current.region)

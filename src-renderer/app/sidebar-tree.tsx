@@ -1,5 +1,6 @@
 import { useEffect, useMemo, useRef, useState, type KeyboardEvent } from 'react'
 import { useConnection } from '../common/cluster/connections.ts'
+import { prepareWorker } from '../common/records/prepare-worker.ts'
 import { setFavourite, useTopicMarks } from '../common/topics/topic-marks.ts'
 import { useCall } from '../bridge/use-call.ts'
 import { useTopicSummaries } from '../bridge/use-topics.ts'
@@ -104,8 +105,18 @@ function TreeList({ items, currentKey, run, keep, onFold, onFavourite }: TreeLis
       onFavourite={onFavourite}
     />
   )
+  const onApproach = items.some(item => item.kind === 'topic') ? prepareWorker : undefined
   return (
-    <div ref={tree} role="tree" aria-label={texts.tree.label} tabIndex={0} className={styles.tree} onKeyDown={onKeyDown}>
+    <div
+      ref={tree}
+      role="tree"
+      aria-label={texts.tree.label}
+      tabIndex={0}
+      className={styles.tree}
+      onKeyDown={onKeyDown}
+      onPointerEnter={onApproach}
+      onFocus={onApproach}
+    >
       <div className={styles.entries}>{items.filter(item => item.kind === 'entry').map(toRow)}</div>
       {items.filter(item => item.kind !== 'entry').map(toRow)}
     </div>

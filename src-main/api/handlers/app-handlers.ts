@@ -28,16 +28,16 @@ export function appHandlers(
   workbench: Workbench,
 ): HandlersOf<'app' | 'settings' | 'schemas' | 'connections' | 'decoders' | 'marks'> {
   const { notices, settings, connections, clusters } = workbench
-  const { schemaFolder, worker, workers } = getWorkerPool(workbench)
+  const { schemaFolder, worker } = getWorkerPool(workbench)
   const info = describeApp(workbench)
   const marks = openTopicMarks(join(workbench.dataDirectory, 'topic-notes.json'), settings, workbench.reportProblem)
   return {
     ...decoderHandlers(workbench.decoders, worker),
     ...markHandlers(marks, id => historyName(connections.get(id))),
-    'app.info'() {
-      // A window has opened, and will soon request records.
-      workers.prepare()
-      return Promise.resolve(info)
+    'app.info': () => Promise.resolve(info),
+    'app.prepareWorker'() {
+      worker.prepare()
+      return Promise.resolve(null)
     },
     'app.notices': (_input, { signal }) => notices.read(signal),
     'app.chooseFolder': () =>

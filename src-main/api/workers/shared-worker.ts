@@ -5,10 +5,11 @@ import type { CrashingValues } from './decode-guard.ts'
 import type { RecordSource } from './messages.ts'
 import { toWriteError } from './dedicated-worker.ts'
 import { workerLink, type LinkOptions, type WorkerResponse, type WorkerLink } from './worker-link.ts'
-import type { WorkerStore } from './worker-process.ts'
+import { workerIdleMs, type WorkerStore } from './worker-process.ts'
 import { loadScaledLimits, WorkerLost, type WatchLimits } from './worker-watch.ts'
 
-const idleMs = 300_000
+/** While a list of records is open, its reader may scroll on at any moment, so the worker is kept for this many idle periods. */
+const idlePeriodsWithSessions = 5
 /** How many workers one call may crash before it fails, if no single value caused the crashes. */
 const lossesMax = 2
 
@@ -18,6 +19,8 @@ export interface SharedWorker {
   call<N extends CallName>(name: N, input: ParsedOf<N>, context: CallContext): Promise<WorkerResponse<N>>
   /** For calls that write, which are not retried. */
   callOnce<N extends CallName>(name: N, input: ParsedOf<N>, context: CallContext): Promise<WorkerResponse<N>>
+  /** Call this when a call is likely to follow. Starts the worker, or keeps it running. */
+  prepare(): void
   close(): void
 }
 
@@ -29,7 +32,7 @@ export interface SharedOptions extends Pick<LinkOptions, 'pinOf' | 'onThrottle'>
   readonly limits?: WatchLimits
 }
 
-/** Starts a worker on the first call, and stops it after five idle minutes. */
+/** Starts a worker on the first call, and ends it when it is idle. Its successor gets its connections and reopens its sessions. */
 export function sharedWorker({
   workers,
   crashing,
@@ -42,36 +45,34 @@ export function sharedWorker({
   const memory = new Map<string, unknown>()
   let current: { readonly link: WorkerLink; end(): void } | undefined
   let hasLost = false
-  let timer: NodeJS.Timeout | undefined
   const callers = new WeakSet<Caller>()
   const start = () => {
     const worker = workers.take()
     const guard = crashing.guard(hasLost)
     const end = () => {
       link.leave()
-      void worker.end()
+      return worker.end()
     }
     const lost = (error: WorkerLost) => {
       if (current?.link === link) current = undefined
       hasLost = true
-      end()
+      void end()
       return new Lost(error, crashing.learn(guard))
     }
     const link: WorkerLink = workerLink(worker, { guard, sourceOf, pinOf, onThrottle, named, memory, limits, lost })
-    return { link, end }
+    return { link, end: () => void end().then(() => crashing.discard(guard)) }
   }
   const close = () => {
-    clearTimeout(timer)
+    idle.stop()
     current?.end()
     current = undefined
   }
-  const closeLater = () => {
-    clearTimeout(timer)
-    timer = setTimeout(() => (current?.link.isBusy() === true ? closeLater() : close()), idleMs)
-    timer.unref()
-  }
+  const idle = createIdleTimer(idlePeriods => {
+    if (current?.link.isBusy() === true) idle.restart()
+    else if (memory.size === 0 || idlePeriods >= idlePeriodsWithSessions) close()
+  })
   const callOnce: SharedWorker['callOnce'] = async (name, input, { caller, signal }) => {
-    closeLater()
+    idle.restart()
     current ??= start()
     if (!callers.has(caller)) caller.onClose(() => current?.link.closePort(caller.id))
     callers.add(caller)
@@ -96,7 +97,21 @@ export function sharedWorker({
         throw toWriteError(error, 'the call')
       }
     },
+    prepare: () => (current === undefined ? workers.prepare() : idle.restart()),
     close,
+  }
+}
+
+/** Calls `onPeriod` after each idle period, with the number of periods since the last restart. */
+function createIdleTimer(onPeriod: (idlePeriods: number) => void) {
+  let timer: NodeJS.Timeout | undefined
+  return {
+    restart(): void {
+      let idlePeriods = 0
+      clearInterval(timer)
+      timer = setInterval(() => onPeriod(++idlePeriods), workerIdleMs).unref()
+    },
+    stop: (): void => clearInterval(timer),
   }
 }
 

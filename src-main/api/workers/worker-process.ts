@@ -68,7 +68,8 @@ export function whenGone(gone: Promise<string>, listener: (why: string) => void)
   }
 }
 
-const cachedForMs = 300_000
+/** An idle worker needs about 30 MB, and a new one is ready within half a second. */
+export const workerIdleMs = 60_000
 
 export interface WorkerStore {
   /** Returns the prepared worker, or a new one. */
@@ -80,7 +81,7 @@ export interface WorkerStore {
   close(): void
 }
 
-/** Keeps one worker ready for five minutes after its last use. An idle worker does not keep the app from exiting. */
+/** Keeps one worker ready for a minute after its last use. An idle worker does not keep the app from exiting. */
 export function workerStore(entryPath: string, start: StartWorker): WorkerStore {
   let ready: { readonly worker: WorkerProcess; readonly forget: () => void } | undefined
   let isClosed = false
@@ -91,7 +92,7 @@ export function workerStore(entryPath: string, start: StartWorker): WorkerStore 
     return dropped?.worker
   }
   const keep = (worker: WorkerProcess) => {
-    const timer = setTimeout(() => void drop()?.end(), cachedForMs)
+    const timer = setTimeout(() => void drop()?.end(), workerIdleMs)
     timer.unref()
     // Ignore the error: the next job starts its own worker and reports the same problem.
     const stop = worker.onGone(() => void drop())
@@ -113,7 +114,7 @@ export function workerStore(entryPath: string, start: StartWorker): WorkerStore 
       else keep(worker)
     },
     prepare() {
-      if (!isClosed && ready === undefined) keep(start(entryPath))
+      if (!isClosed) keep(drop() ?? start(entryPath))
     },
     close() {
       isClosed = true

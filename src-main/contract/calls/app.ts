@@ -154,6 +154,8 @@ export const propertyName = z.string().min(1).max(200)
 
 export const appCalls = {
   'app.info': call<AppInfo>()(noInput, { writes: false }),
+  /** The user is about to open a topic. Starts the worker process that will decode its records. */
+  'app.prepareWorker': call<null>()(noInput, { writes: false }),
   /** The notices since the app was started (at most 200), then new ones. */
   'app.notices': stream<Notice>()(noInput, { writes: false }),
   /** Opens the system's folder dialog, which only the desktop app has. Returns null if it was cancelled. */

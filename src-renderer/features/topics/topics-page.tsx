@@ -1,9 +1,11 @@
-import { useMemo, useState, type ReactNode } from 'react'
+import { useEffect, useMemo, useState, type ReactNode } from 'react'
 import { Plus, X } from 'lucide-react'
+import { useIsActiveTab } from '../../bridge/active.ts'
 import type { WatchedTopics } from '../../bridge/topic-list.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { retryTopics, useTopics } from '../../bridge/use-topics.ts'
 import { useMayBeLimited, useReadOnlyReason } from '../../common/cluster/connections.ts'
+import { prepareWorker } from '../../common/records/prepare-worker.ts'
 import { useTopicMarks } from '../../common/topics/topic-marks.ts'
 import { usePageAction } from '../../navigation/page-actions.ts'
 import { openPage } from '../../navigation/tabs.ts'
@@ -32,6 +34,10 @@ export function TopicsPage({ connection }: { readonly connection: string }) {
   const [action, setAction] = useState<TopicAction | null>(null)
   const close = () => setAction(null)
   usePageAction({ kind: 'topics', connection }, 'create-topic', () => setAction({ kind: 'create', like: null }))
+  const isActive = useIsActiveTab()
+  useEffect(() => {
+    if (isActive) prepareWorker()
+  }, [isActive])
   const names = useMemo(() => watched?.topics.map(topic => topic.name) ?? [], [watched])
   return (
     <Page label={words.title}>

@@ -18,6 +18,16 @@ test('opens on three running brokers', async () => {
   await expect(brokerRows(desktop.page)).toHaveCount(3)
 })
 
+test('starts a worker process only when the user approaches a topic', async () => {
+  const { page } = desktop
+  const countWorkers = () =>
+    desktop.inMain(({ app }) => app.getAppMetrics().filter(({ name }) => name === 'Brokerbench records').length)
+  expect(await countWorkers()).toBe(0)
+  await page.getByRole('tree').getByText('Topics', { exact: true }).click()
+  await expect.poll(countWorkers).toBe(1)
+  await page.getByRole('tree').getByText('Overview', { exact: true }).click()
+})
+
 test('answers a test once, also when garbage is collected at that moment', async () => {
   const count = () =>
     desktop.inMain(() => {

@@ -1,13 +1,13 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { CallContext } from '../../../../src-main/base/calls/handlers.ts'
 import { notFound } from '../../../../src-main/base/failures.ts'
 import { valueOf } from '../../../../src-main/contract/encoded-json.ts'
 import { crashingValues } from '../../../../src-main/api/workers/decode-guard.ts'
 import { sharedWorker } from '../../../../src-main/api/workers/shared-worker.ts'
-import { workerStore } from '../../../../src-main/api/workers/worker-process.ts'
+import { workerIdleMs, workerStore } from '../../../../src-main/api/workers/worker-process.ts'
 import { type FakeWorker, fakeWorkers, source } from './fake-worker.ts'
 
 const close = { session: 's' }
@@ -129,5 +129,83 @@ describe('calls to the shared worker', () => {
     void worker.call('records.close', close, context).catch(() => undefined)
     expect(started[1]?.messages.map(({ kind }) => kind)).toEqual(['guard', 'remembered', 'source', 'port'])
     expect(started[1]?.messagesOf('remembered')).toEqual([{ kind: 'remembered', name: 's', value: { topic: 't' } }])
+  })
+})
+
+describe('an idle shared worker', () => {
+  function newTimed() {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const shared = newShared()
+    const call = async () => {
+      const response = shared.worker.callOnce('records.close', close, shared.context)
+      answer(shared.started.at(-1), null)
+      await response
+    }
+    return { ...shared, call, listEnded: () => shared.started.map(({ isEnded }) => isEnded) }
+  }
+
+  it('is ended, which does not count as a crash', async () => {
+    const { started, call, listEnded } = newTimed()
+    await call()
+    vi.advanceTimersByTime(workerIdleMs)
+    expect(listEnded()).toEqual([true])
+    const next = call()
+    started[0]?.die('killed')
+    await next
+    expect(listEnded()).toEqual([true, false])
+    expect(notePathOf(started[1])).toBeNull()
+  })
+
+  it('is not ended while a call is pending', async () => {
+    const { worker, started, context, listEnded } = newTimed()
+    const response = worker.callOnce('records.close', close, context)
+    for (let waitedMs = 0; waitedMs < 10 * workerIdleMs; waitedMs += 1_000) {
+      started[0]?.send({ kind: 'pong' })
+      vi.advanceTimersByTime(1_000)
+    }
+    expect(listEnded()).toEqual([false])
+    answer(started[0], null)
+    await response
+    vi.advanceTimersByTime(workerIdleMs)
+    expect(listEnded()).toEqual([true])
+  })
+
+  it('is kept longer while a session is open, and its successor gets the session', async () => {
+    const { started, call, listEnded } = newTimed()
+    await call()
+    started[0]?.send({ kind: 'remember', name: 's', value: { topic: 't' } })
+    vi.advanceTimersByTime(4 * workerIdleMs)
+    expect(listEnded()).toEqual([false])
+    vi.advanceTimersByTime(workerIdleMs)
+    await call()
+    expect(listEnded()).toEqual([true, false])
+    expect(started[1]?.messagesOf('remembered')).toEqual([{ kind: 'remembered', name: 's', value: { topic: 't' } }])
+  })
+
+  it('leaves no note file', async () => {
+    const { started, call, folder } = newTimed()
+    await call()
+    started[0]?.die('out of memory')
+    await call()
+    writeFileSync(notePathOf(started[1]) ?? '', '\n')
+    await vi.advanceTimersByTimeAsync(workerIdleMs)
+    expect(readdirSync(folder)).toEqual([])
+  })
+
+  it('is started once when it is prepared, and kept for as long as that is repeated', async () => {
+    const { worker, call, listEnded } = newTimed()
+    const prepareRepeatedly = () => {
+      for (let round = 0; round < 3; round++) {
+        worker.prepare()
+        vi.advanceTimersByTime(workerIdleMs - 1)
+      }
+    }
+    prepareRepeatedly()
+    await call()
+    prepareRepeatedly()
+    expect(listEnded()).toEqual([false])
+    vi.advanceTimersByTime(1)
+    expect(listEnded()).toEqual([true])
   })
 })
