@@ -18,8 +18,10 @@ const onlyChosenFeatures = {
 const onlyAscii: Plugin = {
   name: 'only-ascii',
   generateBundle(_, bundle) {
+    // After a backslash, an escape would mean something else.
     for (const file of Object.values(bundle))
-      if (file.type === 'chunk') file.code = file.code.replace(/[\u0080-\uffff]/g, escaped)
+      if (file.type === 'chunk' && !/\\[\u0080-\uffff]/.test(file.code))
+        file.code = file.code.replace(/[\u0080-\uffff]/g, escaped)
   },
 }
 const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
@@ -44,28 +46,39 @@ const koffiWithoutRequire = {
 const define = { brokerbenchVersion: JSON.stringify(packageJson.version) }
 
 /**
- * Builds the code of a broker's thread, of a worker process and of a test cluster once more, without sharing chunks with other entries:
+ * Builds the code of a broker's thread, a worker process, a test cluster and the desktop app, without sharing chunks with other entries:
  * finding fifty files took a third of their start. CommonJS, because Node 20 can save what V8 compiled only of such files, and because a
  * thread starts sooner without the loader of ES modules.
  */
 const cachedBundles = {
   name: 'cached-bundles',
   async closeBundle() {
-    await buildCommonJs('src-main/local-cluster/broker-worker.ts', 'broker-code.cjs')
-    await buildCommonJs('src-main/api/workers/serve-worker.ts', 'worker-code.cjs')
-    // It can reach the whole workbench, which most tests never load.
-    await buildCommonJs('src-main/programs/test-cluster-code.ts', 'test-cluster-code.cjs', {
-      chunkFileNames: 'test-cluster/[name]-[hash].cjs',
-      codeSplitting: {
-        groups: [
-          { name: 'start', test: /(test-cluster-code|api.web.web-server)\.ts$/, priority: 1 },
-          { name: 'calls', test: /(calls.dispatcher|audit-handler|reset-cluster|produce-records|wait-for-\w+)\.ts$/ },
-        ],
-      },
+    await buildBundle('src-main/local-cluster/broker-worker.ts', 'broker', { start: /broker-worker\.ts$/ })
+    await buildBundle('src-main/api/workers/serve-worker.ts', 'worker', { start: /serve-worker\.ts$/ })
+    await buildBundle('src-main/programs/test-cluster-code.ts', 'test-cluster', {
+      start: /(test-cluster-code|api.web.web-server)\.ts$/,
+      calls: /(calls.dispatcher|audit-handler|reset-cluster|produce-records|wait-for-\w+)\.ts$/,
+    })
+    await buildBundle('src-main/desktop/desktop-app.ts', 'desktop', {
+      start: /desktop-app\.ts$/,
+      app: /(open-desktop|run-window|local-registry|calls.dispatcher|contract.contract|api.workbench|(app|local)-handlers)\.ts$/,
+      overview: /handlers.(cluster|group|finding|monitoring|learning)-handlers\.ts$/,
     })
     await buildCommonJs('src-main/local-cluster/broker-worker-start.ts', 'broker-worker.cjs')
     await buildCommonJs('src-main/programs/cluster-thread.ts', 'cluster-thread.cjs')
   },
+}
+
+/**
+ * Builds `NAME-code.cjs`. Each of `groups` is one file, with the matching modules and those of their imports that no earlier group has. The
+ * rest, which is imported only on demand, stays in small chunks.
+ */
+function buildBundle(source: string, name: string, groups: Readonly<Record<string, RegExp>>): Promise<void> {
+  const ranked = Object.entries(groups).map(([group, test], index, all) => ({ name: group, test, priority: all.length - index }))
+  return buildCommonJs(source, `${name}-code.cjs`, {
+    chunkFileNames: `${name}/[name]-[hash].cjs`,
+    codeSplitting: { groups: ranked },
+  })
 }
 
 async function buildCommonJs(
@@ -79,7 +92,7 @@ async function buildCommonJs(
     define,
     plugins: [sshWithoutNativeParts, onlyAscii],
     // The others are native, or loaded on first use.
-    ssr: { noExternal: true, external: ['undici'] },
+    ssr: { noExternal: true, external: ['undici', 'electron'] },
     build: {
       ssr: source,
       outDir: 'out/main',
@@ -88,7 +101,8 @@ async function buildCommonJs(
       minify: false,
       license: { fileName: 'more-licenses.md' },
       rollupOptions: {
-        checks,
+        // A module that is imported on demand for the sake of one bundle may be part of another's first file.
+        checks: { ...checks, ineffectiveDynamicImport: false },
         output: {
           format: 'cjs',
           entryFileNames: name,
@@ -153,8 +167,14 @@ export default defineConfig({
           format: 'es',
           entryFileNames: '[name].js',
           chunkFileNames: 'chunks/[name]-[hash].js',
-          // What every one of Kafka's commands loads is one file: a third of their start went into finding thirty small ones.
-          codeSplitting: { groups: [{ name: 'command-client', test: /cli.(connection.connect|run-command)\.ts$/ }] },
+          codeSplitting: {
+            groups: [
+              // The desktop app needs the names of the commands, but not their client.
+              { name: 'command-list', test: /cli.commands\.ts$/, priority: 1 },
+              // What every one of Kafka's commands loads is one file: a third of their start went into finding thirty small ones.
+              { name: 'command-client', test: /cli.(connection.connect|run-command)\.ts$/ },
+            ],
+          },
         },
       },
     },
@@ -178,7 +198,7 @@ export default defineConfig({
   },
   renderer: {
     root: 'src-renderer',
-    plugins: [react(), onlyChosenFeatures],
+    plugins: [react(), onlyChosenFeatures, onlyAscii],
     // Relative, because the desktop program serves it from its own scheme and the web server from a path.
     base: './',
     build: {

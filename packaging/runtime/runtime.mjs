@@ -12,7 +12,7 @@ export const platforms = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm6
 const releaseNodeVersion = '24.24.0'
 const artifactBytesMax = 60_000_000
 /** Only JavaScript programs that import the package need these, and Electron its own entry. */
-const unusedBuildFiles = /^out\/(preload|types)\/|^out\/main\/(index|library|client)\.js$/
+const unusedBuildFiles = /^out\/(preload|types)\/|^out\/main\/((index|library|client)\.js$|desktop)/
 const unusedDependencyFiles = /\.(map|[cm]?ts|rs|toml)$|(^|\/)(docs|tests?)\/|(^|\/)(?!licen[cs]e|notice)[^/]*\.md$/i
 
 const readJson = name => JSON.parse(readFileSync(join(projectFolder, name), 'utf8'))

@@ -16,7 +16,6 @@ import type { Once } from '../base/once.ts'
 import type { ClientEnv } from '../../broker-core/client/client-options.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { localSaslCredentials } from '../local-cluster/security/secured-properties.ts'
-import { createDirectoryNetwork } from '../log-files/directory-network.ts'
 import { clientSecurity } from '../connections/connection-secrets.ts'
 import type { ClientSecurity } from '../connections/authentication/credentials.ts'
 import { openClusterIds } from '../settings/cluster-ids.ts'
@@ -91,9 +90,9 @@ export interface Workbench extends ApiContext, ReturnType<typeof openClients> {
 }
 
 /** Starts sampling the local cluster. Services that only some handlers need are created by those handlers, with `oncePer`. */
-export function openWorkbench(context: ApiContext): Workbench {
+export async function openWorkbench(context: ApiContext): Promise<Workbench> {
   const { host, dataDirectory, reportProblem } = context
-  const clients = openClients(context, reportProblem)
+  const clients = openClients(context, await openDirectoryEnv(context.open))
   const { connections, tunnels, clusters } = clients
   const { timelines, monitors } = watchClusters(context, clients)
   const memory = openThrottleStore(join(dataDirectory, 'replication-throttles.json'), reportProblem)
@@ -188,8 +187,8 @@ export function historyName({ id, kind, name, bootstrap }: Pick<ConnectionView, 
 }
 
 /** Opens the settings, the connections in them and their clients. All three pick up changes that other running instances save. */
-function openClients(options: ApiContext, reportProblem: (problem: string) => void) {
-  const { host: cluster, dataDirectory, open: opened } = options
+function openClients(options: ApiContext, directoryEnv: ClientEnv | undefined) {
+  const { host: cluster, dataDirectory, open: opened, reportProblem } = options
   const settings = openSettings(join(dataDirectory, 'settings.json'), reportProblem, appName(opened))
   const local = { localBootstrap: cluster?.bootstrap, localRegistry: options.registryUrl }
   const connections = openConnections({ settings, store: options.secrets, opened, ...local })
@@ -198,7 +197,7 @@ function openClients(options: ApiContext, reportProblem: (problem: string) => vo
   const stored = openClusterIds(dataDirectory, reportProblem)
   const pins = connectionPins({ connections, stored, localClusterId: () => cluster?.shape.clusterId })
   const writeGuards = createWriteGuards(connections, { add: entry => void options.auditLog().then(log => log.add(entry)) })
-  const clusters = openClusters(connections, clientEnvs(opened, tunnels), securityOf, pins, writeGuards.get)
+  const clusters = openClusters(connections, clientEnvs(directoryEnv, tunnels), securityOf, pins, writeGuards.get)
   clusters.onClosed(tunnels.refresh)
   const stopFollowingSettings = settings.follow(() => {
     for (const id of connections.refresh()) void clusters.forget(id)
@@ -212,10 +211,16 @@ function openClients(options: ApiContext, reportProblem: (problem: string) => vo
   return { settings, decoders, connections, securityOf, tunnels, pins, writeGuards, clusters, stopFollowing }
 }
 
-/** A log directory is read through a simulated network. Throws LogDirectoryError. */
-function clientEnvs(opened: OpenTarget | undefined, tunnels: ConnectionTunnels): (connection: string) => ClientEnv {
+/** A log directory is read through a simulated network, whose code includes the coordinators. Throws LogDirectoryError. */
+async function openDirectoryEnv(opened: OpenTarget | undefined): Promise<ClientEnv | undefined> {
+  if (opened?.kind !== 'directory') return undefined
+  const { createDirectoryNetwork } = await import('../log-files/directory-network.ts')
   const env = nodeEnv()
-  const directory = opened?.kind === 'directory' ? { ...env, network: createDirectoryNetwork(opened.path, env) } : undefined
+  return { ...env, network: createDirectoryNetwork(opened.path, env) }
+}
+
+function clientEnvs(directory: ClientEnv | undefined, tunnels: ConnectionTunnels): (connection: string) => ClientEnv {
+  const env = nodeEnv()
   return connection =>
     (connection === openedConnection ? directory : undefined) ?? { ...env, network: tunnels.network(connection) }
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { createHash, type Hash } from 'node:crypto'
 import { accessSync, constants, mkdirSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
@@ -38,47 +38,51 @@ export function runWithCompiledCode(entry: string, folder: string, onUncached: (
 
 /** Runs a bundle of the build folder in this thread, and saves its caches once V8 has compiled what a short run needs. */
 export function runBundle(mainFolder: string, name: string): unknown {
-  const folder = (getEnvironmentData('compiledFolder') as string | undefined) ?? join(mainFolder, '..', 'compiled')
+  const desktopFolder = getEnvironmentData('compiledFolder') as string | undefined
+  const folder = desktopFolder ?? join(mainFolder, '..', 'compiled')
+  // Saving takes as long as compiling. The desktop app is rarely killed, so it need not save again and again while it starts.
+  const delaysMs = desktopFolder === undefined ? [250, 500, 1_000, 3_000] : [5_000]
   const saves: Save[] = []
   // The caches are most complete when the thread exits. But a killed broker, as in tests, gets no exit event, so save earlier too.
   process.once('exit', () => saves.map(save => save()))
   return runWithCompiledCode(join(mainFolder, name), folder, save => {
     saves.push(save)
-    for (const afterMs of [250, 500, 1_000, 3_000]) setTimeout(save, afterMs).unref()
+    for (const afterMs of delaysMs) setTimeout(save, afterMs).unref()
   })
 }
 
 function compile(path: string, folder: string, onUncached: (save: Save) => void) {
   const source = readFileSync(path)
   const saved = join(folder, `${basename(path)}-${cachedDataVersionTag()}`)
-  const cachedData = readCompiled(saved, source)
+  const sourceHash = createHash('sha256').update(source)
+  const cachedData = readCompiled(saved, sourceHash)
   const script = new Script(`(function (exports, require, module, __filename, __dirname) {${source.toString()}\n})`, {
     filename: path,
     ...(cachedData && { cachedData }),
   })
-  if (cachedData === undefined || script.cachedDataRejected === true) onUncached(() => saveCompiled(saved, source, script))
+  if (cachedData === undefined || script.cachedDataRejected === true) onUncached(() => saveCompiled(saved, sourceHash, script))
   return script.runInThisContext() as (...values: readonly unknown[]) => void
 }
 
-function readCompiled(path: string, source: Uint8Array): Buffer | undefined {
+function readCompiled(path: string, sourceHash: Hash): Buffer | undefined {
   try {
     const saved = readFileSync(path)
     const data = saved.subarray(digestBytes)
-    return digestOf(source, data).equals(saved.subarray(0, digestBytes)) ? data : undefined
+    return digestOf(sourceHash, data).equals(saved.subarray(0, digestBytes)) ? data : undefined
   } catch {
     return undefined
   }
 }
 
-function saveCompiled(path: string, source: Uint8Array, script: Script): void {
+function saveCompiled(path: string, sourceHash: Hash, script: Script): void {
   try {
     mkdirSync(dirname(path), { recursive: true })
     accessSync(dirname(path), constants.W_OK)
     const data = script.createCachedData()
-    replaceFileSync(path, Buffer.concat([digestOf(source, data), data]), { mode: 0o666, flush: false, waitMs: 0 })
+    replaceFileSync(path, Buffer.concat([digestOf(sourceHash, data), data]), { mode: 0o666, flush: false, waitMs: 0 })
   } catch {
     // An installed app often cannot write to its own folder. Each thread then compiles the code itself.
   }
 }
 
-const digestOf = (source: Uint8Array, data: Uint8Array): Buffer => createHash('sha256').update(source).update(data).digest()
+const digestOf = (sourceHash: Hash, data: Uint8Array): Buffer => sourceHash.copy().update(data).digest()

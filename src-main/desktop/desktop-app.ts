@@ -1,7 +1,5 @@
-import { existsSync, mkdtempSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { setEnvironmentData } from 'node:worker_threads'
 import { BrowserWindow, Menu, app, dialog } from 'electron'
 import { onFallbackWarning } from '../../broker-core/kafka/env/node/fallback-warning.ts'
 import { deferred } from '../base/async.ts'
@@ -69,15 +67,6 @@ async function showFailure(detail: string, args: readonly string[]): Promise<voi
   await dialog.showMessageBox({ type: 'error', title: 'Brokerbench', message: 'Brokerbench cannot start', detail })
 }
 
-/** Chromium needs a writable profile folder. If the home directory is read-only, it gets a temporary one. */
-function ensureProfile(): void {
-  try {
-    app.getPath('userData')
-  } catch {
-    app.setPath('userData', mkdtempSync(join(tmpdir(), 'brokerbench-profile-')))
-  }
-}
-
 interface StartCallbacks {
   readonly isEnding: () => boolean
   readonly quit: (lastStep: ExitStep) => void
@@ -85,7 +74,6 @@ interface StartCallbacks {
 }
 
 async function start(mainFolder: string, request: WindowRequest, { isEnding, quit, onOpened }: StartCallbacks): Promise<void> {
-  ensureProfile()
   const log = openAppLog(join(app.getPath('userData'), 'logs', 'brokerbench.log'), Date.now)
   onComplaint(log.add)
   onFallbackWarning(log.add)
@@ -101,8 +89,6 @@ async function start(mainFolder: string, request: WindowRequest, { isEnding, qui
     printError('another instance is already running; bringing its window to the front')
     return app.exit(0)
   }
-  // The folder of an installed app is not writable.
-  setEnvironmentData('compiledFolder', join(app.getPath('userData'), 'compiled'))
   const threads = brokersInThreads(join(mainFolder, brokerThreadEntry))
   // Load the brokers' code on other cores while Electron starts.
   if (options.open === undefined) threads.prepare(options.brokers ?? defaultBrokers)

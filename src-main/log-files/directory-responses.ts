@@ -18,12 +18,9 @@ import { listTransactionsHandler } from '../../broker-core/broker/server/handler
 import { consumerGroupDescribeHandler } from '../../broker-core/broker/server/handlers/69-consumer-group-describe.ts'
 import { streamsGroupDescribeHandler } from '../../broker-core/broker/server/handlers/89-streams-group-describe.ts'
 import { createYielder } from '../base/async.ts'
-import type { OpenedDirectory } from './opened-directory.ts'
+import { directoryEndpoint, type OpenedDirectory } from './opened-directory.ts'
 import type { PartitionFiles } from './partition-files.ts'
 import { storedGroups, storedTopicNames, storedTransactions } from './stored-coordinators.ts'
-
-/** The address of the simulated broker. It exists only inside this process. */
-export const directoryEndpoint = { host: 'log-directory', port: 9092 } as const
 
 const earliest = -2
 const latest = -1

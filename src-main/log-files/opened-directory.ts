@@ -14,6 +14,9 @@ import { partitionFiles, type PartitionFiles } from './partition-files.ts'
 import { refuseNewerDirectory } from '../../broker-core/broker/metadata-log/stored-levels.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 
+/** The address of the simulated broker that serves a log directory. It exists only inside this process. */
+export const directoryEndpoint = { host: 'log-directory', port: 9092 } as const
+
 /** The content of a log directory of Kafka or Brokerbench, or of a folder with several of them. Read-only. */
 export interface OpenedDirectory {
   readonly path: string

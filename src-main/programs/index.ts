@@ -1,7 +1,12 @@
-import { statSync } from 'node:fs'
+import { mkdtempSync, statSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { setEnvironmentData } from 'node:worker_threads'
 import { Menu, app } from 'electron'
+import { runBundle } from '../base/compiled-code.ts'
+import { raiseHeapFloor } from '../local-cluster/broker-thread.ts'
+import type * as Desktop from '../desktop/desktop-app.ts'
 import { parseLaunchRequest, type LaunchRequest } from '../desktop/launch-request.ts'
 import { printError, messageOf } from '../base/process-end.ts'
 
@@ -28,11 +33,28 @@ async function run(request: LaunchRequest): Promise<void> {
       return process.exit(1)
     }
     lightenStart()
-    const { startDesktop } = await import('../desktop/desktop-app.ts')
-    return startDesktop(mainFolder, request)
+    return loadDesktop().startDesktop(mainFolder, request)
   }
   const { runWithoutWindow } = await import('../desktop/run-command.ts')
   await runWithoutWindow(mainFolder, request)
+}
+
+function loadDesktop(): typeof Desktop {
+  ensureProfile()
+  // The folder of an installed app is not writable.
+  setEnvironmentData('compiledFolder', join(app.getPath('userData'), 'compiled'))
+  // V8 rejects a code cache that was saved with other flags, so they must not change once the bundle is running.
+  raiseHeapFloor()
+  return runBundle(mainFolder, 'desktop-code.cjs') as typeof Desktop
+}
+
+/** Chromium needs a writable profile folder. If the home directory is read-only, it gets a temporary one. */
+function ensureProfile(): void {
+  try {
+    app.getPath('userData')
+  } catch {
+    app.setPath('userData', mkdtempSync(join(tmpdir(), 'brokerbench-profile-')))
+  }
 }
 
 /** Skips what Electron would load before it is ready, although the window does not need it. */

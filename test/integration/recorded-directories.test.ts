@@ -6,7 +6,7 @@ import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
 import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
-import { directoryEndpoint } from '../../src-main/log-files/directory-responses.ts'
+import { directoryEndpoint } from '../../src-main/log-files/opened-directory.ts'
 import { createDirectoryNetwork } from '../../src-main/log-files/directory-network.ts'
 import { freePorts } from '../helpers/free-ports.ts'
 import {

@@ -15,7 +15,6 @@ import { openTunnel } from '../../connections/tunnels/open-tunnel.ts'
 import type { KeyStoreContents } from '../../contract/views/pasted.ts'
 import { readKeyStore, type StoreContents } from '../../connections/key-store.ts'
 import { readLocalFile } from '../../connections/pasted/local-file.ts'
-import { readConnection } from '../../connections/pasted/read-connection.ts'
 import { type Workbench, historyName } from '../workbench.ts'
 import { getWorkerPool } from '../worker-pool.ts'
 import { openTopicMarks, type TopicMarkStore } from '../../settings/topic-marks.ts'
@@ -135,7 +134,10 @@ const definedOf = <T extends object>(patch: T): Defined<T> =>
 
 /** Handlers that read settings of other clients and key stores. Nothing is stored. */
 const pastedHandlers: Pick<Handlers, 'connections.readSettings' | 'connections.readKeyStore'> = {
-  'connections.readSettings': ({ text, cluster }) => readConnection(text, readLocalFile, cluster),
+  async 'connections.readSettings'({ text, cluster }) {
+    const { readConnection } = await import('../../connections/pasted/read-connection.ts')
+    return await readConnection(text, readLocalFile, cluster)
+  },
   async 'connections.readKeyStore'({ content, passwords }) {
     const bytes = Buffer.from(content, 'base64')
     return viewOf(await openedWithOneOf(bytes, passwords))

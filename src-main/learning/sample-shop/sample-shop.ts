@@ -21,7 +21,7 @@ import {
   isShopGroup,
 } from './shop-topics.ts'
 import { configureShareGroup, shareLevel, type ShopShareGroup } from './shop-share-group.ts'
-import { openTraffic, type Traffic } from './shop-traffic.ts'
+import type { Traffic } from './shop-traffic.ts'
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { shareOffsets } from '../../../broker-core/client/admin/share-offsets.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -207,6 +207,8 @@ class Shop implements SampleShop {
     const { client, memory, schemas, nowMs } = this.#sources
     try {
       const { names, shareGroup, content } = await setUpShop(client(), memory)
+      // Every window shows the state of the shop, but only a running shop needs the producer and the consumers.
+      const { openTraffic } = await import('./shop-traffic.ts')
       if (epoch !== this.#epoch) return
       const schemaId = registeredId(schemas, names)
       this.#traffic = openTraffic(

@@ -140,7 +140,7 @@ async function withDirectory<T>(
   // Imported lazily, because these modules pull in the coordinators.
   const [{ createDirectoryNetwork }, { directoryEndpoint }, { LogDirectoryError }] = await Promise.all([
     import('../../../log-files/directory-network.ts'),
-    import('../../../log-files/directory-responses.ts'),
+    import('../../../log-files/opened-directory.ts'),
     import('../../../log-files/log-roots.ts'),
   ])
   const env = nodeEnv({ logger: { write: () => undefined } })
