@@ -270,6 +270,7 @@ describe('topics whose names differ only in case', () => {
     const env = createStorage()
     const before = openTestDirectory(env)
     append(before.createLog({ topic: 'orders', partition: 0, topicId, config: {} }), [{ value: 'old' }])
+    before.log('orders', 0)?.advanceHighWatermark(1)
     before.close(1)
     const broker = world([], env)
     void broker.assignment.applyAll(imageOf(topics))
