@@ -1,4 +1,4 @@
-import { watch, type FSWatcher } from 'node:fs'
+import { realpathSync, watch, type FSWatcher } from 'node:fs'
 import { readFile, readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { decodeText } from '../../../contract/text/decode-text.ts'
@@ -73,7 +73,8 @@ export function openSchemaFolder(nowMs: () => number, reportProblem: (file: stri
 /** If the folder cannot be watched, or disappears, reading it again reports the problem. */
 function watchFolder(folder: string, changed: () => void): FSWatcher | undefined {
   try {
-    const watcher = watch(folder, { recursive: true, persistent: false }, changed)
+    // On Windows, libuv aborts the process at the first change below a path with a short name, such as PROGRA~1.
+    const watcher = watch(realpathSync.native(folder), { recursive: true, persistent: false }, changed)
     watcher.on('error', changed)
     return watcher
   } catch {
