@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parseLoginModule } from '../../../broker-core/kafka/model/jaas.ts'
 import { serverConfig } from '../../../src-main/cli/kafka/server/server-properties.ts'
@@ -12,7 +12,7 @@ type Texts = Readonly<Record<string, string>>
 const ioOf = (variables: Texts, files: Texts = {}) => ({
   environment: (name: string) => variables[name],
   readFile(path: string) {
-    const content = files[path]
+    const content = Object.entries(files).find(([name]) => resolve(name) === resolve(path))?.[1]
     if (content === undefined) throw new CommandFailure(`cannot read ${path}`)
     return Buffer.from(content)
   },
