@@ -51,11 +51,14 @@ export async function startIdentityProvider(): Promise<IdentityProvider> {
   return provider
 }
 
-/** Makes these shell scripts the only programs in the PATH, so that a real `az` or `gcloud` never runs. Returns their folder. */
+/** Makes these Node scripts the only programs in the PATH, so that a real `az` or `gcloud` never runs. Returns their folder. */
 export function fakePrograms(scripts: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-programs-'))
-  for (const [name, script] of Object.entries(scripts))
-    writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
+  for (const [name, script] of Object.entries(scripts)) {
+    writeFileSync(join(folder, `${name}.cjs`), script)
+    writeFileSync(join(folder, name), `#!/bin/sh\nexec "${process.execPath}" "$0.cjs" "$@"\n`, { mode: 0o755 })
+    writeFileSync(join(folder, `${name}.cmd`), `@"${process.execPath}" "%~dp0${name}.cjs" %*\r\n`)
+  }
   vi.stubEnv('PATH', folder)
   onTestFinished(() => {
     vi.unstubAllEnvs()
@@ -66,11 +69,16 @@ export function fakePrograms(scripts: Readonly<Record<string, string>>): string 
 
 /** Each prints what the real program does, but only for the expected arguments. */
 export const cloudScripts = () => ({
-  az: `[ "$*" = 'account get-access-token --output json --resource https://shop.servicebus.windows.net' ] || exit 2
-echo '${JSON.stringify({ accessToken: unsignedToken(), tokenType: 'Bearer' })}'`,
-  gcloud: `[ "$* $CLOUDSDK_CORE_CHECK_GCE_METADATA" = 'config config-helper --format=json --min-expiry=10m false' ] || exit 2
-echo '${JSON.stringify({
-    configuration: { active_configuration: 'default', properties: { core: { account: 'shop@example.org' } } },
-    credential: { access_token: 'ya29.invented', token_expiry: '2099-01-01T00:00:00Z' },
-  })}'`,
+  az: printOnlyFor('account get-access-token --output json --resource https://shop.servicebus.windows.net', {
+    accessToken: unsignedToken(),
+    tokenType: 'Bearer',
+  }),
+  gcloud: `if (process.env.CLOUDSDK_CORE_CHECK_GCE_METADATA !== 'false') process.exit(2)
+${printOnlyFor('config config-helper --format=json --min-expiry=10m', {
+  configuration: { active_configuration: 'default', properties: { core: { account: 'shop@example.org' } } },
+  credential: { access_token: 'ya29.invented', token_expiry: '2099-01-01T00:00:00Z' },
+})}`,
 })
+
+const printOnlyFor = (args: string, output: object): string =>
+  `if (process.argv.slice(2).join(' ') !== '${args}') process.exit(2)\nconsole.log('${JSON.stringify(output)}')`

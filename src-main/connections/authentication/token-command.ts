@@ -1,4 +1,6 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { type Environment, hasProcessGroups, killProcessGroup, withUserPath } from '../../base/child-processes.ts'
 
@@ -46,8 +48,15 @@ export async function runVendorCli({ program, args, environment, advice }: Vendo
   try {
     return (await collectOutput(child, program, timeoutMs)).stdout
   } catch (error) {
-    throw child.pid === undefined ? new Error(`${program} was not found in the PATH: ${advice}`, { cause: error }) : error
+    const isMissing = process.platform === 'win32' ? !isInWindowsPath(program) : child.pid === undefined
+    throw isMissing ? new Error(`${program} was not found in the PATH: ${advice}`, { cause: error }) : error
   }
+}
+
+/** cmd.exe reports a missing program only in the user's language, and with the exit status of any other failure. */
+function isInWindowsPath(program: string): boolean {
+  const folders = (process.env['PATH'] ?? process.env['Path'] ?? '').replaceAll('"', '').split(delimiter)
+  return folders.some(folder => ['.cmd', '.bat', '.exe'].some(extension => existsSync(join(folder, program + extension))))
 }
 
 const withOutput = (message: string, stderr: string): string =>

@@ -95,10 +95,12 @@ describe('an assertion', () => {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   const encrypted = String(privateKey.export({ format: 'pem', type: 'pkcs8', cipher: 'aes-256-cbc', passphrase: 'open' }))
   const prefixed = (...lines: readonly string[]) => lines.map(line => `sasl.oauthbearer.assertion.${line}`)
+  /** In a properties file, a backslash is an escape. */
+  const createFolder = () => fakePrograms({}).replaceAll('\\', '/')
 
   it('is signed with the claims of the settings and the template', async () => {
     const { origin, requests } = await startIdentityProvider()
-    const folder = fakePrograms({})
+    const folder = createFolder()
     writeFileSync(join(folder, 'key.pem'), encrypted)
     writeFileSync(join(folder, 'template.json'), '{"header":{"kid":"one"},"payload":{"team":"shop"}}')
     await tokenFor(
@@ -149,7 +151,7 @@ describe('an assertion', () => {
 
   it('is not sent if its file contains anything else, or the key does not fit the algorithm', async () => {
     const { origin, requests } = await startIdentityProvider()
-    const path = join(fakePrograms({}), 'file')
+    const path = `${createFolder()}/file`
     const request = () =>
       tokenFor(
         'kafka',
@@ -187,9 +189,10 @@ describe('a cloud CLI', () => {
     [google, 'a.managedkafka.endpoints.my-project.cloud.goog'],
     [google, `${google}.example.org`],
   ])('for %s is not run for a broker named %s', async (bootstrap, host) => {
-    const folder = fakePrograms({ az: ': > "$0.ran"', gcloud: ': > "$0.ran"' })
+    const leaveTrace = "require('node:fs').writeFileSync(__dirname + '/ran', '')"
+    const folder = fakePrograms({ az: leaveTrace, gcloud: leaveTrace })
     await expect(tokenFor(host, `bootstrap.servers=${bootstrap}`)).rejects.toThrow(/only (provides tokens for|sent to)/)
-    expect(['az.ran', 'gcloud.ran'].filter(name => existsSync(join(folder, name)))).toEqual([])
+    expect(existsSync(join(folder, 'ran'))).toBe(false)
   })
 
   it('needs TLS', async () => {
@@ -204,7 +207,8 @@ describe('a cloud CLI', () => {
       'az was not found in the PATH: install the Azure CLI',
     )
     await expect(tokenFor(google, `bootstrap.servers=${google}`)).rejects.toThrow('gcloud was not found in the PATH')
-    fakePrograms({ az: 'echo hunter2; echo "Please run az login" >&2; exit 1', gcloud: 'echo hunter2' })
+    const printSecret = "console.log('hunter2')"
+    fakePrograms({ az: `${printSecret}; console.error('Please run az login'); process.exitCode = 1`, gcloud: printSecret })
     await expect(tokenFor(azure, `bootstrap.servers=${azure}`)).rejects.toThrow(
       /^az failed with exit status 1. Its output: Please run az login$/,
     )
