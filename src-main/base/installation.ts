@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { join, sep } from 'node:path'
+import { join } from 'node:path'
 import { spawn } from 'node:child_process'
 
 /**
@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process'
  * AppImage passes on its own values.
  */
 export function ownImage({ APPIMAGE, APPDIR } = process.env, program = process.execPath): string | undefined {
-  return APPDIR !== undefined && program.startsWith(`${APPDIR}${sep}`) ? APPIMAGE : undefined
+  return APPDIR !== undefined && program.startsWith(`${APPDIR}/`) ? APPIMAGE : undefined
 }
 
 /** The executable that starts another instance. An AppImage is unmounted on exit, so the image itself has to be run. */

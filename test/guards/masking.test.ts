@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import avro from 'avsc'
 import protobuf from 'protobufjs'
@@ -20,6 +20,7 @@ import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
 import { steadyEnv } from '../helpers/steady-env.ts'
 import { openLocalWorkbench, type LocalWorkbench } from '../helpers/workbench-in-process.ts'
 import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { listReadableFiles, moveDataDirectory } from '../helpers/platform.ts'
 
 /** Every private value of the source has this word, and nothing else has. */
 const canary = /canary/i
@@ -140,12 +141,9 @@ async function contentOf(path: string): Promise<string> {
   return text
 }
 
-const filesIn = (root: string) =>
-  readdirSync(root, { recursive: true, withFileTypes: true }).flatMap(it => (it.isFile() ? [join(it.parentPath, it.name)] : []))
-
 async function filesWith(root: string, pattern: RegExp): Promise<string[]> {
   const found: string[] = []
-  for (const path of filesIn(root)) if (existsSync(path) && pattern.test(await contentOf(path))) found.push(path)
+  for (const path of listReadableFiles(root)) if (existsSync(path) && pattern.test(await contentOf(path))) found.push(path)
   return found
 }
 
@@ -164,7 +162,7 @@ const take = (wish: Partial<InputOf<'slices.take'>>) =>
 
 const command = (words: readonly string[], environment: Readonly<Record<string, string>> = {}) =>
   runOurs([...words, '-b', source.host.bootstrap], '', {
-    environment: name => ({ XDG_DATA_HOME: local.folder, ...environment })[name],
+    environment: name => ({ ...moveDataDirectory(local.folder).env, ...environment })[name],
   })
 
 async function recordsOf(topic: string, partitions: number) {
@@ -187,7 +185,7 @@ describe('masked data', () => {
     const staged: string[] = []
     await allOf(take({ target: { kind: 'bundle', path: 'masked.bundle' } }))
     const progress = await allOf(take({}), () => {
-      const files = filesIn(local.folder).filter(path => path.includes('staging'))
+      const files = listReadableFiles(local.folder).filter(path => path.includes('staging'))
       staged.push(...files.map(path => latin1(readFileSync(path))))
     })
     const report = progress.at(-1)?.report

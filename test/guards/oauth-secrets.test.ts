@@ -1,11 +1,12 @@
 import { execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import type { ItemOf, OutputOf } from '../../src-main/contract/contract.ts'
 import { openBundle } from '../../src-main/transfer/slices/bundle/open-bundle.ts'
 import { createTestKafka } from '../e2e/kafka-client.ts'
 import { clientSecret, connectWithOauth, type OauthSetup, refreshToken, topic } from '../helpers/oauth-connection.ts'
+import { listReadableFiles } from '../helpers/platform.ts'
 
 function listCommandLines(): string {
   if (process.platform !== 'win32') return execFileSync('ps', ['-A', '-ww', '-o', 'args'], { encoding: 'utf8' })
@@ -15,9 +16,8 @@ function listCommandLines(): string {
 }
 
 const readFilesIn = (folder: string): string =>
-  readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter(entry => entry.isFile())
-    .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'latin1'))
+  listReadableFiles(folder)
+    .map(path => readFileSync(path, 'latin1'))
     .join('\n')
 
 /** The Requests view after a client has produced through the connection's proxy. */

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { Client } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
@@ -14,23 +14,23 @@ import { mockRegistry } from '../helpers/mock-registry.ts'
 import { type RecordedCluster, startRecordedCluster } from '../helpers/recorded-cluster.ts'
 import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
 import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { moveDataDirectory } from '../helpers/platform.ts'
 
 const home = newDataFolder()
-const env: Readonly<Record<string, string>> = { XDG_DATA_HOME: home, LOCALAPPDATA: home }
-const settingsFile = join(home, 'brokerbench', 'settings.json')
-const auditFile = join(home, 'brokerbench', 'audit.jsonl')
+const { env, dataDirectory } = moveDataDirectory(home)
+const settingsFile = join(dataDirectory, 'settings.json')
+const auditFile = join(dataDirectory, 'audit.jsonl')
 const commandsProgram = join(projectFolder, 'out', 'main', 'kafka-commands.js')
 const rejection = 'prod is a read-only connection'
 let cluster: RecordedCluster
 
 beforeAll(async () => {
   cluster = await startRecordedCluster()
-  mkdirSync(dirname(settingsFile))
+  mkdirSync(dataDirectory, { recursive: true })
   writeTourFiles(home, 'tour')
   writeFileSync(join(home, 'group.properties'), 'group.id=hidden\nenable.auto.commit=true\nallow.auto.create.topics=true\n')
 })
-beforeEach(({ skip }) => {
-  skip(process.platform === 'darwin', 'needs a data directory that the environment can move')
+beforeEach(() => {
   saveConnections(false)
   rmSync(auditFile, { force: true })
 })

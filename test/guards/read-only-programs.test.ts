@@ -4,16 +4,17 @@ import { join } from 'node:path'
 import { Client } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
 import { Partitioners } from 'kafkajs'
-import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { createTestKafka } from '../e2e/kafka-client.ts'
 import { conversation, describeTopic } from '../helpers/broker-conversation.ts'
 import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
 import { createWithKafkajs } from '../helpers/kafkajs-topic.ts'
 import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
+import { moveDataDirectory } from '../helpers/platform.ts'
 
 // The proxy and the MCP server read saved connections themselves, without the app's dispatcher, so they run as processes here.
 const home = newDataFolder()
-const env = { XDG_DATA_HOME: home }
+const { env, dataDirectory } = moveDataDirectory(home)
 let cluster: InProcessCluster
 let port: number
 
@@ -21,9 +22,8 @@ beforeAll(async () => {
   cluster = await startCluster({ brokers: 1, properties: { 'auto.create.topics.enable': 'true' } })
   port = cluster.bootstrap[0]?.port ?? 0
   await createWithKafkajs(`127.0.0.1:${port}`, { topic: 'orders' })
-  mkdirSync(join(home, 'brokerbench'))
+  mkdirSync(dataDirectory, { recursive: true })
 })
-beforeEach(({ skip }) => skip(process.platform !== 'linux', 'needs Linux'))
 afterAll(async () => {
   await cluster.close()
   removeDataFolder(home)
@@ -33,7 +33,7 @@ const findProgram = (name: string) => join(projectFolder, 'out', 'main', `${name
 
 function saveConnection({ readOnly }: { readonly readOnly: boolean }): void {
   const profiles = [{ id: 'c1', name: 'staging', bootstrap: [`127.0.0.1:${port}`], colour: null, readOnly, security: null }]
-  writeFileSync(join(home, 'brokerbench', 'settings.json'), JSON.stringify({ profiles }))
+  writeFileSync(join(dataDirectory, 'settings.json'), JSON.stringify({ profiles }))
 }
 
 async function startAgent(): Promise<Client> {

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -9,6 +8,7 @@ import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { readAllRecords } from './read-records.ts'
 import { projectFolder } from './serve-process.ts'
+import { unpackArchive } from './archives.ts'
 
 /** The broker that wrote a recorded directory; `node test/recording/run.mjs NAME` records it again. */
 export type RecordedBy = 'kafka' | 'brokerbench'
@@ -38,7 +38,7 @@ export interface Recording {
 /** Unpacks a recorded directory into a temporary folder. */
 export function unpackRecording(by: RecordedBy): Recording {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-recorded-'))
-  execFileSync('tar', ['-xzf', join(recordingFolder, `${by}.tar.gz`), '-C', folder])
+  unpackArchive(join(recordingFolder, `${by}.tar.gz`), folder)
   return {
     clean: join(folder, 'clean'),
     killed: join(folder, 'killed'),

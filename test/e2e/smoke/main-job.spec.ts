@@ -30,8 +30,10 @@ test.beforeAll(async () => {
   serve = await startServe({ args: ['--brokers', '1'] })
 })
 test.afterAll(async () => {
-  expect(await serve.stop()).toBe(0)
+  const status = await serve.stop()
   removeDataFolder(serve.dataFolder)
+  // Windows has no SIGTERM: Node terminates the process, which then has no exit status.
+  expect(status).toBe(process.platform === 'win32' ? null : 0)
 })
 test.use({ timezoneId: 'UTC' })
 

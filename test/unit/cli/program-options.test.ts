@@ -1,3 +1,4 @@
+import { normalize } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parseJavaProperties } from '../../../src-main/contract/java-properties.ts'
 import { parseOpenTarget } from '../../../src-main/connections/open-target.ts'
@@ -141,7 +142,7 @@ describe('open', () => {
     expect(parseOpenTarget('kafka://a:1,b/orders')).toEqual({ kind: 'cluster', bootstrap: ['a:1', 'b:9092'], topic: 'orders' })
     for (const link of ['kafka://me:secret@a:9092', 'kafka://', 'kafka://a:99999', 'kafka://a/%zz', 'kafka:a'])
       expect(() => parseOpenTarget(link), link).toThrow('must look like kafka://HOST:PORT/TOPIC')
-    expect(parseOpenTarget('~/kafka logs', '/srv/ada')).toEqual({ kind: 'directory', path: '/srv/ada/kafka logs' })
+    expect(parseOpenTarget('~/kafka logs', '/srv/ada')).toEqual({ kind: 'directory', path: normalize('/srv/ada/kafka logs') })
     expect(parseOpenTarget('~old/kafka', '/srv/ada')).toEqual({ kind: 'directory', path: '~old/kafka' })
   })
 })

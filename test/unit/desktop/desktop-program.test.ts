@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,6 +13,7 @@ import type { DesktopState } from '../../../src-main/desktop/desktop-state.ts'
 import { parseLaunchRequest } from '../../../src-main/desktop/launch-request.ts'
 import { openingArea, openPositionStore } from '../../../src-main/desktop/window-position.ts'
 import { UsageFailure } from '../../../src-main/cli/shell/failure.ts'
+import { runShell } from '../../helpers/platform.ts'
 
 const isFolder = (path: string) => path === 'kafka-logs'
 const request = (...args: string[]) => parseLaunchRequest(args, { hasAppPath: false, isFolder })
@@ -215,7 +215,7 @@ describe('issue reports', () => {
 })
 
 it('the wrapper that is installed on macOS and for AppImages starts the app, whatever its path', () => {
-  expect(spawnSync('sh', ['-c', commandScript('/bin/echo'), 'sh', 'a b', '--c']).stdout.toString()).toBe('a b --c\n')
+  expect(String(runShell(commandScript('/bin/echo'), 'a b', '--c'))).toBe('a b --c\n')
   expect(commandScript("/Ada's/B")).toContain(`exec '/Ada'\\''s/B' "$@"`)
   expect(asRoot('/usr/local/bin/b', '/A "B"')).toMatch(/^do shell script ".*\\"\$@\\"\\n.*" with administrator privileges$/)
 })

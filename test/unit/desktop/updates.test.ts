@@ -87,7 +87,7 @@ it.each([
   expect(updates.update?.step).toBe('available')
 })
 
-it.skipIf(process.platform === 'win32')("does not mistake the parent terminal's AppImage for its own", () => {
+it("does not mistake the parent terminal's AppImage for its own", () => {
   const environment = { APPIMAGE: '/apps/Editor.AppImage', APPDIR: '/mounted' }
   expect(ownImage(environment, '/opt/Brokerbench/brokerbench')).toBeUndefined()
   expect(ownImage(environment, '/mounted/brokerbench')).toBe('/apps/Editor.AppImage')

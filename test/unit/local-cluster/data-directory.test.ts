@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { openDataDirectory } from '../../../src-main/local-cluster/data-directory.ts'
 import type { ClusterFile } from '../../../src-main/local-cluster/data-directory.ts'
 import { recordingFolder } from '../../helpers/recorded-directories.ts'
+import { unpackArchive } from '../../helpers/archives.ts'
 
 let folder = ''
 beforeEach(() => {
@@ -104,7 +104,7 @@ describe('the data directory', () => {
   })
 
   it.each(['damaged', 'missing'])('rebuilds a %s cluster.json from the files of the brokers', how => {
-    execFileSync('tar', ['-xzf', join(recordingFolder, 'release-0.1.0.tar.gz'), '-C', folder])
+    unpackArchive(join(recordingFolder, 'release-0.1.0.tar.gz'), folder)
     const path = join(folder, 'three')
     const file = join(path, 'cluster.json')
     const { clusterId, brokers, voterDirectoryIds } = JSON.parse(readFileSync(file, 'utf8')) as ClusterFile

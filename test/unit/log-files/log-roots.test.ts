@@ -31,11 +31,7 @@ describe('the opened folder', () => {
     const names = ['node-1/data/a-0', 'node-1/data 2/a-1', 'node-2/data/a-2']
     const root = folderWith('brokers', [...names.map(name => `${name}/${segment}`), 'node-1/logs/server.log'])
     expect(topicsIn(root)).toEqual(['a 0,1,2'])
-    expect(findLogRoots(root).map(({ path }) => path.slice(root.length + 1))).toEqual([
-      'node-1/data',
-      'node-1/data 2',
-      'node-2/data',
-    ])
+    expect(findLogRoots(root).map(({ path }) => path)).toEqual(names.map(name => dirname(join(root, name))))
   })
 
   it('can be the folder of a single partition, even a deleted one', () => {
@@ -49,9 +45,9 @@ describe('the opened folder', () => {
   it('can have partitions that are links to another disk', () => {
     const elsewhere = folderWith('disk', [`x/${segment}`])
     const root = folderWith('linked', ['meta.properties'])
-    symlinkSync(join(elsewhere, 'x'), join(root, 'orders-3'))
-    symlinkSync(join(root, 'nowhere'), join(root, 'orders-4'))
-    symlinkSync(root, join(root, 'orders-5'))
+    symlinkSync(join(elsewhere, 'x'), join(root, 'orders-3'), 'junction')
+    symlinkSync(join(root, 'nowhere'), join(root, 'orders-4'), 'junction')
+    symlinkSync(root, join(root, 'orders-5'), 'junction')
     expect(topicsIn(root)).toEqual(['orders 3'])
   })
 

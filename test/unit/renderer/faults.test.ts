@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
 import { validateFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
 import { faultKinds, kindOf, touchesOnlyClients } from '../../../broker-core/traffic/faults/fault.ts'
@@ -10,6 +9,7 @@ import {
   draftToFault,
   formsFor,
 } from '../../../src-renderer/features/faults/fault-forms.ts'
+import { runShell } from '../../helpers/platform.ts'
 
 const firstFaults = (isLocal: boolean) =>
   formsFor(isLocal).map(
@@ -25,13 +25,13 @@ it('offers an external cluster exactly the faults that the proxy supports', () =
   expect(firstFaults(false)).toEqual(firstFaults(true).filter(touchesOnlyClients))
 })
 
-it.skipIf(process.platform === 'win32')('writes a command in which a shell expands nothing', () => {
+it('writes a command in which a shell expands nothing', () => {
   const client = `-it's $HOME *`
   const command = faultAsCommand({ client, cut: [1, 3], silent: true }).replace(
     'brokerbench faults add',
     String.raw`printf '%s\n'`,
   )
-  expect(execFileSync('sh', ['-c', command], { encoding: 'utf8' })).toBe(`--client=${client}\n--cut\n1,3\n--silent\n`)
+  expect(String(runShell(command))).toBe(`--client=${client}\n--cut\n1,3\n--silent\n`)
 })
 
 it('keeps the lane of an active fault, however many faults have ended since', () => {

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import type { ChangesSince } from '../../../src-main/contract/views/snapshots.ts'
 import { selectFields, compareFields } from '../../../src-renderer/features/slices/preview-fields.ts'
@@ -11,6 +10,7 @@ import {
   parseSpan,
 } from '../../../src-renderer/features/slices/slice-form.ts'
 import { savedText, sinceText } from '../../../src-renderer/features/snapshots/snapshot-text.ts'
+import { runShell } from '../../helpers/platform.ts'
 
 const nowMs = Date.UTC(2026, 11, 26, 14, 5)
 const initial = { ...newForm('prod', ['orders'], 'local'), keptFields: new Map([['orders', ['value.status']]]) }
@@ -29,7 +29,7 @@ function words(changed: Partial<SliceForm>, names: Record<string, string> = {}):
   const wanted = request(changed, names)
   if ('problem' in wanted) throw new Error(wanted.problem)
   const source = { kind: 'foreign', name: 'Production', bootstrap: ['prod:9092'], security: null, registry: null } as const
-  return String(execFileSync('sh', ['-c', `printf '%s\\n' ${sliceCommand(wanted, source)}`]))
+  return String(runShell(`printf '%s\\n' ${sliceCommand(wanted, source)}`))
     .split('\n')
     .slice(4, -1)
 }

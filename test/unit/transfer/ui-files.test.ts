@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { openUiFiles } from '../../../src-main/transfer/ui-files.ts'
+import { linkToFile } from '../../helpers/platform.ts'
 
 function folder(): string {
   const path = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
@@ -29,7 +30,7 @@ it('serves only exports, and follows no link out of their folder', async () => {
   mkdirSync(join(data, 'exports'))
   writeFileSync(join(data, 'exports', 'orders.csv'), 'abcdef')
   writeFileSync(join(data, 'secret'), 'secret')
-  symlinkSync(join(data, 'secret'), join(data, 'exports', 'link'))
+  linkToFile(join(data, 'secret'), join(data, 'exports', 'link'))
   const files = openUiFiles(data)
   const piece = await files.download({ path: join(data, 'exports', 'orders.csv'), from: 2, length: 3 })
   expect([Buffer.from(piece.bytes).toString(), piece.totalBytes]).toEqual(['cde', 6])

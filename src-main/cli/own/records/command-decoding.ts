@@ -1,4 +1,3 @@
-import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { glue as glueSettings } from '../../../contract/calls/registry.ts'
@@ -12,10 +11,10 @@ import { customDecoders, createDecoderLookup } from '../../../formats/decoders/c
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
 import { type ChosenDecoder, type Decoding, newDecoding } from '../../../formats/decoders/decoding.ts'
 import { decoderFilesName, savedDecoderFiles, withDecoderFile } from '../../../settings/decoder-files.ts'
-import { defaultDataDirectory } from '../../../settings/directories.ts'
 import type { HttpAddress } from '../../../connections/http/http-address.ts'
 import { glueAddress, glueSchemas } from '../../../connections/registry/glue.ts'
 import { registrySchemas } from '../../../connections/registry/registry-schemas.ts'
+import { defaultFolder } from '../../connection/default-folder.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { text } from '../../shell/options.ts'
@@ -109,8 +108,7 @@ function mustLoad(load: () => unknown): void {
 
 /** Returns the decoder files that were added in the UI, or none if their list is missing or invalid. */
 function addedInUi(io: Pick<CommandIo, 'environment' | 'readFile'>): readonly CustomDecoderFile[] {
-  const environment = { XDG_DATA_HOME: io.environment('XDG_DATA_HOME'), LOCALAPPDATA: io.environment('LOCALAPPDATA') }
-  const folder = defaultDataDirectory({ platform: process.platform, home: homedir(), environment })
+  const folder = defaultFolder(io)
   try {
     return savedDecoderFiles(Buffer.from(io.readFile(join(folder, decoderFilesName))).toString('utf8'))
   } catch {

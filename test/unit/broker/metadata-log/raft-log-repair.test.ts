@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { openRaftLog } from '../../../../broker-core/broker/metadata-log/raft-log.ts'
@@ -18,6 +17,7 @@ import { controlRecordKey, controlTypes } from '../../../../broker-core/kafka/re
 import { recordsOf } from '../../../../broker-core/kafka/records/record-reader.ts'
 import { projectFolder } from '../../../helpers/serve-process.ts'
 import { seededFraction, SimulatedCrash, SimulatedDisk, type Survival } from '../../../simulation/sim-disk.ts'
+import { readFromArchive } from '../../../helpers/archives.ts'
 
 const env = nodeEnv({ logger: { write() {} } })
 const segment = '00000000000000000000.log'
@@ -25,7 +25,7 @@ const segment = '00000000000000000000.log'
 /** The metadata log of a broker, as release 0.1.0 left it: the control records of its first leader differ in time by some milliseconds. */
 function released(broker: string): Uint8Array {
   const packed = join(projectFolder, 'test', 'fixtures', 'log-directories', 'release-0.1.0.tar.gz')
-  return new Uint8Array(execFileSync('tar', ['-xzOf', packed, `${broker}/__cluster_metadata-0/${segment}`]))
+  return new Uint8Array(readFromArchive(packed, `${broker}/__cluster_metadata-0/${segment}`))
 }
 
 function diskWith(files: Readonly<Record<string, Uint8Array>>, seed = 1): SimulatedDisk {

@@ -36,7 +36,7 @@ describe('the lock of a log directory', () => {
     const path = directory()
     const first = nodeDisk.lock(join(path, '.lock'))
     expect(first).toBeDefined()
-    symlinkSync(path, `${path}-link`)
+    symlinkSync(path, `${path}-link`, 'junction')
     expect(nodeDisk.lock(join(`${path}-link`, '.lock'))).toBeUndefined()
     first?.release()
     first?.release()
@@ -45,11 +45,12 @@ describe('the lock of a log directory', () => {
     second?.release()
   })
 
-  it('says who holds it', () => {
+  it('says who held it last', () => {
     const path = join(directory(), '.lock')
     const lock = nodeDisk.lock(path)
-    expect(readFileSync(path, 'utf8')).toMatch(`process ${process.pid} thread`)
+    // On Windows, nobody else can open the file while it is locked.
     lock?.release()
+    expect(readFileSync(path, 'utf8')).toMatch(`process ${process.pid} thread`)
   })
 
   it('is refused while another process holds it, and free at once after kill -9', async () => {

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,6 +7,7 @@ import { openDirectoryCalls } from '../../../helpers/directory-calls.ts'
 import { dumpedRecords, partitionsBefore, shownPartitions } from '../../../helpers/dumped-metadata.ts'
 import { dumpedFiles } from '../../../helpers/kafka-dump.ts'
 import { projectFolder } from '../../../helpers/serve-process.ts'
+import { unpackArchive } from '../../../helpers/archives.ts'
 
 /**
  * The metadata log of an Apache Kafka 4.3.1 that ran with `metadata.log.max.record.bytes.between.snapshots=2000`,
@@ -15,7 +15,7 @@ import { projectFolder } from '../../../helpers/serve-process.ts'
  */
 const fixture = join(projectFolder, 'test', 'fixtures', 'metadata-snapshot')
 const folder = mkdtempSync(join(tmpdir(), 'brokerbench-snapshot-'))
-execFileSync('tar', ['-xzf', join(fixture, 'kafka.tar.gz'), '-C', folder])
+unpackArchive(join(fixture, 'kafka.tar.gz'), folder)
 const directory = openDirectoryCalls(join(folder, 'clean'))
 const { connection } = directory
 afterAll(async () => {

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import type { RecordWithBytes } from '../../../../src-renderer/common/records/record-envelope.ts'
 import {
@@ -8,6 +7,7 @@ import {
   kcatLine,
 } from '../../../../src-renderer/features/messages/row-menu/row-copies.ts'
 import { recordEnvelope } from '../../../../src-renderer/common/records/record-envelope.ts'
+import { runShell } from '../../../helpers/platform.ts'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
 const record: RecordWithBytes = {
@@ -21,7 +21,7 @@ const record: RecordWithBytes = {
 }
 
 /** The bytes that a shell would pass to kcat. */
-const printedBy = (line: string) => new Uint8Array(execFileSync('sh', ['-c', line.slice(0, line.indexOf(' | kcat'))]))
+const printedBy = (line: string) => new Uint8Array(runShell(line.slice(0, line.indexOf(' | kcat'))))
 
 describe('copies of a record', () => {
   it('contain JSON with every digit', () => {

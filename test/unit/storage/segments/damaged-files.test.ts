@@ -8,7 +8,6 @@ import {
   readFileSync,
   renameSync,
   rmSync,
-  symlinkSync,
   truncateSync,
   utimesSync,
   writeFileSync,
@@ -24,6 +23,7 @@ import { LogDirectoryError } from '../../../../src-main/log-files/log-roots.ts'
 import { oldMessage } from '../../../helpers/old-messages.ts'
 import { openDirectoryCalls, type DirectoryCalls } from '../../../helpers/directory-calls.ts'
 import { findAll, firstMs, writePartition, type FoundPartition } from '../../../helpers/stored-partition.ts'
+import { linkToFile } from '../../../helpers/platform.ts'
 
 const stored = writePartition(40)
 afterAll(() => stored.remove())
@@ -162,7 +162,7 @@ const cases: readonly Damage[] = [
     damage(partition) {
       const path = join(partition, fileName(second, '.log'))
       rmSync(path)
-      symlinkSync(path, path)
+      linkToFile(path, path)
     },
     problem: /\.log cannot be read: it is a broken symbolic link$/,
     lost: offsetsIn(batchesOf(second)),
@@ -172,7 +172,7 @@ const cases: readonly Damage[] = [
     damage(partition) {
       const path = join(partition, fileName(second, '.log'))
       renameSync(path, join(partition, 'elsewhere'))
-      symlinkSync(join(partition, 'elsewhere'), path)
+      linkToFile(join(partition, 'elsewhere'), path)
     },
     problem: undefined,
   },
