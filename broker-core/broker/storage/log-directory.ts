@@ -66,7 +66,8 @@ function readyForCopy(
   return texts.set(cleanShutdownName, formatCleanShutdown(brokerEpoch))
 }
 
-const tailBytesMaxDefault = 16 * 1024 * 1024
+/** Followers and live consumers are only moments behind. Any steady traffic fills the cache, so more would be wasted. */
+const tailBytesMaxDefault = 2 * 1024 * 1024
 /** Room for about four million keys. Allocated only during a pass, and never more than the dirty part needs. */
 const cleanerMapBytesMaxDefault = 128 * 1024 * 1024
 const producerIdExpirationMsDefault = 86_400_000

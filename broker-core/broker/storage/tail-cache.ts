@@ -4,14 +4,13 @@ import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 /** Several appends in a row that share a buffer. */
 interface TailPiece {
   readonly owner: TailCache
-  /** Empty after the piece was dropped: queue and list may still contain the piece for a while, but not its memory. */
+  /** Empty after the piece was dropped: its owner may still list the piece for a while, but not its memory. */
   slab: Uint8Array
   usedBytes: number
   /** The position of each append. */
   starts: number[]
   readonly baseOffset: number
   lastOffset: number
-  isDropped: boolean
 }
 
 const noBytes = new Uint8Array(0)
@@ -28,8 +27,8 @@ const slabBytesMax = 64 * 1024
 export class TailBudget {
   readonly bytesMax: number
   #usedBytes = 0
-  #queue: TailPiece[] = []
-  #head = 0
+  /** Oldest first. */
+  readonly #pieces = new Set<TailPiece>()
 
   constructor(bytesMax: number) {
     this.bytesMax = bytesMax
@@ -40,20 +39,16 @@ export class TailBudget {
   }
 
   take(piece: TailPiece): void {
-    this.#queue.push(piece)
+    this.#pieces.add(piece)
     this.#usedBytes += piece.slab.length
     while (this.#usedBytes > this.bytesMax) {
-      const oldest = this.#queue[this.#head++]!
-      if (!oldest.isDropped) oldest.owner.dropOldest()
-    }
-    if (this.#head > 1024 && this.#head * 2 > this.#queue.length) {
-      this.#queue = this.#queue.slice(this.#head)
-      this.#head = 0
+      const [oldest] = this.#pieces
+      oldest!.owner.dropOldest()
     }
   }
 
   release(piece: TailPiece): void {
-    piece.isDropped = true
+    this.#pieces.delete(piece)
     this.#usedBytes -= piece.slab.length
     piece.slab = noBytes
     piece.starts = []
@@ -91,7 +86,7 @@ export class TailCache {
   #newPiece(last: TailPiece | undefined, bytesMin: number, baseOffset: number): TailPiece {
     const wanted = Math.min(slabBytesMax, this.#budget.bytesMax, Math.max(slabBytesMin, (last?.slab.length ?? 0) * 2))
     const slab = new Uint8Array(Math.max(wanted, bytesMin))
-    const piece: TailPiece = { owner: this, isDropped: false, slab, usedBytes: 0, starts: [], baseOffset, lastOffset: -1 }
+    const piece: TailPiece = { owner: this, slab, usedBytes: 0, starts: [], baseOffset, lastOffset: -1 }
     this.#pieces.push(piece)
     this.#budget.take(piece)
     return piece

@@ -57,6 +57,7 @@ export class Tail {
     const { signal } = this.#options
     const loops = new Map<number, Promise<void>>()
     const failures: unknown[] = []
+    let onLoopEnded = (): void => {}
     while (!signal.aborted && failures.length === 0) {
       if (this.#options.newPartitions === true) await this.#lookForPartitions()
       for (const [leaderId, some] of await this.#byLeader()) {
@@ -65,11 +66,18 @@ export class Tail {
         const loop = this.#follow(leaderId).catch((error: unknown) => failures.push(error))
         loops.set(
           leaderId,
-          loop.then(() => void loops.delete(leaderId)),
+          loop.then(() => {
+            loops.delete(leaderId)
+            onLoopEnded()
+          }),
         )
       }
-      // A partition may have moved to a broker without a loop, so check regularly.
-      await Promise.race([...loops.values(), pause(this.#client.env.timers, checkLeadersMs, signal)])
+      // A partition may have moved to a broker without a loop, so check regularly. Racing the loops' own promises would leak a handler
+      // on each of them with every check.
+      await new Promise<void>((resolve, reject) => {
+        onLoopEnded = resolve
+        pause(this.#client.env.timers, checkLeadersMs, signal).then(resolve, reject)
+      })
     }
     await Promise.all(loops.values())
     if (failures.length > 0) throw failures[0]

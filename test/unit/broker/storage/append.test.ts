@@ -357,6 +357,15 @@ describe('reads', () => {
     expect(() => readAll(log)).toThrow(/storage failed/)
   })
 
+  it('keeps about 2 MiB of steady traffic in memory by default', () => {
+    const env = testStorage()
+    const { log } = createTestLog(env)
+    for (let i = 0; i < 800; i++) append(log, [{ value: 'x'.repeat(3000) }])
+    env.disk.refuse = operation => (operation === 'read' ? 'io' : undefined)
+    expect(readAll(log, 200).length).toBe(600)
+    expect(() => readAll(log)).toThrow(/storage failed/)
+  })
+
   it('keeps no view on appended bytes, small or large', () => {
     const { log } = createTestLog(testStorage())
     const values = ['a', 'b'.repeat(50_000), 'c']
