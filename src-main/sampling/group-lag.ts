@@ -18,6 +18,8 @@ export function createTrend(windowMs: number): Trend {
   let samples: { readonly atMs: number; readonly value: number }[] = []
   return {
     add(atMs, value) {
+      // An average across a gap, such as a night's sleep, says nothing about the current rate.
+      if (atMs - (samples.at(-1)?.atMs ?? atMs) > gapAlwaysMs) samples = []
       samples.push({ atMs, value })
       while (samples.length > 2 && (samples[1]?.atMs ?? atMs) <= atMs - windowMs) samples = samples.slice(1)
     },
@@ -179,7 +181,7 @@ export function findUncommitted(
 export const sumGroupLag = (committed: readonly PartitionLag[], uncommitted: readonly TopicPartition[]): Lag =>
   sumLags([...committed.map(it => toLag(it.lag)), ...uncommitted.map(() => unknownLag)])
 
-function gapBefore(atMs: number, samples: readonly LagSample[]): Pick<LagSample, 'gapSinceMs'> {
+export function gapBefore(atMs: number, samples: readonly { readonly atMs: number }[]): Pick<LagSample, 'gapSinceMs'> {
   const last = samples.at(-1)
   if (last === undefined) return {}
   const stepBeforeMs = last.atMs - (samples.at(-2) ?? last).atMs

@@ -10,7 +10,7 @@ import { mapConcurrently } from '../base/async.ts'
 import type { Feed, Watched } from '../base/watch.ts'
 import { diffCluster, clusterStopped } from './cluster-changes.ts'
 import type { EndOffsets } from './end-offsets.ts'
-import { createGroupLagTracker, type GroupLagTracker } from './group-lag.ts'
+import { createGroupLagTracker, gapBefore, type GroupLagTracker } from './group-lag.ts'
 import { findOfflineCoordinators } from './offline-coordinators.ts'
 import type { NoticedReset } from './offset-resets.ts'
 import type { Probe, SampledGroup, SampledGroups } from './probe.ts'
@@ -173,6 +173,10 @@ function sumClusterLag(trackers: SamplerState['trackers'], groups: readonly Samp
 
 function recordTotals({ rates, trackers, listeners }: SamplerState, sample: Pick<RateSample, 'atMs' | 'lag' | 'brokers'>): void {
   for (const listener of listeners) listener(sample.atMs, trackers, sample.lag)
+  const { gapSinceMs } = gapBefore(sample.atMs, rates.items)
+  // Without a sample of unknown values, charts would draw a line across the gap.
+  if (gapSinceMs !== undefined)
+    rates.push({ atMs: gapSinceMs + 1, lag: unknownLag, lagTotal: null, brokers: [], ...sumConsumeRates([]) })
   rates.push({ ...sample, lagTotal: knownRecords(sample.lag), ...sumConsumeRates([...trackers.values()]) })
 }
 

@@ -4,6 +4,7 @@ import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { NetworkError } from '../../../broker-core/kafka/env/network.ts'
 import { pauseAfter, startSampler } from '../../../src-main/sampling/cluster-sampler.ts'
 import type { Probe, SampledGroup } from '../../../src-main/sampling/probe.ts'
+import type { RateSample } from '../../../src-main/contract/views/cluster.ts'
 import { formatLag, toLag, unknownLag } from '../../../src-main/contract/lag.ts'
 
 const partition = {
@@ -110,6 +111,30 @@ describe('the sampler', () => {
     expect(sampler.now.value.cluster.topics.has('orders')).toBe(true)
     expect([sampler.group('g')?.now.lag, sampler.rates.items.at(-1)?.lag]).toEqual([unknownLag, unknownLag])
     sampler.stop()
+  })
+
+  it('shows a night of sleep as a gap, and measures rates anew afterwards', async () => {
+    const nightMs = 8 * 3_600_000
+    const times = [1_000, 2_000, 3_000, nightMs, nightMs + 1_000]
+    let round = 0
+    const ends = async () => new Map([['orders/0', 42 + 20 * round]])
+    const samples = await new Promise<readonly RateSample[]>(resolve => {
+      const pause = async () => {
+        round += 1
+        if (round < times.length) return
+        sampler.stop()
+        resolve(sampler.rates.items)
+      }
+      const sampler = startSampler({ probe: probe({ ends }), nowMs: () => times[round] ?? 0, pause })
+    })
+    expect(samples.map(it => [it.atMs, it.brokers[0]?.recordsInPerSecond, it.lagTotal])).toEqual([
+      [1_000, undefined, 2],
+      [2_000, 20, 22],
+      [3_000, 20, 42],
+      [3_001, undefined, null],
+      [nightMs, undefined, 62],
+      [nightMs + 1_000, 20, 82],
+    ])
   })
 
   it('names the broker that refuses connections, unless the user has stopped the cluster', async () => {
