@@ -54,13 +54,19 @@ export const hasJsonObject = (row: RecordRow): boolean => objectOf(row) !== null
 
 type Fields = ReadonlyMap<string, { readonly text: string; readonly isNumber: boolean }>
 
-/** Caches the parsed fields, so that each row is parsed only once. */
-const parsed = new WeakMap<RecordRow, Fields | null>()
+/** Caches the parsed fields. They are as large as their rows, which the live view keeps long after showing them, so the cache expires. */
+let parsed = new WeakMap<RecordRow, Fields | null>()
+let expiresAtMs = 0
+const cacheLifetimeMs = 30_000
 
 function objectOf(row: RecordRow): Fields | null {
   const known = parsed.get(row)
   if (known !== undefined) return known
   const fields = row.value === null || row.damage !== undefined ? null : plainFields(row.value.text, row.value.truncated)
+  if (performance.now() > expiresAtMs) {
+    parsed = new WeakMap()
+    expiresAtMs = performance.now() + cacheLifetimeMs
+  }
   parsed.set(row, fields)
   return fields
 }

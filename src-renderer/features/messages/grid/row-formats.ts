@@ -18,10 +18,7 @@ const sampleRows = 50
 
 /** The formats of all keys or values, the most frequent first. Null if no row has any. */
 export function formatOf(rows: readonly RecordRow[], part: 'key' | 'value'): PartFormat | null {
-  const previews = rows
-    .map(row => (row.control === null && row.damage === undefined ? row[part] : null))
-    .filter(it => it !== null && it.decoder !== 'empty')
-  const sample = previews.slice(0, sampleRows) as Preview[]
+  const sample = samplePreviews(rows, part)
   const counts = new Map<string, number>()
   for (const { decoder } of sample) counts.set(decoder, (counts.get(decoder) ?? 0) + 1)
   const names = [...counts].toSorted((a, b) => b[1] - a[1]).map(([name]) => name)
@@ -30,6 +27,17 @@ export function formatOf(rows: readonly RecordRow[], part: 'key' | 'value'): Par
   const reason = sample.find(({ decoder }) => decoder === first)?.reason ?? ''
   const title = names.map(decoderTitle).join(', ')
   return { title, reason: texts.view.readAs(title, reason) }
+}
+
+/** Stops early, because the live view passes thousands of rows ten times a second. */
+function samplePreviews(rows: readonly RecordRow[], part: 'key' | 'value'): Preview[] {
+  const sample: Preview[] = []
+  for (const row of rows) {
+    const preview = row.control === null && row.damage === undefined ? row[part] : null
+    if (preview !== null && preview.decoder !== 'empty') sample.push(preview)
+    if (sample.length === sampleRows) break
+  }
+  return sample
 }
 
 export const formatsOf = (rows: readonly RecordRow[]): RowFormats => ({

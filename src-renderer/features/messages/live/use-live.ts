@@ -116,10 +116,12 @@ export function withTailItem(buffer: LiveBuffer, item: TailItem): LiveBuffer {
     case 'failure':
       return { ...buffer, problem: item.message }
     case 'rows': {
-      const all = [...settleRows(buffer.rows, item.settled), ...item.rows]
-      const excess = Math.max(0, all.length - liveRowsMax)
+      const rows = settleRows(buffer.rows, item.settled).concat(item.rows)
+      const excess = Math.max(0, rows.length - liveRowsMax)
+      // In place, to avoid a second copy of all rows with every update.
+      rows.splice(0, excess)
       return {
-        rows: excess === 0 ? all : all.slice(excess),
+        rows,
         firstIndex: buffer.firstIndex + excess,
         seenTotal: item.seenTotal,
         sentTotal: buffer.sentTotal + item.rows.length,
