@@ -7,6 +7,12 @@ import { openPositionStore, type PositionStore, type WindowName, openingArea, mi
 /** Background colours until the page is painted. They match the renderer's design tokens. */
 const background = { dark: '#0b0d11', light: '#f2f3f5' }
 
+/**
+ * By default, the page's memory grows to several times what is in use before V8 collects garbage. Live discards DOM nodes constantly,
+ * which would cost over 100 MB.
+ */
+const smallHeapSwitch = '--js-flags=--optimize-for-size'
+
 export interface WindowAssets {
   readonly preload: string
   readonly icon: string | undefined
@@ -39,6 +45,7 @@ export function openWindow({ files, memory, program, number, open, hash }: Windo
       webviewTag: false,
       navigateOnDragDrop: false,
       spellcheck: false,
+      additionalArguments: [smallHeapSwitch],
     },
   })
   if (before?.isMaximized) window.maximize()

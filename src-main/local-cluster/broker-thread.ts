@@ -50,9 +50,10 @@ const heapFloorMegabytes = 64
 
 /**
  * Affects every thread that is started later, so it is called only before one that needs it. With a changed flag, V8 also rejects the
- * precompiled code of Node's own modules, which doubles the CPU time that a thread needs to start.
+ * precompiled code of Node's own modules, which doubles the CPU time that a thread needs to start. Such a thread must call
+ * `trimHeapRegularly`, which needs `gc`.
  */
-export const raiseHeapFloor = (): void => setFlagsFromString(`--initial-old-space-size=${heapFloorMegabytes}`)
+export const raiseHeapFloor = (): void => setFlagsFromString(`--initial-old-space-size=${heapFloorMegabytes} --expose-gc`)
 
 /** The file name of the thread's entry in the build folder. */
 export const brokerThreadEntry = 'broker-worker.cjs'

@@ -10,6 +10,7 @@ import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { sharedTimers } from '../../broker-core/kafka/env/node/shared-timers.ts'
 import { tickIntervalMs } from '../../broker-core/traffic/pause-detector.ts'
 import { runTrafficQuery } from '../../broker-core/traffic/traffic.ts'
+import { trimHeapRegularly } from '../base/heap-trimmer.ts'
 import { rpcClient, serveRpc } from '../base/thread-rpc.ts'
 import { serveFaults, serveHolds } from './broker-blocking.ts'
 import type { MaintenanceRequest } from './broker-runner.ts'
@@ -60,7 +61,8 @@ serveRpc(parentPort, methods, { mayFail: ['changeSecurity'] })
 
 async function start(options: BrokerStart, faultPort: MessagePort, holdPort: MessagePort): Promise<void> {
   const { properties, announcesLevels, internalConnections } = options
-  if (internalConnections !== undefined) skipDiskSyncs()
+  if (internalConnections === undefined) trimHeapRegularly()
+  else skipDiskSyncs()
   try {
     // The host has already shown the warnings about these properties, once for all brokers.
     const config = brokerConfig(properties, () => undefined)

@@ -2,6 +2,7 @@ import { mkdtempSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { setFlagsFromString } from 'node:v8'
 import { setEnvironmentData } from 'node:worker_threads'
 import { Menu, app } from 'electron'
 import { runBundle } from '../base/compiled-code.ts'
@@ -45,6 +46,7 @@ function loadDesktop(): typeof Desktop {
   setEnvironmentData('compiledFolder', join(app.getPath('userData'), 'compiled'))
   // V8 rejects a code cache that was saved with other flags, so they must not change once the bundle is running.
   raiseHeapFloor()
+  preferSmallHeaps()
   return runBundle(mainFolder, 'desktop-code.cjs') as typeof Desktop
 }
 
@@ -55,6 +57,14 @@ function ensureProfile(): void {
   } catch {
     app.setPath('userData', mkdtempSync(join(tmpdir(), 'brokerbench-profile-')))
   }
+}
+
+/**
+ * A window stays open all day, so V8 should compact its heaps and keep their young generations small. This thread's heap already exists, and
+ * can only be kept from growing.
+ */
+function preferSmallHeaps(): void {
+  setFlagsFromString('--optimize-for-size --semi-space-growth-factor=1 --min-semi-space-size=2 --max-semi-space-size=2')
 }
 
 /** Skips what Electron would load before it is ready, although the window does not need it. */

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { runWithCompiledCode } from '../../base/compiled-code.ts'
+import { trimHeapRegularly } from '../../base/heap-trimmer.ts'
 import type { ToWorker } from './messages.ts'
 import { parentPort, type ParentPort } from './parent-port.ts'
 
@@ -12,6 +13,7 @@ const parent = parentPort()
 const code = runWithCompiledCode(join(import.meta.dirname, 'worker-code.cjs'), folder, saveAfterFirstCall)
 const { serveWorker } = code as { serveWorker(parent: ParentPort): void }
 serveWorker(parent)
+trimHeapRegularly()
 
 function saveAfterFirstCall(save: () => void): void {
   let timer: NodeJS.Timeout | undefined

@@ -13,6 +13,7 @@ import { OwnAddress } from '../../../broker-core/traffic/proxy/own-ports.ts'
 import { KafkaProxy } from '../../../broker-core/traffic/proxy/proxy.ts'
 import { runTrafficQuery } from '../../../broker-core/traffic/traffic.ts'
 import { refused } from '../../base/failures.ts'
+import { trimHeapRegularly } from '../../base/heap-trimmer.ts'
 import { rpcClient, serveRpc } from '../../base/thread-rpc.ts'
 import { messageOf } from '../../base/process-end.ts'
 import { securityOptions } from '../../connections/authentication/credentials.ts'
@@ -23,6 +24,7 @@ import type { ProxyHostMethods, ProxyTarget, ProxyThreadMethods } from './start-
 
 if (parentPort === null) throw new Error('this file runs as a worker thread of Brokerbench')
 const host = rpcClient<ProxyHostMethods>(parentPort)
+trimHeapRegularly()
 
 let proxy: KafkaProxy | undefined
 let isReadOnly = true

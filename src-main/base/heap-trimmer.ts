@@ -1,0 +1,44 @@
+import { getHeapStatistics, setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+
+const checkIntervalMs = 30_000
+const growthMax = 1.1
+/** A larger heap would pause its thread for too long, and V8 collects it often enough. */
+const trimmedBytesMax = 128 * 1024 * 1024
+
+/** Returns a check that calls `collect` if memory has grown by a tenth since its lowest point after the last collection. */
+export function createHeapTrimmer(readBytes: () => number, collect: () => Promise<void>): () => Promise<void> {
+  let lowestBytes = readBytes()
+  return async () => {
+    const bytes = readBytes()
+    lowestBytes = Math.min(lowestBytes, bytes)
+    if (bytes <= lowestBytes * growthMax || bytes > trimmedBytesMax) return
+    await collect()
+    lowestBytes = readBytes()
+  }
+}
+
+/** V8 hardly collects the old generation of a small heap, so even light traffic would slowly fill this thread's with garbage. */
+export function trimHeapRegularly(): void {
+  const check = createHeapTrimmer(readHeapBytes, collectGarbage)
+  setInterval(() => void check(), checkIntervalMs).unref()
+}
+
+function readHeapBytes(): number {
+  const heap = getHeapStatistics()
+  return heap.total_heap_size + heap.external_memory
+}
+
+/** The flavor also compacts the heap. Node 20 ignores it. */
+async function collectGarbage(): Promise<void> {
+  globalThis.gc ??= exposeGc()
+  await globalThis.gc?.({ type: 'major', execution: 'async', flavor: 'last-resort' })
+}
+
+/** For worker processes, which start without `gc`. The flag is reset, because V8 rejects code that was compiled with other flags. */
+function exposeGc(): typeof globalThis.gc {
+  setFlagsFromString('--expose-gc')
+  const exposed = runInNewContext('gc') as typeof globalThis.gc
+  setFlagsFromString('--no-expose-gc')
+  return exposed
+}
