@@ -10,6 +10,7 @@ const benchmarks = {
   throughput: { file: 'throughput.mjs', about: 'start, throughput, latency and idle cost', options: ['vs-kafka', 'vs-release'] },
   growth: { file: 'growth.mjs', about: 'ten times the usual size; needs 11 GB of disk' },
   desktop: { file: 'desktop.mjs', about: 'start, memory and exit of the packaged app', options: ['program', 'vs-release'] },
+  'long-run': { file: 'long-run.mjs', about: 'memory of the packaged app during an hour of traffic', options: ['program'] },
   security: { file: 'security.mjs', about: 'SASL_SSL and ACLs', options: ['vs-kafka'] },
   failover: { file: 'failover.mjs', about: 'killed and stopped leaders, and many partitions', options: ['vs-kafka'] },
   groups: { file: 'groups.ts', about: 'consumer groups and transactions', options: ['vs-kafka'] },
