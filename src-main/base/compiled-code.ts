@@ -1,13 +1,14 @@
 import { createHash, type Hash } from 'node:crypto'
-import { accessSync, constants, mkdirSync, readFileSync } from 'node:fs'
+import { accessSync, constants, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { cachedDataVersionTag } from 'node:v8'
 import { Script } from 'node:vm'
 import { getEnvironmentData } from 'node:worker_threads'
-import { replaceFileSync } from './file-operations.ts'
+import { discardPathSync, replaceFileSync } from './file-operations.ts'
 
 const digestBytes = 32
+const cacheAgeMaxMs = 30 * 24 * 3_600_000
 
 /** Saves the code that V8 has compiled so far for one file, if the folder can be written. */
 type Save = () => void
@@ -80,9 +81,16 @@ function saveCompiled(path: string, sourceHash: Hash, script: Script): void {
     accessSync(dirname(path), constants.W_OK)
     const data = script.createCachedData()
     replaceFileSync(path, Buffer.concat([digestOf(sourceHash, data), data]), { mode: 0o666, flush: false, waitMs: 0 })
+    discardOldCaches(dirname(path))
   } catch {
     // An installed app often cannot write to its own folder. Each thread then compiles the code itself.
   }
+}
+
+/** Chunks get new names with every version of the app. A cache that is deleted although it is still needed is simply saved again. */
+function discardOldCaches(folder: string): void {
+  for (const path of readdirSync(folder).map(name => join(folder, name)))
+    if (Date.now() - statSync(path).mtimeMs > cacheAgeMaxMs) discardPathSync(path, { waitMs: 0 })
 }
 
 const digestOf = (sourceHash: Hash, data: Uint8Array): Buffer => sourceHash.copy().update(data).digest()

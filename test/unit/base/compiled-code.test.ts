@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
@@ -52,6 +52,16 @@ it.each([
   const { exports, save } = run('one')
   expect(exports).toEqual({ answer: 'one' })
   expect(save).toBeDefined()
+})
+
+it('deletes caches that are over a month old when it saves one', () => {
+  const { compiled, run } = program()
+  run('one').save?.()
+  const [own] = readdirSync(compiled)
+  for (const name of ['old', 'recent']) writeFileSync(join(compiled, name), '')
+  utimesSync(join(compiled, 'old'), 0, 0)
+  run('two').save?.()
+  expect(readdirSync(compiled).toSorted()).toEqual([own, 'recent'])
 })
 
 it('works when the cache cannot be written', () => {
