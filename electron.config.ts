@@ -169,8 +169,8 @@ export default defineConfig({
           chunkFileNames: 'chunks/[name]-[hash].js',
           codeSplitting: {
             groups: [
-              // The desktop app needs the names of the commands, but not their client.
-              { name: 'command-list', test: /cli.commands\.ts$/, priority: 1 },
+              // The desktop app needs the names and error types of the commands, but not their client.
+              { name: 'command-list', test: /(cli.commands|contract.failure)\.ts$/, priority: 1 },
               // What every one of Kafka's commands loads is one file: a third of their start went into finding thirty small ones.
               { name: 'command-client', test: /cli.(connection.connect|run-command)\.ts$/ },
             ],

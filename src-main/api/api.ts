@@ -79,7 +79,7 @@ const loaders: { readonly [P in Exclude<Prefix, 'testCluster'>]: Loader<Handlers
   records,
   registry: withWorkbench(async () => (await import('./handlers/registry-handlers.ts')).registryHandlers),
   sampleShop: withWorkbench(async () => (await import('./handlers/learning-handlers.ts')).shopHandlers),
-  scenarios: withWorkbench(async () => (await import('./handlers/learning-handlers.ts')).loadScenarioHandlers),
+  scenarios: withWorkbench(async () => (await import('./handlers/learning-handlers.ts')).scenarioHandlers),
   schemas: app,
   settings: app,
   slices: withWorkbench(async () => (await import('./handlers/slice-handlers.ts')).sliceHandlers),

@@ -1,9 +1,9 @@
-import { setFlagsFromString } from 'node:v8'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
 import type { RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
 import { shareFallbackWarning } from '../../broker-core/kafka/env/node/fallback-warning.ts'
 import { deferred } from '../base/async.ts'
 import { refused } from '../base/failures.ts'
+import { raiseHeapFloor } from '../base/heap-floor.ts'
 import { postponeForcedExit } from '../base/process-end.ts'
 import { resultWithin, type RpcClient, rpcClient, serveRpc } from '../base/thread-rpc.ts'
 import type { FaultCalls, HoldCalls } from './broker-blocking.ts'
@@ -41,19 +41,6 @@ export interface BrokerHostMethods {
 }
 
 const pingTimeoutMs = 1_000
-
-/**
- * A broker's heap is small (9 MB), but V8 also counts what it reads from sockets and would run a full garbage collection after
- * every 10 MB received. Starting with a heap of this size avoids that, and saves a quarter of a busy broker's CPU time (measured).
- */
-const heapFloorMegabytes = 64
-
-/**
- * Affects every thread that is started later, so it is called only before one that needs it. With a changed flag, V8 also rejects the
- * precompiled code of Node's own modules, which doubles the CPU time that a thread needs to start. Such a thread must call
- * `trimHeapRegularly`, which needs `gc`.
- */
-export const raiseHeapFloor = (): void => setFlagsFromString(`--initial-old-space-size=${heapFloorMegabytes} --expose-gc`)
 
 /** The file name of the thread's entry in the build folder. */
 export const brokerThreadEntry = 'broker-worker.cjs'

@@ -4,7 +4,9 @@ import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { createSampleShop, type SampleShop } from '../../learning/sample-shop/sample-shop.ts'
 import { openShopStore } from '../../learning/sample-shop/shop-store.ts'
 import type { Workbench } from '../workbench.ts'
-import { oncePer } from '../../base/once.ts'
+import { once, oncePer } from '../../base/once.ts'
+import { watched, type Watched } from '../../base/watch.ts'
+import type { ScenarioRunView } from '../../contract/views/scenarios.ts'
 import { findRegistryAddress, getRegistries } from '../worker-pool.ts'
 import { demoSchemas } from '../../connections/registry/demo-schemas.ts'
 
@@ -15,17 +17,32 @@ export async function loadLabHandlers({ mainFolder, onClose }: Workbench): Promi
   return labs.handlers
 }
 
-export async function loadScenarioHandlers(workbench: Workbench): Promise<HandlersOf<'scenarios'>> {
+/** Every window watches for a running scenario, which must not load their code. */
+export function scenarioHandlers(workbench: Workbench): HandlersOf<'scenarios'> {
+  const view = watched<ScenarioRunView | null>(null)
+  const load = once(() => loadScenarios(workbench, view))
+  return {
+    'scenarios.watch': (_input, { signal }) => view.read(signal),
+    'scenarios.list': async (...args) => await (await load())['scenarios.list'](...args),
+    'scenarios.check': async (...args) => await (await load())['scenarios.check'](...args),
+    'scenarios.plan': async (...args) => await (await load())['scenarios.plan'](...args),
+    'scenarios.run': async (...args) => await (await load())['scenarios.run'](...args),
+    'scenarios.stop': async (...args) => await (await load())['scenarios.stop'](...args),
+  }
+}
+
+async function loadScenarios(workbench: Workbench, view: Watched<ScenarioRunView | null>) {
   const { localScenarios } = await import('../../chaos/scenarios/local-scenarios.ts')
   const { getDiagnoses } = await import('./finding-handlers.ts')
-  const scenarios = localScenarios({
+  const parts = {
     host: workbench.host,
     version: workbench.version,
     client: () => workbench.clusters.client(localConnection),
     shop: () => getShops(workbench)(localConnection).shop.view.value,
     registry: () => findRegistryAddress(workbench, localConnection) ?? undefined,
     findings: () => getDiagnoses(workbench)(localConnection).all(),
-  })
+  }
+  const scenarios = localScenarios(parts, view)
   workbench.onClose(() => scenarios.close())
   return scenarios.handlers
 }

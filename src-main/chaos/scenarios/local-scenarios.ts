@@ -3,7 +3,7 @@ import { listTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { badInput, notFound, refused } from '../../base/failures.ts'
-import { watched } from '../../base/watch.ts'
+import type { Watched } from '../../base/watch.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
 import type { Finding } from '../../contract/views/findings.ts'
 import type { ScenarioRunView, ShippedScenarioView } from '../../contract/views/scenarios.ts'
@@ -126,7 +126,7 @@ export function planOf({ topics, feeds, expectations, lengthMs }: Scenario, pres
 }
 
 export interface LocalScenarios {
-  readonly handlers: Pick<Handlers, Extract<keyof Handlers, `scenarios.${string}`>>
+  readonly handlers: Pick<Handlers, Exclude<Extract<keyof Handlers, `scenarios.${string}`>, 'scenarios.watch'>>
   close(): Promise<void>
 }
 
@@ -156,9 +156,8 @@ function offered(shop: Shop): ShippedScenarioView[] {
   return shop.state === 'running' ? [ofShop, ...shippedViews()] : [...shippedViews(), ofShop]
 }
 
-/** Runs scenarios on the local cluster, one at a time. */
-export function localScenarios(parts: ScenarioParts): LocalScenarios {
-  const view = watched<ScenarioRunView | null>(null)
+/** Runs scenarios on the local cluster, one at a time, and publishes the state of the run in `view`. */
+export function localScenarios(parts: ScenarioParts, view: Watched<ScenarioRunView | null>): LocalScenarios {
   let present: { readonly run: ScenarioRun; readonly shown: Promise<void> } | undefined
   parts.host?.onReplaced(({ summary }) => present?.run.stop(summary))
   const close = async () => {
@@ -189,7 +188,6 @@ export function localScenarios(parts: ScenarioParts): LocalScenarios {
       'scenarios.plan': async request => (await planned(request, parts)).plan,
       'scenarios.run': request => start(request).then(() => null),
       'scenarios.stop': () => close().then(() => null),
-      'scenarios.watch': (_input, { signal }) => view.read(signal),
     },
   }
 }
