@@ -1,4 +1,5 @@
 import { deferred } from '../base/async.ts'
+import { openOnFirstFreePort } from '../base/listen-on-loopback.ts'
 import { type Watched, watched } from '../base/watch.ts'
 import type { LocalClusterView } from '../contract/views/local-cluster.ts'
 import { messageOf } from '../base/process-end.ts'
@@ -62,13 +63,7 @@ export async function openLocalRegistryAt(
   cluster: Watched<LocalClusterView>,
   options: RegistryOptions = {},
 ): Promise<LocalRegistry | undefined> {
-  for (const port of ports)
-    try {
-      return await openLocalRegistry(port, cluster, { ...options, isLazy: true })
-    } catch (error) {
-      if (!['EADDRINUSE', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
-    }
-  return undefined
+  return await openOnFirstFreePort(ports, port => openLocalRegistry(port, cluster, { ...options, isLazy: true }))
 }
 
 interface FollowOptions {

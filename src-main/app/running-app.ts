@@ -9,6 +9,7 @@ import { createFaultInjector } from '../chaos/faults/cluster-faults.ts'
 import { openLocalCluster, type LocalCluster } from '../local-cluster/open-local-cluster.ts'
 import { registryAccess } from '../local-cluster/security/registry-access.ts'
 import type { Port, ToWindow } from '../contract/messages.ts'
+import { describePortError } from '../base/listen-on-loopback.ts'
 import { newNotices, type Notices } from '../base/notices.ts'
 import type { LocalRegistry } from './local-registry.ts'
 import { printError, messageOf } from '../base/process-end.ts'
@@ -174,8 +175,8 @@ async function openRegistry(
     return await openLocalRegistry(registryPort, cluster.host.view, { ...registryOptions(cluster), network: registryNetwork })
   } catch (error) {
     await cluster.close()
-    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
-    throw new Error(`port ${registryPort} on 127.0.0.1 is already in use: choose another with --registry-port`, { cause: error })
+    const problem = describePortError(error, registryPort)
+    throw problem === undefined ? error : new Error(`${problem}: choose another with --registry-port`, { cause: error })
   }
 }
 

@@ -1,9 +1,10 @@
 import { join } from 'node:path'
 import type { WebServer } from '../api/web/web-server.ts'
+import { describePortError, openOnFirstFreePort } from '../base/listen-on-loopback.ts'
 import { messageOf, printError } from '../base/process-end.ts'
 import type { RunningApp } from './running-app.ts'
 
-/** The default port of the browser workbench. If it is in use, any free port is chosen. */
+/** The default port of the browser workbench. If it is in use or reserved, any free port is chosen. */
 const defaultUiPort = 9080
 
 /** Serves the app's workbench to browsers. */
@@ -16,12 +17,11 @@ export async function openWebServer(requestedPort: number | undefined, mainFolde
       onPort: app.serveUi,
       report: (error, where) => printError(`internal error in ${where}: ${messageOf(error)}`),
     })
+  if (requestedPort === undefined) return (await openOnFirstFreePort([defaultUiPort], open)) ?? (await open(0))
   try {
-    return await open(requestedPort ?? defaultUiPort)
+    return await open(requestedPort)
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
-    if (requestedPort !== undefined)
-      throw new Error(`port ${requestedPort} on 127.0.0.1 is already in use: choose another with --ui-port`, { cause: error })
-    return await open(0)
+    const problem = describePortError(error, requestedPort)
+    throw problem === undefined ? error : new Error(`${problem}: choose another with --ui-port`, { cause: error })
   }
 }

@@ -31,6 +31,7 @@ import {
   chooseControllerPorts,
   createPortReservations,
   isPortFree,
+  isPortUsable,
   type IsPortFree,
 } from './port-choice.ts'
 import { realVolume, type Volume } from './snapshots/linked-copy.ts'
@@ -91,7 +92,7 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
       nowMs: env.nowMs,
       warn: problem => env.notice('warning', 'Data directory', problem),
     }
-    const isFree = request.port === 0 ? reservations.reserve : isPortFree
+    const isFree = request.port === 0 ? reservations.reserve : request.port === undefined ? isPortFree : isPortUsable
     const shape = withCheckedProperties(
       await withSecurity(await decideShape(request, directory, isFree, env), request, securing),
       env,

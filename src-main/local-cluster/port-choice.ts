@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { createSocket, type Socket } from 'node:dgram'
 import { connect, createServer } from 'node:net'
+import { isFreeOnIpv6 } from '../../broker-core/kafka/env/node/listen.ts'
 
 export const defaultPort = 9092
 /**
@@ -113,8 +114,11 @@ async function nextFreePorts(host: string, from: number, count: number, isFree: 
  * True if nothing answers at the port and we can listen on it. Listening alone proves nothing: some systems let a program listen
  * on one address of a port while another program listens on all addresses.
  */
-export const isPortFree: IsPortFree = async (host, port) =>
+export const isPortUsable: IsPortFree = async (host, port) =>
   !(await acceptsConnections(host, port)) && (await canListen(host, port))
+
+/** A port that we choose must also be free on `::1`, or clients of `localhost` could reach another program. */
+export const isPortFree: IsPortFree = async (host, port) => (await isPortUsable(host, port)) && (await isFreeOnIpv6(port))
 
 export interface PortReservations {
   /** Like `isPortFree`, but also reserves the port, and fails if another cluster has reserved it. */

@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { ClientNetwork } from '../../broker-core/client/node/network-property.ts'
+import type { Listener } from '../../broker-core/kafka/env/network.ts'
 import { listenOnLoopback } from '../base/listen-on-loopback.ts'
 import { createBasicAuth, type RegistryUsers, checkOrigin, hasBody, readBody, registryType, targetOf } from './http/request.ts'
 import { MultiStatus } from './http/router.ts'
@@ -52,22 +53,17 @@ export async function openSchemaRegistry(port: number, options: RegistryOptions 
   }
 }
 
-interface RegistryServer {
-  readonly port: number
-  close(): Promise<void>
-}
-
 /** Listens on loopback only. `current` returns undefined while the cluster is not running. Rejects if the port is in use. */
 async function serveRegistry(
   requestedPort: number,
   { users, fault }: RegistryOptions,
   current: () => RegistryService | undefined,
-): Promise<RegistryServer> {
+): Promise<Listener> {
   const server = createServer({ maxHeaderSize: 32_768, requestTimeout: 60_000 })
-  const port = await listenOnLoopback(server, requestedPort)
+  const listener = await listenOnLoopback(server, requestedPort)
   const signIn = users && createBasicAuth(users, () => performance.now())
   const authorizeAndHandle = async (request: IncomingMessage) => {
-    checkOrigin(request, port)
+    checkOrigin(request, listener.port)
     if (users?.isSignInRequired() === true) await signIn?.(request.headers.authorization)
     const status = await fault?.(() => request.socket.destroyed)
     if (status !== undefined) throw new RegistryError(status, 'A fault of Brokerbench makes the schema registry fail.')
@@ -79,13 +75,7 @@ async function serveRegistry(
       (error: unknown) => sendError(request, response, error),
     )
   })
-  return {
-    port,
-    async close() {
-      server.closeAllConnections()
-      await new Promise<void>(resolve => server.close(() => resolve()))
-    },
-  }
+  return listener
 }
 
 async function handleRequest(request: IncomingMessage, service: RegistryService | undefined): Promise<unknown> {

@@ -6,7 +6,7 @@ import { startControlServer } from '../../src-main/api/control/control-socket.ts
 import type { HttpApiSettings } from '../../src-main/api/control/http-api.ts'
 import { createDispatcher } from '../../src-main/base/calls/dispatcher.ts'
 import type { Handlers } from '../../src-main/base/calls/handlers.ts'
-import { listenOnLoopback } from '../../src-main/base/listen-on-loopback.ts'
+import { bindServer } from '../../broker-core/kafka/env/node/listen.ts'
 import { contract } from '../../src-main/contract/contract.ts'
 import { runningFile, runningFileOf } from '../../src-main/settings/running-file.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
@@ -56,7 +56,7 @@ describe('the control socket', () => {
       other.close()
       removeDataFolder(folder)
     })
-    const port = await listenOnLoopback(other, 0)
+    const port = await bindServer(other, '127.0.0.1', 0)
     writeFileSync(runningFileOf(folder), JSON.stringify({ port, token: 'a', proof: 'b', brokerPorts: [] }))
 
     expect(await runOurs(['doctor', '--data', folder])).toMatchObject({

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { webSocketProtocol } from '../../src-main/contract/messages.ts'
 import { startWebServer, type WebServer } from '../../src-main/api/web/web-server.ts'
+import { requireIpv6 } from '../helpers/ipv6-loopback.ts'
 
 /** The browser workbench over real sockets: who may connect, and what it serves. */
 describe('the browser workbench', () => {
@@ -33,10 +34,11 @@ describe('the browser workbench', () => {
     rmSync(root, { recursive: true, force: true })
   })
 
-  const get = (path: string, options: { host?: string; method?: string } = {}) =>
+  const get = (path: string, options: { host?: string; method?: string; address?: string } = {}) =>
     new Promise<{ status: number; body: string; headers: NodeJS.Dict<string | string[]> }>((resolve, reject) => {
       const headers = { Host: options.host ?? `127.0.0.1:${server.port}` }
-      const sent = request({ host: '127.0.0.1', port: server.port, path, method: options.method ?? 'GET', headers }, answer => {
+      const { address = '127.0.0.1', method = 'GET' } = options
+      const sent = request({ host: address, port: server.port, path, method, headers }, answer => {
         let body = ''
         answer.on('data', (chunk: Uint8Array) => (body += String(chunk)))
         answer.on('end', () => resolve({ status: answer.statusCode ?? 0, body, headers: answer.headers }))
@@ -66,6 +68,12 @@ describe('the browser workbench', () => {
   it('refuses other host names and other methods', async () => {
     expect((await get('/', { host: `evil.example:${server.port}` })).status).toBe(421)
     expect((await get('/', { method: 'POST' })).status).toBe(405)
+  })
+
+  it('applies the same rules on ::1', async context => {
+    requireIpv6(context)
+    expect((await get('/', { address: '::1', host: `localhost:${server.port}` })).status).toBe(200)
+    expect((await get('/', { address: '::1', host: `evil.example:${server.port}` })).status).toBe(421)
   })
 
   const visit = (options: { token?: string; origin?: string; path?: string }) =>

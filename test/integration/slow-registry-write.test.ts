@@ -2,7 +2,7 @@ import { createServer } from 'node:http'
 import { expect, it, onTestFinished } from 'vitest'
 import { allowWrites } from '../../broker-core/client/write-guard.ts'
 import { deferred } from '../../src-main/base/async.ts'
-import { listenOnLoopback } from '../../src-main/base/listen-on-loopback.ts'
+import { bindServer } from '../../broker-core/kafka/env/node/listen.ts'
 import { registryClient } from '../../src-main/connections/registry/client.ts'
 
 it('waits longer for a write to a schema registry than for a read', async () => {
@@ -11,7 +11,7 @@ it('waits longer for a write to a schema registry than for a read', async () => 
   const server = createServer((request, response) => {
     if (request.method === 'POST') writeReceived.resolve(() => response.end('{"id":1}'))
   })
-  const port = await listenOnLoopback(server, 0)
+  const port = await bindServer(server, '127.0.0.1', 0)
   onTestFinished(() => {
     server.closeAllConnections()
     server.close()

@@ -1,8 +1,8 @@
 import { createServer, type Socket } from 'node:net'
 import type { Dispatcher } from '../../base/calls/handlers.ts'
 import { notFound } from '../../base/failures.ts'
-import { listenOnLoopback } from '../../base/listen-on-loopback.ts'
 import { discardPathSync, replaceFileSync } from '../../base/file-operations.ts'
+import { bindServer, loopback } from '../../../broker-core/kafka/env/node/listen.ts'
 import type { Transport } from '../../contract/calls/common.ts'
 import { isObject } from '../../contract/is-object.ts'
 import { type RunningFile, runningFileOf } from '../../settings/running-file.ts'
@@ -58,7 +58,7 @@ export async function startControlServer(target: ControlTarget): Promise<Control
     readLine(socket, line => void respond(socket, line, secrets, target))
   })
   server.maxConnections = controlConnectionsMax
-  const port = await listenOnLoopback(server.unref(), 0)
+  const port = await bindServer(server.unref(), loopback, 0)
   const http = await startHttpApi(target.dispatcher('http'), target.httpApi).catch((error: unknown) => {
     server.close()
     throw error

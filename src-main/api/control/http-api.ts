@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { Dispatcher } from '../../base/calls/handlers.ts'
 import { badInput, notFound } from '../../base/failures.ts'
-import { listenOn, loopback } from '../../base/listen-on-loopback.ts'
+import { bindServer, loopback } from '../../../broker-core/kafka/env/node/listen.ts'
 import { messageOf } from '../../base/process-end.ts'
 import { type Failure, FailureError } from '../../contract/failure.ts'
 import { isObject } from '../../contract/is-object.ts'
@@ -75,7 +75,7 @@ export async function startHttpApi(dispatcher: Dispatcher, settings: HttpApiSett
     void serve(request, { token, faultsSecret }, createRunner(dispatcher, response)).then(reply => send(response, reply))
   })
   server.maxConnections = controlConnectionsMax
-  const origin = `http://${loopback}:${await listenOn(server.unref(), host, port)}`
+  const origin = `http://${loopback}:${await bindServer(server.unref(), host, port)}`
   return {
     url: `${origin}/api`,
     token,

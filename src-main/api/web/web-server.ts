@@ -21,11 +21,12 @@ export interface WebServerOptions {
   readonly report: (error: unknown, where: string) => void
 }
 
-/** Serves the UI to browsers on this machine, on the loopback address only. Rejects if the port is in use. */
+/** Serves the UI to browsers on this machine, on loopback only. Rejects if the port is in use. */
 export async function startWebServer(options: WebServerOptions): Promise<WebServer> {
   const token = randomBytes(24).toString('base64url')
   const server = createServer({ maxHeaderSize: 16_384, requestTimeout: 30_000 })
-  const port = await listenOnLoopback(server, options.port)
+  const listener = await listenOnLoopback(server, options.port)
+  const { port } = listener
   const host = `${loopback}:${port}`
   server.on('request', (request, response) => {
     serveFile(request, response, { root: options.root, host }).catch((error: unknown) => {
@@ -39,8 +40,7 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     port,
     async close() {
       await sockets.close()
-      server.closeAllConnections()
-      await new Promise<void>(resolve => server.close(() => resolve()))
+      await listener.close()
     },
   }
 }

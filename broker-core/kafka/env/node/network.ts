@@ -1,15 +1,16 @@
 import * as net from 'node:net'
 import {
+  ipOf,
   NetworkError,
   type Endpoint,
   type LendsBytes,
-  type Listener,
   type Network,
   type Socket,
   type SocketHandlers,
   type TlsOptions,
 } from '../network.ts'
 import { addressTrials, noteAnswer } from './host-addresses.ts'
+import { ipv6Loopback, listen, loopback } from './listen.ts'
 import { networkError } from './network-error.ts'
 import { reset, writeDirectly, writeToStream } from './socket-writes.ts'
 import { namesToAskFor, startTls, type TlsAttempt } from './tls-connect.ts'
@@ -18,28 +19,23 @@ import { tlsServer } from './tls-listen.ts'
 
 /** TCP and TLS of this machine. */
 export const nodeNetwork: Network = {
-  listen: (endpoint, onSocket, tls) =>
-    new Promise((resolve, reject) => {
-      const secured =
-        tls === undefined
-          ? undefined
-          : tlsServer(tls, socketOptions, socket => {
-              const certificate = socket.getPeerX509Certificate()
-              const dialled = { serverName: socket.servername || undefined, localAddress: socket.localAddress ?? '' }
-              onSocket({ ...acceptedTlsSocket(socket), dialled, peerSubject: certificate && subjectText(certificate) })
-            })
-      const server =
-        secured?.server ??
-        net.createServer({ ...socketOptions, pauseOnConnect: true }, socket => onSocket(acceptedSocket(socket)))
-      const refuse = (error: Error): void => reject(networkError(error))
-      server.once('error', refuse)
-      server.listen({ host: endpoint.host, port: endpoint.port, backlog: 511 }, () => {
-        server.off('error', refuse)
-        // A connection that could not be accepted (too many open files) does not end the listener.
-        server.on('error', () => {})
-        resolve({ ...listenerOf(server), ...(secured === undefined ? {} : { renew: secured.renew }) })
-      })
-    }),
+  async listen({ host, port }, onSocket, tls) {
+    const accept = host === loopback ? (socket: Socket) => onSocket(asIpv4Client(socket)) : onSocket
+    const secured =
+      tls === undefined
+        ? undefined
+        : tlsServer(tls, socketOptions, socket => {
+            const certificate = socket.getPeerX509Certificate()
+            const dialled = { serverName: socket.servername || undefined, localAddress: socket.localAddress ?? '' }
+            accept({ ...acceptedTlsSocket(socket), dialled, peerSubject: certificate && subjectText(certificate) })
+          })
+    const options = { ...socketOptions, pauseOnConnect: secured === undefined }
+    const server = secured?.server ?? net.createServer(options, socket => accept(acceptedSocket(socket)))
+    const listener = await listen(server, host, port, options).catch((error: unknown) => {
+      throw networkError(error)
+    })
+    return secured === undefined ? listener : { ...listener, renew: secured.renew }
+  },
   async connect(endpoint, { timeoutMs, tls, lendsBytes, advertised = endpoint }) {
     if (tls !== undefined)
       return await securedByAnyName(advertised, tls, timeoutMs, () =>
@@ -135,16 +131,13 @@ function plainSocket({ host, port }: Endpoint, timeoutMs: number, lending: LentR
   return net.connect({ host, port, ...socketOptions, ...addressTrials(timeoutMs), ...reads })
 }
 
-function listenerOf(server: net.Server): Listener {
-  const address = server.address()
-  return {
-    port: typeof address === 'object' && address !== null ? address.port : 0,
-    // Node's own callback waits for every open socket, but the port itself is free at once.
-    close() {
-      server.close()
-      return new Promise(resolve => setImmediate(resolve))
-    },
-  }
+/**
+ * A listener on 127.0.0.1 reports its clients on `::1` under that address too, so that ACLs and quotas for it apply however a client
+ * resolves `localhost`. They get no `localPort`, because their pair of ports may equal that of an IPv4 connection.
+ */
+function asIpv4Client(socket: Socket): Socket {
+  if (ipOf(socket.remoteAddress) !== ipv6Loopback) return socket
+  return { ...socket, remoteAddress: socket.remoteAddress.replace(ipv6Loopback, loopback), localPort: undefined }
 }
 
 /** With more unsent bytes than this, `write` asks its caller to wait. The same number is read ahead of a paused reader. */
