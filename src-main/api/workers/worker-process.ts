@@ -1,4 +1,4 @@
-import { fork } from 'node:child_process'
+import { spawn } from 'node:child_process'
 
 /**
  * A worker in its own process. It is not a thread, because when a thread exceeds its memory limit, V8 usually ends the whole
@@ -28,9 +28,11 @@ const heapFloorMegabytes = 64
 
 /** Starts worker processes with the same Node executable as the app. */
 export const startNodeWorker: StartWorker = entryPath => {
-  const child = fork(entryPath, [], {
+  const heapFlags = [`--max-old-space-size=${heapMegabytesMax}`, `--initial-old-space-size=${heapFloorMegabytes}`]
+  // Not `fork`, which throws in the installed app, because that cannot run as Node. Electron in a checkout can.
+  const child = spawn(process.execPath, [...heapFlags, entryPath], {
     serialization: 'advanced',
-    execArgv: [`--max-old-space-size=${heapMegabytesMax}`, `--initial-old-space-size=${heapFloorMegabytes}`],
+    env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
     // V8 prints long reports when memory runs out. They are hidden, because the UI shows the error next to the value.
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   })
