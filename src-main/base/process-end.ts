@@ -2,11 +2,14 @@
 const forceExitAfterMs = 4_700
 let forcedExit: NodeJS.Timeout | undefined
 
+/** On Windows, these are Ctrl+C, closing the console (SIGHUP) and Ctrl+Break. */
+export const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] as const
+
 /** Restarts the timer for the forced exit. Call it while a slow shutdown is still making progress. */
 export const postponeForcedExit = (): void => void forcedExit?.refresh()
 
 /**
- * Runs `close` and then ends the process: with status 0 on SIGINT, SIGTERM and SIGHUP, or with the status passed to `end`.
+ * Runs `close` and then ends the process: with status 0 on a stop signal, or with the status passed to `end`.
  * Further signals are ignored, because a process often gets the same signal twice: from the terminal, which signals its whole
  * process group, and from a parent that passes signals on.
  */
@@ -24,7 +27,9 @@ export function endWith(close: () => Promise<void>): { end(status: number): void
       },
     )
   }
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => end(0))
+  for (const signal of stopSignals) process.on(signal, () => end(0))
+  // `npm start` sends this on Windows, where a signal from another process would be fatal.
+  process.on('message', message => message === 'brokerbench:stop' && end(0))
   for (const event of ['uncaughtException', 'unhandledRejection'] as const)
     process.on(event, (error: unknown) => {
       printError(`internal error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
-import { printError, messageOf } from '../base/process-end.ts'
+import { printError, messageOf, stopSignals } from '../base/process-end.ts'
 import { clusterRunningIn } from '../cli/connection/running-cluster.ts'
 import { snapshotFolder } from '../local-cluster/snapshots/snapshot-check.ts'
 import { checkFolder, writeExport } from '../local-cluster/to-kafka/write-export.ts'
@@ -14,7 +14,7 @@ import { parseExportOptions } from '../cli/own/program-options.ts'
 
 /** `brokerbench export --for kafka DIR`: the local cluster as directories, property files and a compose file for Apache Kafka. */
 const interruption = new AbortController()
-for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => interruption.abort(new Error('it was interrupted')))
+for (const name of stopSignals) process.on(name, () => interruption.abort(new Error('it was interrupted')))
 
 try {
   const options = parseExportOptions(process.argv.slice(2))

@@ -8,6 +8,9 @@ import { commandHelp, serverOnlyFlags, startCommand, startScriptFlags } from './
 import { ensureBuild, ensureDependencies, printProgress, projectFolder, requireNode } from './steps.mjs'
 
 const parentPollMs = 500
+const isWindows = process.platform === 'win32'
+/** On Windows, `kill` ends the app without any cleanup, so it is stopped with a message. */
+const stopChannel = isWindows ? 'ipc' : 'ignore'
 
 requireNode()
 const own = new Set(Object.keys(startScriptFlags).map(name => `--${name}`))
@@ -36,12 +39,13 @@ function windowRuntime() {
 
 /** @param {string} electronPath */
 function openWindow(electronPath) {
-  const args = [projectFolder, ...forwarded]
+  // Without `--`, Electron on Windows exits if a value follows an argument such as localhost:9092.
+  const args = [projectFolder, ...(isWindows ? ['--'] : []), ...forwarded]
   if (process.platform === 'linux' && process.getuid?.() === 0) {
     printProgress("running as root, so the window opens without Chromium's sandbox.")
     args.unshift('--no-sandbox')
   }
-  follow(spawn(electronPath, args, { cwd: projectFolder, stdio: ['ignore', 'inherit', 'inherit'] }))
+  follow(spawn(electronPath, args, { cwd: projectFolder, stdio: ['ignore', 'inherit', 'inherit', stopChannel] }))
 }
 
 /** @param {string} reason */
@@ -49,9 +53,10 @@ function serveForBrowser(reason) {
   const entry = join(projectFolder, 'out', 'main', 'serve.js')
   const child = spawn(process.execPath, [entry, '--registry', ...forwarded], {
     cwd: projectFolder,
-    stdio: ['ignore', 'pipe', 'inherit'],
+    stdio: ['ignore', 'pipe', 'inherit', stopChannel],
   })
-  createInterface({ input: child.stdout }).on('line', line => {
+  const input = /** @type {import('node:stream').Readable} */ (child.stdout)
+  createInterface({ input }).on('line', line => {
     process.stdout.write(`${line}\n`)
     const address = /^ready .*workbench=(http\S+)/.exec(line)?.[1]
     if (address) printProgress(`no window (${reason}). Open ${address} in your browser.`)
@@ -65,11 +70,13 @@ function serveForBrowser(reason) {
  * @param {import('node:child_process').ChildProcess} child
  */
 function follow(child) {
+  /** @param {NodeJS.Signals} signal */
+  const stop = signal => (isWindows ? child.send('brokerbench:stop', () => undefined) : child.kill(signal))
   const parent = process.ppid
   if (process.env.npm_lifecycle_event === 'start')
-    setInterval(() => process.ppid !== parent && child.kill('SIGTERM'), parentPollMs).unref()
-  for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP']))
-    process.on(signal, () => child.kill(signal === 'SIGHUP' ? 'SIGTERM' : signal))
+    setInterval(() => process.ppid !== parent && stop('SIGTERM'), parentPollMs).unref()
+  for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK']))
+    process.on(signal, () => stop(signal === 'SIGINT' ? signal : 'SIGTERM'))
   child.on('error', error => {
     printProgress(`could not start: ${error.message}`)
     process.exit(1)

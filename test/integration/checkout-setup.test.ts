@@ -4,6 +4,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statS
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { pathToFileURL } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { projectFolder } from '../helpers/serve-process.ts'
 
@@ -39,9 +40,9 @@ function createCheckout() {
   for (const name of ['electron.config.ts', 'package-lock.json', 'broker-core/client/a.ts', 'src-main/cli/a.ts']) write(name, '')
   write('npm.cjs', fakeNpm)
 
-  function start(script = 'brokerbench.mjs', args = ['serve']) {
+  function start(script = 'brokerbench.mjs', args = ['serve'], nodeFlags: string[] = []) {
     const env = { ...process.env, npm_execpath: path('npm.cjs'), DISPLAY: ':0', ELECTRON_OVERRIDE_DIST_PATH: '' }
-    const child = spawn(process.execPath, [path(`src-main/setup/${script}`), ...args], { env })
+    const child = spawn(process.execPath, [...nodeFlags, path(`src-main/setup/${script}`), ...args], { env })
     let stderr = ''
     child.stderr.on('data', chunk => (stderr += String(chunk)))
     const result = Promise.all([text(child.stdout), once(child, 'close')]).then(([stdout, [status]]) => ({ stdout, status }))
@@ -108,3 +109,26 @@ it.runIf(process.platform !== 'win32')('npm start runs no program outside the ch
     expect(existsSync(path('executed'))).toBe(false)
   }
 })
+
+/** On Windows, `kill` ends a process at once, whatever the signal. */
+const windowsSignals = `
+const { prototype } = require('node:child_process').ChildProcess
+const { kill } = prototype
+prototype.kill = function () { return kill.call(this, 'SIGKILL') }
+Object.defineProperty(process, 'platform', { value: 'win32' })`
+
+it.runIf(process.platform !== 'win32')(
+  'Ctrl+C lets the cluster of npm start stop cleanly, with the signals of Windows',
+  async () => {
+    const { path, write, start } = createCheckout()
+    write('windows.cjs', windowsSignals)
+    const asOnWindows = ['--require', path('windows.cjs')]
+    expect(await start('start.mjs', ['--browser'], asOnWindows).result).toEqual(started)
+    write('out/main/serve.js', `import('${pathToFileURL(join(projectFolder, 'out/main/serve.js')).href}')`)
+    const { child, result, stderr } = start('start.mjs', ['--ephemeral', '--brokers', '1'], asOnWindows)
+    onTestFinished(() => void child.kill('SIGKILL'))
+    await expect.poll(stderr).toContain('in your browser')
+    child.kill('SIGINT')
+    expect((await result).status).toBe(0)
+  },
+)

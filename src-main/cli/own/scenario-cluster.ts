@@ -1,5 +1,6 @@
 import { allowWrites } from '../../../broker-core/client/write-guard.ts'
 import { versionOf } from '../../base/installation.ts'
+import { stopSignals } from '../../base/process-end.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { removeOrphanedData, startInTemporaryData, type TemporaryData } from '../../local-cluster/temporary-data.ts'
 import { startGuard } from '../../base/child-processes.ts'
@@ -32,7 +33,7 @@ export async function runScenarios(
 ): Promise<SuiteReport> {
   const input = await readScenarioInput(options.input, options.names.input ?? scenarios[0]?.scenario.feeds[0]?.topic ?? '')
   const interruption = new AbortController()
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => interruption.abort())
+  for (const signal of stopSignals) process.on(signal, () => interruption.abort())
   const reports: Report[] = []
   for (const named of scenarios) {
     const report = await runWithApplication(named, { mainFolder, options, input, signal: interruption.signal })
