@@ -21,7 +21,7 @@ files:
 # Native codecs are opened by path.
 asarUnpack:
   - '**/*.node'
-# Links such as kafka://broker.example:9092/orders.
+# Links such as kafka://broker.example:9092/orders. For Windows, packaging/installer.nsh registers them.
 protocols:
   name: Kafka cluster
   schemes: [kafka]

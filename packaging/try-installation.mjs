@@ -1,8 +1,8 @@
-// `node packaging/try-installation.mjs dist` installs every installer in the folder that is made for this machine, as a user would: it asks
-// the command for its version, starts a cluster and a window, writes a record and reads it back, updates, and removes the program again.
+// `node packaging/try-installation.mjs dist` installs every installer in the folder that is made for this machine, as a user would: it tries
+// the installed command with try-program.mjs, updates, and removes the program again. It needs Node 24, to import TypeScript.
 // Ends with status 1 at the first thing that does not work. It changes the machine, so run it on one that nobody else uses.
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -12,12 +12,13 @@ import { tryProgram } from './try-program.mjs'
 const processorNames = { x64: ['x64', 'amd64', 'x86_64'], arm64: ['arm64', 'aarch64'] }
 
 /** What a file is installed and removed with, or undefined if it is not for this system, processor or package manager. */
-export function installation(name, { platform, arch, has, temporary }) {
+export function installation(name, { platform, arch, has, temporary, localAppData }) {
   if (!processorNames[arch].some(processor => name.includes(`-${processor}.`))) return undefined
   const file = `./${name}`
   if (name.endsWith('.deb') && has('apt-get'))
     return {
       program: '/usr/bin/brokerbench',
+      command: '/usr/bin/brokerbench',
       install: [['apt-get', 'install', '-qy', '--no-install-recommends', file]],
       update: [['apt-get', 'install', '-qy', '--reinstall', file]],
       remove: [['apt-get', 'remove', '-qy', 'brokerbench']],
@@ -25,6 +26,7 @@ export function installation(name, { platform, arch, has, temporary }) {
   if (name.endsWith('.rpm') && has('dnf'))
     return {
       program: '/usr/bin/brokerbench',
+      command: '/usr/bin/brokerbench',
       install: [['dnf', 'install', '-qy', file]],
       update: [['rpm', '-U', '--force', file]],
       remove: [['dnf', 'remove', '-qy', '--noautoremove', 'brokerbench']],
@@ -49,7 +51,8 @@ export function installation(name, { platform, arch, has, temporary }) {
     // NSIS reads everything after /D= as the path, so it comes last and has no quotes.
     const install = [[`.\\${name}`, '/S', '/currentuser', `/D=${folder}`]]
     const remove = [[join(folder, 'Uninstall Brokerbench.exe'), '/S', '/currentuser', `_?=${folder}`]]
-    return { program: join(folder, 'Brokerbench.exe'), install, update: install, remove }
+    const command = join(localAppData, 'Microsoft', 'WindowsApps', 'brokerbench.cmd')
+    return { program: join(folder, 'Brokerbench.exe'), command, install, update: install, remove }
   }
   return undefined
 }
@@ -62,6 +65,7 @@ async function tryInstallers(folder) {
     arch: process.arch,
     has: process.platform === 'win32' ? () => false : has,
     temporary,
+    localAppData: process.env.LOCALAPPDATA,
   }
   // An AppImage needs libraries that the packages bring.
   const names = readdirSync(folder).toSorted(
@@ -70,17 +74,32 @@ async function tryInstallers(folder) {
   const found = names.flatMap(name => installation(name, machine) ?? [])
   if (found.length === 0) throw new Error(`there is no installer for this machine in ${folder}`)
   const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'))
-  const run = commands => commands.forEach(command => runIn(folder, command))
-  for (const { program, install, update, remove } of found) {
+  const run = commands => commands.forEach(line => runIn(folder, line))
+  for (const { program, command, install, update, remove } of found) {
     run(install)
-    await tryProgram(program, version)
+    await tryProgram(command ?? (await writeCommand(program, temporary)), version)
     run(update)
-    if (!existsSync(program)) throw new Error(`${program} is gone after an update`)
+    if (findTraces(program, command).includes(false)) throw new Error(`a part of ${program} is gone after an update`)
     run(remove)
-    if (existsSync(program)) throw new Error(`${program} is still there after its removal`)
+    if (findTraces(program, command).includes(true)) throw new Error(`a part of ${program} is still there after its removal`)
     process.stdout.write(`${program} can be installed, used, updated and removed\n`)
   }
   rmSync(temporary, { recursive: true, force: true, maxRetries: 5 })
+}
+
+/** Writes the command that the Help menu installs on macOS and for an AppImage. */
+async function writeCommand(program, folder) {
+  const { commandScript } = await import('../src-main/desktop/help-menu.ts')
+  const command = join(folder, 'brokerbench')
+  writeFileSync(command, commandScript(program, process.platform), { mode: 0o755 })
+  return command
+}
+
+/** Whether the program, its command and, on Windows, its registration for kafka:// links exist. */
+function findTraces(program, command = program) {
+  const files = [existsSync(program), existsSync(command)]
+  if (process.platform !== 'win32') return files
+  return [...files, spawnSync('reg', ['query', 'HKCU\\Software\\Classes\\kafka\\shell\\open\\command']).status === 0]
 }
 
 function runIn(folder, [command, ...args]) {

@@ -1,5 +1,5 @@
-// `node packaging/try-program.mjs PROGRAM…` starts each program as its user would: its version, a cluster without a window, a record that is
-// written and read, and a window that shows a running cluster. Ends with status 1 at the first that does not work.
+// `node packaging/try-program.mjs PROGRAM…` starts each program as its user would: its version, a cluster without a window, the manual's
+// examples, a shim, and a window that shows a running cluster. Ends with status 1 at the first that does not work.
 import { spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -8,37 +8,67 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 
 const withinMs = 120_000
-const hasGroups = process.platform !== 'win32'
+const isWindows = process.platform === 'win32'
 /** Their runners and containers have no sandbox for Chromium. */
 const switches = process.platform === 'linux' ? ['--no-sandbox'] : []
 
-export async function tryProgram(program, version) {
-  expect(ask(program, ['--version']).trim(), version)
-  await startsCluster(program)
+/** `program` is the installed command. A bare executable needs `prefix`: what that command puts before the name of a CLI command. */
+export async function tryProgram(program, version, prefix = []) {
+  expect(run([program, ...switches, '--version']).trim(), version)
+  await tryCommands([program, ...prefix])
   await showsCluster(program)
 }
 
-/** The command's output. */
-function ask(program, args, input = '') {
-  const answer = spawnSync(program, [...switches, ...args], { encoding: 'utf8', input, timeout: withinMs, env: environment() })
-  if (answer.status === 0) return answer.stdout
-  throw new Error(`${program} ${args.join(' ')} said ${answer.stdout}${answer.stderr}${answer.error?.message ?? ''}`)
+/** Returns the command's output. */
+function run(command, { input = '', status = 0 } = {}) {
+  const result = launch(spawnSync, command, { encoding: 'utf8', input, timeout: withinMs })
+  if (result.status === status) return result.stdout
+  const output = `${result.stdout}${result.stderr}${result.error?.message ?? ''}`
+  throw new Error(`${command.join(' ')} ended with status ${result.status}: ${output}`)
+}
+
+/** Only cmd can run a batch file. */
+function launch(spawner, [program, ...args], options) {
+  const all = { ...options, env: environment() }
+  if (!/\.(cmd|bat)$/.test(program)) return spawner(program, args, all)
+  return spawner([program, ...args].map(word => `"${word}"`).join(' '), { ...all, shell: true })
 }
 
 function expect(found, wanted) {
   if (found !== wanted) throw new Error(`expected ${JSON.stringify(wanted)}, found ${JSON.stringify(found)}`)
 }
 
-async function startsCluster(program) {
-  const child = start(program, ['serve', '--no-ui', '--ephemeral', '--ready-json'])
+/** Returns the first examples in the reference of the commands, for a cluster on this port of localhost. */
+export function readExamples(port) {
+  const page = readFileSync(new URL('../docs/reference/kafka-commands.md', import.meta.url), 'utf8')
+  const lines = page.split('```')[1].trim().split(/\r?\n/)
+  return lines.map(line => {
+    const [, input, words] = /^(?:echo '(.*)' \| )?brokerbench (.*)$/.exec(line)
+    const args = words.replace('localhost:9092', `localhost:${port}`).split(' ')
+    // A user would end the consumer with Ctrl+C.
+    return { input, args: args[0] === 'console-consumer' ? [...args, '--max-messages', '1'] : args }
+  })
+}
+
+export async function tryCommands(command) {
+  const child = start([...command, 'serve', '--no-ui', '--ephemeral', '--ready-json'])
+  const shims = mkdtempSync(join(tmpdir(), 'brokerbench-try-'))
   try {
-    const [, address] = await lineWith(child.stdout, /"bootstrap":"(127\.0\.0\.1:\d+)/, child)
-    const topic = ['--bootstrap-server', address, '--topic', 'installed']
-    ask(program, ['console-producer', ...topic], 'it works\n')
-    const read = ask(program, ['console-consumer', ...topic, '--from-beginning', '--max-messages', '1', '--timeout-ms', '60000'])
-    expect(read.trim(), 'it works')
+    const [, port] = await lineWith(child.stdout, /"bootstrap":"127\.0\.0\.1:(\d+)/, child)
+    const examples = readExamples(port)
+    const output = examples.flatMap(({ args, input }) => run([...command, ...args], { input }).split(/\r?\n/))
+    const record = examples.find(({ input }) => input !== undefined).input.replace(':', '\t')
+    if (!output.includes(record)) throw new Error(`the examples did not print ${record}, but ${output.join('\n')}`)
+    const server = ['--bootstrap-server', `localhost:${port}`]
+    // Chromium has a switch of that name.
+    run([...command, 'consumer-groups', ...server, '--list', '--type=classic'])
+    run([...command, 'install-shims', shims])
+    const topics = [join(shims, isWindows ? 'kafka-topics.bat' : 'kafka-topics.sh'), ...server]
+    expect(run([...topics, '--list', '--topic', '^(orders|a&b 100%)$']).trim(), 'orders')
+    run([...topics, '--describe', '--topic', 'missing'], { status: 1 })
   } finally {
     await stop(child)
+    rmSync(shims, { recursive: true })
   }
 }
 
@@ -46,7 +76,7 @@ async function startsCluster(program) {
 async function showsCluster(program) {
   const data = mkdtempSync(join(tmpdir(), 'brokerbench-try-'))
   const own = ['--data', join(data, 'data'), `--user-data-dir=${join(data, 'profile')}`, '--port', '0', '--registry-port', '0']
-  const child = start(program, ['--remote-debugging-port=0', ...own])
+  const child = start([program, ...switches, '--remote-debugging-port=0', ...own])
   try {
     const [, port] = await lineWith(child.stderr, /DevTools listening on ws:\/\/127\.0\.0\.1:(\d+)/, child)
     for (const endMs = Date.now() + withinMs; ; ) {
@@ -61,8 +91,8 @@ async function showsCluster(program) {
   }
 }
 
-function start(program, args) {
-  return spawn(program, [...switches, ...args], { stdio: 'pipe', env: environment(), detached: hasGroups })
+function start(command) {
+  return launch(spawn, command, { stdio: 'pipe', detached: !isWindows })
 }
 
 /** An AppImage is mounted by FUSE, which many containers do not have. Unpacked, each command would delete the files of the others. */
@@ -85,17 +115,18 @@ function lineWith(stream, pattern, child) {
 
 async function stop(child) {
   if (child.exitCode !== null || child.signalCode !== null) return
-  const ended = new Promise(resolveEnd => child.once(hasGroups ? 'close' : 'exit', resolveEnd))
+  const ended = new Promise(resolveEnd => child.once('close', resolveEnd))
   for (const output of [child.stdout, child.stderr]) output.resume()
-  // An unpacked AppImage starts the program as its child, and passes no signal on.
-  process.kill(hasGroups ? -child.pid : child.pid, 'SIGTERM')
+  // cmd and an unpacked AppImage start the program as their child, and pass no signal on.
+  if (isWindows) spawnSync('taskkill', ['/pid', String(child.pid), '/t', '/f'])
+  else process.kill(-child.pid, 'SIGTERM')
   await ended
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'))
   for (const program of process.argv.slice(2)) {
-    await tryProgram(program, version)
+    await tryProgram(program, version, [...switches, '--'])
     process.stdout.write(`${program} works\n`)
   }
 }

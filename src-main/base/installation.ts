@@ -13,6 +13,10 @@ export function ownImage({ APPIMAGE, APPDIR } = process.env, program = process.e
 /** The executable that starts another instance. An AppImage is unmounted on exit, so the image itself has to be run. */
 export const ownProgram = (): string => ownImage() ?? process.execPath
 
+/** What goes between the installed app and a command without a window. `packaging/linux-command.sh` explains these switches. */
+export const listCommandSwitches = (platform: string): readonly string[] =>
+  platform === 'linux' ? ['--no-sandbox', '--no-zygote', '--log-level=3', '--'] : ['--']
+
 /** Starts another instance of the app, which outlives this one. */
 export function startProgram(args: readonly string[]): void {
   spawn(ownProgram(), args, { detached: true, stdio: 'ignore' }).unref()

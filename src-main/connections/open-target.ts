@@ -14,7 +14,8 @@ const hostAndPort = /^(\[[0-9A-Fa-f:.]+\]|[^\s:,/\\]+):(\d{1,5})$/
  * cannot be followed.
  */
 export function parseOpenTarget(text: string, home = homedir()): OpenTarget {
-  if (/^kafka:/i.test(text)) return parseClusterLink(text)
+  // `kafka:9092` is a host and a port.
+  if (/^kafka:(?!\d)/i.test(text)) return parseClusterLink(text)
   if (/^file:/i.test(text)) return { kind: 'directory', path: parseFileUrl(text) }
   const parts = text.split(',').map(part => part.trim())
   const isCluster = parts.every(part => Number(hostAndPort.exec(part)?.[2] ?? Number.NaN) <= 65_535)

@@ -16,7 +16,7 @@ import { mainWindow, type MainWindow } from './main-window.ts'
 import { emptyMenus } from './menu.ts'
 import { servePage, providePorts } from './page.ts'
 import { openDesktopState } from './desktop-state.ts'
-import type { WindowRequest } from './launch-request.ts'
+import { isStartedByLink, type WindowRequest } from './launch-request.ts'
 import { connectionHash, pageOfTarget } from './shown-connection.ts'
 import type { ExitStep } from './updates.ts'
 import { confinePages } from './window.ts'
@@ -30,9 +30,11 @@ import { parseServeOptions } from '../cli/own/program-options.ts'
 export function startDesktop(mainFolder: string, request: WindowRequest): void {
   let running: RunningApp | undefined
   let isClosed = false
+  let isSessionEnding = false
   let lastStep: ExitStep | undefined
   const ending = endWith(async () => {
-    for (const window of BrowserWindow.getAllWindows()) window.hide()
+    // At log-off, Windows waits only for apps with a visible window.
+    if (!isSessionEnding) for (const window of BrowserWindow.getAllWindows()) window.hide()
     await running?.close()
     isClosed = true
     await lastStep?.()
@@ -46,6 +48,14 @@ export function startDesktop(mainFolder: string, request: WindowRequest): void {
     event.preventDefault()
     ending.end(0)
   })
+  // Windows logs off and shuts down without `before-quit`. It continues when the app has exited.
+  app.on('browser-window-created', (_event, window) =>
+    window.on('query-session-end', event => {
+      event.preventDefault()
+      isSessionEnding = true
+      ending.end(0)
+    }),
+  )
   start(mainFolder, request, { isEnding: () => ending.isEnding, quit, onOpened: opened => (running = opened) }).catch(
     async (error: unknown) => {
       if (ending.isEnding) return
@@ -62,7 +72,8 @@ export function startDesktop(mainFolder: string, request: WindowRequest): void {
  * dialog would block. Electron's own error box is unsuitable, because it blocks everything, including signals.
  */
 async function showFailure(detail: string, args: readonly string[]): Promise<void> {
-  if (!app.isPackaged || process.stderr.isTTY || !args.every(argument => /^(kafka|file):/.test(argument))) return
+  const isFromDesktop = isStartedByLink(args) || args.every(argument => /^(kafka|file):/.test(argument))
+  if (!app.isPackaged || process.stderr.isTTY || !isFromDesktop) return
   await app.whenReady()
   await dialog.showMessageBox({ type: 'error', title: 'Brokerbench', message: 'Brokerbench cannot start', detail })
 }

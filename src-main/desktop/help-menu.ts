@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync, existsSync, readdirSync, readFileSync } from 
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
+import { listCommandSwitches } from '../base/installation.ts'
 import { shellQuoted } from '../contract/text/shell-text.ts'
 
 /** Returns the licence of the app in the folder `root`, followed by those of its bundled packages and dependencies. */
@@ -45,8 +46,18 @@ Help › Show Logs has the file to attach, if it says something about this. Plea
   return page.href
 }
 
-/** A wrapper script, because an executable that is started through a symlink does not find the rest of its bundle. */
-export const commandScript = (program: string): string => `#!/bin/sh\nexec ${shellQuoted(program)} "$@"\n`
+/**
+ * A wrapper script, because an executable that is started through a symlink does not find the rest of its bundle. It tells commands from
+ * the window as `packaging/linux-command.sh` does.
+ */
+export const commandScript = (program: string, platform: string): string => `#!/bin/sh
+program=${shellQuoted(program)}
+case "\${1:-}" in
+  '' | -* | open | *[/:]* | [.~]*) ;;
+  *) [ -d "$1" ] || exec "$program" ${listCommandSwitches(platform).join(' ')} "$@" ;;
+esac
+exec "$program" "$@"
+`
 
 /**
  * Puts the `brokerbench` command on the PATH where no installer does it: for the macOS bundle and for AppImages. Returns its path. On
@@ -56,7 +67,7 @@ export async function installCommand(program: string, platform: string): Promise
   const path = platform === 'darwin' ? '/usr/local/bin/brokerbench' : join(homedir(), '.local', 'bin', 'brokerbench')
   try {
     mkdirSync(dirname(path), { recursive: true })
-    writeFileSync(path, commandScript(program), { mode: 0o755 })
+    writeFileSync(path, commandScript(program, platform), { mode: 0o755 })
   } catch (error) {
     if (platform !== 'darwin') throw error
     await promisify(execFile)('osascript', ['-e', asRoot(path, program)])
@@ -66,7 +77,7 @@ export async function installCommand(program: string, platform: string): Promise
 
 /** Returns an AppleScript that writes the wrapper with administrator privileges. */
 export function asRoot(path: string, program: string): string {
-  const command = `mkdir -p ${shellQuoted(dirname(path))} && printf %s ${shellQuoted(commandScript(program))} > ${shellQuoted(path)} && chmod 755 ${shellQuoted(path)}`
+  const command = `mkdir -p ${shellQuoted(dirname(path))} && printf %s ${shellQuoted(commandScript(program, 'darwin'))} > ${shellQuoted(path)} && chmod 755 ${shellQuoted(path)}`
   const text = command.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
   return `do shell script "${text}" with administrator privileges`
 }

@@ -1,3 +1,4 @@
+import { deferred } from '../base/async.ts'
 import type { ConnectionView } from '../contract/views/app.ts'
 import { openedConnection } from '../connections/connections.ts'
 import { parseOpenTarget } from '../connections/open-target.ts'
@@ -12,13 +13,15 @@ export interface KnownConnections {
 
 export function knownConnections(bridge: Bridge, onChange: () => void, signal: AbortSignal): KnownConnections {
   let list: readonly ConnectionView[] = []
+  const loaded = deferred<void>()
   const follow = async () => {
     for await (const next of bridge.stream('connections.watch', undefined, signal)) {
       list = next
+      loaded.resolve()
       onChange()
     }
   }
-  follow().catch(() => undefined)
+  follow().then(loaded.resolve, () => loaded.resolve())
   return {
     get list() {
       return list
@@ -27,6 +30,8 @@ export function knownConnections(bridge: Bridge, onChange: () => void, signal: A
       const target = parseOpenTarget(address)
       // A log directory gets its own instance, which shows nothing else.
       if (target.kind === 'directory') return openedConnection
+      // A link that has started the app gets here before the list.
+      await loaded.promise
       const known = list.find(({ bootstrap }) => target.bootstrap.some(one => bootstrap.includes(one)))
       if (known !== undefined) return known.id
       const name = target.bootstrap[0] as string

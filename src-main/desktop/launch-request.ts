@@ -56,6 +56,7 @@ function rejectMistypedOptions(args: readonly string[]): void {
  * switches for Chromium and Electron. Throws UsageFailure.
  */
 export function parseLaunchRequest(args: readonly string[], { hasAppPath, isFolder }: LaunchContext): LaunchRequest {
+  if (isStartedByLink(args)) return parseLinkRequest(args.slice(args.indexOf('--') + 1))
   const { words, options } = readLine(args)
   if (hasAppPath) words.shift()
   // `brokerbench DIR` and `brokerbench HOST:PORT` mean `brokerbench open …`, as do links and folders that a file manager passes.
@@ -66,8 +67,8 @@ export function parseLaunchRequest(args: readonly string[], { hasAppPath, isFold
   if (first !== undefined && Object.hasOwn(clusterCommands, first.text))
     return { kind: 'command', name: 'kafka-commands', args: [first.text, ...argumentsAfter(args, first.at)] }
   const name = commands.find(command => command === first?.text)
-  // What follows `--` belongs to the application of a scenario.
-  const own = name === 'scenario' ? args.slice(0, [...args, '--'].indexOf('--')) : args
+  // What follows `--` belongs to the application of a scenario. A launcher puts another one before the command.
+  const own = name === 'scenario' ? args.slice(0, [...args, '--'].indexOf('--', first?.at)) : args
   if (own.some(argument => ['--help', '-h'].includes(argument)) || first?.text === 'help') return { kind: 'help', of: name }
   if (own.some(argument => ['--version', '-v'].includes(argument))) return { kind: 'version' }
   if (first !== undefined && name !== undefined)
@@ -87,6 +88,26 @@ export function parseLaunchRequest(args: readonly string[], { hasAppPath, isFold
     open: target?.text ?? valueOf(options, '--open'),
     connection: valueOf(options, '--connection'),
   }
+}
+
+/** Windows starts the app with `--open-url -- "LINK"`. */
+export const isStartedByLink = (args: readonly string[]): boolean => args[0] === '--open-url'
+
+/** Any web page can supply a link, and quotes in it can add arguments. So nothing but a single link is accepted. */
+function parseLinkRequest([link = '', ...others]: readonly string[]): WindowRequest {
+  if (!isClusterLink(link) || others.length > 0) throw new UsageFailure('a link must look like kafka://HOST:PORT/TOPIC')
+  return { kind: 'window', args: [], open: link, connection: undefined }
+}
+
+export const isClusterLink = (text: string): boolean => /^kafka:\/\//i.test(text)
+
+/** On Windows, launchers put `--` before all arguments. Returns the switches, as names and values, that this has hidden from Chromium. */
+export function findHiddenSwitches(args: readonly string[]): (readonly [name: string, value: string])[] {
+  if (isStartedByLink(args) || !args.includes('--')) return []
+  return args.slice(args.indexOf('--')).flatMap(argument => {
+    const [, name, value = ''] = /^--([^=]+)(?:=(.*))?$/.exec(argument) ?? []
+    return name === undefined || windowFlags.has(`--${name}`) ? [] : [[name, value] as const]
+  })
 }
 
 /** `--no-sandbox` is always meant for Chromium. */

@@ -6,7 +6,7 @@ import { tmpdir, userInfo } from 'node:os'
 import { dataDirectoryOf } from '../app/data-directory.ts'
 import type { AppOptions } from '../app/running-app.ts'
 import { ownProgram } from '../base/installation.ts'
-import type { WindowRequest } from './launch-request.ts'
+import { isClusterLink, type WindowRequest } from './launch-request.ts'
 
 /** The request that a second instance sends to the running one. */
 export interface SecondInstanceRequest {
@@ -57,7 +57,7 @@ export interface Claim {
   readonly secondInstances: SecondInstanceRequests
 }
 
-/** Requests from further launches of the app while this instance is running. */
+/** Requests from further launches of the app, and from links on macOS, while this instance is running. */
 export interface SecondInstanceRequests {
   /** Calls the listener immediately for requests that have already arrived. */
   onRequest(listener: (request: SecondInstanceRequest) => void): void
@@ -86,11 +86,16 @@ export function claimInstance(
 function collectSecondInstanceRequests(isEnding: () => boolean): SecondInstanceRequests {
   let listener: ((request: SecondInstanceRequest) => void) | undefined
   const waiting: SecondInstanceRequest[] = []
+  const deliver = (request: SecondInstanceRequest) => (listener === undefined ? void waiting.push(request) : listener(request))
+  // macOS passes links as events instead of arguments. The one that has started the app arrives before the app is ready.
+  app.on('open-url', (event, link) => {
+    event.preventDefault()
+    if (isClusterLink(link) && !isEnding()) deliver({ open: link, connection: null, options: [] })
+  })
   app.on('second-instance', (_event, argv, _folder, request) => {
     // If the app is shutting down, relaunch it afterwards, so that the user need not wait for the brokers to stop.
     if (isEnding()) app.relaunch({ args: argv.slice(1), execPath: ownProgram() })
-    else if (listener === undefined) waiting.push(request as SecondInstanceRequest)
-    else listener(request as SecondInstanceRequest)
+    else deliver(request as SecondInstanceRequest)
   })
   return {
     onRequest(next) {

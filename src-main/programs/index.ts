@@ -1,6 +1,6 @@
 import { mkdtempSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { setFlagsFromString } from 'node:v8'
 import { setEnvironmentData } from 'node:worker_threads'
@@ -8,7 +8,7 @@ import { Menu, app } from 'electron'
 import { runBundle } from '../base/compiled-code.ts'
 import { raiseHeapFloor } from '../base/heap-floor.ts'
 import type * as Desktop from '../desktop/desktop-app.ts'
-import { parseLaunchRequest, type LaunchRequest } from '../desktop/launch-request.ts'
+import { findHiddenSwitches, isStartedByLink, parseLaunchRequest, type LaunchRequest } from '../desktop/launch-request.ts'
 import { printError, messageOf } from '../base/process-end.ts'
 
 /**
@@ -17,9 +17,10 @@ import { printError, messageOf } from '../base/process-end.ts'
  */
 const mainFolder = import.meta.dirname
 const workerEntry = join(mainFolder, 'worker.js')
+const args = process.argv.slice(1)
 
 // The installed app cannot run as plain Node, so commands without a window start the app again for their worker processes.
-if (process.argv.includes(workerEntry)) await runWorker()
+if (args.includes(workerEntry) && !isStartedByLink(args)) await runWorker()
 else await run(await parseRequest())
 
 async function runWorker(): Promise<never> {
@@ -33,6 +34,7 @@ async function run(request: LaunchRequest): Promise<void> {
       printError('there is no display for a window; `brokerbench serve` runs the cluster with a workbench for the browser')
       return process.exit(1)
     }
+    applyHiddenSwitches()
     lightenStart()
     return loadDesktop().startDesktop(mainFolder, request)
   }
@@ -67,6 +69,13 @@ function preferSmallHeaps(): void {
   setFlagsFromString('--optimize-for-size --semi-space-growth-factor=1 --min-semi-space-size=2 --max-semi-space-size=2')
 }
 
+/** Chromium reads most switches later, but Electron has already looked for the profile folder. */
+function applyHiddenSwitches(): void {
+  for (const [name, value] of findHiddenSwitches(args))
+    if (name === 'user-data-dir') app.setPath('userData', resolve(value))
+    else app.commandLine.appendSwitch(name, value)
+}
+
 /** Skips what Electron would load before it is ready, although the window does not need it. */
 function lightenStart(): void {
   Menu.setApplicationMenu(null)
@@ -89,7 +98,7 @@ function isFolder(path: string): boolean {
 
 async function parseRequest(): Promise<LaunchRequest> {
   try {
-    return parseLaunchRequest(process.argv.slice(1), { hasAppPath: !app.isPackaged, isFolder })
+    return parseLaunchRequest(args, { hasAppPath: !app.isPackaged, isFolder })
   } catch (error) {
     printError(messageOf(error))
     // In Electron, `process.exit` may return before the process ends.

@@ -130,7 +130,9 @@ describe('a path with special characters', () => {
   })
 
   it('is not taken for a variable in a batch file', () => {
-    expect(shimsOf('topics', ['C:\\100%\\node.exe'], true)[0]?.content).toContain('@"C:\\100%%\\node.exe" topics %*')
+    expect(shimsOf('topics', ['C:\\100%\\node.exe'], { folder: 'C:\\bin', profile: undefined })[0]?.content).toContain(
+      '@"C:\\100%%\\node.exe" topics %*',
+    )
   })
 
   it('says where its files are if an earlier release has split it', async () => {

@@ -7,6 +7,7 @@ import { archFromString, getArtifactArchName } from 'builder-util'
 import { parse } from 'yaml'
 import { checkTag, homepageOf, projectArguments, withoutEmpty } from '../../packaging/build-installers.mjs'
 import { installation } from '../../packaging/try-installation.mjs'
+import { readExamples } from '../../packaging/try-program.mjs'
 import { codecsFor, unpackArguments } from '../../packaging/native-codecs.mjs'
 import { onlyShipped } from '../../packaging/release-files.mjs'
 import { projectFolder } from '../helpers/serve-process.ts'
@@ -51,7 +52,7 @@ it.skipIf(process.platform === 'win32')(
     writeFileSync(command, readFileSync(join(projectFolder, 'packaging', 'linux-command.sh')))
     writeFileSync(join(folder, 'brokerbench'), '#!/bin/sh\necho "$@"', { mode: 0o755 })
     const passed = (word: string) => spawnSync('sh', [command, word], { cwd: folder }).stdout.toString().trim()
-    for (const word of ['--version', 'serve']) expect(passed(word)).toMatch(new RegExp(`^--no-sandbox .* ${word}$`))
+    for (const word of ['--version', 'serve']) expect(passed(word)).toMatch(new RegExp(`^--no-sandbox .* -- ${word}$`))
     for (const word of ['open', 'kafka://h', 'resources', '~', '--brokers=1']) expect(passed(word)).toBe(word)
   },
 )
@@ -95,12 +96,22 @@ it('every installer is tried on the machine that it is made for', () => {
     ['x64', 'arm64'].map(arch => `brokerbench-0.1.0-${kind}-${fileArch(kind, arch)}.${kind}`),
   )
   const triedOn = (platform: string, arch: string, manager?: string) =>
-    names.filter(name => installation(name, { platform, arch, temporary: '/t', has: command => command === manager }))
+    names.filter(name =>
+      installation(name, { platform, arch, temporary: '/t', localAppData: '/l', has: command => command === manager }),
+    )
   expect(triedOn('linux', 'x64', 'apt-get')).toEqual([names[0], names[4]])
   expect(triedOn('linux', 'arm64', 'dnf')).toEqual([names[3], names[5]])
   expect([triedOn('darwin', 'x64'), triedOn('darwin', 'arm64')]).toEqual([[names[6]], [names[7]]])
   expect([triedOn('win32', 'x64'), triedOn('win32', 'arm64')]).toEqual([[names[8]], [names[9]]])
 })
+
+it("the release check can read the manual's examples, and runs them with localhost", () => {
+  const examples = readExamples(19092)
+  for (const { args } of examples) expect(args.join(' ')).toContain('--bootstrap-server localhost:19092 --')
+  expect(examples.find(({ args }) => args[0] === 'console-producer')?.input).toMatch(/^[\w-]+:/)
+  expect(examples.find(({ args }) => args[0] === 'console-consumer')?.args).toContain('--max-messages')
+})
+
 /** As electron-builder names them. */
 const fileArch = (kind: string, arch: string): string => getArtifactArchName(archFromString(arch), kind)
 

@@ -1,5 +1,5 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join, resolve, win32 } from 'node:path'
 import { removePathSync } from '../../base/file-operations.ts'
 import { shellQuoted } from '../../contract/text/shell-text.ts'
 import { command } from '../shell/command.ts'
@@ -20,18 +20,25 @@ export const installShims = command({
     const folder = resolve(given)
     const isForeign = ({ file }: Shim) =>
       existsSync(join(folder, file)) && !readFileSync(join(folder, file), 'utf8').includes(marker)
-    const files = commandNames.kafka.flatMap(name => shimsOf(name, io.program))
+    const batch = process.platform === 'win32' ? { folder, profile: io.environment('USERPROFILE') } : undefined
+    const files = commandNames.kafka.flatMap(name => shimsOf(name, io.program, batch))
     const foreign = files.find(isForeign)
     if (foreign !== undefined)
       throw new CommandFailure(`${join(folder, foreign.file)} was not written by Brokerbench: choose another folder`)
-    const absent = commandNames.absent.flatMap(name => absentShimsOf(name, io.program)).filter(shim => !isForeign(shim))
+    const absent = commandNames.absent.flatMap(name => absentShimsOf(name, io.program, batch)).filter(shim => !isForeign(shim))
     writeAll(folder, [...files, ...absent])
+    if (batch !== undefined && !files.every(({ content = '' }) => isAscii(content)))
+      io.printError(
+        `warning: cmd may misread the non-ASCII path of Brokerbench (${io.program.join(' ')}). Choose a folder next to it.`,
+      )
     await io.write(`${commandNames.kafka.length} commands are in ${folder}. Put it first: ${formatPathCommand(folder)}\n`)
   },
 })
 
 export const formatPathCommand = (folder: string, isWindows = process.platform === 'win32'): string =>
-  isWindows ? `set "PATH=${folder};%PATH%"` : `export PATH="${folder.replace(/["$`\\]/g, '\\$&')}:$PATH"`
+  isWindows
+    ? `set "PATH=${folder};%PATH%"\nOr in PowerShell: $env:PATH = '${folder.replace(/['‘’]/g, '$&$&')};' + $env:PATH`
+    : `export PATH="${folder.replace(/["$`\\]/g, '\\$&')}:$PATH"`
 
 interface Shim {
   readonly file: string
@@ -42,11 +49,31 @@ interface Shim {
 /** Returns the name of Kafka's script for a command. */
 const fileNameOf = (name: string): string => (/^(connect-|trogdor$)/.test(name) ? name : `kafka-${name}`)
 
-/** `program` is the executable that runs Brokerbench's commands, followed by its first arguments. */
-export function shimsOf(name: string, program: readonly string[], isWindows = process.platform === 'win32'): readonly Shim[] {
-  if (isWindows) {
-    const line = `@${program.map(part => `"${part.replaceAll('%', '%%')}"`).join(' ')} ${name} %*`
-    return [{ file: `${fileNameOf(name)}.bat`, content: `@rem ${marker}\r\n${line}\r\n` }]
+/** The directories that a batch file can refer to without spelling them out. */
+interface BatchLocation {
+  /** The folder of the file itself. */
+  readonly folder: string
+  readonly profile: string | undefined
+}
+
+const isAscii = (text: string): boolean => /^\p{ASCII}*$/u.test(text)
+
+/** cmd reads a batch file in the console's code page, so the non-ASCII part of a path must come from a variable. */
+function toBatchPath(path: string, { folder, profile }: BatchLocation): string {
+  const spellings = [
+    ['', path],
+    ['%USERPROFILE%\\', profile === undefined ? path : win32.relative(profile, path)],
+    ['%~dp0', win32.relative(folder, path)],
+  ] as const
+  const [variable, rest] = spellings.find(([, text]) => isAscii(text)) ?? spellings[0]
+  return `${variable}${rest.replaceAll('%', '%%')}`
+}
+
+/** `batch` is given on Windows. `program` is the executable that runs Brokerbench's commands, followed by its first arguments. */
+export function shimsOf(name: string, program: readonly string[], batch?: BatchLocation): readonly Shim[] {
+  if (batch !== undefined) {
+    const line = `@${program.map(part => `"${toBatchPath(part, batch)}"`).join(' ')} ${name} %*`
+    return [{ file: `${fileNameOf(name)}.bat`, content: `@rem ${marker}\r\n@setlocal DisableDelayedExpansion\r\n${line}\r\n` }]
   }
   const quoted = program.map(shellQuoted).join(' ')
   const content = `#!/bin/sh\n# ${marker}\nexec ${quoted} ${name} "$@"\n`
@@ -57,14 +84,10 @@ export function shimsOf(name: string, program: readonly string[], isWindows = pr
  * The shim of an unsupported command must not hide Kafka's own script. It runs that script if it is on the PATH, and otherwise explains
  * why the command is missing. Windows gets no such shims.
  */
-export function absentShimsOf(
-  name: string,
-  program: readonly string[],
-  isWindows = process.platform === 'win32',
-): readonly Shim[] {
-  return shimsOf(name, program, isWindows).map(({ file, content = '' }) => ({
+export function absentShimsOf(name: string, program: readonly string[], batch?: BatchLocation): readonly Shim[] {
+  return shimsOf(name, program, batch).map(({ file, content = '' }) => ({
     file,
-    content: isWindows ? undefined : content.replace(/^exec /m, () => `${delegateScript(file)}exec `),
+    content: batch === undefined ? content.replace(/^exec /m, () => `${delegateScript(file)}exec `) : undefined,
   }))
 }
 

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { ownImage, versionOf } from '../../base/installation.ts'
+import { listCommandSwitches, ownImage, versionOf } from '../../base/installation.ts'
 import { CommandFailure } from './failure.ts'
 import { type CommandIo, OutputClosed } from './io.ts'
 import { writeFailure } from '../../base/file-errors.ts'
 
-const signalStatus = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const
+const signalStatus = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129, SIGBREAK: 149 } as const
 
 /** The I/O of the current process. `mainFolder` contains the built entry points. `interruptedStatus` is the exit status after a signal. */
 export function processIo(mainFolder: string): CommandIo & { interruptedStatus(): number | undefined } {
@@ -55,11 +55,8 @@ async function becomeProgram(entry: string, words: readonly string[]): Promise<n
 export function programOf({ execPath, argv, env, versions, defaultApp, platform }: RunningProgram): readonly string[] {
   const isInstalled = versions['electron'] !== undefined && defaultApp !== true
   if (!isInstalled) return [execPath, argv[1] ?? '']
-  return platform === 'linux' ? [ownImage(env, execPath) ?? execPath, ...withoutWindow] : [execPath]
+  return [ownImage(env, execPath) ?? execPath, ...listCommandSwitches(platform)]
 }
-
-/** The switches that the `brokerbench` wrapper of the deb and rpm packages passes. `packaging/linux-command.sh` explains them. */
-const withoutWindow = ['--no-sandbox', '--no-zygote', '--log-level=3']
 
 type RunningProgram = Pick<NodeJS.Process, 'execPath' | 'argv' | 'env' | 'platform'> & {
   readonly versions: Readonly<Record<string, string | undefined>>

@@ -1,12 +1,13 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { chmodSync, existsSync, readFileSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { FuseV1Options, getCurrentFuseWire } from '@electron/fuses'
 import { type Browser, chromium, expect, test } from '@playwright/test'
+import { tryCommands } from '../../../packaging/try-program.mjs'
 import { versionOf } from '../../../src-main/base/installation.ts'
 import { freePortRun } from '../../helpers/free-ports.ts'
 import { newDataFolder, projectFolder, removeDataFolder } from '../../helpers/serve-process.ts'
@@ -75,6 +76,12 @@ test('prints its version and serves a cluster without a display', async () => {
   expect(await ended).toBe(0)
 })
 
+test("runs the manual's examples through the command of the Linux packages, as the release check does", async () => {
+  const command = join(dirname(program), 'resources', 'linux-command.sh')
+  chmodSync(command, 0o755)
+  await tryCommands([command])
+})
+
 test('ends after a mistake instead of waiting for a click, and says when there is no display', () => {
   const [mistaken, blind] = [[['open', 'nowhere'], {}] as const, [[], { DISPLAY: '', WAYLAND_DISPLAY: '' }] as const].map(
     ([args, env]) =>
@@ -128,6 +135,8 @@ async function startPackaged(): Promise<Packaged> {
   const [dataFolder, profileFolder] = [newDataFolder(), newDataFolder()]
   const args = [
     ...ownArguments(profileFolder),
+    // As the command on Windows passes its arguments.
+    '--',
     '--remote-debugging-port=0',
     '--port',
     String(await freePortRun(3)),

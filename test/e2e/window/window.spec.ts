@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@playwright/test'
+import { runningFileOf } from '../../../src-main/settings/running-file.ts'
 import { projectFolder } from '../../helpers/serve-process.ts'
 import { sourceFiles } from '../../tidy/source-files.ts'
 import { brokerRows, positionButton, workbench } from '../workbench.ts'
@@ -277,6 +278,14 @@ test.describe('as a program', () => {
     await title('Overview – Local – Brokerbench')
   })
 
+  test('opens a link that arrives as an event, as on macOS', async () => {
+    const openUrl = (link: string) => desktop.inMain(({ app }, url) => app.emit('open-url', { preventDefault() {} }, url), link)
+    await openUrl(`kafka://localhost:${desktop.port}`)
+    await title(`Overview – localhost:${desktop.port} – Brokerbench`)
+    await openUrl(`kafka://127.0.0.1:${desktop.port}`)
+    await title('Overview – Local – Brokerbench')
+  })
+
   test('shows its log and the licences of all its parts', async () => {
     await desktop.inMain(({ dialog, shell }) => {
       const paths: string[] = []
@@ -365,6 +374,18 @@ test.describe('as a program', () => {
     await expect(brokerRows(page)).toHaveCount(3)
     expect(await desktop.inMain(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.getBounds())).toEqual(area)
   })
+})
+
+// This ends the app, so it comes last.
+test('stops the cluster cleanly when Windows logs off', async () => {
+  const runningFile = runningFileOf(desktop.dataFolder)
+  expect(existsSync(runningFile)).toBe(true)
+  const closed = desktop.app.waitForEvent('close')
+  await desktop.inMain(({ BrowserWindow }) => {
+    setTimeout(() => BrowserWindow.getAllWindows()[0]?.emit('query-session-end', { preventDefault() {} }))
+  })
+  await closed
+  expect(existsSync(runningFile)).toBe(false)
 })
 
 const clickMenu = (label: string): Promise<void> =>

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { javaDouble } from '../../../src-main/cli/shell/java-compat.ts'
 import { inputLines, textOfLine } from '../../../src-main/cli/shell/input-lines.ts'
-import { absentShimsOf, shimsOf } from '../../../src-main/cli/own/install-shims.ts'
+import { absentShimsOf, formatPathCommand, shimsOf } from '../../../src-main/cli/own/install-shims.ts'
 import { latencies } from '../../../src-main/cli/kafka/load/producer-perf-test.ts'
 import { lineRecords } from '../../../src-main/cli/kafka/records/console-producer.ts'
 import { readJsonObject } from '../../../src-main/cli/shell/read-json.ts'
@@ -82,11 +82,30 @@ describe('what is printed', () => {
   })
 
   it('shims that call the CLI, with spaces and quotes in its path', () => {
-    const [shim] = shimsOf('topics', ['/a b/node', "/it's/brokerbench.mjs"], false)
+    const [shim] = shimsOf('topics', ['/a b/node', "/it's/brokerbench.mjs"])
     expect(shim?.content).toBe(
       `#!/bin/sh\n# a command of Brokerbench\nexec '/a b/node' '/it'\\''s/brokerbench.mjs' topics "$@"\n`,
     )
-    expect(shimsOf('topics', ['node'], true)[0]?.file).toBe('kafka-topics.bat')
+  })
+
+  it.each([
+    ['C:\\Program Files\\node.exe', 'D:\\bin', 'C:\\Program Files\\node.exe'],
+    ['C:\\Users\\田中\\AppData\\100%\\b.exe', 'D:\\bin', '%USERPROFILE%\\AppData\\100%%\\b.exe'],
+    ['D:\\Übung\\app\\b.exe', 'D:\\Übung\\bin', '%~dp0..\\app\\b.exe'],
+  ])('batch files that reach %s from %s under every code page', (program, folder, spelling) => {
+    const [shim] = shimsOf('topics', [program, '--'], { folder, profile: 'C:\\Users\\田中' })
+    expect(shim?.file).toBe('kafka-topics.bat')
+    // Every release recognizes its shims by the first line.
+    expect(shim?.content).toBe(
+      `@rem a command of Brokerbench\r\n@setlocal DisableDelayedExpansion\r\n@"${spelling}" "--" topics %*\r\n`,
+    )
+  })
+
+  it('the commands that put the shims on the path of cmd and PowerShell', () => {
+    expect(formatPathCommand("C:\\O'Neil", true).split('\n')).toEqual([
+      `set "PATH=C:\\O'Neil;%PATH%"`,
+      `Or in PowerShell: $env:PATH = 'C:\\O''Neil;' + $env:PATH`,
+    ])
   })
 
   it('the executable that shims call: Node with the CLI, or the installed app', () => {
@@ -99,7 +118,7 @@ describe('what is printed', () => {
     }
     expect(programOf({ ...running, versions: {} })).toEqual(['/mounted/brokerbench', '/app/kafka-commands.js'])
     expect(programOf({ ...running, defaultApp: true })).toEqual(['/mounted/brokerbench', '/app/kafka-commands.js'])
-    expect(programOf({ ...running, platform: 'darwin' })).toEqual(['/mounted/brokerbench'])
+    expect(programOf({ ...running, platform: 'darwin' })).toEqual(['/mounted/brokerbench', '--'])
     const script = readFileSync(new URL('../../../packaging/linux-command.sh', import.meta.url), 'utf8')
     const switches = /exec "\$program" (--.*) "\$@"/.exec(script)?.[1]?.split(' ') ?? []
     expect(programOf(running)).toEqual(['/mounted/brokerbench', ...switches])

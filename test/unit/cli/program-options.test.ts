@@ -138,6 +138,10 @@ describe('open', () => {
       expect(parseOpenTarget(path)).toEqual({ kind: 'directory', path })
   })
 
+  it('takes kafka:9092 for a host and a port, not for a link', () => {
+    expect(parseOpenTarget('kafka:9092')).toEqual({ kind: 'cluster', bootstrap: ['kafka:9092'] })
+  })
+
   it('parses kafka:// links and expands ~', () => {
     expect(parseOpenTarget('kafka://a:1,b/orders')).toEqual({ kind: 'cluster', bootstrap: ['a:1', 'b:9092'], topic: 'orders' })
     for (const link of ['kafka://me:secret@a:9092', 'kafka://', 'kafka://a:99999', 'kafka://a/%zz', 'kafka:a'])

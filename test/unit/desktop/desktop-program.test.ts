@@ -10,7 +10,7 @@ import { knownConnections } from '../../../src-main/desktop/known-connections.ts
 import { emptyMenus, menuTemplate, type MenuActions, type MenuState } from '../../../src-main/desktop/menu.ts'
 import { isNewer, isCheckDue, parseReleaseVersion } from '../../../src-main/desktop/updates.ts'
 import type { DesktopState } from '../../../src-main/desktop/desktop-state.ts'
-import { parseLaunchRequest } from '../../../src-main/desktop/launch-request.ts'
+import { findHiddenSwitches, parseLaunchRequest } from '../../../src-main/desktop/launch-request.ts'
 import { openingArea, openPositionStore } from '../../../src-main/desktop/window-position.ts'
 import { UsageFailure } from '../../../src-main/cli/shell/failure.ts'
 import { runShell } from '../../helpers/platform.ts'
@@ -57,6 +57,42 @@ describe('the command line of the desktop app', () => {
     expect(parseLaunchRequest(['/project', 'mcp'], { hasAppPath: true, isFolder })).toEqual({ ...command, args: ['mcp'] })
   })
 
+  it.each([
+    [['topics', '--bootstrap-server', 'localhost:9092', '--topic', '', '--type=classic', '--', '-h']],
+    [['scenario', 'all', '--', 'app', '--help', '--no-sandbox']],
+    [['localhost:9092', '--data', 'C:\\data']],
+    [['serve', '--help']],
+    [['--version']],
+    [[]],
+  ])('means the same after the -- of a launcher: %j', args => {
+    expect(request('--', ...args)).toEqual(request(...args))
+    expect(parseLaunchRequest(['/project', '--', ...args], { hasAppPath: true, isFolder })).toEqual(request(...args))
+  })
+
+  it("finds Chromium's switches after the -- of a launcher", () => {
+    const args = ['--seen', '--', '--data', 'd', '--disable-gpu', '--port=1', '--user-data-dir=a=b']
+    expect(findHiddenSwitches(args)).toEqual([
+      ['disable-gpu', ''],
+      ['user-data-dir', 'a=b'],
+    ])
+    expect(findHiddenSwitches(['--disable-gpu'])).toEqual([])
+  })
+
+  it('opens a link as the Windows installer registers it', () => {
+    const installer = readFileSync(new URL('../../../packaging/installer.nsh', import.meta.url), 'utf8')
+    const before = /_APP\}" (.*) "%1"/.exec(installer)?.[1]?.split(' ') ?? []
+    expect(before).toEqual(['--open-url', '--'])
+    expect(request(...before, 'kafka://h/orders')).toEqual({ ...window, open: 'kafka://h/orders' })
+  })
+
+  it.each([[['kafka://h', '--disable-gpu']], [['kafka://h', '--data', 'd']], [['serve']], [['--help']], [['file:///x']], [[]]])(
+    'rejects a link that arrives as %j',
+    parts => {
+      expect(() => request('--open-url', '--', ...parts)).toThrow('a link must look like')
+      expect(findHiddenSwitches(['--open-url', '--', ...parts])).toEqual([])
+    },
+  )
+
   it('knows --help and --version', () => {
     for (const word of ['--help', '-h', 'help']) expect(request(word)).toEqual({ kind: 'help' })
     for (const word of ['--version', '-v']) expect(request('--no-sandbox', word)).toEqual({ kind: 'version' })
@@ -89,7 +125,6 @@ describe('a second instance', () => {
       call: () => expect.fail('the connection is known'),
     }
     const connections = knownConnections(bridge as never, () => undefined, new AbortController().signal)
-    await new Promise(resolve => setImmediate(resolve))
     const window = { show: (hash?: string) => shown.push(hash) }
     const context = { running, window, connections, args: [] } as unknown as SecondInstanceContext
     await handleSecondInstance({ open, connection: null, options: [] }, context)
@@ -215,8 +250,10 @@ describe('issue reports', () => {
 })
 
 it('the wrapper that is installed on macOS and for AppImages starts the app, whatever its path', () => {
-  expect(String(runShell(commandScript('/bin/echo'), 'a b', '--c'))).toBe('a b --c\n')
-  expect(commandScript("/Ada's/B")).toContain(`exec '/Ada'\\''s/B' "$@"`)
+  const passed = (...args: string[]) => String(runShell(commandScript('/bin/echo', 'darwin'), ...args))
+  expect(passed('topics', 'a b', '--type=c')).toBe('-- topics a b --type=c\n')
+  expect(passed('h:1', '--no-sandbox')).toBe('h:1 --no-sandbox\n')
+  expect(commandScript("/Ada's/B", 'linux')).toContain(`program='/Ada'\\''s/B'\n`)
   expect(asRoot('/usr/local/bin/b', '/A "B"')).toMatch(/^do shell script ".*\\"\$@\\"\\n.*" with administrator privileges$/)
 })
 
