@@ -1,4 +1,5 @@
-import { cpSync, existsSync, writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
+import { cp } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { RaftLog } from '../../../broker-core/broker/consensus/ports.ts'
 import { metadataVersionOf } from '../../../broker-core/broker/controller/feature-levels.ts'
@@ -54,7 +55,7 @@ export async function forwardMetadata(incoming: string, present: string, users: 
     const own = join(incoming, broker, metadataDirectoryName)
     if (own === newest) continue
     await removePath(own, { recursive: true })
-    cpSync(newest, own, { recursive: true })
+    await cp(newest, own, { recursive: true })
   }
 }
 
