@@ -64,7 +64,8 @@ export async function tryCommands(command) {
     run([...command, 'consumer-groups', ...server, '--list', '--type=classic'])
     run([...command, 'install-shims', shims])
     const topics = [join(shims, isWindows ? 'kafka-topics.bat' : 'kafka-topics.sh'), ...server]
-    expect(run([...topics, '--list', '--topic', '^(orders|a&b 100%)$']).trim(), 'orders')
+    // cmd gives these characters a meaning. The pattern no longer matches if it loses the percent sign.
+    expect(run([...topics, '--list', '--topic', '^(orders%{0}|a&b c)$']).trim(), 'orders')
     run([...topics, '--describe', '--topic', 'missing'], { status: 1 })
   } finally {
     await stop(child)
