@@ -19,10 +19,9 @@ export const cleanupProperties = {
   'log.flush.offset.checkpoint.interval.ms': '3000',
 }
 
-const retentionBytes = 1_000
 const topicConfigs = {
   compacted: { 'cleanup.policy': 'compact' },
-  expiring: { 'retention.bytes': String(retentionBytes) },
+  expiring: { 'retention.bytes': '1000' },
 }
 type TopicName = keyof typeof topicConfigs
 
@@ -105,11 +104,9 @@ async function checkReplicas(client: KafkaClient, run: Run, context: ClientConte
   }
 }
 
-/** No batch here is larger. */
-const batchBytesMax = 80
-
 function mayBeRemoved(topic: TopicName, offset: number, record: string, stored: Records): boolean {
-  if (topic === 'expiring') return offset < Math.min(...stored.keys()) && stored.size >= retentionBytes / batchBytesMax
+  // How much remains says nothing: retention also counts records that are never committed.
+  if (topic === 'expiring') return offset < Math.min(...stored.keys())
   const key = record.slice(0, record.indexOf('=') + 1)
   return [...stored].some(([later, other]) => later > offset && other.startsWith(key))
 }
