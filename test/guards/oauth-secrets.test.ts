@@ -64,6 +64,7 @@ it('shows no secret or token in a message, the log, a file, the process list, a 
   const findIn = (needles: readonly string[]) =>
     Object.entries(places).flatMap(([place, text]) => (needles.some(needle => text.includes(needle)) ? [place] : []))
   expect(findIn([topic])).toEqual(expect.arrayContaining(['requests', 'bundle', 'files']))
+  expect(processes).toContain('serve.js')
   expect(findIn([toHex(topic)])).toEqual(['requests'])
   expect(findIn([...secrets, ...secrets.map(toHex)])).toEqual([])
 })
