@@ -124,9 +124,14 @@ async function* piecesOf(path: string, encoding: TextEncoding): AsyncGenerator<T
 }
 
 async function* bytesOf(path: string): AsyncGenerator<Uint8Array, void> {
+  const stream = createReadStream(path, { highWaterMark: pieceBytes })
+  const closed = new Promise<void>(resolve => stream.once('close', () => resolve()))
   try {
-    yield* createReadStream(path, { highWaterMark: pieceBytes }) as AsyncIterable<Uint8Array>
+    yield* stream as AsyncIterable<Uint8Array>
   } catch (error) {
     throw notFound(`${path} cannot be read: ${(error as Error).message}`)
+  } finally {
+    // The stream closes its file in the background. Until then, Windows would not let the caller remove its folder.
+    await closed
   }
 }
