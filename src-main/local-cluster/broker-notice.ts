@@ -74,8 +74,8 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
     `received damaged records of ${partitionOf(fields)}, and is fetching them again: ${fields['error']}`,
   'follower.out-of-range': fields => `its replica of ${partitionOf(fields)} did not match the leader’s and was corrected`,
   'log-directory.close-failed': ({ directory, error }) => `could not close the log directory ${directory} cleanly: ${error}`,
-  'log-directory.file-in-use': ({ error }) =>
-    `is waiting for another program, such as a virus scanner or a backup, to close a file, and keeps working meanwhile: ${error}`,
+  'log-directory.file-in-use': ({ path }) =>
+    `is waiting for another program, such as a virus scanner or a backup, to close ${path}, and keeps working meanwhile`,
   'log-directory.open-failed': ({ directory, error }) => `cannot open the log directory ${directory}: ${error}`,
   'log-directory.offline': ({ directory, error, kind }) =>
     kind === 'no-space'

@@ -129,7 +129,7 @@ export class ReplicaMoves {
     try {
       target.openFuture(replica.log, this.#options.configOf(replica.topic))
     } catch (error) {
-      // The directory reports both itself.
+      // The log directory has already logged either error.
       if (error instanceof StorageFailure || error instanceof DirectoryTaken) return false
       throw error
     }

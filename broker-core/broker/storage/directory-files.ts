@@ -23,7 +23,7 @@ export class DirectoryFiles {
   #syncCount = 0
   /** At most one for each log and checkpoint. */
   readonly #waitingSyncs: (() => void)[] = []
-  #toleratesBusy = false
+  #toleratesLocks = false
   #isReleased = false
   #failure: StorageFailure | undefined
 
@@ -218,18 +218,18 @@ export class DirectoryFiles {
     for (const path of [...this.#open.keys()]) this.close(path)
   }
 
-  /** Takes the directory offline for a reason that no call has met, such as a corrupt checkpoint. */
+  /** Takes the directory offline because of a corrupt checkpoint, or a postponed change that failed. */
   fail(reason: string | DiskError): StorageFailure {
     return this.#failed(typeof reason === 'string' ? new Error(reason) : reason)
   }
 
   /** For work that changes nothing: if another program has locked a file against reading, it throws DiskError, and the directory stays online. */
   toleratingLocks<T>(read: () => T): T {
-    this.#toleratesBusy = true
+    this.#toleratesLocks = true
     try {
       return read()
     } finally {
-      this.#toleratesBusy = false
+      this.#toleratesLocks = false
     }
   }
 
@@ -252,7 +252,7 @@ export class DirectoryFiles {
     try {
       return work()
     } catch (error) {
-      if (error instanceof DiskError && !(this.#toleratesBusy && isBusy(error))) throw this.#failed(error)
+      if (error instanceof DiskError && !(this.#toleratesLocks && isBusy(error))) throw this.#failed(error)
       throw error
     }
   }

@@ -205,11 +205,15 @@ export class Log implements PartitionLog {
 
   offsetForTime(timestampMs: number, belowOffset: number): TimedOffset | undefined {
     const query = { timestampMs, fromOffset: this.#state.logStartOffset, belowOffset }
-    return findOffsetForTime(this.segments, this.#state.context.env.compression, query)
+    const { env, files } = this.#state.context
+    return files.toleratingLocks(() => findOffsetForTime(this.segments, env.compression, query))
   }
 
   offsetOfMaxTimestamp(belowOffset: number): TimedOffset | undefined {
-    const found = findOffsetOfMaxTimestamp(this.segments, this.#state.context.env.compression, this.#state.logStartOffset)
+    const { env, files } = this.#state.context
+    const found = files.toleratingLocks(() =>
+      findOffsetOfMaxTimestamp(this.segments, env.compression, this.#state.logStartOffset),
+    )
     return found !== undefined && found.offset < belowOffset ? found : undefined
   }
 

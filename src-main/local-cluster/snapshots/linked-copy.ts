@@ -15,7 +15,7 @@ import { nodeDisk } from '../../../broker-core/kafka/env/node/disk.ts'
 import { readSettled, type SettledView } from '../../../broker-core/kafka/env/postponed/settled-view.ts'
 import { baseOffsetsIn, parseSegmentFileName, segmentFileName } from '../../../broker-core/kafka/model/file-names.ts'
 import { refused } from '../../base/failures.ts'
-import { discardPathSync } from '../../base/file-operations.ts'
+import { discardPathSync, retryWhileLockedSync } from '../../base/file-operations.ts'
 import { formatBytes } from '../../contract/text/numbers.ts'
 
 export interface BrokerFile {
@@ -136,7 +136,7 @@ function isLinked(from: string, to: string, volume: Volume): boolean {
 }
 
 function copy(from: string, to: string): void {
-  copyFileSync(from, to, constants.COPYFILE_FICLONE)
+  retryWhileLockedSync(() => copyFileSync(from, to, constants.COPYFILE_FICLONE))
   if (!to.endsWith('.log')) return
   // Retention uses the modification time if the records have no timestamp.
   const { atime, mtime } = statSync(from)

@@ -1,3 +1,4 @@
+import { isBusy } from '../../../kafka/env/disk.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { listOffsets } from '../../../kafka/protocol/messages/02-list-offsets.ts'
@@ -79,8 +80,14 @@ function answer(deps: PartitionDirectory, caller: Reader, topic: string, wanted:
   if (caller.replicaId < 0 && isAboutEnd && replica.isCatchingUpHighWatermark) {
     return failed(wanted, caller.version >= 5 ? 'OFFSET_NOT_AVAILABLE' : 'LEADER_NOT_AVAILABLE')
   }
-  const at = find(replica, caller, timestamp)
-  return { partitionIndex, errorCode: 0, ...at, leaderEpoch: caller.version >= epochSince ? at.leaderEpoch : -1 }
+  try {
+    const at = find(replica, caller, timestamp)
+    return { partitionIndex, errorCode: 0, ...at, leaderEpoch: caller.version >= epochSince ? at.leaderEpoch : -1 }
+  } catch (error) {
+    // DISK-39: another program has locked a segment, and the client retries.
+    if (isBusy(error)) return failed(wanted, 'KAFKA_STORAGE_ERROR')
+    throw error
+  }
 }
 
 function find(replica: Partition, caller: Reader, timestamp: number): Found {

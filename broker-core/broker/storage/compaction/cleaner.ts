@@ -1,6 +1,8 @@
+import { isBusy } from '../../../kafka/env/disk.ts'
 import type { Log } from '../log.ts'
 import type { LogContext } from '../log-context.ts'
 import { StorageFailure } from '../partition-log.ts'
+import type { Segment } from '../segment.ts'
 import { type Cleanable, type CleanableLog, judgeCleanable } from './cleanable.ts'
 import { compactLog, mayBeCompacted, type SyncMode } from './compaction-pass.ts'
 import type { CompactionResult, Pause } from './compaction-run.ts'
@@ -52,13 +54,16 @@ export class Cleaner {
   *cleanNow(log: Log): Generator<Pause, CompactionResult | undefined> {
     while (this.#isRunning) yield 'wait'
     if (!mayBeCompacted(log) || this.#uncleanable.has(log)) return undefined
-    return yield* this.#clean(log, judgeCleanable(cleanableOf(log), this.#context.env.clock.nowMs()), 'beside')
+    const cleanable = this.#unlessLocked(() => judgeCleanable(cleanableOf(log), this.#context.env.clock.nowMs()))
+    return cleanable === undefined ? undefined : yield* this.#clean(log, cleanable, 'beside')
   }
 
   *#clean(log: Log, cleanable: Cleanable, syncMode: SyncMode): Generator<Pause, CompactionResult | undefined> {
     const partition = `${log.topic}-${log.partition}`
     const { clock, logger } = this.#context.env
     const startedMs = clock.monotonicMs()
+    // Another program cannot lock a file against reading once it is open here.
+    if (this.#unlessLocked(() => log.segments.all.map(openSegment)) === undefined) return undefined
     this.#isRunning = true
     try {
       const result = yield* compactLog(log, this.#context, cleanable, this.#mapBytesMax, syncMode)
@@ -83,11 +88,27 @@ export class Cleaner {
     let best: { log: Log; cleanable: Cleanable } | undefined
     for (const log of this.#directory.logs()) {
       if (!mayBeCompacted(log) || this.#uncleanable.has(log) || except.has(log)) continue
-      const cleanable = judgeCleanable(cleanableOf(log), nowMs)
-      if (cleanable.isDue && (best === undefined || cleanable.dirtyRatio > best.cleanable.dirtyRatio)) best = { log, cleanable }
+      const cleanable = this.#unlessLocked(() => judgeCleanable(cleanableOf(log), nowMs))
+      if (cleanable?.isDue === true && (best === undefined || cleanable.dirtyRatio > best.cleanable.dirtyRatio))
+        best = { log, cleanable }
     }
     return best
   }
+
+  /** DISK-39: a log with a file that cannot be read waits for the next round. */
+  #unlessLocked<T>(read: () => T): T | undefined {
+    try {
+      return this.#context.files.toleratingLocks(read)
+    } catch (error) {
+      if (isBusy(error)) return undefined
+      throw error
+    }
+  }
+}
+
+function openSegment(segment: Segment): void {
+  segment.read(0, 1)
+  if (segment.transactionIndex.exists) segment.transactionIndex.entries()
 }
 
 type JudgedLog = Pick<Log, 'segments' | 'logStartOffset' | 'logEndOffset' | 'lastStableOffset' | 'firstDirtyOffset' | 'config'>

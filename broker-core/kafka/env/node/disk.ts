@@ -44,10 +44,10 @@ export const nodeDisk: Disk = {
     })
   },
   rename(from, to, options) {
-    whenUnused(from, options?.waits ?? true, () => fs.renameSync(from, to))
+    retryWhileBusy(from, options?.waits ?? true, () => fs.renameSync(from, to))
   },
   remove(path, options) {
-    whenUnused(path, options?.waits ?? true, () => fs.rmSync(path, { force: true }))
+    retryWhileBusy(path, options?.waits ?? true, () => fs.rmSync(path, { force: true }))
   },
   removeInBackground(path) {
     const removed = removals.then(() => fs.promises.rm(path, { recursive: true, force: true }))
@@ -77,19 +77,19 @@ export const nodeDisk: Disk = {
 
 const busyRetryMs = 20
 const busyRetriesMax = 100
-/** Waiting for these has been in vain, so each further call for them blocks the thread no longer. */
-const stillInUse = new Set<string>()
+/** Paths whose retries have timed out. Further calls for them fail at once, so that a long lock blocks the thread only once. */
+const timedOutPaths = new Set<string>()
 
 /** Runs a call of `node:fs`, and if `waits`, repeats it while another program is using the file. */
-function whenUnused<T>(path: string, waits: boolean, call: () => T): T {
+function retryWhileBusy<T>(path: string, waits: boolean, call: () => T): T {
   for (let retries = 0; ; retries++) {
     try {
       const result = withDiskErrors(path, call)
-      stillInUse.delete(path)
+      timedOutPaths.delete(path)
       return result
     } catch (error) {
-      if (!isBusy(error) || !waits || stillInUse.has(path)) throw error
-      if (retries === busyRetriesMax) stillInUse.add(path)
+      if (!isBusy(error) || !waits || timedOutPaths.has(path)) throw error
+      if (retries === busyRetriesMax) timedOutPaths.add(path)
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, busyRetryMs)
     }
   }
@@ -128,7 +128,7 @@ function copyInPlace(path: string, close: () => void): void {
 
 function diskFile(path: string, mode: keyof typeof openFlags): DiskFile {
   // A write can go to a copy of the file, but a read can only wait.
-  let fd = whenUnused(path, mode === 'read', () => fs.openSync(path, openFlags[mode], 0o644))
+  let fd = retryWhileBusy(path, mode === 'read', () => fs.openSync(path, openFlags[mode], 0o644))
   let isOpen = true
   /** Appends ask only once: they must stay one system call. */
   let isOwn = false

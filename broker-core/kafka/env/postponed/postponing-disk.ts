@@ -17,6 +17,8 @@ const warningAfterMs = 10_000
 export const lastingRefusalMs = 600_000
 /** With more postponed changes than this, a refusal is a failure. */
 const changesMax = 4_096
+/** Each finished change costs two syncs, so a long queue is worked off in rounds, between which the broker serves requests. */
+const changesPerRoundMax = 16
 /** One process runs several brokers, and needs most of its descriptors for sockets. */
 const descriptorShare = 1 / 8
 const copyBlockBytes = 1_048_576
@@ -36,6 +38,8 @@ export class PostponingDisk extends SettledView implements Disk {
   #waiters: ((waitedMs: number) => void)[] = []
   #retryMs = firstRetryMs
   #cancelRetry: CancelTimer | undefined
+  /** Whether the changes that are waiting now have caused a warning. */
+  #hasWarned = false
   #isClosed = false
 
   /** Continues with the changes of an earlier run. `onFailure` is called if a postponed change fails. Throws DiskError. */
@@ -145,22 +149,22 @@ export class PostponingDisk extends SettledView implements Disk {
     return this.#handles.withDescriptor(() => this.disk.open(location, mode))
   }
 
-  /** Undefined if another program has the file open and lets nobody write. */
+  /** Returns undefined if another program has the file open and lets nobody write. */
   #openForWriting(path: string, mode: 'write' | 'create'): DiskFile | undefined {
-    if (mode === 'create' && this.queue.locate(path) === undefined) return this.#createAside(path)
+    if (mode === 'create' && this.queue.locate(path) === undefined) return this.#createUnderTemporaryName(path)
     try {
       return this.#openAt(this.locate(path), mode)
     } catch (error) {
       if (!isBusy(error)) throw error
       if (this.exists(path)) return undefined
       // On Windows, the name of a removed file can stay taken until the last program has closed it.
-      if (mode === 'create') return this.#createAside(path)
+      if (mode === 'create') return this.#createUnderTemporaryName(path)
       throw error
     }
   }
 
-  /** Creates the file under another name, because its own is still taken. */
-  #createAside(path: string, fill?: (file: DiskFile) => void): DiskFile {
+  /** For a file whose own name is still taken. */
+  #createUnderTemporaryName(path: string, fill?: (file: DiskFile) => void): DiskFile {
     const temporary = this.#temporaryBeside(path)
     const file = this.#openAt(this.locate(temporary), 'create')
     try {
@@ -178,7 +182,7 @@ export class PostponingDisk extends SettledView implements Disk {
     this.#handles.release(open => this.queue.isWithin(open, location))
     const source = this.#openAt(location, 'read')
     try {
-      return this.#createAside(path, copy => copyContent(source, copy))
+      return this.#createUnderTemporaryName(path, copy => copyContent(source, copy))
     } finally {
       source.close()
     }
@@ -242,7 +246,15 @@ export class PostponingDisk extends SettledView implements Disk {
   }
 
   #retryChanges(waitedMs: number): void {
-    for (const change of this.queue.changes) if (this.queue.isIndependent(change)) this.#retry(change, waitedMs)
+    const countBefore = this.queue.changes.length
+    for (const change of this.queue.changes) {
+      if (this.queue.isIndependent(change)) this.#retry(change, waitedMs)
+      // A start finishes what it can, because only then does it know which changes the last run did.
+      if (waitedMs === 0 || countBefore - this.queue.changes.length < changesPerRoundMax) continue
+      this.#retryMs = firstRetryMs
+      break
+    }
+    this.#hasWarned &&= this.hasPostponedChanges
     if (this.hasPostponedChanges || !this.#handles.withDescriptor(() => this.#journal.clear())) this.#scheduleRetry()
   }
 
@@ -260,11 +272,14 @@ export class PostponingDisk extends SettledView implements Disk {
   }
 
   #countRefusal(change: Change, refusal: DiskError, waitedMs: number): void {
-    const beforeMs = this.#refusedMs.get(change) ?? 0
-    const refusedMs = beforeMs + waitedMs
+    const refusedMs = (this.#refusedMs.get(change) ?? 0) + waitedMs
     this.#refusedMs.set(change, refusedMs)
-    if (beforeMs < warningAfterMs && refusedMs >= warningAfterMs)
-      this.#env.logger.write('warn', 'log-directory.file-in-use', { error: refusal.message })
+    if (refusedMs >= warningAfterMs && !this.#hasWarned) {
+      // The error doesn't say which side of a rename is in use. An existing target is the likely one.
+      const path = change.to !== undefined && this.disk.exists(change.to) ? change.to : change.from
+      this.#env.logger.write('warn', 'log-directory.file-in-use', { path })
+      this.#hasWarned = true
+    }
     if (refusedMs >= lastingRefusalMs) throw refusal
   }
 }

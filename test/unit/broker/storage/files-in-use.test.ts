@@ -57,6 +57,21 @@ describe('DISK-39: files that another program has open', () => {
     expect([log.read(query).nextOffset, directory.failure]).toEqual([1, undefined])
   })
 
+  it('a search by time fails alone, and compaction waits, while a segment is locked against reading', async () => {
+    const { env, directory, log } = reopenedLog()
+    await nextTurn()
+    log.reconfigure({ ...config, 'cleanup.policy': 'compact' })
+    log.advanceHighWatermark(4)
+    directory.readyForCopy(1)
+    env.disk.hold(firstSegment, 60_000, 'nothing')
+    expect(() => log.offsetForTime(0, 4)).toThrow(expect.objectContaining({ kind: 'busy' }))
+    directory.runCompaction()
+    expect(env.events).toEqual([])
+    env.advance(60_000)
+    directory.runCompaction()
+    expect([env.events, directory.failure]).toEqual([['info log.compacted'], undefined])
+  })
+
   it('a lasting refusal takes the directory offline, and the next start finishes the change', async () => {
     const { env, directory } = reopenedLog()
     await nextTurn()
