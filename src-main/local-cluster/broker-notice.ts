@@ -92,9 +92,9 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
   'raft.majority-lost': () => 'can no longer reach a majority of the controllers',
   'raft.records-damaged': ({ leader }) => `received damaged cluster metadata from node ${leader}, and is fetching it again`,
   'raft.snapshot-damaged': ({ leader }) => `received a damaged metadata snapshot from node ${leader}, and is fetching it again`,
-  'replica.names-collide': ({ topic, twin }) =>
+  'log.names-collide': ({ topic, twin }) =>
     `keeps partitions of the topics ${topic} and ${twin} offline: the names differ only in case, which this file system ignores. Delete one of the two topics. The other then works again, but may start empty; the old records stay on disk, in directories ending in -stray`,
-  'replica.set-aside': ({ directory, count }) =>
+  'log.set-aside': ({ directory, count }) =>
     `kept the old records of topics whose names differ only in case in ${directory}${count === 1 ? '' : ` and ${Number(count) - 1} more -stray directories beside it`}. They may belong to either topic; read them with brokerbench open`,
   'replica-move.corrupt-records': fields =>
     `cannot move ${partitionOf(fields)} to another log directory, because its records are damaged: ${fields['error']}`,

@@ -73,7 +73,7 @@ it('META-13, DISK-41: a cluster that was copied from Linux names its twins, and 
 
     const client = await start()
     expect(await Promise.all(names.map(name => send(client, name)))).toEqual(['KAFKA_STORAGE_ERROR', 'KAFKA_STORAGE_ERROR', 1])
-    expect(findEvents('replica.names-collide')).toEqual([expect.stringMatching(/"orders".*"Orders"|"Orders".*"orders"/)])
+    expect(findEvents('log.names-collide')).toEqual([expect.stringMatching(/"orders".*"Orders"|"Orders".*"orders"/)])
 
     const autoCreate = { ...metadata.request.zero, topics: [{ topicId: zeroUuid, name: 'Bills' }], allowAutoTopicCreation: true }
     for (let attempt = 0; attempt < 2; attempt++) {
@@ -85,7 +85,7 @@ it('META-13, DISK-41: a cluster that was copied from Linux names its twins, and 
     await deleteTopics(client, ['Orders'])
     await pause(env, 500)
     expect(await send(client, 'orders')).toBe(0)
-    expect(findEvents('replica.set-aside')).toEqual([expect.stringContaining('-stray')])
+    expect(findEvents('log.set-aside')).toEqual([expect.stringContaining('-stray')])
   }
   let isDone = false
   const running = run().finally(() => (isDone = true))

@@ -42,7 +42,7 @@ export class CaseTwins {
     if (twin === undefined) return this.isBlocked(topic, replica.partition)
     this.#blocked.set(partitionDirectoryName(topic, replica.partition), replica)
     for (const directory of directories.online) directory.log(topic, replica.partition)?.reconfigure(keepEverything)
-    if (!this.#reported.has(topicId)) logger.write('error', 'replica.names-collide', { broker: nodeId, topic, twin: twin.name })
+    if (!this.#reported.has(topicId)) logger.write('error', 'log.names-collide', { broker: nodeId, topic, twin: twin.name })
     this.#reported.add(topicId).add(twin.topicId)
     return true
   }
@@ -64,7 +64,7 @@ export class CaseTwins {
     }
     if (this.#blocked.size === 0) this.#reported.clear()
     if (strays.length > 0)
-      logger.write('warn', 'replica.set-aside', { broker: nodeId, directory: strays[0], count: strays.length })
+      logger.write('warn', 'log.set-aside', { broker: nodeId, directory: strays[0], count: strays.length })
     return released
   }
 

@@ -364,7 +364,7 @@ class OpenLogDirectory implements LogDirectory {
     })
     if (strays.length === 0) return
     this.#files.syncDirectory(this.path)
-    this.#env.logger.write('warn', 'replica.set-aside', {
+    this.#env.logger.write('warn', 'log.set-aside', {
       broker: this.#options.nodeId,
       directory: strays[0],
       count: strays.length,

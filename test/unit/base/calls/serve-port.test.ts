@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it, vi } from 'vitest'
 import { FailureError } from '../../../../src-main/contract/failure.ts'
 import type { Port, ToWindow } from '../../../../src-main/contract/messages.ts'
 import type { CallContext, Handlers } from '../../../../src-main/base/calls/handlers.ts'
@@ -41,6 +41,13 @@ function serve(handlers: Partial<Record<keyof Handlers, unknown>>) {
 }
 
 const settled = () => new Promise(resolve => setImmediate(resolve))
+
+// The first call of a process imports the contract, which takes longer than `settled` waits.
+beforeAll(async () => {
+  const { sent, say } = serve({})
+  say({ kind: 'call', id: 1, name: 'unknown' })
+  await vi.waitUntil(() => sent.length > 1, 50_000)
+})
 
 describe('a port', () => {
   it('sends hello first, then responds to each call once', async () => {

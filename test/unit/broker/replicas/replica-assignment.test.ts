@@ -288,7 +288,7 @@ describe('topics whose names differ only in case', () => {
     disk.paths().filter(path => /-stray\/\d+\.log$/.test(path) && disk.sizeOf(path) > 0).length
 
   it.each([
-    ['macos', 'offline', ['error replica.names-collide']],
+    ['macos', 'offline', ['error log.names-collide']],
     ['linux', [], []],
   ] as const)('DISK-41: a twin that arrives later leaves the first topic alone on %s', (rules, twinValues, problems) => {
     const broker = world([], createStorage(fileRules[rules]))
@@ -315,7 +315,7 @@ describe('topics whose names differ only in case', () => {
     const broker = startOnOldLog(topicId, [topicOf('orders', idA, [led(0), led(1)]), upper])
     expect([idA, idB].map(id => broker.replicas.isOutOfReach(id, 0))).toEqual([true, true])
     expect(broker.replicas.get('orders', 1)?.isLeader).toBe(true)
-    expect(listProblems(broker)).toEqual(['error replica.names-collide'])
+    expect(listProblems(broker)).toEqual(['error log.names-collide'])
     broker.env.advance(30 * 86_400_000)
     broker.directory.runRetention()
     expect(readAll(broker.directory.log('orders', 0)!)).toHaveLength(1)
@@ -332,7 +332,7 @@ describe('topics whose names differ only in case', () => {
     broker.apply([survivor], { changedTopicIds: new Set() })
     expect(readValues(broker, survivor.name)).toEqual(values)
     expect(countStraysWithRecords(broker)).toBe(1 - values.length)
-    expect(listProblems(broker).includes('warn replica.set-aside')).toBe(values.length === 0)
+    expect(listProblems(broker).includes('warn log.set-aside')).toBe(values.length === 0)
   })
 
   it.each([
@@ -351,7 +351,7 @@ describe('topics whose names differ only in case', () => {
       checkpoint.writeAt([text('0\n2\norders 0 1\nOrders 0 1\n')], 0)
       const broker = world([], env)
       expect(countStraysWithRecords(broker)).toBe(strayCount)
-      expect(listProblems(broker)).toEqual([strayCount === 0 ? 'warn log.truncated' : 'warn replica.set-aside'])
+      expect(listProblems(broker)).toEqual([strayCount === 0 ? 'warn log.truncated' : 'warn log.set-aside'])
     },
   )
 
