@@ -24,7 +24,7 @@ export interface Disk {
   makeDirectory(path: string, options?: { readonly isPrivate: boolean }): void
   /** Replaces an existing target. If a file is in use, it blocks for up to two seconds before it throws, unless `waits` is false. */
   rename(from: string, to: string, options?: { readonly waits: boolean }): void
-  /** Removing a missing file is not an error. Waits like `rename`. */
+  /** Removes a file or an empty directory; a missing one is not an error. Waits like `rename`. */
   remove(path: string, options?: { readonly waits: boolean }): void
   /** Removes a file, or a directory with its content, without holding up the thread: a gigabyte can take half a second. */
   removeInBackground(path: string): Promise<void>

@@ -72,7 +72,8 @@ export const futureNameFits = (topic: string, partition: number): boolean =>
   `${topic}-${partition}.`.length + 32 + '-future'.length <= directoryNameMax
 
 const suffixedPattern = /^(.*)-(\d+)\.[0-9a-f]{32}(-delete|-future|-stray)$/
-const livePattern = /^(.+)-(\d+)$/
+/** A name that begins with `#` is the journal of postponed changes. */
+const livePattern = /^(?!#)(.+)-(\d+)$/
 
 /** The partition number follows the last `-`, and suffixes begin at the last `.`. Undefined for other directories. */
 export function parsePartitionDirectoryName(name: string): PartitionDirectoryName | undefined {

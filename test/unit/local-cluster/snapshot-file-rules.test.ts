@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { journalHeader } from '../../../broker-core/kafka/env/postponed/change-journal.ts'
 import type { ClusterShape } from '../../../src-main/local-cluster/cluster-shape.ts'
 import { openDataDirectory } from '../../../src-main/local-cluster/data-directory.ts'
 import { hostSnapshots } from '../../../src-main/local-cluster/snapshots/host-snapshots.ts'
@@ -66,7 +67,9 @@ it('a snapshot has the files as the broker sees them, also while it has postpone
   const { snapshots, save, contents, path } = await openSnapshots()
   writeFileSync(join(path, 'broker-1', 'orders-0', '.1f.tmp'), 'newest')
   const change = { id: 0, from: 'orders-0/.1f.tmp', to: `orders-0/${basename(segment)}` }
-  writeFileSync(join(path, 'broker-1', '.postponed-changes-1'), `${JSON.stringify(change)}\n`)
+  const journal = join(path, 'broker-1', '#postponed-changes-1')
+  mkdirSync(journal)
+  writeFileSync(join(journal, 'leader-epoch-checkpoint'), `${journalHeader}\n${JSON.stringify(change)}\n`)
   await save('postponed')
   await snapshots.restore('postponed')
   expect([contents(), readdirSync(join(path, 'broker-1'))]).toEqual([['newest', 'later'], ['orders-0']])

@@ -10,6 +10,8 @@ const kinds: Readonly<Record<string, DiskErrorKind>> = {
   EBUSY: 'busy',
   EPERM: 'busy',
   EACCES: process.platform === 'win32' ? 'busy' : 'not-permitted',
+  // Windows keeps the name of a removed file in its directory until the last program has closed it.
+  ENOTEMPTY: 'busy',
   EROFS: 'not-permitted',
   EMFILE: 'too-many-open',
   ENFILE: 'too-many-open',

@@ -1,7 +1,7 @@
 import * as fs from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { bytesAfter } from '../../base/bytes/bytes-after.ts'
-import { type Disk, type DiskFile, DiskError, isBusy } from '../disk.ts'
+import { type Disk, type DiskFile, isBusy } from '../disk.ts'
 import { systemCodeOf, diskError, withDiskErrors } from './disk-error.ts'
 import { lockFile } from './disk-lock.ts'
 
@@ -47,16 +47,14 @@ export const nodeDisk: Disk = {
     retryWhileBusy(from, options?.waits ?? true, () => fs.renameSync(from, to))
   },
   remove(path, options) {
-    retryWhileBusy(path, options?.waits ?? true, () => fs.rmSync(path, { force: true }))
+    retryWhileBusy(path, options?.waits ?? true, () =>
+      nodeDisk.isDirectory(path) ? fs.rmdirSync(path) : fs.rmSync(path, { force: true }),
+    )
   },
   removeInBackground(path) {
     const removed = removals.then(() => fs.promises.rm(path, { recursive: true, force: true }))
     removals = removed.catch(() => undefined)
-    return removed.catch((error: unknown) => {
-      // Windows keeps the name of a removed file until the last program has closed it.
-      if (systemCodeOf(error) === 'ENOTEMPTY') throw new DiskError('busy', path, 'a file in this directory is still open')
-      throw diskError(path, error)
-    })
+    return removed.catch((error: unknown) => Promise.reject(diskError(path, error)))
   },
   syncDirectory(path) {
     // Windows opens no directories, and its file system keeps renames in its own journal.

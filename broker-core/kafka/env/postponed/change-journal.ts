@@ -2,10 +2,14 @@ import { type Disk, type DiskFile, DiskError, isBusy } from '../disk.ts'
 import { readWhole } from '../whole-file.ts'
 import type { Change } from './change-queue.ts'
 
-// A journal has one line of JSON for each postponed change, `{"id":1,"from":"a","to":"b"}`, and another once it is done, `{"id":1}`.
+// After its header, a journal has one line of JSON for each postponed change, `{"id":1,"from":"a","to":"b"}`, and another once it is done, `{"id":1}`.
 // Paths are relative to the log directory. Each run begins a new file, because another program may be holding the last one.
 
-const prefix = '.postponed-changes-'
+// Each file is in a directory of its own, and both are named so that earlier releases take it for a partition's checkpoint in a newer
+// format. They then quote its first line and stop, before they touch a log. No topic name can contain `#`, which is also sorted first.
+const prefix = '#postponed-changes-'
+const fileName = 'leader-epoch-checkpoint'
+export const journalHeader = '1: start and stop the newer Brokerbench once, so that it finishes its postponed changes'
 
 const numberOf = (name: string): number => (name.startsWith(prefix) ? Number(name.slice(prefix.length)) : Number.NaN)
 
@@ -25,7 +29,7 @@ export function readJournal(root: string, disk: Disk): StoredJournal {
   const numbers = names.map(numberOf).sort((a, b) => a - b)
   const pending = new Map<number, Change>()
   let nextId = 0
-  for (const { id, from, to } of numbers.flatMap(number => readEntries(`${root}/${prefix}${number}`, disk))) {
+  for (const { id, from, to } of numbers.flatMap(number => readEntries(`${root}/${prefix}${number}/${fileName}`, disk))) {
     nextId = Math.max(nextId, id + 1)
     if (from === undefined) pending.delete(id)
     else pending.set(id, { id, from: `${root}/${from}`, to: to === undefined ? undefined : `${root}/${to}` })
@@ -35,7 +39,9 @@ export function readJournal(root: string, disk: Disk): StoredJournal {
 
 /** Each line is synced before the next is written, so a crash can damage only the last one. Its change was never confirmed. */
 function readEntries(path: string, disk: Disk): Entry[] {
-  const lines = new TextDecoder().decode(readWhole(path, disk)).split('\n').slice(0, -1)
+  if (!disk.exists(path)) return []
+  const [header, ...lines] = new TextDecoder().decode(readWhole(path, disk)).split('\n').slice(0, -1)
+  if (lines.length > 0 && header !== journalHeader) throw new DiskError('io', path, `unknown version ${header}`)
   const entries = lines.map(parseEntry)
   if (entries.slice(0, -1).includes(undefined)) throw new DiskError('io', path, 'the file is damaged')
   return entries.filter(entry => entry !== undefined)
@@ -85,7 +91,8 @@ export class ChangeJournal {
     for (const number of this.#numbers) {
       if (this.#numbers.length === 1) this.close()
       try {
-        this.#disk.remove(`${this.#root}/${prefix}${number}`, { waits: false })
+        const directory = `${this.#root}/${prefix}${number}`
+        for (const path of [`${directory}/${fileName}`, directory]) this.#disk.remove(path, { waits: false })
       } catch (error) {
         if (isBusy(error)) return false
         throw error
@@ -103,15 +110,27 @@ export class ChangeJournal {
 
   #append(entry: Entry): void {
     this.#file ??= this.#beginFile()
-    this.#file.writeAt([new TextEncoder().encode(`${JSON.stringify(entry)}\n`)], this.#file.size())
-    this.#file.sync()
+    appendLine(this.#file, JSON.stringify(entry))
   }
 
   #beginFile(): DiskFile {
     const number = (this.#numbers.at(-1) ?? 0) + 1
     this.#numbers = [...this.#numbers, number]
-    const file = this.#disk.open(`${this.#root}/${prefix}${number}`, 'create')
-    this.#disk.syncDirectory(this.#root)
-    return file
+    const directory = `${this.#root}/${prefix}${number}`
+    this.#disk.makeDirectory(directory)
+    const file = this.#disk.open(`${directory}/${fileName}`, 'create')
+    try {
+      appendLine(file, journalHeader)
+      for (const path of [directory, this.#root]) this.#disk.syncDirectory(path)
+      return file
+    } catch (error) {
+      file.close()
+      throw error
+    }
   }
+}
+
+function appendLine(file: DiskFile, line: string): void {
+  file.writeAt([new TextEncoder().encode(`${line}\n`)], file.size())
+  file.sync()
 }

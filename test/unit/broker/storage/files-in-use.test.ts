@@ -33,7 +33,7 @@ describe('DISK-39: files that another program has open', () => {
     }
     append(fresh, [{ value: 'newer' }])
     expect(readAll(fresh).map(record => record.value)).toEqual(['new', 'newer'])
-    expect(env.disk.list('data').filter(name => /^t|^\.p|tmp$/i.test(name))).toEqual(['T-0'])
+    expect(env.disk.list('data').filter(name => /^t|^#|tmp$/i.test(name))).toEqual(['T-0'])
     expect(directory.failure).toBeUndefined()
   })
 

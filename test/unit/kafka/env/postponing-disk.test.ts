@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest'
+import { decodeEpochs } from '../../../../broker-core/broker/storage/checkpoints.ts'
 import { type Disk, DiskError, type DiskFile, type ReadableDisk } from '../../../../broker-core/kafka/env/disk.ts'
+import { journalHeader } from '../../../../broker-core/kafka/env/postponed/change-journal.ts'
 import { lastingRefusalMs, PostponingDisk } from '../../../../broker-core/kafka/env/postponed/postponing-disk.ts'
 import { readSettled } from '../../../../broker-core/kafka/env/postponed/settled-view.ts'
 import { readWhole, replaceWhole } from '../../../../broker-core/kafka/env/whole-file.ts'
@@ -34,6 +36,9 @@ function readTree(disk: ReadableDisk, directory = root): string[] {
 }
 
 const put = (disk: Disk, name: string, content: string) => replaceWhole(root, name, [text(content)], disk)
+
+const putJournal = (disk: Disk, lines: string) =>
+  replaceWhole(`${root}/#postponed-changes-1`, 'leader-epoch-checkpoint', [text(`${journalHeader}\n${lines}`)], disk)
 
 /** A program that keeps its files open, as a log does, and closes them only for a rename or a removal. */
 class Program {
@@ -141,6 +146,16 @@ describe('DISK-39: a disk on which files are in use', () => {
     expect(readTree(open())).toEqual(['data/log: old', 'data/new: '])
   })
 
+  it('leaves a journal that earlier releases reject as a checkpoint of a newer version', () => {
+    const { env, open } = setUp(quietWindows)
+    const disk = open()
+    put(disk, 'vote', 'first')
+    env.disk.hold('data/vote', 60_000)
+    disk.remove('data/vote')
+    const journal = new TextDecoder().decode(env.disk.bytesOf('data/#postponed-changes-1/leader-epoch-checkpoint'))
+    expect(() => decodeEpochs(journal)).toThrow('unknown version 1: start and stop the newer Brokerbench')
+  })
+
   it('works off a long queue in rounds', () => {
     const { env, open } = setUp(quietWindows)
     const disk = open()
@@ -198,14 +213,14 @@ describe('DISK-39: a disk on which files are in use', () => {
   ])('ignores %s in the journal', (_, journal, expected) => {
     const { env, open } = setUp(fileRules.linux)
     put(env.disk, 'a', 'content')
-    put(env.disk, '.postponed-changes-1', journal)
+    putJournal(env.disk, journal)
     open()
     expect(readTree(env.disk)).toEqual(expected)
   })
 
   it('rejects a journal that is damaged before its last line', () => {
     const { env, open } = setUp(fileRules.linux)
-    put(env.disk, '.postponed-changes-1', 'damage\n{"id":0}\n')
-    expect(open).toThrow(new DiskError('io', 'data/.postponed-changes-1', 'the file is damaged'))
+    putJournal(env.disk, 'damage\n{"id":0}\n')
+    expect(open).toThrow(new DiskError('io', 'data/#postponed-changes-1/leader-epoch-checkpoint', 'the file is damaged'))
   })
 })
