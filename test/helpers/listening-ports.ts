@@ -8,11 +8,15 @@ export interface ListeningPort {
 
 export const canListPorts = process.platform === 'linux' || process.platform === 'darwin'
 
-/** The TCP ports on which a process listens, as the operating system reports them. */
-export const listeningPorts = (pid: number): ListeningPort[] =>
-  (process.platform === 'linux' ? fromProc(pid) : fromLsof(pid)).sort((a, b) => a.port - b.port)
+/** The TCP ports on which a process listens, as the operating system reports them. One that is on 127.0.0.1 and `::1` counts once. */
+export function listeningPorts(pid: number): ListeningPort[] {
+  const sockets = process.platform === 'linux' ? fromProc(pid) : fromLsof(pid)
+  const distinct = new Map(sockets.map(socket => [`${socket.port} ${socket.isLoopback}`, socket]))
+  return [...distinct.values()].sort((a, b) => a.port - b.port)
+}
 
 const listenState = '0A'
+const loopbackInProc = /^(0100007F|0{24}01000000):/
 
 function fromProc(pid: number): ListeningPort[] {
   const files = new Set(readdirSync(`/proc/${pid}/fd`).map(fd => targetOf(`/proc/${pid}/fd/${fd}`)))
@@ -21,7 +25,7 @@ function fromProc(pid: number): ListeningPort[] {
     .flatMap(table => readFileSync(`/proc/${pid}/net/${table}`, 'utf8').split('\n'))
     .map(line => line.trim().split(/\s+/))
     .filter(columns => columns[3] === listenState && files.has(`socket:[${columns[9]}]`))
-    .map(([, local = '']) => ({ port: Number.parseInt(local.slice(-4), 16), isLoopback: local.startsWith('0100007F:') }))
+    .map(([, local = '']) => ({ port: Number.parseInt(local.slice(-4), 16), isLoopback: loopbackInProc.test(local) }))
 }
 
 /** Empty for a file that was closed after the folder was listed. */
@@ -35,5 +39,8 @@ function targetOf(link: string): string {
 
 function fromLsof(pid: number): ListeningPort[] {
   const text = execFileSync('lsof', ['-a', '-p', String(pid), '-iTCP', '-sTCP:LISTEN', '-nP', '-Fn'], { encoding: 'utf8' })
-  return [...text.matchAll(/^n(.*):(\d+)$/gm)].map(([, host, port]) => ({ port: Number(port), isLoopback: host === '127.0.0.1' }))
+  return [...text.matchAll(/^n(.*):(\d+)$/gm)].map(([, host, port]) => ({
+    port: Number(port),
+    isLoopback: host === '127.0.0.1' || host === '[::1]',
+  }))
 }

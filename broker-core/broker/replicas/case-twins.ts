@@ -63,8 +63,7 @@ export class CaseTwins {
       strays.push(...this.#setAside(replica, mayKeepLog))
     }
     if (this.#blocked.size === 0) this.#reported.clear()
-    if (strays.length > 0)
-      logger.write('warn', 'log.set-aside', { broker: nodeId, directory: strays[0], count: strays.length })
+    if (strays.length > 0) logger.write('warn', 'log.set-aside', { broker: nodeId, directory: strays[0], count: strays.length })
     return released
   }
 
