@@ -53,6 +53,8 @@ const maskReport = z.object({
   unreviewedNames: count.optional(),
   /** The objects of plain JSON in which names were replaced. */
   namesReplacedIn: fields.optional(),
+  /** The names in these paths that contain a dot. */
+  dottedNames: fields.optional(),
   dropped: leftOut,
   /** Kept fields. The reason completes "looks private because …". */
   looksPrivate: z.array(z.object({ field: fields.element, reason: name })),

@@ -17,6 +17,7 @@ const listedCharsMax = 240
 const namesPerLineMax = 8
 const branchesMax = 8
 const treeLevels = 2
+const dottedNamesMax = 1_000
 
 type Steps = readonly string[]
 
@@ -48,15 +49,23 @@ function drawTree(paths: readonly Steps[], levels: number): { text: string; tree
   return { text: formatList([...own, ...groups.filter(it => !branches.includes(it)).map(label)], namesPerLineMax), tree }
 }
 
-function describeFields(label: string, fields: readonly string[]): ReportLine[] {
+/** Splits a path at the dots that are not part of a name. */
+function splitPath(path: string, dottedNames: readonly string[]): Steps {
+  const steps: string[] = []
+  for (const part of path.split('.')) {
+    const joined = `${steps.at(-1)}.${part.replaceAll('[]', '')}.`
+    steps.push(dottedNames.some(name => `${name}.`.startsWith(joined)) ? `${steps.pop()}.${part}` : part)
+  }
+  return steps
+}
+
+function describeFields(label: string, fields: readonly string[], { dottedNames = [] }: MaskReport): ReportLine[] {
   if (fields.length === 0) return []
   const list = fields.join(', ')
   if (fields.length <= listedFieldsMax && list.length <= listedCharsMax)
     return [{ label, text: list, tree: [], isWarning: false }]
-  const { text, tree } = drawTree(
-    fields.map(field => field.split('.')),
-    treeLevels,
-  )
+  const paths = fields.map(field => splitPath(field, dottedNames.slice(0, dottedNamesMax)))
+  const { text, tree } = drawTree(paths, treeLevels)
   return [{ label, text: plural(fields.length, 'field'), tree: text === '' ? tree : [text, ...tree], isWarning: false }]
 }
 
@@ -71,10 +80,10 @@ export function describeMasking(report: MaskReport, howToReview: string): Report
     ...(unreviewedNames === 0 ? [] : [warn('unreviewed', unreviewed)]),
     ...dropped.map(it => warn('dropped', `${plural(it.records, 'record')}, because ${it.reason}`)),
     ...warnings.map(it => warn('warning', it)),
-    ...describeFields('names replaced in', namesReplacedIn),
-    ...describeFields('partly kept', partlyMasked),
-    ...describeFields('kept', kept.length === 0 ? ['no values'] : whollyKept),
-    ...describeFields('masked', masked),
+    ...describeFields('names replaced in', namesReplacedIn, report),
+    ...describeFields('partly kept', partlyMasked, report),
+    ...describeFields('kept', kept.length === 0 ? ['no values'] : whollyKept, report),
+    ...describeFields('masked', masked, report),
   ]
 }
 

@@ -17,7 +17,7 @@ interface EarlierNames {
 export function decideNames(root: FieldNode, earlier: EarlierNames | undefined): void {
   const words = new Set<string>()
   collectWords(root, words)
-  decide(root, words, earlier)
+  decide(root, words, earlier, '')
   root.tree.isSurveying = false
 }
 
@@ -68,8 +68,15 @@ function rarelyRecur(node: FieldNode, candidates: readonly FieldNode[]): boolean
   return unique.length > members.length / 2 && !members.some(member => isInEveryObject(member, node))
 }
 
-function decide(node: FieldNode, words: ReadonlySet<string>, earlier: EarlierNames | undefined): void {
-  const mayBeMap = node.path.includes('.') && areAlike([...node.members.values()])
+/** The last pattern matches all remaining scripts except Latin, in which topics of any language have field names. */
+const scripts = [/\p{sc=Cyrillic}/u, /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]/u, /(?![\p{sc=Latin}\p{sc=Common}])\p{L}/u]
+
+/** `outerNames` has the field names around the object. A name in another script than these and its required siblings is data. */
+function decide(node: FieldNode, words: ReadonlySet<string>, earlier: EarlierNames | undefined, outerNames: string): void {
+  const isNested = node.path.includes('.')
+  const mayBeMap = isNested && areAlike([...node.members.values()])
+  const required = mayBeMap ? [] : listUnreviewed(node).filter(member => isInEveryObject(member, node))
+  const fieldNames = outerNames + (isNested ? node.name : '') + required.map(it => it.name).join('')
   const varying = findVarying(node, words)
   const needsConfirmation = node.isMasked && node.tree.confirmedNames !== undefined
   for (const member of [...node.members.values()]) {
@@ -78,20 +85,23 @@ function decide(node: FieldNode, words: ReadonlySet<string>, earlier: EarlierNam
     const isKnown = isKnownWord(name, words)
     const isInMap = node.isDeclaredMap() || (earlier?.maps.has(node.path) === true && !isKnown)
     const isUnqualified = isCompoundName(name) && !isQualifiedName(name)
-    const isPersonal = node.tree.repeatedNames.has(name) || (isUnqualified && !hasFieldEnding(name))
+    const script = scripts.find(it => it.test(name))
+    const isForeign = fieldNames !== '' && script?.test(fieldNames) === false
+    const isPersonal = node.tree.repeatedNames.has(name) || isForeign || (isUnqualified && !hasFieldEnding(name))
     // In an object that is not masked, the name is only listed: as a map key, it could no longer show its value to be private.
     if (isPersonal && !node.isMasked) node.replacedNames.set(name, 'data')
     const isKey = isInMap || varying.has(member) || looksLikeData(name) || (isCompoundName(name) && !isKnown)
     const isData = isKey || (isPersonal && node.isMasked)
     const stays = !needsConfirmation && (earlier?.fields?.has(member.path) ?? !isData)
     const isRegular = isKnown || (node.stats.objects > 1 && isInEveryObject(member, node))
-    member.isDoubtful = isUnqualified || !isRegular || (mayBeMap && !isCommonName(name))
+    const mixesScripts = script !== undefined && /[a-z]/i.test(fieldNames)
+    member.isDoubtful = isUnqualified || mixesScripts || !isRegular || (mayBeMap && !isCommonName(name))
     if (!stays) moveToEntries(node, member, isData ? 'data' : 'unconfirmed')
   }
   // From here on, the second pass counts the names that it writes.
   node.stats.occurrences = 0
   node.firstMember = node.nextMember = undefined
-  for (const child of [...node.members.values(), ...Object.values(node.inner)]) decide(child, words, earlier)
+  for (const child of [...node.members.values(), ...Object.values(node.inner)]) decide(child, words, earlier, fieldNames)
 }
 
 function moveToEntries(node: FieldNode, member: FieldNode, reason: 'data' | 'unconfirmed'): void {
@@ -132,23 +142,16 @@ export function listNames(objects: readonly FieldNode[]): NameGroup[] {
     const shown = kind === 'data' ? names.slice(0, dataNamesMax) : names
     return names.length === 0 ? [] : [{ kind, isKept, object, names: shown, hasMore: shown.length < names.length }]
   }
+  const findKept = (node: FieldNode) => listUnreviewed(node).filter(it => !node.replacedNames.has(it.name))
   const listKept = (node: FieldNode, isDoubtful: boolean) =>
-    listUnreviewed(node).flatMap(member =>
-      member.isDoubtful === isDoubtful && !node.replacedNames.has(member.name) ? [member.name] : [],
-    )
-  const listReplaced = (kind: 'data' | 'unconfirmed') =>
-    objects.flatMap(node =>
-      createGroup(
-        kind,
-        node.path,
-        [...node.replacedNames].flatMap(([name, reason]) => (reason === kind ? [name] : [])),
-      ),
-    )
-  const fields = createGroup(
-    'field',
-    null,
-    objects.flatMap(node => listKept(node, false)),
-  )
+    findKept(node).flatMap(it => (it.isDoubtful === isDoubtful ? [it.name] : []))
+  const listReplaced = ({ path, replacedNames }: FieldNode, kind: 'data' | 'unconfirmed') => {
+    const names = [...replacedNames.keys()].filter(name => replacedNames.get(name) === kind)
+    return createGroup(kind, path, names)
+  }
+  const fieldNames = objects.flatMap(node => listKept(node, false))
+  const fields = createGroup('field', null, fieldNames)
   const doubtful = objects.flatMap(node => createGroup('doubtful', node.path, listKept(node, true)))
-  return [...doubtful, ...listReplaced('unconfirmed'), ...listReplaced('data'), ...fields]
+  const replaced = (['unconfirmed', 'data'] as const).flatMap(kind => objects.flatMap(node => listReplaced(node, kind)))
+  return [...doubtful, ...replaced, ...fields]
 }

@@ -7,6 +7,7 @@ import { runChain } from '../../formats/decoders/chain.ts'
 import { decodeCompact, detectDecoder } from '../../formats/decoders/decode.ts'
 import { writeCbor, writeMessagePack } from '../../formats/decoders/typed-json-write.ts'
 import { Unmaskable, type FieldNode } from './field-node.ts'
+import { maskHl7 } from './mask-hl7.ts'
 import { maskText } from './mask-json.ts'
 
 const fieldPatterns = [',', ';', '\t', '|'].map(delimiter => ({
@@ -14,8 +15,10 @@ const fieldPatterns = [',', ';', '\t', '|'].map(delimiter => ({
   pattern: new RegExp(`"([^"]*(?:""[^"]*)*)"(?![^${delimiter}\\r\\n])|[^${delimiter}\\r\\n]+|[${delimiter}\\r\\n]`, 'g'),
 }))
 
-/** Masks text with at least three columns as `column1`, `column2` and so on. Returns undefined for other text. */
+/** Masks HL7, or text with at least three columns as `column1`, `column2` and so on. Returns undefined for other text. */
 export function maskDelimited(text: string, node: FieldNode): string | undefined {
+  const hl7 = maskHl7(text, node)
+  if (hl7 !== undefined) return hl7
   const unquoted = text.replace(/"[^"]*"/g, '""')
   // In a sentence, a space follows each comma.
   const count = (delimiter: string) =>

@@ -7,6 +7,7 @@ import { Unmaskable, type FieldNode, type FieldVisitor } from './field-node.ts'
 import { formName, hashesOf, placementsOf, type KeyedTopic, type KeyForm } from './key-placements.ts'
 import { timeUnits } from './pseudonyms/dates.ts'
 import { domainOfValue, Pseudonyms } from './pseudonyms/pseudonyms.ts'
+import { isEnumLikeColumn } from './safe-fields.ts'
 import { withoutUnreviewedNames, type MaskSummary } from './shared-summary.ts'
 import { appliesTo, type TopicSurvey } from './survey.ts'
 import { TopicMasker } from './topic-masker.ts'
@@ -64,7 +65,9 @@ export class Masker {
   summarize(): MaskSummary {
     const reports = [...this.topics.values()].map(masker => {
       const report = masker.report()
-      return { ...report, warnings: [...this.#warn(masker.survey, report), ...report.warnings] }
+      const names = new Set(Array.from(masker.survey.tree.root.descendants(), it => it.name))
+      const dottedNames = [...names].filter(name => name.includes('.'))
+      return { ...report, dottedNames, warnings: [...this.#warn(masker.survey, report), ...report.warnings] }
     })
     return { masked: this.#listMasked(reports), reports }
   }
@@ -96,6 +99,9 @@ export class Masker {
     const counters = list(it => it.smallSteps > it.values * 0.8)
     const small = list(it => it.distinct.count <= Math.min(100, it.values / 3))
     const nameOf = (node: FieldNode) => `${node.tree.topic}:${node.path}`
+    // Without its topic, the rule would also keep that column of the others.
+    const toOption = (node: FieldNode) => `--keep ${this.topics.size > 1 ? nameOf(node) : node.path}`
+    const keep = fields.filter(isEnumLikeColumn).map(toOption).join(' ')
     const doubtful = this.#domains.doubtful.filter(([a, b]) => a.tree === tree && this.#domains.of(a) !== this.#domains.of(b))
     const hasOnlyPlaceholders = report.kept.length === 0 && unread.all().length > 0
     const isUnmasked = report.records > 0 && !hasOnlyPlaceholders && report.masked.length + report.partlyMasked.length === 0
@@ -108,6 +114,7 @@ export class Masker {
         ? []
         : [`Counters in ${name} can be guessed from the offsets, also in fields joined with them: ${counters}.`]),
       ...(small === '' ? [] : [`Fields in ${name} with few distinct values can be guessed from their frequency: ${small}.`]),
+      ...(keep === '' ? [] : [`Some columns of ${name} look like enums. Keep those that hold no personal names: ${keep}`]),
       ...doubtful
         .slice(0, 3)
         .map(

@@ -70,6 +70,8 @@ export const isClearlyData = (name: string): boolean =>
 const dataNames = [
   // Handles and channels, but not the keywords of JSON-LD, OData, Logstash, Serilog and converted XML.
   /^[@#](?!(?:id|type|context|graph|value|language|class|timestamp|version|metadata|odata\.\w+|xmlns|text|[tmlx]|mt)$)/,
+  // Handles with a dollar sign, but not the keywords of MongoDB, JSON Schema, Json.NET and analytics.
+  /^\$(?!(?:(?:\w+_)?(?:o?id|uuid|type|date|time|timestamp|url|name|version)|number[A-Z]\w+|binary|regex|regularExpression|options|m(?:in|ax)Key|code|db|v|(?:un)?set|inc|push|pull|and|or|in|eq|ne|[gl]te?|ref|schema|defs|comment|values?)$)./,
   // Paths, URLs and files.
   /[/\\]|\.(?:pem|crt|key|pub|txt|log|md|csv|json|xml|ya?ml|html?|pdf|docx?|xlsx?|png|jpe?g|gif|mp[34]|zip|gz)$/i,
   // Ids have a long number that is not part of a standard's name, or digits in several places.
@@ -79,9 +81,9 @@ const dataNames = [
 /** Whether a name in JSON is a handle, an address, a file name or an id. */
 export const looksLikeData = (name: string): boolean => isClearlyData(name) || dataNames.some(pattern => pattern.test(name))
 
-/** `ada.lovelace` and `Ada Lovelace` have the same form as `http.method` and `First Name`. Java's class names are exempt. */
+/** `ada.lovelace` and `Ada Lovelace` have the same form as `http.method` and `First Name`. Java's classes and Matrix's events are exempt. */
 export const isCompoundName = (name: string): boolean =>
-  /.[^\p{L}\p{M}\d_$-]/u.test(name) && !/^(?:com|org|io|net)\.\w+\.|^@odata\./.test(name)
+  /.[^\p{L}\p{M}\d_$-]/u.test(name) && !/^(?:com|org|io|net)\.\w+\.|^(?:@odata|m\.room)\./.test(name)
 
 export const findLastWord = (name: string): string =>
   (/(\p{Lu}?[\p{Ll}\p{M}]+|\p{L}+)\P{L}*$/u.exec(name)?.[1] ?? name).toLowerCase()
@@ -89,7 +91,7 @@ export const findLastWord = (name: string): string =>
 const commonWords = new Set(
   `id ids key name type kind value values status state version code at time timestamp date url uri path method host port level count
   total amount price currency quantity size reason error result data title description source target number text class duration
-  string int long float double boolean bytes array map items metadata enabled`.split(/\s+/),
+  string int long float double boolean bytes array map items metadata enabled created updated modified changes`.split(/\s+/),
 )
 
 /** Whether a name ends like many field names do, or is one of MongoDB's wrappers. */
@@ -98,14 +100,16 @@ export const isCommonName = (name: string): boolean =>
 
 const qualifiers =
   `${people}|first|last|middle|full|home|billing|shipping|account|order|items?|product|unit|total|event|error|request|
-response|source|target|service|server|host|http|url|db|net|rpc|k8s|cloud|log|trace|span|kafka|messaging`.replace('\n', '')
+response|source|target|service|server|host|http|url|db|net|rpc|k8s|cloud|log|trace|span|kafka|messaging|process|thread|device|os|app|file|
+browser|container|agent|peer|destination|exception|session|transaction|tenant|group|payment|invoice`.replaceAll('\n', '')
 const qualifiedName = new RegExp(String.raw`^(?:${qualifiers})[^\p{L}]`, 'iu')
 
 /** Whether both ends of a compound name are typical of fields, as in `http.method`. Its last word alone may be a surname or `Street`. */
 export const isQualifiedName = (name: string): boolean => qualifiedName.test(name) && isCommonName(name)
 
-/** Whether a compound name ends in a word that ends no personal name or address. */
+/** Whether a name ends in a word that ends no personal name or address. After a single dot, any word may end a handle or a domain. */
 export const hasFieldEnding = (name: string): boolean =>
+  !/^[^.]+\.[a-z]+$/.test(name) &&
   /^(?:u?u?ids?|name|type|status|version|timestamp|time|date|at|url|count|amount|code|number|email|phone)$/.test(
     findLastWord(name),
   )
@@ -130,9 +134,9 @@ export const mayRepeatValue = (name: string, field: string): boolean =>
 
 export const hasTimeName = (field: string): boolean => eventTimeName.test(ownWords(field))
 
-/** A shift can be guessed, so a date that identifies a person must not have it. */
+/** A shift can be guessed, so a date that identifies a person must not have it. `PID-7` is the date of birth in HL7. */
 export const hasBirthName = (field: string): boolean =>
-  /birth|\b(?:born|dob|bday)\b|geb[ou]|naissance|nacimiento|nascita|nascimento/.test(toWords(field))
+  /birth|\b(?:born|dob|bday|pid 7)\b|geb[ou]|naissance|nacimiento|nascita|nascimento/.test(toWords(field))
 
 export const hasIdName = (field: string): boolean => idName.test(ownWords(field))
 
@@ -201,10 +205,11 @@ export function signOfValue(value: string): Sign | undefined {
   return contents.find(([pattern, , confirm]) => pattern.test(text) && confirm?.(text) !== false)?.[1]
 }
 
-/** The metadata of Debezium, CloudEvents, Spring and Kafka Connect, which applications need in order to dispatch a record. */
+/** The metadata of Debezium, CloudEvents, Spring, Kafka Connect and HL7, which applications need in order to dispatch a record. */
 const envelopeFields = [
   /^value\.(?:op|ts_[mun]s|source\.(?:version|connector|name|ts_[mun]s|snapshot|db|schema|table|collection))$/,
   /^(?:value\.|header\.ce_)(?:specversion|type|datacontenttype|dataschema)$/,
+  /^value\.(?:MSH-(?:9|11|12)|EVN-1|MSA-1|OBX-2)$/,
   /^header\.(?:content-?type|__(?:Key|Content)?TypeId__|spring_json_header_types(?:\..+)?)$/i,
   /^header\.kafka_(?:dlt-)?(?:original-(?:topic|partition|offset|timestamp|timestamp-type|consumer-group)|exception(?:-cause)?-fqcn)$/,
   /^header\.__connect\.errors\.(?:topic|partition|offset|connector\.name|task\.id|stage|class\.name|exception\.class\.name)$/,

@@ -16,6 +16,15 @@ const choiceName = new RegExp(`^(?:(?:is|has|was) )?(?:${choiceNames})$| enabled
 const sensitiveName =
   /\b(?:auth|token|secret|session|password|gender|sex|religio|ethnic|race\b|nationality|citizen|marital|politic|criminal|medical|health|diagnos|disabilit|disease|pregnan|hiv\b|blood|transgender|orientation|cancer|diabet|smok|allerg|condition)/
 
+/** The codes of ISO 4217, ISO 20022 and Kubernetes, by the name of their field. A rare code stays too, because the lists are public. */
+const standardCodes: readonly (readonly [name: RegExp, codes: RegExp])[] = [
+  [/\b(?:currency|ccy)(?: code)?$/, new RegExp(`^(?:${Intl.supportedValuesOf('currency').join('|')})$`, 'i')],
+  [/^pmt mtd$/, /^(?:TRF|TRA|CHK|DD)$/],
+  [/^api version$/, /^(?:(?:apps|batch|autoscaling|policy|[a-z.]+\.k8s\.io)\/)?v\d(?:(?:alpha|beta)\d)?$/],
+  [/^verb$/, /^(?:get|list|watch|create|update|patch|delete|deletecollection)$/],
+  [/^stage$/, /^(?:RequestReceived|ResponseStarted|ResponseComplete|Panic)$/],
+]
+
 /** A value must be in this many records, and its field may have this many different values. */
 const repeatsMin = 5
 const valuesMax = 30
@@ -30,7 +39,15 @@ const isSymbol = (text: string): boolean =>
   /^\d{1,3}(?:\.\d{1,2}){0,2}(?:\.[A-Z][a-z]+\d?)?$/.test(text) ||
   (/^[A-Za-z]/.test(text) && text.split(/[-_.:/+$]/).every(word => wordPattern.test(word)) && signOfValue(text) === undefined)
 
+/** Such a column may just as well hold surnames, so it is only suggested. */
+export const isEnumLikeColumn = ({ path, rule, stats: { distinct, values, examples } }: FieldNode): boolean =>
+  rule === undefined &&
+  /^value\.column\d+$/.test(path) &&
+  distinct.count <= Math.min(valuesMax, values / repeatsMin) &&
+  examples.every(text => /^(?:[A-Z][A-Z_ -]*|[A-Za-z][A-Za-z_-]*)$/.test(text))
+
 interface Candidate {
+  readonly codes: RegExp | undefined
   readonly isEnvelope: boolean
   readonly mayBeEnum: boolean
   readonly isSafeChoice: boolean
@@ -60,7 +77,8 @@ export class SafeFields {
     if (text === 'true' || text === 'false') return this.keepsChoice(node)
     // Such a state may be part of an address: Ohio or OH.
     if (/^[A-Z](?:[A-Z]|[a-z]+)$/.test(text) && /state(?:_?code)?$/i.test(node.path)) return false
-    const { isEnvelope, mayBeEnum, counts } = this.#describe(node)
+    const { codes, isEnvelope, mayBeEnum, counts } = this.#describe(node)
+    if (codes?.test(text) === true) return true
     if (!mayBeEnum || (node.path.startsWith('value.source.') && !this.#byPath.has('value.source.connector'))) return false
     // These describe the record instead of its subject, so a rare one is safe too.
     if (isEnvelope && (mediaTypePattern.test(text) || (classNamePattern.test(text) && isSymbol(text)))) return true
@@ -87,7 +105,8 @@ export class SafeFields {
     const name = toWords(path.slice(path.lastIndexOf('.') + 1))
     const mayBeEnum = !isPrivate && (isEnvelope || enumName.test(name))
     const isSafeChoice = mayBeEnum || (!isPrivate && choiceName.test(name))
-    candidate = { isEnvelope, mayBeEnum, isSafeChoice, counts: new Map() }
+    const codes = isPrivate ? undefined : standardCodes.find(([pattern]) => pattern.test(name))?.[1]
+    candidate = { codes, isEnvelope, mayBeEnum, isSafeChoice, counts: new Map() }
     this.#byPath.set(path, candidate)
     return candidate
   }

@@ -49,6 +49,7 @@ export function withoutUnreviewedNames({ masked, reports }: MaskSummary, trees: 
       kept,
       unreviewedNames: report.unreviewedNames,
       namesReplacedIn: shortenAll(report.namesReplacedIn ?? []),
+      dottedNames: report.dottedNames?.filter(name => [...kept, ...replaced].some(path => path.includes(name))),
       dropped: report.dropped,
       looksPrivate: Array.from(risks, ([field, reason]) => ({
         field,

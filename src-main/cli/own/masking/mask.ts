@@ -60,10 +60,11 @@ async function preview(context: Context, source: MaskSource, topic: string, mask
   const rules = [...masking.rules, ...(masking.keep ?? [])]
   const missed = shown.unmatched.filter(field => rules.some(rule => rule.field === field && !rule.isOptional))
   if (missed.length > 0) throw new CommandFailure(`no sampled record has the field ${missed.join(', ')}`)
-  if (context.given['confirm-names']) return save(context, confirmNames(topic, masking, shown.names))
-  if (shown.names.some(it => it.kind !== 'data'))
+  const confirms = context.given['confirm-names']
+  save(context, confirms ? confirmNames(topic, masking, shown.names) : masking)
+  if (confirms) context.io.printError('Correct "names" in that file: remove data, and add any field name listed as replaced.')
+  else if (shown.names.some(it => it.kind !== 'data'))
     context.io.printError('To confirm the names, add --confirm-names --out FILE, and correct the list in that file.')
-  save(context, masking)
 }
 
 /** Adds the names that look like field names to those that are already confirmed. */
@@ -97,14 +98,8 @@ function save({ given: { out }, io }: Context, masking: Masking): void {
 
 function table(rows: readonly (readonly string[])[]): string[] {
   const cells = rows.map(it => it.map(withoutControls))
-  const widths = (cells[0] ?? []).map(
-    (_, column) =>
-      1 +
-      widthOf(
-        cells.map(it => it[column] ?? ''),
-        0,
-      ),
-  )
+  const readColumn = (column: number) => cells.map(it => it[column] ?? '')
+  const widths = (cells[0] ?? []).map((_, column) => 1 + widthOf(readColumn(column), 0))
   return cells.map(it => row(it, widths).trimEnd())
 }
 
@@ -122,6 +117,7 @@ const nameLines = (heading: string, groups: readonly NameGroup[]): string[] => [
 
 function proposalLines({ records, fields, names, unread }: MaskProposal): string[] {
   const safe = fields.filter(it => it.safeBecause !== null)
+  const isDelimited = fields.some(it => it.field === 'value' && /([,;\t|])\S.*\1/.test(it.examples[0] ?? ''))
   const rows = fields.map(({ field, examples, as, privateBecause }) => [
     field,
     cut(examples[0] ?? ''),
@@ -133,6 +129,7 @@ function proposalLines({ records, fields, names, unread }: MaskProposal): string
     ...(safe.length === 0
       ? []
       : [`With --anonymize, these look safe to keep with --keep-safe: ${safe.map(it => it.field).join(', ')}.`]),
+    ...(isDelimited ? ['With --anonymize, this command lists the columns or segments of the value, and what to keep.'] : []),
     ...nameLines('Names, with --anonymize:', names),
     ...unread.map(it => `${formatCount(it.records)} could not be read because ${it.reason}.`),
   ]

@@ -165,6 +165,20 @@ describe('formats', () => {
     expect(String(values[0])).toMatch(/^\d\d;"(?:[^"]|"")+";;EUR\r\n\d\d;[ac-z];0;USD$/)
   })
 
+  it('suggests the columns that look like enums, but does not keep them', () => {
+    const rows = times(30, n => recordOf(`${n % 2};${n % 2 === 0 ? 'PAID' : 'NO ANSWER'};${'Ada'.padEnd(3 + n, 'x')};Ada King`))
+    const suggest = (...names: string[]) => {
+      const topics = names.map(name => topicOf(name, 1, rows))
+      return maskerOf(['anonymize'], topics)
+        .summarize()
+        .reports[0]?.warnings.join('\n')
+        .match(/--keep \S+/g)
+    }
+    expect(run(['anonymize', 'keep-safe'], rows).values.join()).not.toContain('PAID')
+    expect(suggest('t')).toEqual(['--keep value.column2'])
+    expect(suggest('t', 'u')).toEqual(['--keep t:value.column2'])
+  })
+
   it('says when it replaces a text as a whole', () => {
     const { masker } = run(['anonymize'], [recordOf('<34>Oct 11 22:14:15 host su: failed, sorry, for ada')])
     expect(masker.summarize().reports[0]?.warnings).toEqual(['Replaced 1 value of t as a whole, because the text has no fields.'])
@@ -184,6 +198,44 @@ describe('formats', () => {
     const numbers = run(['anonymize'], records).values.map(it => it[`read${type}BE`]())
     expect(numbers.filter((it, at) => it >= 10 && it < 100 && it !== originals[at])).toHaveLength(30)
   })
+})
+
+describe('HL7 v2', () => {
+  const header = 'MSH|^~\\&|LAB||||20260309101507.25+0100||ADT^A01|77|P|2.5'
+  const maskMessage = (rest: string, rules: readonly string[] = [], headers = {}) => {
+    const record = { ...recordOf(`${header}\r${rest}`, null, headers), timestampMs: Date.UTC(2026, 2, 9) }
+    const { masker, records, values } = run(
+      ['anonymize', 'keep-safe', ...rules],
+      times(5, () => record),
+    )
+    const shifted = new Date(masker.topics.get('t')?.moveTimestamp(record.timestampMs) ?? 0)
+    const day = shifted.toISOString().slice(0, 10).replaceAll('-', '')
+    return { segments: String(values[0]).split('\r'), headers: records[0]?.headers, day }
+  }
+
+  it('keeps its structure and its type, and shifts its times', () => {
+    const { segments, day } = maskMessage('PID|1||""||King^Ada~Ada\\T\\Bo&x|||F\r', ['keep value.PID-8'])
+    expect(segments).toEqual([
+      expect.stringMatching(String.raw`^MSH\|\^~\\&\|(?!LAB)[A-Z]{3}\|{4}${day}101507\.25\+0100\|\|ADT\^A01\|\d\d\|P\|2\.5$`),
+      expect.stringMatching(/^PID\|\d\|\|""\|\|(?!King)\w{4}\^(?!Ada)(\w{3})~\1\\T\\\w\w&\w\|\|\|F$/),
+      '',
+    ])
+  })
+
+  it.each(['19610615', '20260309'])('replaces the date of birth %s by a valid one that is not shifted, also its copies', born => {
+    const { segments, day, headers } = maskMessage(`PID|||||||${born}`, ['keep header.error'], { error: `bad date ${born}` })
+    const date = segments[1]?.slice(-8) ?? ''
+    expect([born, day]).not.toContain(date)
+    expect(Date.parse(date.replace(/(....)(..)/, '$1-$2-'))).not.toBeNaN()
+    expect(textOf(headers?.[0]?.value)).not.toContain(born)
+  })
+
+  it.each([
+    ['NTE|1||seen by\nLEE|x', 'LEE'],
+    ['Lovelace|x', 'Lovelace'],
+    ['NTE|\\ZLovelace\\', 'Lovelace'],
+    ['PID|||19610615-1030', '1030'],
+  ])('does not take data for structure in %j', (rest, data) => expect(maskMessage(rest).segments.join()).not.toContain(data))
 })
 
 describe('event times', () => {
@@ -269,6 +321,12 @@ describe('keeping what is safe', () => {
     ['value.type', 'payment_intent.succeeded', 5],
     ['value.statusCode', 404, 5],
     ['value.op', 'c', 5],
+    ['value.Ccy', 'ISK', 1],
+    ['value.currency_code', 'usd', 1],
+    ['value.PmtMtd', 'TRF', 1],
+    ['value.apiVersion', 'audit.k8s.io/v1', 1],
+    ['value.verb', 'deletecollection', 1],
+    ['value.stage', 'ResponseComplete', 1],
     ['header.__TypeId__', 'com.shop.OrderMergedV2', 1],
     ['header.content-type', 'application/cloudevents+json; charset=UTF-8', 1],
     ['header.ce_specversion', '1.0', 60],
@@ -278,6 +336,10 @@ describe('keeping what is safe', () => {
     ['value.status', 'LOVELACE', 4],
     ['value.assignee', 'ada', 60],
     ['value.agent', 'ADA', 60],
+    ['value.agent', 'BOB', 60],
+    ['value.Ccy', 'ADA', 60],
+    ['value.stage', 'IV', 60],
+    ['value.apiVersion', 'ada.example/v1x9z', 60],
     ['value.source.name', 'ada', 60],
     ['value.type', 'Ada Lovelace', 60],
     ['value.type', 'ada@shop.example', 60],

@@ -26,7 +26,7 @@ describe('a name in plain JSON', () => {
   const stays = (name: string) =>
     run(
       anonymize,
-      times(3, id => ({ inner: { id, [name]: 'x' } })),
+      times(3, id => ({ inner: { id, [name]: 1 } })),
     ).output.includes(JSON.stringify(name))
 
   it.each([
@@ -48,12 +48,30 @@ describe('a name in plain JSON', () => {
     'ada.key',
     'user:ada',
     '+49ada',
+    '$ada',
+    'ada.name',
+    '张伟',
+    'Иванов',
+    'محمد',
   ])('is replaced although every record has it: %s', name => expect(stays(name)).toBe(false))
 
-  it.each(['+1', '@type', '$oid', 'sha256', 'line1', 'http.method', 'First Name', 'com.shop.Refund', 'größe', 'kunde'])(
-    'stays: %s',
-    name => expect(stays(name)).toBe(true),
-  )
+  it.each([
+    '+1',
+    '@type',
+    '$oid',
+    'sha256',
+    'line1',
+    'http.method',
+    'First Name',
+    'com.shop.Refund',
+    'größe',
+    'kunde',
+    '$ref',
+    '$current_url',
+    'thread.name',
+    'Due Date',
+    'm.room.power_levels',
+  ])('stays: %s', name => expect(stays(name)).toBe(true))
 
   it.each([
     ['owner', 'lovelace', 'lovelace', false],
@@ -67,14 +85,29 @@ describe('a name in plain JSON', () => {
   })
 
   it('is proposed as data or as doubtful although every record has it, and still shows its value to be private', () => {
-    const values = times(3, () => ({ owner: 'lovelace', people: { lovelace: 1, 'Baker Street': 1, 张伟: 1, 'ada.status': 1 } }))
+    const values = times(3, () => ({ owner: 'lovelace', people: { lovelace: 1, 'Baker Street': 1, 'ada.b.status': 1 }, 张伟: 1 }))
     const { names, fields } = proposeFields(surveyOf(toTopic(values), rulesOf(['proposed'])))
     expect(names).toMatchObject([
-      { kind: 'doubtful', object: 'value.people', names: ['张伟', 'ada.status'] },
+      { kind: 'doubtful', object: 'value', names: ['张伟'] },
+      { kind: 'doubtful', object: 'value.people', names: ['ada.b.status'] },
       { kind: 'data', object: 'value.people', names: ['lovelace', 'Baker Street'] },
       { kind: 'field', names: ['owner', 'people'] },
     ])
     expect(fields.find(it => it.field === 'value.people.Baker Street')?.privateBecause).toBe('its name suggests an address')
+  })
+
+  it.each<[string, (n: number) => object, string[]]>([
+    ['only Chinese fields', n => ({ 订单: n, 地址: { 城市: 'x', ...(n === 0 && { 街道: 'y' }) } }), []],
+    ['Russian events', n => (n % 2 === 0 ? { создан: { город: 'x' } } : { удалён: 1 }), []],
+    ['Japanese fields', n => ({ 注文: n, data: { メモ: 'x' } }), []],
+    ['Chinese columns in an envelope', n => ({ op: 'c', after: { id: n, 姓名: 'x', ...(n === 0 && { 城市: 'y' }) } }), []],
+    ['Latin fields', n => ({ id: n, title: 'x', ...(n === 0 && { 张伟: 1 }) }), ['张伟']],
+    ['Chinese fields and a Russian name', n => ({ 订单: n, 投票: { Иванов: 1 } }), ['Иванов']],
+  ])('is judged by its script in a topic with %s', (_, create, replaced) => {
+    const values = times(6, create)
+    const { output } = run(anonymize, values)
+    const names = new Set(JSON.stringify(values).match(/\p{L}+(?=":)/gu))
+    expect([...names].filter(name => !output.includes(`"${name}":`))).toEqual(replaced)
   })
 
   it('stays if it varies, but is a field elsewhere', () => {
@@ -170,7 +203,7 @@ describe('confirmed names', () => {
 })
 
 describe('the summary for a bundle', () => {
-  const values = times(30, n => ({ zqcounter: n, zqouter: { email: 'a@b.example', zqinner: 'c@d.example' }, status: 'x' }))
+  const values = times(30, n => ({ zqcounter: n, zqouter: { email: 'a@b.example', 'zq.inner.id': 'c@d.example' }, status: 'x' }))
 
   it.each([['anonymize'], ['proposed'], ['value.status'], ['anonymize', 'keep value.*.email']])(
     'has no unreviewed name with %s',
@@ -220,6 +253,16 @@ describe('the report', () => {
     const long = 'x'.repeat(90)
     const { report } = run(anonymize, [{ [long]: { size: 1, '@ada': 1 } }])
     expect(formatMasking(report).slice(-2)).toEqual(['  masked: 3 fields', `    value.${long} (3): (itself), size and *`])
+  })
+
+  it('does not draw a name with dots as a branch', () => {
+    const item = Object.fromEntries(times(11, n => [`f${n}`, 'x']))
+    const { report } = run(anonymize, [{ item, 'http.url': 'x', 'http.request.id': [{ a: 1, b: 2 }], http: 1 }])
+    expect(formatMasking(report).slice(-3)).toEqual([
+      '    value (15): http.url and http',
+      expect.stringContaining('item (11)'),
+      '      http.request.id[] (2): a and b',
+    ])
   })
 
   it('does not take dates for a counter', () => {
