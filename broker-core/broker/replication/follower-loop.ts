@@ -35,8 +35,8 @@ export class FollowerLoop {
   readonly #ports: FollowerLoopPorts
   readonly #options: FollowerLoopOptions
   readonly #session = new FollowerSession()
-  /** The partitions whose log start has moved in the response that is being stored. */
-  readonly #movedStarts: Partition[] = []
+  /** The partitions whose log start has moved, and is not stored yet. */
+  readonly #unstoredStarts = new Map<Partition, Followed>()
   #endpoint: LeaderEndpoint | undefined
   /** Counts fetches; odd while one is in flight. */
   #turn = 0
@@ -55,12 +55,14 @@ export class FollowerLoop {
   }
 
   follow(partition: Partition, leaderEpoch: number): void {
-    this.#session.add(partition, leaderEpoch)
+    const followed = this.#session.add(partition, leaderEpoch)
+    if (!partition.isLogStartStored) this.#unstoredStarts.set(partition, followed)
     this.#resume()
   }
 
   unfollow(partition: Partition): void {
     this.#session.remove(partition)
+    this.#unstoredStarts.delete(partition)
   }
 
   stop(): void {
@@ -173,7 +175,7 @@ export class FollowerLoop {
       currentLeaderEpoch: followed.leaderEpoch,
       fetchOffset: log.logEndOffset,
       lastFetchedEpoch: log.latestEpoch ?? -1,
-      logStartOffset: log.logStartOffset,
+      logStartOffset: followed.partition.storedLogStartOffset,
       maxBytes,
     }
   }
@@ -194,9 +196,17 @@ export class FollowerLoop {
       const question = this.#takePartition(followed, partitionAnswer)
       if (question !== undefined) questions.push(question)
     }
-    // The next fetch reports the new log starts, and the leader then acknowledges DeleteRecords.
-    while (this.#movedStarts.length > 0) this.#movedStarts.pop()?.flushLogStartOffset()
+    if (this.#unstoredStarts.size > 0) this.#storeLogStarts()
     return questions.length > 0 ? Promise.all(questions) : undefined
+  }
+
+  /** RET-08. While the checkpoint is locked, replication continues, and each response leads to one more attempt. */
+  #storeLogStarts(): void {
+    for (const [partition, followed] of this.#unstoredStarts) {
+      if (!partition.isOffline && !partition.flushLogStartOffset()) return
+      this.#unstoredStarts.delete(partition)
+      this.#session.noteMoved(followed)
+    }
   }
 
   /** Handles a partition's response at once, except for errors that need another request. */
@@ -217,7 +227,6 @@ export class FollowerLoop {
       return undefined
     }
     const hadRecords = answer.recordsSizeBytes > 0
-    const startBefore = partition.log.logStartOffset
     try {
       const isAppended = partition.appendFromLeader(answer.records, {
         highWatermark: answer.highWatermark,
@@ -233,9 +242,8 @@ export class FollowerLoop {
     }
     this.#count(partition, answer.recordsSizeBytes)
     followed.failures = 0
-    const hasStartMoved = partition.log.logStartOffset !== startBefore
-    if (hasStartMoved) this.#movedStarts.push(partition)
-    if (hadRecords || hasStartMoved) this.#session.noteMoved(followed)
+    if (!partition.isLogStartStored) this.#unstoredStarts.set(partition, followed)
+    if (hadRecords) this.#session.noteMoved(followed)
     return undefined
   }
 

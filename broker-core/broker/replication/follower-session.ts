@@ -30,11 +30,12 @@ export class FollowerSession {
     return this.#active
   }
 
-  add(partition: Partition, leaderEpoch: number): void {
+  add(partition: Partition, leaderEpoch: number): Followed {
     this.remove(partition)
     const followed: Followed = { partition, leaderEpoch, isRequested: false, failures: 0 }
     this.#followed.set(partition.topicId, partition.partition, followed)
     this.comesBack(followed)
+    return followed
   }
 
   remove({ topicId, partition }: Partition): void {

@@ -38,6 +38,8 @@ export class Partition {
   #leadsSince = -1
   #offlineError: KafkaErrorName | undefined
   #minInsyncReplicas = 1
+  /** The earlier log start that a crash would bring back; undefined once the current one is stored. */
+  #earlierLogStartOffset: number | undefined
 
   constructor(log: PartitionLog, brokerId: number, assignment: PartitionAssignment, ports: PartitionPorts) {
     this.topic = log.topic
@@ -75,6 +77,13 @@ export class Partition {
   }
   get isUnderMinIsr(): boolean {
     return this.isr.length < this.#effectiveMinIsr()
+  }
+  /** RET-08: what a follower may report, because its leader then acknowledges DeleteRecords. */
+  get storedLogStartOffset(): number {
+    return Math.min(this.#earlierLogStartOffset ?? Number.POSITIVE_INFINITY, this.#log.logStartOffset)
+  }
+  get isLogStartStored(): boolean {
+    return this.#earlierLogStartOffset === undefined
   }
   get lowWatermark(): number {
     return this.#leadership?.lowWatermark() ?? this.#log.logStartOffset
@@ -221,7 +230,7 @@ export class Partition {
     if (!this.isLeader) return this.#offlineError ?? 'NOT_LEADER_OR_FOLLOWER'
     const target = offset === -1 ? this.#log.highWatermark : offset
     if (target < 0 || target > this.#log.highWatermark) return 'OFFSET_OUT_OF_RANGE'
-    const moved = this.#guardDisk(() => this.#log.advanceLogStartOffset(target))
+    const moved = this.#guardDisk(() => this.#advanceLogStartOffset(target))
     if (moved === undefined) return 'KAFKA_STORAGE_ERROR'
     if (moved) {
       this.lowWatermarkMoved.notify()
@@ -234,6 +243,7 @@ export class Partition {
   flushLogStartOffset(): boolean {
     const isFlushed = this.#guardDisk(() => {
       this.#log.flushLogStartOffset()
+      this.#earlierLogStartOffset = undefined
       return true
     })
     return isFlushed === true
@@ -249,7 +259,7 @@ export class Partition {
       const [first] = chunks
       if (first !== undefined) startWithWhole(this.#log, first)
       for (const chunk of chunks) this.#log.appendAsFollower(chunk, { leaderEpochMax: leader.leaderEpoch })
-      this.#log.advanceLogStartOffset(Math.min(leader.logStartOffset, this.#log.logEndOffset))
+      this.#advanceLogStartOffset(Math.min(leader.logStartOffset, this.#log.logEndOffset))
       if (this.#log.advanceHighWatermark(leader.highWatermark)) this.watermarkMoved.notify()
       return true
     })
@@ -281,6 +291,13 @@ export class Partition {
     this.watermarkMoved.notify()
     this.logEndMoved.notify()
     this.lowWatermarkMoved.notify()
+  }
+
+  #advanceLogStartOffset(to: number): boolean {
+    const { logStartOffset } = this.#log
+    const hasMoved = this.#log.advanceLogStartOffset(to)
+    if (hasMoved) this.#earlierLogStartOffset ??= logStartOffset
+    return hasMoved
   }
 
   #lead(assignment: PartitionAssignment): Leadership {

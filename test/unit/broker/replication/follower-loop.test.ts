@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { FollowerLoop } from '../../../../broker-core/broker/replication/follower-loop.ts'
 import { Partition } from '../../../../broker-core/broker/replication/partition.ts'
 import type {
@@ -7,6 +7,7 @@ import type {
   LeaderEndpoint,
   LeaderLogBounds,
 } from '../../../../broker-core/broker/replication/ports.ts'
+import { DiskError } from '../../../../broker-core/kafka/env/disk.ts'
 import { createTestLog, testStorage } from '../storage/storage-env.ts'
 import { batchOf, limitByHand } from './replica-world.ts'
 
@@ -14,7 +15,7 @@ const turns = async () => {
   for (let turn = 0; turn < 20; turn++) await Promise.resolve()
 }
 
-function ground(limit = limitByHand()) {
+function ground(limit = limitByHand(), mayDiskFail = false) {
   const env = testStorage()
   const { directory, log } = createTestLog(env)
   const assignment = {
@@ -33,7 +34,7 @@ function ground(limit = limitByHand()) {
     brokers: { activeEpochOf: () => 1, isAlive: () => true },
     replicaLagTimeMaxMs: 30_000,
     storageFailed: failure => {
-      throw failure
+      if (!mayDiskFail) throw failure
     },
   })
   const asked: { request: FollowerFetch; answer: (answer: FollowerFetchAnswer) => void }[] = []
@@ -59,9 +60,9 @@ function ground(limit = limitByHand()) {
     partition.assign({ ...assignment, isr, leaderEpoch, partitionEpoch: leaderEpoch })
     loop.follow(partition, leaderEpoch)
   }
-  const answerOf = (error: string, records: readonly Uint8Array[] = []): FollowerFetchAnswer => {
+  const answerOf = (error: string, records: readonly Uint8Array[] = [], logStartOffset = 0): FollowerFetchAnswer => {
     const recordsSizeBytes = records.reduce((sum, chunk) => sum + chunk.length, 0)
-    const position = { highWatermark: 0, logStartOffset: 0 }
+    const position = { highWatermark: 0, logStartOffset }
     return {
       error: 'NONE',
       sessionId: 7,
@@ -115,6 +116,42 @@ describe('follower loop', () => {
     asked[1]?.answer(answerOf('NONE', [batchOf('a', 'b')]))
     await turns()
     expect(partition.log.logEndOffset).toBe(2)
+  })
+
+  it('RET-08: does not report a new log start if the disk fails while storing it', async () => {
+    const { asked, answerOf, env, follow, partition } = ground(limitByHand(), true)
+    env.disk.makeDirectory('data/log-start-offset-checkpoint.tmp')
+    follow(4)
+    await turns()
+    asked[0]?.answer(answerOf('NONE', [batchOf('a', 'b')], 1))
+    await turns()
+    expect([partition.isOffline, partition.log.logStartOffset]).toEqual([true, 1])
+    expect(asked[1]?.request.positions[0]?.logStartOffset).toBe(0)
+  })
+
+  it.each([4, 5])('RET-08: reports a new log start once a retry has stored it, in leader epoch %i', async leaderEpoch => {
+    const { asked, answerOf, env, follow, loop, partition } = ground()
+    const checkpoint = 'data/log-start-offset-checkpoint'
+    const respond = async (answer: FollowerFetchAnswer) => {
+      asked.at(-1)?.answer(answer)
+      await turns()
+      return asked.at(-1)?.request.positions[0]
+    }
+    const empty = { ...answerOf('NONE'), partitions: [] }
+    const flush = vi.spyOn(partition.log, 'flushLogStartOffset').mockImplementation(() => {
+      throw new DiskError('busy', checkpoint, 'locked')
+    })
+    follow(4)
+    await turns()
+    expect(await respond(answerOf('NONE', [batchOf('a', 'b')], 1))).toMatchObject({ fetchOffset: 2, logStartOffset: 0 })
+    if (leaderEpoch > 4) {
+      loop.unfollow(partition)
+      follow(leaderEpoch)
+    }
+    expect((await respond(empty))?.logStartOffset ?? 0).toBe(0)
+    flush.mockRestore()
+    expect(await respond(empty)).toMatchObject({ logStartOffset: 1 })
+    expect(new TextDecoder().decode(env.disk.bytesOf(checkpoint))).toContain('t 0 1')
   })
 
   it('REPL-16: after a refusal in its own epoch it waits for newer metadata', async () => {
