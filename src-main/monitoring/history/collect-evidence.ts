@@ -1,5 +1,5 @@
 import { listOffsets, offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
-import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { abortAfter } from '../../base/abort-after.ts'
 import { notFound, reasonOf } from '../../base/failures.ts'
@@ -148,7 +148,9 @@ async function collectAt(
     readGroups(sources, at, notes).catch(noteFailure('the groups')),
   ])
   const observed = await observe(at)
-  const lostEpochs = log === null ? [] : await findLostEpochs(client, { ...position, topic }, log, observed, options)
+  const isLost = (epoch: number) =>
+    isTruncated(client, at, epoch, options).catch(noteFailure('the leader epochs, which show whether a record was lost,'))
+  const lostEpochs = log === null ? [] : await findLostEpochs(client, { ...position, topic }, log, observed, isLost)
   const key = log?.content === 'compacted' && record.kind !== 'filter' ? record.key : undefined
   const newer =
     key === undefined
@@ -170,7 +172,7 @@ async function collectAt(
     retention: offset < (log?.startOffset ?? 0) ? await readRetention(sources, at) : [],
     newerOffset: newer?.rows.find(it => it.offset > offset && it.transaction === null)?.offset ?? null,
     deadLetters: copies.deadLetters,
-    notes: [...notes, ...copies.notes],
+    notes: [...new Set(notes), ...copies.notes],
     asOfMs: sources.nowMs(),
   }
 }
@@ -180,14 +182,13 @@ async function findLostEpochs(
   position: PartitionPosition & { readonly leaderEpoch: number | null },
   log: LogState,
   { brokers }: RecordEvidence['observed'],
-  options: RetryOptions,
+  isLost: (epoch: number) => Promise<boolean | null>,
 ): Promise<number[]> {
   const epochs = new Set(brokers.flatMap(it => it.appends.map(run => run.source.leaderEpoch))).add(position.leaderEpoch ?? -1)
   const leaderEpoch = client.cluster().topics.get(position.topic)?.partitions[position.partition]?.leaderEpoch ?? -1
   const lost: number[] = []
   for (const epoch of epochs)
-    if (epoch >= 0 && epoch < leaderEpoch && epoch !== log.leaderEpoch && (await isTruncated(client, position, epoch, options)))
-      lost.push(epoch)
+    if (epoch >= 0 && epoch < leaderEpoch && epoch !== log.leaderEpoch && (await isLost(epoch))) lost.push(epoch)
   return lost
 }
 

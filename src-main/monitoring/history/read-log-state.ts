@@ -1,6 +1,7 @@
 import { describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import { describeProducers } from '../../../broker-core/client/admin/transactions.ts'
+import { throwOnError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
 import { type FetchedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { readPartition } from '../../../broker-core/client/reading/read-partition.ts'
@@ -96,13 +97,12 @@ export async function mayBeCompacted(client: KafkaClient, name: string, options:
   return described?.configs.find(it => it.name === 'cleanup.policy')?.value?.includes('compact') ?? true
 }
 
-/** Whether the current log has no record of an earlier leader epoch at this offset (KIP-101). False if that is unknown. */
+/** Whether the current log has no record of an earlier leader epoch at this offset (KIP-101). Throws if the leader does not tell. */
 export async function isTruncated(client: KafkaClient, position: PartitionPosition, leaderEpoch: number, options: RetryOptions) {
   const { topic, partition, offset } = position
   const body = { replicaId: -1, topics: [{ topic, partitions: [{ partition, currentLeaderEpoch: -1, leaderEpoch }] }] }
-  const response = await client
-    .send(offsetForLeaderEpoch, body, { to: 'leader', topic, partition }, options)
-    .catch(() => undefined)
-  const end = response?.topics[0]?.partitions[0]
-  return end?.errorCode === 0 && end.endOffset >= 0 && end.endOffset <= offset
+  const response = await client.send(offsetForLeaderEpoch, body, { to: 'leader', topic, partition }, options)
+  const end = response.topics[0]?.partitions[0]
+  throwOnError(end?.errorCode ?? -1, { api: offsetForLeaderEpoch.name, topic, partition })
+  return end !== undefined && end.endOffset >= 0 && end.endOffset <= offset
 }
