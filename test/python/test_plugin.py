@@ -30,12 +30,6 @@ def test_markers_choose_the_cluster(pytester):
             assert kafka.produce("orders", "from the module's marker", partition=1) == (1, 0)
             seen["other"] = kafka
 
-        @pytest.fixture(scope="session")
-        def application(kafka_session): ...
-
-        @pytest.mark.kafka(schema_registry=True)
-        def test_with_an_application_on_another_cluster(kafka, application): ...
-
         def test_is_reset(kafka, kafka_session):
             assert kafka is kafka_session and seen["other"].is_running
             assert kafka.wait_for_records("orders", 0) == []
@@ -51,9 +45,9 @@ def test_markers_choose_the_cluster(pytester):
         """
     )
     result = pytester.runpytest_subprocess("--strict-markers", "-W", "error")
-    result.assert_outcomes(passed=5, errors=3, warnings=1)
+    result.assert_outcomes(passed=5, errors=2, warnings=1)
     result.stdout.re_match_lines([r"E .*ClusterError: .*(?i:replica)", r"E .*only keyword arguments"])
-    result.stdout.re_match_lines([r"E .*two clusters.*\(schema_registry\).*pyproject.toml"])
+    result.stdout.re_match_lines([r".*two clusters.*\(schema_registry\).*pyproject.toml"])
     assert "- Kafka -" not in result.stdout.str()
 
 
@@ -70,6 +64,8 @@ def test_a_second_cluster_is_reported_however_a_fixture_is_requested(pytester):
         @pytest.fixture(scope="session")
         def application(kafka_session): ...
 
+        def test_named(kafka, application): ...
+
         def test_late(kafka, request):
             request.getfixturevalue("application")
 
@@ -81,9 +77,16 @@ def test_a_second_cluster_is_reported_however_a_fixture_is_requested(pytester):
             def started(self, application): ...
 
             def test_on_its_own_cluster(self, kafka): ...
+
+        def test_stops_the_session(kafka_session):
+            kafka_session.stop()
+
+        def test_after_the_stop(kafka, application): ...
         """
     )
-    pytester.runpytest_subprocess().assert_outcomes(passed=2, errors=1, warnings=2)
+    result = pytester.runpytest_subprocess()
+    result.assert_outcomes(passed=6, warnings=5)
+    result.stdout.re_match_lines([r".*kafka_session has stopped"])
 
 
 def test_pyproject_configures_the_session(pytester):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import inspect
 import os
 import warnings
 from collections.abc import Generator, Iterator, Mapping
@@ -86,7 +85,8 @@ def kafka(request: pytest.FixtureRequest, kafka_cluster_options: Mapping[str, An
     cluster = clusters.get(kafka_cluster_options, overrides)
     uses_session = "kafka_session" in request.fixturenames
     if uses_session and cluster is not request.getfixturevalue("kafka_session"):
-        _report_second_cluster(request, overrides)
+        # Not an error: the test may need both clusters.
+        warnings.warn(_describe_second_cluster(request, overrides), BrokerbenchWarning, stacklevel=1)
     if options.get("reset", True):
         try:
             cluster.reset(topics=topics, schemas=options.get("reset_schemas", False))
@@ -101,7 +101,7 @@ def kafka(request: pytest.FixtureRequest, kafka_cluster_options: Mapping[str, An
     cluster.faults.warn_of_unmatched()
     # The test may have requested a fixture with getfixturevalue.
     if not uses_session and "kafka_session" in request.fixturenames and cluster is not clusters.session:
-        warnings.warn(_describe_second_cluster(overrides), BrokerbenchWarning, stacklevel=1)
+        warnings.warn(_describe_second_cluster(request, overrides), BrokerbenchWarning, stacklevel=1)
 
 
 @pytest.fixture(scope="session")
@@ -135,31 +135,16 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
         report.sections.append(("Kafka", text))
 
 
-def _report_second_cluster(request: pytest.FixtureRequest, overrides: Mapping[str, Any]) -> None:
-    """Fails only a test that asks for a fixture on the other cluster. An autouse fixture may be irrelevant to it."""
-    if not request.getfixturevalue("kafka_session").is_running:
-        raise ClusterError("The cluster of kafka_session has stopped, and this test's fixtures still depend on it.")
-    marked = (name for marker in request.node.iter_markers("usefixtures") for name in marker.args)
-    requested = [*inspect.signature(request.function).parameters, *marked]
-    if "kafka_session" not in requested and any(_uses_session(request, name) for name in requested):
-        raise ClusterError(_describe_second_cluster(overrides), "BAD_INPUT")
-    warnings.warn(_describe_second_cluster(overrides), BrokerbenchWarning, stacklevel=1)
-
-
-def _describe_second_cluster(overrides: Mapping[str, Any]) -> str:
+def _describe_second_cluster(request: pytest.FixtureRequest, overrides: Mapping[str, Any]) -> str:
+    session = request.config.stash[_CLUSTERS].session
+    if session is not None and not session.is_running:
+        return "The cluster of kafka_session has stopped, and this test's fixtures still depend on it."
     names = ", ".join(name for name in overrides if name not in _RESET_OPTIONS)
     cause = f"its marker's options ({names})" if names else "its kafka_cluster_options"
     return (
         f"This test has two clusters: kafka is not kafka_session, because {cause} differ from the session's. "
         "Set them for the session, in [tool.brokerbench] of pyproject.toml or in the fixture kafka_cluster_options."
     )
-
-
-def _uses_session(request: pytest.FixtureRequest, fixture: str) -> bool:
-    # pytest has no public way to list the dependencies of one fixture.
-    definitions = cast(Any, request.node)._fixtureinfo.name2fixturedefs.get(fixture, ())
-    names = {name for definition in definitions for name in definition.argnames} - {fixture}
-    return "kafka_session" in names or any(_uses_session(request, name) for name in names)
 
 
 def _to_cluster_options(options: Mapping[str, Any]) -> ClusterOptions:
