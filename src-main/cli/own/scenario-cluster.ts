@@ -43,7 +43,10 @@ export async function runScenarios(
   if (first === undefined || !(first.scenario.hasBaseline || hasResultCommand))
     return await runSuite(scenarios, run, { signal, write })
   const version = versionOf(mainFolder)
-  return await runWithBaseline(first, scenarios, { output: options.names.output, hasResultCommand, version, signal, run, write })
+  // Without --reset, an application may remember its input from one run to the next.
+  const recordsMax = options.commands.reset === undefined && !hasResultCommand ? input?.size : undefined
+  const { output } = options.names
+  return await runWithBaseline(first, scenarios, { output, hasResultCommand, recordsMax, version, signal, run, write })
 }
 
 async function startScenarioCluster({ scenario }: NamedScenario, mainFolder: string, data: TemporaryData) {

@@ -23,6 +23,8 @@ import type { ScenarioOptions } from './program-options.ts'
 
 /** The input records and schemas that the user supplies for `brokerbench scenario`. */
 export interface ScenarioInput {
+  /** The number of records. Infinite if they are generated from a schema. */
+  readonly size: number
   /** Copies the schemas, with their ids, into the registry of a temporary cluster. */
   registerSchemas(registry: HttpAddress, folder: string): Promise<void>
   /** Call it once the application has started, since that may register the schema. */
@@ -51,6 +53,7 @@ export async function readScenarioInput(options: ScenarioOptions['input'], topic
       ? []
       : await explaining(`--schema ${subject}`, () => readSubject(addressInUrl(registryUrl), subject))
   return {
+    size: file?.records.length ?? Number.POSITIVE_INFINITY,
     async registerSchemas(registry, folder) {
       const importer = new SchemaImporter(
         registryClient(registry),

@@ -123,7 +123,7 @@ export function listKindTrials(python: string): Trial[] {
   })
 }
 
-const orderLines = Array.from({ length: 600 }, (_, id) =>
+const orderLines = Array.from({ length: 800 }, (_, id) =>
   JSON.stringify({ key: `customer-${id % 10}`, value: { id, amount: 1 + (id % 7) } }),
 )
 

@@ -94,12 +94,13 @@ function observe(scenario: Scenario, { evidence, lines }: BaselineRun) {
   const sources = { from: input ?? '', to: output ?? '', link: scenario.link, inputLogs: logs, outputLogs: logs, history }
   const { inputs, outputCount, areIdsUnique, field } = linkRecords({ ...sources, isPoison: () => false })
   const isLinked = areIdsUnique && outputCount > 0 && inputs.reduce((sum, it) => sum + it.outputs.length, 0) === outputCount
-  // With repeated keys, one output for each input may also be a running total.
-  const isOneToOne = isLinked && inputs.every(it => it.outputs.length === 1) && (scenario.link !== undefined || field === 'key')
+  const isOneToOne = isLinked && inputs.every(it => it.outputs.length === 1) && lines === undefined
   const changedMs = result?.changedMs ?? endMs
   const hasGroup = history.assignments.length > 0 ? ('consumer' as const) : undefined
   return {
-    copiesToOutput: isOneToOne && lines === undefined,
+    isOneToOne,
+    // With repeated keys, one output for each input may also be a running total.
+    copiesToOutput: isOneToOne && (scenario.link !== undefined || field === 'key'),
     isEndless: input === undefined && !isApplicationGone && nowMs - changedMs < 5_000,
     traits: {
       input,
@@ -118,7 +119,7 @@ function observe(scenario: Scenario, { evidence, lines }: BaselineRun) {
 
 /** Returns the baseline, or why there is none. Returns undefined if it takes a second run to tell. */
 export function findBaseline(scenario: Scenario, first: BaselineRun, second?: BaselineRun): Baseline | string | undefined {
-  const { copiesToOutput, isEndless, traits } = observe(scenario, first)
+  const { isOneToOne, copiesToOutput, isEndless, traits } = observe(scenario, first)
   const before = traits.input === undefined ? [] : ((second ?? first).lines?.before ?? [])
   const stale = findStaleLines(before, first.lines?.after ?? [])
   if (stale !== undefined) return stale
@@ -139,7 +140,7 @@ export function findBaseline(scenario: Scenario, first: BaselineRun, second?: Ba
   if (second === undefined) return undefined
   if (observe(scenario, second).isEndless)
     return 'The application finished producing in one run without faults, but not in the other.'
-  if (copiesToOutput && entriesOf(second, main).length === 0)
+  if (isOneToOne && entriesOf(second, main).length === 0)
     return {
       ...traits,
       result: 'copier',

@@ -1,10 +1,11 @@
+import { isDeepStrictEqual } from 'node:util'
 import { type Report, type SuiteReport, summarizeSuite } from '../report.ts'
 import { type Attempt, type NamedScenario, nameOf, runSuite } from '../run-suite.ts'
 import { type Scenario, titleOf } from '../scenario.ts'
 import { planFaults } from '../timeline.ts'
 import { inconclusive } from '../verdicts/verdict.ts'
 import { adaptScenario } from './adapt-scenario.ts'
-import { type Baseline, type BaselineRun, findBaseline, findSteadyFeeds, planBaseline } from './baseline.ts'
+import { type Baseline, type BaselineRun, findBaseline, findSteadyFeeds, inputSize, planBaseline } from './baseline.ts'
 
 export interface RenamableScenario extends NamedScenario {
   /** Returns the same scenario with another name for payments. */
@@ -15,6 +16,8 @@ interface Options {
   /** Limits the result to this topic. */
   readonly output: string | undefined
   readonly hasResultCommand: boolean
+  /** How many different records there are for all runs together. Undefined if the runs may reuse them. */
+  readonly recordsMax?: number | undefined
   readonly version: string
   readonly signal: AbortSignal
   readonly run: (named: NamedScenario) => Promise<Attempt>
@@ -27,7 +30,13 @@ export async function runWithBaseline(
   scenarios: readonly RenamableScenario[],
   options: Options,
 ): Promise<SuiteReport> {
+  const early = scenarios.length === 1 ? await runBeforeBaseline(first, options) : undefined
+  if (early !== undefined && (early.startedAtMs === null || options.signal.aborted)) return summarizeSuite([early], [])
   const baseline = await runBaseline(first, options)
+  if ('outcome' in baseline && early !== undefined && !options.signal.aborted) {
+    const note = `There was no baseline, so every input needed an output. The runs without faults got the same records again. ${baseline.headline.second}`
+    return summarizeSuite([{ ...early, notes: [...early.notes, note] }], [])
+  }
   if ('outcome' in baseline) return summarizeSuite([baseline], scenarios.slice(1).map(nameOf))
   const applicable: NamedScenario[] = []
   const skipped: { name: string; reason: string }[] = []
@@ -38,8 +47,21 @@ export async function runWithBaseline(
     else applicable.push({ name: named.name, scenario, baseline, restartsAfterCrash: named.scenario.restarts })
   }
   if (applicable.length === 0) return summarizeSuite([reportSkipped(first, skipped[0]?.reason ?? '', options.version)], [])
+  if (early !== undefined && isDeepStrictEqual(applicable[0]?.scenario.expectations, first.scenario.expectations))
+    return summarizeSuite([early], [])
   const suite = await runSuite(applicable, options.run, options)
   return { ...suite, skipped: [...skipped, ...suite.skipped] }
+}
+
+/**
+ * An application that remembers its input would skip the records that its baseline has used. If there are too few for both, the
+ * scenario therefore runs first, as for a copier. That report counts unless the baseline then calls for other expectations.
+ */
+async function runBeforeBaseline(named: NamedScenario, options: Options): Promise<Report | undefined> {
+  const needed = 2 * inputSize
+  if ((options.recordsMax ?? needed) >= needed) return undefined
+  options.write(`--records has fewer than ${needed} records and there is no --reset, so the scenario runs before its baseline.`)
+  return (await runSuite([named], options.run, options)).scenarios[0]
 }
 
 /** Runs the application without faults, once or twice. Returns a report if that gives no baseline. */

@@ -134,6 +134,7 @@ it('compares the second output topic of a copier', () => {
 it.each([
   ['one output topic', run(unique.input, unique), undefined],
   ['two output topics', run(unique.input, { ...unique, audit: 'a=x' }), run('', unique)],
+  ['repeated keys', run('a=x a=y a=z'), run('')],
 ])('a copier with %s that remembers its input gets new records', (_, first, second) => {
   expect(adaptScenario(crash, findBaseline(crash, first, second) as Baseline)).toMatchObject({ usedRecords: 400 })
 })
@@ -161,4 +162,37 @@ it('runs the second baseline as another instance', async () => {
     write: () => undefined,
   })
   expect(instances).toEqual([1, 2, 1])
+})
+
+const copy = run(unique.input, unique)
+const skipAll = run('', unique)
+
+it.each([
+  ['a copier that remembers its input', 799, [skipAll], 'scenario baseline', 0, 'no baseline'],
+  [
+    'a copier that remembers part of its input',
+    799,
+    [run('c=z', unique), skipAll],
+    'scenario baseline baseline',
+    0,
+    'no baseline',
+  ],
+  ['a copier', 799, [copy], 'scenario baseline', 0, ''],
+  ['an aggregator', 799, [run(growing), run(growing)], 'scenario baseline baseline scenario', 3, ''],
+  ['a copier', 800, [copy], 'baseline scenario', 1, ''],
+])('%s with %i records gets its report from a run that had fresh records or a baseline', async (...row) => {
+  const [, recordsMax, baselines, order, reported, note] = row
+  const named: RenamableScenario = { name: 'crash', scenario: crash, withOutput: () => crash }
+  const runs: string[] = []
+  const runOnce = async ({ scenario }: NamedScenario) => {
+    const isBaseline = scenario.faults.length === 0
+    const report = { outcome: 'met', elapsedMs: runs.length, notes: [], expectations: [] } as Partial<Report> as Report
+    runs.push(isBaseline ? 'baseline' : 'scenario')
+    return { report, wasStarted: true, observed: isBaseline ? baselines.shift() : undefined }
+  }
+  const { signal } = new AbortController()
+  const options = { output: undefined, hasResultCommand: false, version: '', signal, write: () => undefined }
+  const [report] = (await runWithBaseline(named, [named], { ...options, recordsMax, run: runOnce })).scenarios
+  expect([runs.join(' '), report?.outcome, report?.elapsedMs]).toEqual([order, 'met', reported])
+  expect(report?.notes).toEqual(note === '' ? [] : [expect.stringContaining(note)])
 })
