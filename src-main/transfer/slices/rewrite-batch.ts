@@ -160,11 +160,11 @@ class RecordWriter {
 function changedHeaders(cursor: RecordCursor, values: readonly (Uint8Array | null)[]): Uint8Array {
   if (values.length !== cursor.headerCount) throw new Error(`${values.length} values for ${cursor.headerCount} headers`)
   const numbers = new VarintReader(cursor.bytes, cursor.headersAt, cursor.end)
-  const blocks = values.flatMap(value => {
-    const name = takeBlock(numbers)
+  const blocks: (Uint8Array | null)[] = []
+  for (const value of values) {
+    blocks.push(takeBlock(numbers), value)
     takeBlock(numbers)
-    return [name, value]
-  })
+  }
   const bytes = Buffer.allocUnsafe(blocks.reduce((sum, block) => sum + blockBytes(block), 0))
   blocks.reduce((at, block) => writeBlock(bytes, at, block), 0)
   return bytes

@@ -80,9 +80,11 @@ class BundleWriter implements SliceWriter {
     await discardPath(`${this.#path}.part`)
   }
 
-  async #store(topic: string, partition: number, bytes: Uint8Array): Promise<void> {
+  async #store(topic: string, partition: number, bytes: Uint8Array, release: () => void): Promise<void> {
     const before = this.#storing.at(-1)
-    const stored = Promise.all([zstdInBackground(bytes), before]).then(([packed]) => this.#put(topic, partition, bytes, packed))
+    const stored = Promise.all([zstdInBackground(bytes), before])
+      .then(([packed]) => this.#put(topic, partition, bytes, packed))
+      .then(release)
     // The rejection is handled when the promise is awaited later.
     stored.catch(() => undefined)
     if (this.#storing.push(stored) > pendingPiecesMax) await this.#storing.shift()
@@ -93,7 +95,8 @@ class BundleWriter implements SliceWriter {
     this.#sizes.unpacked += bytes.length
     // Highly repetitive records are stored uncompressed, or the bundle would be rejected as a zip bomb.
     const isPacked = mayUnpackTo(this.#sizes.stored + packed.length, this.#sizes.unpacked)
-    const stored = isPacked ? packed : bytes
+    // The file may still be reading a piece after it was added.
+    const stored = isPacked ? packed : bytes.slice()
     this.#sizes.stored += stored.length
     const name = `${String(batchBaseOffset(bytes, 0)).padStart(20, '0')}.log${isPacked ? '.zst' : ''}`
     const path = `${this.#folderPrefixOf(topic)}-${partition}/${name}`

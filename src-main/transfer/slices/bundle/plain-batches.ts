@@ -18,17 +18,19 @@ import { CorruptRecords } from '../../../../broker-core/kafka/records/record-var
  * leader epoch field, which is meaningless in another cluster.
  */
 
-/** Converts batches to the form in which a bundle stores them. */
+/** Converts batches to the form in which a bundle stores them. Each result is valid only until the next one. */
 export function* plainBatches(chunks: readonly Uint8Array[], codecs: BatchCodecs): Generator<Uint8Array> {
-  for (const chunk of chunks) for (const batch of batchesIn(chunk)) yield plainBatch(batch, codecs)
-}
-
-function plainBatch(batch: Uint8Array, codecs: BatchCodecs): Uint8Array {
-  const codec = batchCompression(batch, 0) ?? 'none'
-  const plain = codec === 'none' || batchRecordCount(batch, 0) === 0 ? undefined : decompressed(batch, codecs)
-  const stored = plain ?? new Uint8Array(batch)
-  stampOffsetAndEpoch(stored, 0, batchBaseOffset(batch, 0), plain === undefined ? 0 : compressionNames.indexOf(codec))
-  return stored
+  let copy = new Uint8Array()
+  for (const chunk of chunks)
+    for (const batch of batchesIn(chunk)) {
+      const codec = batchCompression(batch, 0) ?? 'none'
+      const plain = codec === 'none' || batchRecordCount(batch, 0) === 0 ? undefined : decompressed(batch, codecs)
+      if (plain === undefined && batch.length > copy.length) copy = new Uint8Array(batch.length * 2)
+      if (plain === undefined) copy.set(batch)
+      const stored = plain ?? copy.subarray(0, batch.length)
+      stampOffsetAndEpoch(stored, 0, batchBaseOffset(batch, 0), plain === undefined ? 0 : compressionNames.indexOf(codec))
+      yield stored
+    }
 }
 
 /** A batch that can't be decompressed is kept unchanged: it may be the very bug that the slice is meant to reproduce. */

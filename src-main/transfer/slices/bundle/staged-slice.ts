@@ -25,9 +25,10 @@ export function createStagingWriter(folder: string): SliceWriter {
   const inFolder = (write: () => Promise<void>) =>
     writingTo(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }).then(write))
   const append = (bytes: Uint8Array) => inFolder(() => retryWhileLocked(() => appendFile(join(folder, recordsPath), bytes)))
-  const collector = new PieceCollector(async (topic, partition, bytes) => {
+  const collector = new PieceCollector(async (topic, partition, bytes, release) => {
     pieces.push({ path: recordsPath, topic, partition, bytes: bytes.length })
     await append(bytes)
+    release()
   })
   return {
     write: (topic, partition, batches) => collector.add(topic, partition, batches),

@@ -116,9 +116,11 @@ describe('a bundle', () => {
   })
 
   it('opens even if its records are highly repetitive', async () => {
-    const batches = Array.from({ length: 100 }, (_, at) => batchAt(at, [new Uint8Array(1_000_000)]))
+    const batches = Array.from({ length: 100 }, (_, at) => batchAt(at, [Buffer.alloc(1_000_000, at)]))
     const path = await writeBundle(pathOf('zeros.bundle'), { topics: [topicOf('orders', [[0, 100]])] }, [['orders', 0, batches]])
-    expect((await readAll(path)).batches).toHaveLength(100)
+    // The memory of pieces is reused, so each batch must still have its own content.
+    const contents = (all: readonly Uint8Array[]) => all.map(it => [it.length, it.at(-1_000)])
+    expect(contents((await readAll(path)).batches)).toEqual(contents(batches))
   })
 })
 
