@@ -1,7 +1,29 @@
 import { escape as escapeQuery } from 'node:querystring'
-import type { FieldNode } from './field-node.ts'
+import type { AsciiType, FieldNode } from './field-node.ts'
 import { readableText } from './mask-json.ts'
 import { signOfName, signOfValue } from './private-fields.ts'
+import type { LeafType } from './pseudonyms/pseudonyms.ts'
+import { Trigrams } from './trigrams.ts'
+
+/** What happened to one value of the current record. `after` is undefined if it was kept. */
+export interface DecodedOutcome {
+  readonly node: FieldNode
+  readonly before: string
+  readonly after: string | undefined
+  readonly type: LeafType | 'choice' | 'opaque' | 'schema id'
+}
+
+/** A value that took the fast path. It was replaced if its field is masked, and kept otherwise. */
+interface AsciiOutcome {
+  readonly node: FieldNode
+  readonly before: undefined
+  readonly type: AsciiType
+  readonly bytes: Buffer
+  readonly from: number
+  readonly to: number
+}
+
+export type Outcome = DecodedOutcome | AsciiOutcome
 
 /** A value that was masked in the current record. */
 export interface MaskedValue {
@@ -18,25 +40,70 @@ export const isBase64Length = (length: number): boolean => length >= 12 && lengt
 const isBase64 = (text: string): boolean => isBase64Length(text.length) && /^[A-Za-z\d+/]+={0,2}$/.test(text)
 
 /** Adds the decoded form of a text that may be in Base64. */
-export const withDecoded = (text: string): string =>
-  isBase64(text) ? `${text}\n${Buffer.from(text, 'base64').toString()}` : text
+const withDecoded = (text: string): string => (isBase64(text) ? `${text}\n${Buffer.from(text, 'base64').toString()}` : text)
 
 /** The ways in which a value is quoted: as it is, in a URL, and in JSON. */
 const spellingsOf = (text: string): string[] => [
   ...new Set([text, escapeQuery(Buffer.from(text).toString()), JSON.stringify(text).slice(1, -1)]),
 ]
 
-/** Returns the masked values that may occur in what the record keeps. This runs for every record, so it errs towards more. */
-export function findCopies<Value extends { readonly before: string }>(masked: readonly Value[], kept: string): Value[] {
-  const haystack = kept.toLowerCase()
-  const hasEscapes = haystack.includes('%') || haystack.includes('\\')
-  return masked.filter(
-    ({ before }) =>
-      before.length <= haystack.length &&
-      (hasEscapes
-        ? spellingsOf(before).some(it => haystack.includes(it.toLowerCase()))
-        : haystack.includes(before.toLowerCase())),
-  )
+const isMasked = (it: Outcome): boolean => (it.before === undefined ? it.node.isMasked : it.after !== undefined)
+
+const textOf = (it: Outcome): string => it.before ?? it.bytes.toString('latin1', it.from, it.to)
+
+const keptTextOf = (it: Outcome): string =>
+  it.type === 'hex' ? Buffer.from(it.before, 'hex').toString() : withDecoded(textOf(it))
+
+const hasEscapes = (text: string): boolean => text.includes('%') || text.includes('\\')
+
+/** Returns the masked values that may occur in what the record keeps. It errs towards more. */
+export function findCopies(
+  outcomes: readonly Outcome[],
+  getPseudonym: (node: FieldNode, text: string, type: LeafType) => string,
+): readonly MaskedValue[] {
+  const candidates = findCandidates(outcomes)
+  if (candidates.length === 0) return []
+  const kept = outcomes.filter(it => !isMasked(it) && it.type !== 'choice')
+  const haystack = kept.map(keptTextOf).join('\n').toLowerCase()
+  const isEscaped = hasEscapes(haystack)
+  return candidates.flatMap(it => {
+    const original = textOf(it)
+    if (original.length > haystack.length || !isSearchable(original)) return []
+    if (!(isEscaped ? spellingsOf(original) : [original]).some(spelling => haystack.includes(spelling.toLowerCase()))) return []
+    const pseudonym = it.before === undefined ? getPseudonym(it.node, original, it.type) : (it.after as string)
+    return [{ node: it.node, original, pseudonym }]
+  })
+}
+
+const keptTrigrams = new Trigrams()
+
+/** Rules out most values without decoding them: a copy would have the same sequences of three bytes. */
+function findCandidates(outcomes: readonly Outcome[]): Outcome[] {
+  const candidates: Outcome[] = []
+  let keepsAny = false
+  let isEscaped = false
+  keptTrigrams.clear()
+  for (const it of outcomes) {
+    if (isMasked(it) || it.type === 'choice') continue
+    keepsAny = true
+    if (it.before === undefined) keptTrigrams.add(it.bytes, it.from, it.to)
+    else {
+      const text = keptTextOf(it)
+      isEscaped ||= hasEscapes(text)
+      keptTrigrams.add(Buffer.from(text.toLowerCase()))
+    }
+  }
+  if (!keepsAny) return candidates
+  for (const it of outcomes) {
+    if (!isMasked(it) || it.type === 'choice') continue
+    const mayOccur =
+      isEscaped ||
+      (it.before === undefined
+        ? keptTrigrams.hasAll(it.bytes, it.from, it.to)
+        : keptTrigrams.hasAll(Buffer.from(it.before.toLowerCase())))
+    if (mayOccur) candidates.push(it)
+  }
+  return candidates
 }
 
 /** A short value counts only as a whole word, and a number only if no digits adjoin it. */

@@ -56,7 +56,17 @@ export class Domains {
     const isNamed = (it: FieldNode) => it.rule !== undefined && normalizeName(it.rule.field) === normalizeName(it.path)
     const isId = this.joins.has(name) || nodes.some(it => isNamed(it) || isIdentifier(it))
     const isDistinct = isKey || (isId && (kind === 'id' || kind === 'number' || kind === 'phone'))
-    return { name, kind, isDistinct, isBounded: nodes.some(it => it.stats.isBounded), range, eventTimes: findEventTimes(nodes) }
+    const values = nodes.reduce((sum, it) => sum + it.stats.values, 0)
+    const isUnique = !isKey && values >= 1_000 && nodes.some(it => it.stats.distinct.count > 0.9 * values)
+    return {
+      name,
+      kind,
+      isDistinct,
+      isUnique,
+      isBounded: nodes.some(it => it.stats.isBounded),
+      range,
+      eventTimes: findEventTimes(nodes),
+    }
   }
 }
 

@@ -2,7 +2,8 @@ import { everyMember, tryParsePath } from '../../contract/text/field-path.ts'
 import type { PseudonymKind } from '../../contract/views/masking.ts'
 import { FieldStats } from './field-stats.ts'
 import { isClearlyData, signOfName } from './private-fields.ts'
-import { detach, type Domain, type LeafType } from './pseudonyms/pseudonyms.ts'
+import { detach, type Domain, type DomainPseudonyms, type LeafType } from './pseudonyms/pseudonyms.ts'
+import type { Splices } from './splices.ts'
 
 /** Why a record cannot be masked. The message completes "replaced because its value …", and never quotes the record. */
 export class Unmaskable extends Error {
@@ -16,14 +17,19 @@ export interface Constraint {
   generate(random: Buffer): string | undefined
 }
 
+export type AsciiType = Extract<LeafType, 'text' | 'number'>
+
 /** One pass over records. The walker of each format reports every value to it, and writes back what it returns. */
 export interface FieldVisitor {
   /** Returns the replacement, or undefined to keep the value. May throw Unmaskable. */
   leaf(node: FieldNode, text: string, type: LeafType, constraint?: Constraint): string | undefined
   /** Whether a boolean or a symbol is replaced by `first`: with so few values, any other pseudonym could be guessed. */
   choice(node: FieldNode, text: string, first: string): boolean
-  /** Offered a JSON value in ASCII whose field is not masked. Returns true if it stays, and need not be decoded for `leaf` or `choice`. */
-  skip?(node: FieldNode, bytes: Buffer, from: number, to: number, isBoolean: boolean): boolean
+  /**
+   * The fast path for a value in ASCII without quotes, backslashes and controls. Returns true if it has done all that `leaf` would do,
+   * without decoding the value, and has put any replacement into `splices`.
+   */
+  ascii?(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean
   /** Called for bytes that stay unchanged because they cannot be decoded, or because they name a schema. */
   opaque(node: FieldNode, bytes: Uint8Array, isSchemaId?: boolean): void
   /** Called for a Protobuf field that is removed because its schema doesn't describe it. */
@@ -128,6 +134,8 @@ export interface FieldTally {
   kept: number
   /** Judges the kept values. */
   readonly stats: FieldStats
+  /** Set if every value of the field gets the pseudonym of its domain. */
+  readonly pseudonyms: DomainPseudonyms | undefined
 }
 
 const noName = new Uint8Array()

@@ -1,12 +1,13 @@
 import { signOfValue, type Sign } from './private-fields.ts'
 import { detach, type LeafType } from './pseudonyms/pseudonyms.ts'
+import { writeText } from './splices.ts'
 
 /** A 53-bit hash that only has to spread values evenly. It never leaves the process. */
-function hashOf(text: string): number {
-  let low = 0x811c9dc5
-  let high = text.length
-  for (let at = 0; at < text.length; at += 1) {
-    const code = text.charCodeAt(at)
+function hashOf(bytes: Buffer, from: number, to: number): number {
+  let low = 0x811c9dc5 | 0
+  let high = to - from
+  for (let at = from; at < to; at += 1) {
+    const code = bytes[at] as number
     low = Math.imul(low ^ code, 0x01000193)
     high = Math.imul(high ^ (high >>> 15) ^ code, 0x2c1b3c6d)
   }
@@ -65,6 +66,8 @@ export class DistinctSample {
   }
 }
 
+const encoded = Buffer.allocUnsafeSlow(16_384)
+
 const examplesMax = 3
 const exampleChars = 200
 
@@ -111,18 +114,20 @@ export class FieldStats {
 
   /** Returns true if the sample of distinct values grew. */
   addValue(text: string, type: LeafType): boolean {
+    const bytes = text.length * 3 > encoded.length ? Buffer.allocUnsafe(text.length * 3) : encoded
+    return this.addBytes(bytes, 0, writeText(text, bytes, 0), type, text.length)
+  }
+
+  /** As `addValue`, for the UTF-8 of a text with this length. */
+  addBytes(bytes: Buffer, from: number, to: number, type: LeafType, length = to - from): boolean {
     this.values += 1
-    const number = trailingNumber(text)
-    const isNumber = type === 'number' || (text.length <= 6 && !Number.isNaN(Number(text)))
-    if (
-      isNumber ? text.length <= 6 || text.includes('.') : text.length <= 2 || (type !== 'text' && type !== 'hex') || isDate(text)
-    )
-      this.commonplace += 1
-    if (number > this.#lastNumber && number - this.#lastNumber <= 100 && !isDate(text)) this.smallSteps += 1
+    const number = trailingNumber(bytes, from, to)
+    if (isCommonplace(bytes, from, to, type, length)) this.commonplace += 1
+    if (number > this.#lastNumber && number - this.#lastNumber <= 100 && !isDate(bytes, from, to)) this.smallSteps += 1
     if (number < this.lowest) this.lowest = number
     if (number > this.highest) this.highest = number
     this.#lastNumber = number
-    return this.distinct.add(hashOf(text))
+    return this.distinct.add(hashOf(bytes, from, to))
   }
 
   addExample(text: string): void {
@@ -161,16 +166,30 @@ export class FieldStats {
   }
 }
 
-const isDate = (text: string): boolean => text.charCodeAt(4) === 0x2d && text.charCodeAt(7) === 0x2d && /^\d{4}/.test(text)
+function isCommonplace(bytes: Buffer, from: number, to: number, type: LeafType, length: number): boolean {
+  if (type === 'number') return length <= 6 || hasPoint(bytes, from, to)
+  if (length <= 2 || (type !== 'text' && type !== 'hex') || isDate(bytes, from, to)) return true
+  return length <= 6 && (bytes[from] as number) <= 0x39 && !Number.isNaN(Number(bytes.toString('utf8', from, to)))
+}
+
+function hasPoint(bytes: Buffer, from: number, to: number): boolean {
+  for (let at = from; at < to; at += 1) if (bytes[at] === 0x2e) return true
+  return false
+}
+
+const isDate = (bytes: Buffer, from: number, to: number): boolean =>
+  to - from > 7 && bytes[from + 4] === 0x2d && bytes[from + 7] === 0x2d && countDigitsBefore(bytes, from, from + 4) === 4
 
 /** NaN if the text doesn't end in digits. */
-function trailingNumber(text: string): number {
+function trailingNumber(bytes: Buffer, from: number, to: number): number {
+  const start = to - countDigitsBefore(bytes, Math.max(from, to - 15), to)
   let number = 0
-  let scale = 1
-  for (let at = text.length - 1; at >= 0 && scale < 1e15; at -= 1, scale *= 10) {
-    const digit = text.charCodeAt(at) - 0x30
-    if (digit < 0 || digit > 9) break
-    number += digit * scale
-  }
-  return scale === 1 ? Number.NaN : number
+  for (let at = start; at < to; at += 1) number = number * 10 + (bytes[at] as number) - 0x30
+  return start === to ? Number.NaN : number
+}
+
+function countDigitsBefore(bytes: Buffer, from: number, to: number): number {
+  let at = to
+  while (at > from && (bytes[at - 1] as number) >= 0x30 && (bytes[at - 1] as number) <= 0x39) at -= 1
+  return to - at
 }

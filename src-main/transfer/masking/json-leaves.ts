@@ -23,6 +23,13 @@ const isPlainAscii = Uint8Array.from({ length: 256 }, (_, byte) =>
   Number(byte >= 0x20 && byte < 0x80 && byte !== quote && byte !== backslash),
 )
 
+/** Returns the position of the first quote, backslash, control character or byte beyond ASCII. */
+export function afterPlainAscii(bytes: Buffer, from: number): number {
+  let at = from
+  while (at < bytes.length && isPlainAscii[bytes[at] as number] === 1) at += 1
+  return at
+}
+
 /** Returns the position of the first byte that is not whitespace or a byte order mark. */
 export const findJsonStart = (bytes: Buffer, at: number): number =>
   afterBlanks(bytes, bytes[at] === 0xef && bytes[at + 1] === 0xbb && bytes[at + 2] === 0xbf ? at + 3 : at)
@@ -70,8 +77,7 @@ export class JsonLeaves {
   }
 
   #string(bytes: Buffer, from: number): number {
-    let at = from + 1
-    while (at < bytes.length && isPlainAscii[bytes[at] as number] === 1) at += 1
+    const at = afterPlainAscii(bytes, from + 1)
     this.#wasPlain = bytes[at] === quote
     if (this.#wasPlain) return at + 1
     this.#needsUtf8Check = true

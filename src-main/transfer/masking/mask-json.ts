@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { openBrace, openBracket, quote } from '../../formats/json/json-bytes.ts'
 import { encodeDecimal, formatAvroDecimal } from '../../formats/decoders/avro/avro-decimal.ts'
-import { Unmaskable, type Constraint, type FieldNode } from './field-node.ts'
+import { Unmaskable, type AsciiType, type Constraint, type FieldNode } from './field-node.ts'
 import { decodeString, findJsonStart, JsonLeaves } from './json-leaves.ts'
 import type { JsonType } from './json-schemas.ts'
 import { Splices } from './splices.ts'
@@ -28,20 +28,17 @@ export function tryMaskJson(bytes: Buffer, start: number, node: FieldNode, depth
 
 function maskLeaves(bytes: Buffer, { count, nodes, types, starts, ends, isPlain }: JsonLeaves, depth: number): Buffer {
   const splices = new Splices(bytes)
-  // For short values, slicing one string is cheaper than decoding each. Longer slices are views, which are slow to look up.
-  let latin1: string | undefined
   for (let index = 0; index < count; index += 1) {
     const node = nodes[index] as FieldNode
     const type = types[index]
     const from = starts[index] as number
     const to = ends[index] as number
-    const quotes = bytes[from] === quote ? 1 : 0
-    const isSimple = isPlain[index] && type?.bytes === undefined && type?.symbols === undefined
-    if (isSimple && !node.isMasked && !node.leadsOn && skip(node, bytes, from + quotes, to - quotes, quotes === 1)) continue
-    const isShort = quotes === 0 || (isPlain[index] === true && to - from < 15)
-    const text = isShort
-      ? (latin1 ??= bytes.toString('latin1')).slice(from + quotes, to - quotes)
-      : decodeString(bytes, from, to, isPlain[index] === true)
+    const first = bytes[from] as number
+    const quotes = first === quote ? 1 : 0
+    const isBoolean = first > 0x39
+    const isSimple = isPlain[index] === true && !isBoolean && (type === undefined || isUnconstrained(type, node))
+    if (isSimple && maskAscii(node, bytes, from + quotes, to - quotes, quotes === 1 ? 'text' : 'number', splices)) continue
+    const text = quotes === 1 ? decodeString(bytes, from, to, isPlain[index] === true) : decodeLiteral(bytes, from, to)
     const symbols = type?.symbols?.includes(quotes === 0 ? text : JSON.stringify(text)) ? type.symbols : undefined
     if (symbols === undefined && quotes === 1) {
       const masked = node.isEntryKey ? node.leaf(text, 'text') : maskString(text, node, depth, type)
@@ -54,12 +51,17 @@ function maskLeaves(bytes: Buffer, { count, nodes, types, starts, ends, isPlain 
   return splices.result() ?? bytes
 }
 
-/** Lets the visitor handle a value that stays without decoding it. */
-function skip(node: FieldNode, bytes: Buffer, from: number, to: number, isString: boolean): boolean {
-  const first = bytes[from] as number
+const decodeLiteral = (bytes: Buffer, from: number, to: number): string =>
+  bytes[from] === 0x74 ? 'true' : bytes[from] === 0x66 ? 'false' : bytes.toString('latin1', from, to)
+
+const isUnconstrained = ({ bytes, symbols, unit, constraintFor }: JsonType, node: FieldNode): boolean =>
+  bytes === undefined && symbols === undefined && (!node.isMasked || (unit === undefined && constraintFor === undefined))
+
+/** Offers a value to the fast path of the visitor. Returns false if it has to be decoded. */
+export function maskAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean {
   if (from === to) return true
-  if (isString && mayHoldJson(first, bytes[from + 1])) return false
-  return node.tree.visitor.skip?.(node, bytes, from, to, !isString && first > 0x39) === true
+  if (node.leadsOn || (type === 'text' && mayHoldJson(bytes[from] as number, to - from > 1 ? bytes[from + 1] : 0))) return false
+  return node.tree.visitor.ascii?.(node, bytes, from, to, type, splices) === true
 }
 
 /** Judges a text by its first two characters: a bracket, whitespace, or the Base64 of a bracket. */

@@ -67,6 +67,12 @@ export class SafeFields {
     else if (count.last !== record) Object.assign(count, { records: count.records + 1, last: record })
   }
 
+  /** False if no value of the field is counted or kept. */
+  mayKeep(node: FieldNode): boolean {
+    const { mayBeEnum, isSafeChoice } = this.#describe(node)
+    return mayBeEnum || isSafeChoice
+  }
+
   /** Whether a boolean, or a symbol that a schema lists, is safe. */
   keepsChoice(node: FieldNode): boolean {
     return this.#describe(node).isSafeChoice

@@ -5,11 +5,21 @@ import type { FieldNode } from './field-node.ts'
 /** Text is written as UTF-8. */
 export type Piece = Uint8Array | string
 
+/**
+ * Results are written one after the other into a buffer that holds about a batch of them. It is never overwritten, because callers keep
+ * their results, and replaced when it is full.
+ */
+const slabBytes = 262_144
+const slab = { bytes: Buffer.alloc(0), usedBytes: 0 }
+
 /** A copy of some bytes in which parts are replaced, from the first to the last. */
 export class Splices {
   readonly #bytes: Buffer
+  /** The result is between `#start` and `#end`, and may grow up to `#limit`. */
   #result: Buffer | undefined
-  #length = 0
+  #start = 0
+  #end = 0
+  #limit = 0
   #copiedTo = 0
 
   constructor(bytes: Buffer) {
@@ -20,15 +30,22 @@ export class Splices {
     this.#skip(from, to)
     for (const piece of pieces) {
       const result = this.#reserve(typeof piece === 'string' ? piece.length * 3 : piece.length)
-      const at = this.#length
-      this.#length = typeof piece === 'string' ? writeText(piece, result, at) : copy(piece, 0, piece.length, result, at)
+      const at = this.#end
+      this.#end = typeof piece === 'string' ? writeText(piece, result, at) : copy(piece, 0, piece.length, result, at)
     }
+  }
+
+  putRange(from: number, to: number, source: Buffer, sourceFrom: number, sourceTo: number): void {
+    const result = this.#reserve(from - this.#copiedTo + sourceTo - sourceFrom)
+    const at = copy(this.#bytes, this.#copiedTo, from, result, this.#end)
+    this.#end = copy(source, sourceFrom, sourceTo, result, at)
+    this.#copiedTo = to
   }
 
   putJsonString(from: number, to: number, text: string): void {
     this.#skip(from, to)
     const result = this.#reserve(text.length + 2)
-    let at = this.#length
+    let at = this.#end
     result[at++] = quote
     for (let index = 0; index < text.length; index += 1) {
       const code = text.charCodeAt(index)
@@ -36,34 +53,49 @@ export class Splices {
       result[at++] = code
     }
     result[at++] = quote
-    this.#length = at
+    this.#end = at
   }
 
   /** Undefined if nothing was replaced. */
   result(): Buffer | undefined {
-    const { length } = this.#bytes
-    return this.#result && this.#skip(length, length).subarray(0, this.#length)
+    if (this.#result === undefined) return undefined
+    const result = this.#skip(this.#bytes.length, this.#bytes.length)
+    if (result === slab.bytes && this.#limit === slab.usedBytes) slab.usedBytes = this.#limit = this.#end
+    return result.subarray(this.#start, this.#end)
   }
 
   /** Copies the bytes before `from`, and continues after `to`. */
   #skip(from: number, to: number): Buffer {
     const result = this.#reserve(from - this.#copiedTo)
-    this.#length = copy(this.#bytes, this.#copiedTo, from, result, this.#length)
+    this.#end = copy(this.#bytes, this.#copiedTo, from, result, this.#end)
     this.#copiedTo = to
     return result
   }
 
   #reserve(sizeBytes: number): Buffer {
-    const needed = this.#length + sizeBytes
-    if (this.#result !== undefined && needed <= this.#result.length) return this.#result
-    const larger = Buffer.allocUnsafe(Math.ceil(Math.max(needed, this.#bytes.length) * 1.25) + 16)
-    this.#result?.copy(larger, 0, 0, this.#length)
+    return this.#result !== undefined && this.#end + sizeBytes <= this.#limit ? this.#result : this.#grow(sizeBytes)
+  }
+
+  #grow(sizeBytes: number): Buffer {
+    const length = this.#end - this.#start
+    const roomBytes = Math.ceil(Math.max(length + sizeBytes, this.#bytes.length) * 1.25) + 64
+    if (slab.usedBytes + roomBytes > slab.bytes.length && roomBytes <= slabBytes) {
+      slab.bytes = Buffer.allocUnsafeSlow(slabBytes)
+      slab.usedBytes = 0
+    }
+    const larger = roomBytes > slabBytes ? Buffer.allocUnsafeSlow(roomBytes) : slab.bytes
+    const start = larger === slab.bytes ? slab.usedBytes : 0
+    if (larger === slab.bytes) slab.usedBytes += roomBytes
+    this.#result?.copy(larger, start, this.#start, this.#end)
+    this.#start = start
+    this.#end = start + length
+    this.#limit = start + roomBytes
     return (this.#result = larger)
   }
 }
 
 /** Returns the position after the text. For ASCII, a loop is faster than a call into Node. */
-function writeText(text: string, target: Buffer, at: number): number {
+export function writeText(text: string, target: Buffer, at: number): number {
   for (let index = 0; index < text.length; index += 1) {
     const code = text.charCodeAt(index)
     if (code >= 0x80) return at + target.write(text, at)

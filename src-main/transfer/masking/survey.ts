@@ -1,7 +1,15 @@
 import type { MaskRule, Masking, MaskingState, KeepRule } from '../../contract/masking.ts'
 import type { SchemaSources } from '../../formats/decoders/decoding.ts'
 import { isSearchable } from './copies.ts'
-import { FieldTree, Unmaskable, type Constraint, type FieldNode, type FieldRule, type FieldVisitor } from './field-node.ts'
+import {
+  FieldTree,
+  Unmaskable,
+  type AsciiType,
+  type Constraint,
+  type FieldNode,
+  type FieldRule,
+  type FieldVisitor,
+} from './field-node.ts'
 import type { DistinctSample } from './field-stats.ts'
 import { decideNames } from './json-names.ts'
 import { mayHoldPrivate, mayRepeatValue } from './private-fields.ts'
@@ -125,7 +133,7 @@ export class TopicSurvey implements FieldVisitor {
   addSample(records: readonly PartitionRecord[]): void {
     this.tree.isSampling = true
     const leaf = (node: FieldNode, text: string) => void this.safe?.count(node, text, this.#walked)
-    this.tree.visit({ ...ignoringValues, leaf, skip: () => this.safe === undefined }, root => {
+    this.tree.visit({ ...ignoringValues, leaf, ascii: node => this.safe?.mayKeep(node) !== true }, root => {
       for (const record of records) if (!this.#selected.has(`${record.partition} ${record.offset}`)) this.#walk(record, root)
     })
     this.tree.isSampling = false
@@ -164,11 +172,13 @@ export class TopicSurvey implements FieldVisitor {
     this.equalCounts.set(node, counts.set(other, (counts.get(other) ?? 0) + 1))
   }
 
-  skip({ stats }: FieldNode, bytes: Buffer, from: number, to: number, isBoolean: boolean): boolean {
-    if (this.records < detailedRecordsMax || stats.signs.size > 0 || isBoolean) return false
-    if (!this.#judgesAll) return true
-    if (mayHoldPrivate(bytes, from, to)) return false
-    stats.judged += 1
+  ascii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType): boolean {
+    const { stats } = node
+    const isCounted = node.isMasked || stats.signs.size > 0
+    if (this.records < detailedRecordsMax || (this.#judgesAll && mayHoldPrivate(bytes, from, to))) return false
+    if (isCounted && (this.tree.recordNames !== undefined || this.safe?.mayKeep(node) === true)) return false
+    if (this.#judgesAll) stats.judged += 1
+    if (isCounted && stats.addBytes(bytes, from, to, type)) this.#budget.grew(stats.distinct)
     return true
   }
 

@@ -7,32 +7,24 @@ import {
   findCopies,
   isBase64Length,
   isPrivateCopy,
-  isSearchable,
   replaceCopies,
-  withDecoded,
+  type DecodedOutcome,
   type MaskedValue,
+  type Outcome,
 } from './copies.ts'
 import type { Domains } from './domains.ts'
-import { Unmaskable, type Constraint, type FieldNode, type FieldTally, type FieldVisitor } from './field-node.ts'
+import { Unmaskable, type AsciiType, type Constraint, type FieldNode, type FieldTally, type FieldVisitor } from './field-node.ts'
 import { FieldStats } from './field-stats.ts'
 import { keyHashes, type KeyHash } from './key-placements.ts'
 import { mayHoldPrivate, signOfName, signOfValue } from './private-fields.ts'
 import { createPlaceholder } from './placeholders.ts'
-import { findUnitNear, isDateNear, shiftTimestamp } from './pseudonyms/dates.ts'
+import { shiftTimestamp } from './pseudonyms/dates.ts'
 import type { LeafType, Pseudonyms } from './pseudonyms/pseudonyms.ts'
+import type { Splices } from './splices.ts'
 import type { TopicSurvey } from './survey.ts'
 import { orUnmaskable, ReasonCounts, type RecordParts } from './topic-parts.ts'
 
-/** What happened to one value of the current record. `after` is undefined if it was kept. */
-interface Outcome {
-  readonly node: FieldNode
-  readonly before: string
-  readonly after: string | undefined
-  readonly type: LeafType | 'choice' | 'opaque' | 'schema id'
-}
-
 const generatedTriesMax = 50
-const skippedBytesMax = 16_384
 const previewChars = 200
 /** A number in another field with fewer digits may equal a masked one by chance. */
 const copiedDigitsMin = 6
@@ -51,10 +43,6 @@ export class TopicMasker implements FieldVisitor {
   /** Set for a preview, which shows the values that stay too. */
   describesFields = false
   #outcomes: Outcome[] = []
-  /** The fields of the current record's values that stay without being decoded, and those values, one per line. */
-  #skipped: FieldNode[] = []
-  readonly #skippedText = Buffer.allocUnsafe(skippedBytesMax)
-  #skippedBytes = 0
   /** Set while a record is walked a second time, because its kept fields contain these masked values. */
   #copies: readonly MaskedValue[] = []
   #removedFields = 0
@@ -86,6 +74,8 @@ export class TopicMasker implements FieldVisitor {
       masked = this.#walkUntilClean(record) as RecordParts
     }
     this.#count()
+    // Views would keep a fetch response in memory for each topic.
+    if (!this.describesFields) this.#outcomes = []
     const { key } = masked
     if (key !== record.key && key && record.key && this.#isStray(record.key, key, partition)) this.#tally.strays += 1
     return masked
@@ -94,6 +84,7 @@ export class TopicMasker implements FieldVisitor {
   /** The fields of the record that was masked last. Needs `describesFields`. */
   lastFields(): PreviewedField[] {
     return this.#outcomes
+      .filter(it => it.before !== undefined)
       .filter(({ type }) => type !== 'opaque' && type !== 'schema id')
       .map(it => ({
         field: it.node.path,
@@ -163,16 +154,17 @@ export class TopicMasker implements FieldVisitor {
     return isMasked
   }
 
-  skip(node: FieldNode, bytes: Buffer, from: number, to: number, isBoolean: boolean): boolean {
-    if (this.describesFields || this.#copies.length > 0 || this.#failures || node.tally === undefined || isBoolean) return false
-    if (isBase64Length(to - from) || mayHoldPrivate(bytes, from, to)) return false
-    let length = this.#skippedBytes
-    if (length + to - from >= skippedBytesMax) return false
-    const text = this.#skippedText
-    for (let at = from; at < to; at += 1) text[length++] = bytes[at] as number
-    text[length++] = 0x0a
-    this.#skippedBytes = length
-    this.#skipped.push(node)
+  ascii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean {
+    const { tally } = node
+    if (tally === undefined || this.describesFields || this.#failures !== undefined) return false
+    if (node.isMasked) {
+      const caches = tally.pseudonyms?.caches
+      const cache = type === 'text' ? caches?.text : caches?.number
+      const found = cache?.find(bytes, from, to) ?? 0
+      if (cache === undefined || found === 0) return false
+      splices.putRange(from, to, cache.bytes, found, cache.endOf(found))
+    } else if (this.#copies.length > 0 || isBase64Length(to - from) || mayHoldPrivate(bytes, from, to)) return false
+    this.#outcomes.push({ node, before: undefined, type, bytes, from, to })
     return true
   }
 
@@ -201,14 +193,12 @@ export class TopicMasker implements FieldVisitor {
   #walkUntilClean(record: RecordParts): RecordParts | Unmaskable {
     this.#copies = []
     const masked = this.#walk(record)
-    if (!(masked instanceof Unmaskable)) this.#copies = this.#findCopies()
+    if (!(masked instanceof Unmaskable)) this.#copies = findCopies(this.#outcomes, this.#lookUp)
     return this.#copies.length > 0 ? this.#walk(record) : masked
   }
 
   #walk(record: RecordParts): RecordParts | Unmaskable {
     this.#outcomes = []
-    this.#skipped = []
-    this.#skippedBytes = 0
     this.#removedFields = 0
     const { tree, parts } = this.survey
     if (this.#failures) return tree.visit(this, root => this.#walkWithPlaceholders(record, root))
@@ -248,15 +238,12 @@ export class TopicMasker implements FieldVisitor {
   }
 
   #pseudonymOf(node: FieldNode, text: string, type: LeafType, constraint: Constraint | undefined): string | undefined {
-    const domain = this.#domains.of(node)
-    const isByValue = domain.eventTimes === 'by value' && type !== 'hex'
-    const unit = isByValue ? findUnitNear(text, this.#timestampMs) : undefined
-    const pseudonym = this.#pseudonyms.get(text, unit ?? type, domain, isByValue && isDateNear(text, type, this.#timestampMs))
+    const pseudonym = this.#lookUp(node, text, type)
     if (pseudonym === text && isPunctuation(text)) return undefined
     if (constraint === undefined || constraint.accepts(pseudonym)) return pseudonym
     let isOriginalAllowed = false
     for (let attempt = 0; attempt < generatedTriesMax; attempt += 1) {
-      const generated = constraint.generate(this.#pseudonyms.random(`${attempt} ${text}`, domain, 256))
+      const generated = constraint.generate(this.#pseudonyms.random(`${attempt} ${text}`, this.#domains.of(node), 256))
       if (generated === text) isOriginalAllowed = true
       else if (generated !== undefined && constraint.accepts(generated)) return generated
     }
@@ -265,15 +252,8 @@ export class TopicMasker implements FieldVisitor {
     throw new Unmaskable('would violate its JSON schema when masked')
   }
 
-  #findCopies(): readonly MaskedValue[] {
-    let kept = this.#skippedBytes === 0 ? '' : this.#skippedText.toString('latin1', 0, this.#skippedBytes)
-    for (const { before, after, type } of this.#outcomes)
-      if (after === undefined && type !== 'choice')
-        kept += `${type === 'hex' ? Buffer.from(before, 'hex').toString() : withDecoded(before)}\n`
-    if (kept === '') return []
-    const masked = this.#outcomes.filter(it => it.after !== undefined && it.type !== 'choice' && isSearchable(it.before))
-    return findCopies(masked, kept).map(it => ({ node: it.node, original: it.before, pseudonym: it.after as string }))
-  }
+  readonly #lookUp = (node: FieldNode, text: string, type: LeafType): string =>
+    this.#pseudonyms.get(text, type, this.#domains.of(node), this.#timestampMs)
 
   #withoutCopies(node: FieldNode, text: string, type: LeafType): string | undefined {
     if (this.#copies.length === 0 || node.isMasked) return undefined
@@ -292,22 +272,29 @@ export class TopicMasker implements FieldVisitor {
     this.#tally.records += 1
     if (this.#failures) for (const failure of this.#failures) this.#tally.placeholders.add(failure)
     this.#tally.removedFields += this.#removedFields
-    for (const node of this.#skipped) {
-      const tally = node.tally as FieldTally
-      tally.kept += 1
-      tally.stats.judged += 1
-    }
-    for (const { node, before, after, type } of this.#outcomes) {
-      if (node.tally === undefined) fields.set(node, (node.tally = { masked: 0, kept: 0, stats: new FieldStats() }))
+    for (const outcome of this.#outcomes) {
+      const { node } = outcome
+      if (node.tally === undefined) fields.set(node, (node.tally = this.#createTally(node)))
       const { tally } = node
-      if (after !== undefined) tally.masked += 1
-      if (after !== undefined && node.path === 'value' && !node.isEntryKey && /\s/.test(before)) this.#tally.wholeTexts += 1
-      if (node.isMasked && (after !== undefined || isPunctuation(before)) && type !== 'schema id') continue
-      tally.kept += 1
-      if (type === 'opaque') tally.stats.warning = 'it cannot be decoded, so it was not checked'
-      else if (type === 'choice' || type === 'schema id') tally.stats.choices += 1
-      else tally.stats.judge(after?.replace(/[a-z]{15}@example\.invalid/g, '') ?? before)
+      if (outcome.before === undefined) countAscii(node, tally)
+      else this.#countDecoded(outcome, tally)
     }
+  }
+
+  #countDecoded({ node, before, after, type }: DecodedOutcome, tally: FieldTally): void {
+    if (after !== undefined) tally.masked += 1
+    if (after !== undefined && node.path === 'value' && !node.isEntryKey && /\s/.test(before)) this.#tally.wholeTexts += 1
+    if (node.isMasked && (after !== undefined || isPunctuation(before)) && type !== 'schema id') return
+    tally.kept += 1
+    if (type === 'opaque') tally.stats.warning = 'it cannot be decoded, so it was not checked'
+    else if (type === 'choice' || type === 'schema id') tally.stats.choices += 1
+    else tally.stats.judge(after?.replace(/[a-z]{15}@example\.invalid/g, '') ?? before)
+  }
+
+  #createTally(node: FieldNode): FieldTally {
+    const isAlwaysMasked = node.isMasked && node.path !== 'value' && this.#safe?.mayKeep(node) !== true
+    const pseudonyms = isAlwaysMasked ? this.#pseudonyms.of(this.#domains.of(node)) : undefined
+    return { masked: 0, kept: 0, stats: new FieldStats(), pseudonyms }
   }
 
   /** Whether the key hashed to its partition, and no longer does. */
@@ -316,6 +303,12 @@ export class TopicMasker implements FieldVisitor {
     const fits = (hash: KeyHash, key: Uint8Array) => keyHashes[hash](withoutWindow(key)) % partitionCount === partition
     return partitionCount > 1 && this.#hashes.some(hash => !fits(hash, after) && fits(hash, before))
   }
+}
+
+function countAscii({ isMasked }: FieldNode, tally: FieldTally): void {
+  if (isMasked) return void (tally.masked += 1)
+  tally.kept += 1
+  tally.stats.judged += 1
 }
 
 /** Such a text has no pseudonym, and reveals nothing. */

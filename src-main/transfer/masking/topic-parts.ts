@@ -16,15 +16,16 @@ import { splitRecentKey, withoutWindow } from '../../formats/decoders/streams/st
 import { guessFixedSize } from '../../formats/decoders/topic-format/guess-fixed-size.ts'
 import type { LogHeader, LogRecord } from '../../formats/log-record.ts'
 import { Unmaskable, type FieldNode } from './field-node.ts'
+import { afterPlainAscii } from './json-leaves.ts'
 import { jsonSchemaType } from './json-schemas.ts'
 import { declareAvro, maskAvro } from './mask-avro.ts'
 import { maskDelimited, maskEncoded } from './mask-formats.ts'
-import { beginsLikeJson, maskBytes, maskJson, maskText, readableText, tryMaskJson } from './mask-json.ts'
+import { beginsLikeJson, maskAscii, maskBytes, maskJson, maskText, readableText, tryMaskJson } from './mask-json.ts'
 import { declareProtobuf, maskProtobuf } from './mask-protobuf.ts'
 import { maskXml } from './mask-xml.ts'
 import { createPlaceholder } from './placeholders.ts'
 import { shiftTimestamp } from './pseudonyms/dates.ts'
-import { maskFloat } from './splices.ts'
+import { maskFloat, Splices } from './splices.ts'
 
 export type RecordParts = Pick<LogRecord, 'key' | 'value' | 'headers'> & { readonly timestampMs?: number }
 
@@ -161,8 +162,8 @@ export class TopicParts {
       return maskWithSchema(bytes, layout, node, decoder)
     }
     // Without its schema, Avro may look like text.
-    const isNamed = headerFraming(part, record.headers, this.#choice.topic, true) !== undefined
-    if (isNamed && !beginsLikeJson(bytes)) throw new Unmaskable(noSchema)
+    const mayBeNamed = record.headers.some(it => schemaHeaderPattern.test(it.name)) && !beginsLikeJson(bytes)
+    if (mayBeNamed && headerFraming(part, record.headers, this.#choice.topic, true) !== undefined) throw new Unmaskable(noSchema)
     if (part === 'key') return maskWithoutSchema(bytes, node)
     if (this.#numbers?.recognise(bytes, true) !== undefined) return maskNumber(bytes, node)
     const frameBytes = bytes.length === 8 ? 0 : measureFrame(bytes)
@@ -212,12 +213,18 @@ function maskWithSchema(bytes: Buffer, layout: Layout, node: FieldNode, decoder:
   return masked
 }
 
+const lessThan = 0x3c
+
 function maskWithoutSchema(bytes: Buffer, node: FieldNode): Uint8Array {
   const needsFields = node.leadsOn && !node.isMasked
   const isBracketed = beginsLikeJson(bytes)
   if (needsFields && isBracketed) return maskJson(bytes, 0, node)
   const json = isBracketed ? tryMaskJson(bytes, 0, node) : undefined
   if (json !== undefined) return json
+  if (node.path !== 'value' && bytes[0] !== lessThan && afterPlainAscii(bytes, 0) === bytes.length) {
+    const splices = new Splices(bytes)
+    if (maskAscii(node, bytes, 0, bytes.length, 'text', splices)) return splices.result() ?? bytes
+  }
   const text = readableText(bytes)
   if (text === undefined) {
     const isScalar = scalarSizes.includes(bytes.length) && (bytes.length < 16 || node.path !== 'value' || isUuid(bytes))

@@ -123,6 +123,8 @@ type Parts = Partial<Record<string, string>>
  */
 export function moveDateText(text: string, key: DomainKey, isDate: boolean, shiftDays: number): string | undefined {
   if (text.length < 5 || text.length > 80) return undefined
+  const shifted = shiftDays === 0 ? undefined : shiftIsoTime(text, shiftDays)
+  if (shifted !== undefined) return shifted
   for (const format of mayBeDate.test(text) ? formats : isDate ? [compactFormat] : []) {
     const match = format.exec(text)
     const parts: Parts = match?.groups ?? {}
@@ -140,6 +142,25 @@ export function moveDateText(text: string, key: DomainKey, isDate: boolean, shif
   }
   return undefined
 }
+
+const isoTime = new RegExp(String.raw`^\d{4}-\d\d-\d\d${andTime}$`.replace(/\?<\w+>/g, '?:'))
+let lastShift = { day: '', shiftDays: 0, shifted: undefined as string | undefined }
+
+/** The fast path for the usual event time: only its day changes, which is mostly the day of the one before. */
+function shiftIsoTime(text: string, shiftDays: number): string | undefined {
+  if (!isoTime.test(text)) return undefined
+  const day = text.slice(0, 10)
+  if (day !== lastShift.day || shiftDays !== lastShift.shiftDays) {
+    const timeMs = Number(parseDate({ year: day.slice(0, 4), month: day.slice(5, 7), day: day.slice(8) }))
+    const shifted = isEventDay(timeMs / dayMs) ? new Date(timeMs + shiftDays * dayMs).toISOString().slice(0, 10) : undefined
+    lastShift = { day, shiftDays, shifted }
+  }
+  return lastShift.shifted && lastShift.shifted + text.slice(10)
+}
+
+/** False if neither `findUnitNear` nor `isDateNear` accepts the value at any time. */
+export const mayBeTime = (text: string, type: string): boolean =>
+  type === 'days' || /^\d{13}(?:\d{3}){0,2}$/.test(text) || (type === 'text' && mayBeDate.test(text) && /\d{4}/.test(text))
 
 /** Whether a date, in text or in days, is within 30 days of a record's timestamp. */
 export function isDateNear(text: string, type: string, timestampMs: number): boolean {

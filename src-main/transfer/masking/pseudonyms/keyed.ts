@@ -1,5 +1,8 @@
-import { createCipheriv, createHmac, createSecretKey, type KeyObject } from 'node:crypto'
+import { createCipheriv, createHmac } from 'node:crypto'
+import { ctr } from '@noble/ciphers/aes.js'
 import { FF1 } from '@noble/ciphers/ff1.js'
+import { hmac } from '@noble/hashes/hmac.js'
+import { sha256 } from '@noble/hashes/sha2.js'
 
 /** NIST SP 800-38G Rev. 1 allows FF1 only for a million values or more. Smaller sets are shuffled. */
 export const ff1SizeMin = 1_000_000
@@ -10,10 +13,13 @@ const tableEntriesMax = 32_000_000
 /** Maps each number below some size to another one, and never two to the same. */
 type Permutation = (index: number) => number
 
+/** An HMAC that has absorbed its key. For a short text, a copy of it is twice as fast as a new one of Node. */
+type Mac = ReturnType<typeof hmac.create>
+
 /** Derives a key for each domain, so that the pseudonyms of one domain reveal nothing about another. */
 export class Keyring {
   readonly #secret: string
-  readonly #tables = new Map<KeyObject, Map<number, Uint32Array>>()
+  readonly #tables = new Map<Mac, Map<number, Uint32Array>>()
   #tableEntries = 0
 
   constructor(secret: string) {
@@ -21,7 +27,7 @@ export class Keyring {
   }
 
   domain(name: string): DomainKey {
-    const key = createSecretKey(createHmac('sha256', this.#secret).update(`brokerbench masking 2\n${name}`).digest())
+    const key = hmac.create(sha256, createHmac('sha256', this.#secret).update(`brokerbench masking 2\n${name}`).digest())
     let ff1Key: Buffer | undefined
     return {
       random: (text, bytes) => randomBytes(key, `value ${text}`, bytes),
@@ -33,7 +39,7 @@ export class Keyring {
     }
   }
 
-  #table(key: KeyObject, size: number): Uint32Array {
+  #table(key: Mac, size: number): Uint32Array {
     const known = this.#tables.get(key)?.get(size)
     if (known !== undefined) return known
     if (this.#tableEntries + size > tableEntriesMax) {
@@ -54,19 +60,32 @@ export interface DomainKey {
   permutation(size: number, tweak: string): Permutation
 }
 
+let workingMac: Mac | undefined
+const counterStart = new Uint8Array(16)
+/** Node's cipher is faster, but takes longer to set up. */
+const shortStreamBytesMax = 128
+
 /** HMAC-SHA-256 of the text. If that is too short, it becomes the key of an AES-CTR keystream. */
-function randomBytes(key: KeyObject, text: string, bytes: number): Buffer {
-  // A digest as text is faster than a Buffer that Node allocates outside of its pool.
-  const digest = Buffer.from(createHmac('sha256', key).update(text).digest('binary'), 'binary')
-  return bytes <= digestBytes ? digest : createCipheriv('aes-256-ctr', digest, Buffer.alloc(16)).update(Buffer.alloc(bytes))
+function randomBytes(key: Mac, text: string, bytes: number): Buffer {
+  const digest = Buffer.allocUnsafe(digestBytes)
+  workingMac = key._cloneInto(workingMac)
+  workingMac.update(Buffer.from(text)).digestInto(digest)
+  if (bytes <= digestBytes) return digest
+  if (bytes > shortStreamBytesMax) return createCipheriv('aes-256-ctr', digest, counterStart).update(Buffer.alloc(bytes))
+  const stream = Buffer.allocUnsafe(bytes).fill(0)
+  ctr(digest, counterStart).encrypt(stream, stream)
+  return stream
 }
 
+/** For integers below 2^53. Beyond 32 bits, the operator `%` is several times slower. */
+export const remainder = (dividend: number, divisor: number): number => dividend - Math.floor(dividend / divisor) * divisor
+
 /** Sattolo's shuffle, which yields a single cycle: no number keeps its value, and repeated steps reach all others. */
-function shuffle(key: KeyObject, size: number): Uint32Array {
+function shuffle(key: Mac, size: number): Uint32Array {
   const random = randomBytes(key, `table ${size}`, size * 6)
   const table = new Uint32Array(size)
   for (let at = 1; at < size; at += 1) {
-    const other = random.readUIntLE(at * 6, 6) % at
+    const other = remainder(random.readUIntLE(at * 6, 6), at)
     table[at] = table[other] as number
     table[other] = at
   }

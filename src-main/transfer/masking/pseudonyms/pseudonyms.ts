@@ -1,7 +1,18 @@
 import type { PseudonymKind } from '../../../contract/views/masking.ts'
 import { restoreClasses, sampleClasses } from './character-classes.ts'
-import { deriveShiftDays, guessUnit, moveDateText, moveTime, shiftTime, timeUnits, type TimeUnit } from './dates.ts'
+import {
+  deriveShiftDays,
+  findUnitNear,
+  guessUnit,
+  isDateNear,
+  mayBeTime,
+  moveDateText,
+  moveTime,
+  shiftTime,
+  type TimeUnit,
+} from './dates.ts'
 import { Keyring, type DomainKey } from './keyed.ts'
+import { PseudonymCache } from './pseudonym-cache.ts'
 import {
   createCandidates,
   hexAlphabets,
@@ -26,6 +37,8 @@ export interface Domain {
   readonly kind: PseudonymKind
   /** Whether different values must get different pseudonyms, as ids do. */
   readonly isDistinct: boolean
+  /** Set if its values hardly ever repeat, so that a cache would only cost time. */
+  readonly isUnique?: boolean
   /** Whether a schema limits one of its fields, so that pseudonyms must not grow. */
   readonly isBounded?: boolean
   /** For integers with a known range, such as months. */
@@ -56,17 +69,21 @@ export function domainOfValue(text: string, type: LeafType, domain: Domain): Dom
   return text.length >= 24 && (uuidPattern.test(text) || longHexPattern.test(text)) ? hexIdDomain : domain
 }
 
-/** This many cached pseudonyms take about 50 MB. Then the cache starts again. */
-const cachedMax = 400_000
-const cachedCharsMax = 40
+/** Beyond this size, the caches start again. Their buffers may be twice as large. */
+const cachedBytesMax = 16_777_216
 
 /** V8 stores a longer string as a view of another one, which it then can't free. This is a plain copy, which is also faster to compare. */
 export const detach = (text: string): string => (text.length < 13 ? text : (JSON.parse(JSON.stringify(text)) as string))
 
-interface DomainState {
+type Caches = Partial<Record<LeafType, PseudonymCache>>
+
+export interface DomainPseudonyms {
   readonly key: DomainKey
   readonly findPlacement: ReturnType<Placements['get']>
-  cache: Partial<Record<LeafType, Map<string, string>>>
+  /** For the values whose pseudonym is the same in every record. */
+  caches: Caches
+  /** For those that would be event times in a record with another timestamp. */
+  timeCaches: Caches
 }
 
 /** A pseudonym depends only on the secret, the placements, the value and its domain. */
@@ -74,9 +91,9 @@ export class Pseudonyms {
   readonly shiftDays: number
   readonly #keyring: Keyring
   readonly #placements: Placements
-  readonly #domains = new Map<Domain, DomainState>()
+  readonly #domains = new Map<Domain, DomainPseudonyms>()
   /** Keys are counted separately, so that cheaper pseudonyms don't evict them. */
-  readonly #cached = { keys: 0, others: 0 }
+  readonly #cachedBytes = { keys: 0, others: 0 }
 
   constructor(secret: string, placements: Placements) {
     this.#keyring = new Keyring(secret)
@@ -84,38 +101,54 @@ export class Pseudonyms {
     this.shiftDays = deriveShiftDays(this.#keyring.domain('time shift'))
   }
 
-  /** `isNear` is set for a date near the timestamp of its record. */
-  get(text: string, type: LeafType, fieldDomain: Domain, isNear = false): string {
-    const domain = domainOfValue(text, type, fieldDomain)
-    const state = this.#stateOf(domain)
-    const cache = isNear || text.length > cachedCharsMax ? undefined : (state.cache[type] ??= new Map())
+  /** `timestampMs` is that of the value's record. */
+  get(text: string, givenType: LeafType, fieldDomain: Domain, timestampMs = -1): string {
+    const mayBeNear = fieldDomain.eventTimes === 'by value' && givenType !== 'hex' && mayBeTime(text, givenType)
+    const type = (mayBeNear ? findUnitNear(text, timestampMs) : undefined) ?? givenType
+    const isNear = mayBeNear && isDateNear(text, givenType, timestampMs)
+    const own = this.of(fieldDomain)
+    const cache =
+      isNear || fieldDomain.isUnique === true
+        ? undefined
+        : ((mayBeNear ? own.timeCaches : own.caches)[type] ??= new PseudonymCache())
     const known = cache?.get(text)
     if (known !== undefined) return known
-    const placement = state.findPlacement?.(text, type) ?? anywhere
+    const domain = domainOfValue(text, type, fieldDomain)
+    const { key, findPlacement } = domain === fieldDomain ? own : this.of(domain)
     // Whoever guesses the shift learns all shifted dates, and any other date may be a birthday.
-    const isEventTime = isNear || domain.eventTimes === 'by name' || (type !== 'days' && type in timeUnits)
+    const isEventTime = isNear || domain.eventTimes === 'by name' || (type !== 'days' && isTimeUnit(type))
     const shiftDays = domain.eventTimes !== undefined && isEventTime ? this.shiftDays : 0
-    const pseudonym = createPseudonym({ text, type, domain, key: state.key, placement, shiftDays })
-    cache?.set(detach(text), detach(pseudonym))
-    const isKey = state.findPlacement !== undefined
-    if (++this.#cached[isKey ? 'keys' : 'others'] % cachedMax === 0)
-      for (const other of this.#domains.values()) if (isKey === (other.findPlacement !== undefined)) other.cache = {}
+    const pseudonym = createPseudonym({ text, type, domain, key, placement: findPlacement?.(text, type) ?? anywhere, shiftDays })
+    // A text that stays must not be found in the cache, where it would count as masked.
+    if (cache !== undefined && (pseudonym !== text || isZero(text))) this.#noteCached(own, cache.set(text, pseudonym))
     return pseudonym
+  }
+
+  #noteCached({ findPlacement }: DomainPseudonyms, sizeBytes: number): void {
+    const isKey = findPlacement !== undefined
+    const kind = isKey ? 'keys' : 'others'
+    this.#cachedBytes[kind] += sizeBytes
+    if (this.#cachedBytes[kind] <= cachedBytesMax) return
+    this.#cachedBytes[kind] = 0
+    for (const other of this.#domains.values())
+      if (isKey === (other.findPlacement !== undefined)) Object.assign(other, { caches: {}, timeCaches: {} })
   }
 
   /** Pseudorandom bytes that depend on the value and its domain. */
   random(text: string, domain: Domain, bytes: number): Buffer {
-    return this.#stateOf(domain).key.random(text, bytes)
+    return this.of(domain).key.random(text, bytes)
   }
 
-  #stateOf(domain: Domain): DomainState {
-    let state = this.#domains.get(domain)
-    if (state !== undefined) return state
-    state = { key: this.#keyring.domain(domain.name), findPlacement: this.#placements.get(domain.name), cache: {} }
-    this.#domains.set(domain, state)
-    return state
+  of(domain: Domain): DomainPseudonyms {
+    let own = this.#domains.get(domain)
+    if (own !== undefined) return own
+    own = { key: this.#keyring.domain(domain.name), findPlacement: this.#placements.get(domain.name), caches: {}, timeCaches: {} }
+    this.#domains.set(domain, own)
+    return own
   }
 }
+
+const isTimeUnit = (type: LeafType): type is TimeUnit => type !== 'text' && type !== 'number' && type !== 'hex'
 
 interface Original {
   readonly text: string
@@ -147,7 +180,7 @@ function createPseudonym(original: Original): string {
 }
 
 function replaceTime({ text, type, domain, key, placement, shiftDays }: Original): string | undefined {
-  const typed = type in timeUnits ? (type as TimeUnit) : undefined
+  const typed = isTimeUnit(type) ? type : undefined
   const eventUnit = shiftDays === 0 ? undefined : (typed ?? (domain.eventTimes === 'by name' ? guessUnit(text) : undefined))
   const shifted = eventUnit && shiftTime(text, eventUnit, shiftDays)
   if (shifted !== undefined || typed !== undefined) return shifted ?? moveTime(text, typed as TimeUnit, key)
@@ -231,11 +264,10 @@ function inventWords({ text, domain: { kind, isDistinct }, key }: Original): str
   const random = key.random(text, isProse ? Math.ceil(text.length / 3) : 0)
   let at = 0
   const pick = (choices: readonly string[]) => choices[(random[at++] as number) % choices.length] as string
-  const word = () => pick(firstSyllables) + pick(syllables) + pick(syllables) + pick(endings)
+  const word = (classes = '') => pick(firstSyllables) + classes + pick(syllables) + pick(syllables) + pick(endings)
   const classes = sampleClasses(text)
-  const firstWord = () => word().replace(/^../, start => start + classes)
-  if (!isProse && isStreet) return `${1 + (random[31] as number)} ${firstWord()} ${pick(streets)}`
-  if (!isProse) return text.includes(' ') ? `${firstWord()} ${word()}` : firstWord()
+  if (!isProse && isStreet) return `${1 + (random[31] as number)} ${word(classes)} ${pick(streets)}`
+  if (!isProse) return text.includes(' ') ? `${word(classes)} ${word()}` : word(classes)
   let filler = ''
   while (filler.length < text.length) filler += `${pick(fillers)} `
   const rest = filler.slice(0, text.length - classes.length)

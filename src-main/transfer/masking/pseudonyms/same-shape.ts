@@ -1,4 +1,4 @@
-import { ff1SizeMin, type DomainKey } from './keyed.ts'
+import { ff1SizeMin, remainder, type DomainKey } from './keyed.ts'
 
 /** The set of texts that look like a given one, and from which its pseudonym is chosen. */
 export interface Shape {
@@ -123,7 +123,7 @@ function spell(alphabets: readonly string[], from: number, index: number): strin
   let text = ''
   for (let at = alphabets.length - 1, rest = index; at >= from; at -= 1) {
     const alphabet = alphabets[at] as string
-    const digit = rest % alphabet.length
+    const digit = remainder(rest, alphabet.length)
     text = alphabet.charAt(digit) + text
     rest = (rest - digit) / alphabet.length
   }

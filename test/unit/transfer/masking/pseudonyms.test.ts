@@ -12,6 +12,20 @@ const createPseudonyms = (key: string, name = 'field') => {
 const pseudonym = createPseudonyms(secret)
 
 describe('pseudonyms', () => {
+  it.each<[string, LeafType, PseudonymKind, string]>([
+    ['ada@example.org', 'text', 'email', 'ssdxlnxtmhkwiye@example.invalid'],
+    ['Ada Lovelace', 'text', 'name', 'Berilal Rodokan'],
+    ['4711', 'number', 'number', '4141'],
+    ['123456789', 'number', 'number', '792641894'],
+    ['12.50', 'number', 'number', '44.93'],
+    ['AB-12-CD-34', 'text', 'id', 'MY-28-OX-85'],
+    ['3f2b8c1e-9d4a-4f6b-8a7c-1e2d3c4b5a69', 'text', 'id', '0a88dc6f-2df8-42ae-9ffd-41d405e177c2'],
+    ['1984-03-09T10:15:30Z', 'text', 'date', '1985-08-25T14:19:50Z'],
+    ['word '.repeat(100), 'text', 'text', 'magna ipsum amet tempor do lor'],
+  ])('are those of release 6bd4add3 in case %#', (text, type, kind, end) => {
+    expect(pseudonym(text, type, kind).slice(-end.length)).toBe(end)
+  })
+
   it.each([1_000, 40_518_200])('from %i on are distinct, and unrelated to those of another domain', first => {
     const numbers = Array.from({ length: 300 }, (_, step) => String(first + step))
     const other = createPseudonyms(secret, 'other')
