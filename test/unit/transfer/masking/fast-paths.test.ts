@@ -1,10 +1,12 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { moveDateText } from '../../../../src-main/transfer/masking/pseudonyms/dates.ts'
+import { Keyring } from '../../../../src-main/transfer/masking/pseudonyms/keyed.ts'
 import { PseudonymCache } from '../../../../src-main/transfer/masking/pseudonyms/pseudonym-cache.ts'
 import { Splices } from '../../../../src-main/transfer/masking/splices.ts'
 import type { TopicMasker } from '../../../../src-main/transfer/masking/topic-masker.ts'
 import type { RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
-import { maskAll, maskerOf, recordOf, rulesOf, runs, surveyOf, textOf, topicOf } from './masked.ts'
+import { maskAll, maskerOf, recordOf, rulesOf, runs, secret, surveyOf, textOf, topicOf } from './masked.ts'
 
 const timeMs = Date.UTC(2026, 2, 9)
 
@@ -23,9 +25,14 @@ const record = fc
     fc.boolean(),
   )
   .map(([value, key, trace, isLater]) => ({
-    ...recordOf(JSON.stringify(value), key, { trace }),
+    ...recordOf(JSON.stringify({ ...value, dash: '--' }), key, { trace }),
     timestampMs: isLater ? timeMs + 400 * 86_400_000 : timeMs,
   }))
+
+const withTimeSchema = JSON.stringify({
+  schema: { type: 'struct', fields: [{ field: 'ref', type: 'int64', name: 'org.apache.kafka.connect.data.Timestamp' }] },
+  payload: { ref: timeMs },
+})
 
 const show = ({ key, value, headers }: RecordParts) => [key, value, ...headers.map(it => it.value)].map(textOf)
 
@@ -51,6 +58,19 @@ describe('values in ASCII', () => {
     )
   })
 
+  it.each([
+    ['is an event time only near the timestamp of its record', `{"seen":${timeMs},"day":"2026-03-09"}`],
+    ['is a time only where a schema says so', withTimeSchema],
+  ])('do not get the cached pseudonym of an equal value that %s', (_what, json) => {
+    const far = { ...recordOf(json.replace('org.apache.kafka.connect.data.Timestamp', 'other')), timestampMs: 0 }
+    const near = { ...recordOf(json), timestampMs: timeMs }
+    const maskLast = (records: readonly RecordParts[]) => {
+      const topic = topicOf('t', 1, records)
+      return textOf(maskAll(maskerOf(['anonymize'], [topic]), topic).at(-1)?.value)
+    }
+    expect(maskLast([far, far, near])).toBe(maskLast([near]))
+  })
+
   it('are surveyed as if each had been decoded', () => {
     const survey = (spell: (json: string) => string) => {
       const records = Array.from({ length: 10_300 }, (_, at) => {
@@ -63,6 +83,17 @@ describe('values in ASCII', () => {
     const escape = (json: string) => json.replace(/(?<=:")./g, first => `\\u00${first.charCodeAt(0).toString(16)}`)
     expect(survey(json => json)).toEqual(survey(escape))
   })
+})
+
+it('shifts each ISO time by its own day and shift', () => {
+  const key = new Keyring(secret).domain('field')
+  const day = fc.integer({ min: 0, max: 2 })
+  fc.assert(
+    fc.property(day, fc.constantFrom(-35, -700), (days, shiftDays) => {
+      const format = (offsetDays: number) => new Date(timeMs + 4_711 + offsetDays * 86_400_000).toISOString()
+      expect(moveDateText(format(days), key, false, shiftDays)).toBe(format(days + shiftDays))
+    }),
+  )
 })
 
 it('caches pseudonyms like a Map, except for long texts and broken Unicode', () => {
