@@ -75,7 +75,8 @@ const scripts = [/\p{sc=Cyrillic}/u, /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]
 function decide(node: FieldNode, words: ReadonlySet<string>, earlier: EarlierNames | undefined, outerNames: string): void {
   const isNested = node.path.includes('.')
   const mayBeMap = isNested && areAlike([...node.members.values()])
-  const required = mayBeMap ? [] : listUnreviewed(node).filter(member => isInEveryObject(member, node))
+  const isDebeziumRow = /^value\.(?:before|after)$/.test(node.path)
+  const required = mayBeMap && !isDebeziumRow ? [] : listUnreviewed(node).filter(member => isInEveryObject(member, node))
   const fieldNames = outerNames + (isNested ? node.name : '') + required.map(it => it.name).join('')
   const varying = findVarying(node, words)
   const needsConfirmation = node.isMasked && node.tree.confirmedNames !== undefined

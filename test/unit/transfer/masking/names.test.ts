@@ -101,6 +101,7 @@ describe('a name in plain JSON', () => {
     ['Russian events', n => (n % 2 === 0 ? { создан: { город: 'x' } } : { удалён: 1 }), []],
     ['Japanese fields', n => ({ 注文: n, data: { メモ: 'x' } }), []],
     ['Chinese columns in an envelope', n => ({ op: 'c', after: { id: n, 姓名: 'x', ...(n === 0 && { 城市: 'y' }) } }), []],
+    ['only Chinese columns of one type', () => ({ op: 'c', after: { 姓名: 'x', 城市: 'y' } }), []],
     ['Latin fields', n => ({ id: n, title: 'x', ...(n === 0 && { 张伟: 1 }) }), ['张伟']],
     ['Chinese fields and a Russian name', n => ({ 订单: n, 投票: { Иванов: 1 } }), ['Иванов']],
   ])('is judged by its script in a topic with %s', (_, create, replaced) => {
