@@ -17,7 +17,7 @@ const benchmarks = {
   'share-groups': { file: 'share-groups.ts', about: 'share groups', options: ['vs-kafka'] },
   proxy: { file: 'proxy.mjs', about: 'the proxy, alternating with a direct connection' },
   snapshots: { file: 'snapshots.mjs', about: 'saving and restoring; needs 11 GB of disk' },
-  slices: { file: 'slices.mjs', about: 'slices and masking' },
+  slices: { file: 'slices.mjs', about: 'slices and masking', options: ['vs-release'] },
   clients: { file: 'clients.mjs', about: 'brokerbench/client beside three other clients' },
   registry: { file: 'registry.mjs', about: 'the schema registry' },
   storage: { file: 'storage.ts', about: 'the log beside bare system calls' },

@@ -1,5 +1,6 @@
 // `brokerbench slice` into a bundle and into the local cluster, beside a bare consumer on librdkafka, and with masking.
 import { execFile } from 'node:child_process'
+import { createHash } from 'node:crypto'
 import { rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -33,18 +34,28 @@ async function speed(run, cluster) {
 }
 
 async function masking(run, cluster) {
-  const { records } = await fill(cluster, 'masked', filled => filled.records >= run.scale(100_000))
-  const twoFields = ['--mask', 'value.customer.name', '--mask', 'value.customer.email']
-  const cases = {
-    'nothing masked': [],
-    'name and email': twoFields,
-    'name, email and key': [...twoFields, '--mask', 'key'],
-    'all value fields': ['--anonymize', '--keep', 'key'],
+  const fillWith = async (topic, count, create) =>
+    (await fill(cluster, topic, filled => filled.records >= run.scale(count), create)).records
+  const sizes = {
+    many: await fillWith('many', 1_000_000),
+    orders: await fillWith('orders', 200_000),
+    few: await fillWith('few', 20_000),
+    events: await fillWith('events', 100_000, createEvent),
   }
+  const cases = {
+    'nothing masked': ['many', []],
+    'name and email': ['orders', ['--mask', 'value.customer.name', '--mask', 'value.customer.email']],
+    'all value fields': ['orders', ['--anonymize', '--keep', 'key']],
+    'all fields and the key': ['few', ['--anonymize']],
+    'all of an event': ['events', ['--anonymize']],
+  }
+  await createTopics(cluster, ['empty'])
+  const start = await sliceToBundle(run, cluster, 'empty')
   const figures = {}
-  for (const [name, args] of Object.entries(cases)) {
-    const { cpuSeconds } = await sliceToBundle(run, cluster, 'masked', args)
-    figures[`${name}, records per CPU second`] = records / cpuSeconds
+  for (const [name, [topic, args]] of Object.entries(cases)) {
+    const { seconds, cpuSeconds } = await sliceToBundle(run, cluster, topic, args)
+    figures[`${name}, records/s`] = sizes[topic] / (seconds - start.seconds)
+    figures[`${name}, records per CPU second`] = sizes[topic] / (cpuSeconds - start.cpuSeconds)
   }
   return figures
 }
@@ -67,13 +78,13 @@ async function slice(run, { bootstrap, dataFolder }, topic, args) {
   return { seconds, cpuSeconds: (usage.userCPUTime + usage.systemCPUTime) / 1e6, peakMb: usage.maxRSS / 1_024 }
 }
 
-/** Orders of about 400 bytes of JSON, not compressed. */
-async function fill(cluster, topic, isFull) {
+/** Records of about 400 bytes of JSON, not compressed. */
+async function fill(cluster, topic, isFull, create = createOrder) {
   await createTopics(cluster, [topic])
   const producer = await connectProducer(createKafkajs(cluster))
   const filled = { records: 0, megabytes: 0, zstdBytes: 0 }
   while (!isFull(filled)) {
-    const sends = Array.from({ length: 8 }, () => Array.from({ length: recordsPerSend }, () => createOrder(filled.records++)))
+    const sends = Array.from({ length: 8 }, () => Array.from({ length: recordsPerSend }, () => create(filled.records++)))
     for (const messages of sends) await producer.send({ topic, messages })
     const plain = Buffer.from(sends.flatMap(messages => messages.map(it => it.key + it.value)).join(''))
     filled.megabytes += plain.length / 1e6
@@ -92,4 +103,29 @@ function createOrder(number) {
     price: random(20_000) / 100,
   }))
   return { key: `C-${id}`, value: JSON.stringify({ id: `A-${number}`, customer, lines, note: 'Leave it at the door, please.' }) }
+}
+
+const createUuid = name =>
+  createHash('sha256')
+    .update(name)
+    .digest('hex')
+    .replace(/^(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-4$3-a$4-$5')
+
+function createEvent(number) {
+  const id = random(5_000)
+  const user = {
+    id: createUuid(`user ${id}`),
+    name: `User ${id}`,
+    email: `u${id}@mail.example`,
+    ip: `10.1.${id >> 8}.${id & 255}`,
+  }
+  const event = {
+    eventId: createUuid(`event ${number}`),
+    type: ['CREATED', 'PAID', 'SHIPPED'][random(3)],
+    occurredAt: new Date(Date.UTC(2025, 5) + number * 731).toISOString(),
+    user,
+    amount: random(50_000) / 100,
+    page: `https://shop.example/products/${random(800)}`,
+  }
+  return { key: user.id, value: JSON.stringify(event), headers: { 'content-type': 'application/json' } }
 }
