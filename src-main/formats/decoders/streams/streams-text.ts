@@ -1,4 +1,5 @@
 import { findDecoderInfo, streamsLayouts } from '../../../contract/decoders.ts'
+import { previewCharsMax } from '../../../contract/limits.ts'
 import { isJson, minifyJson } from '../../../contract/text/json-scanner.ts'
 import { formatKeyTime } from '../../../contract/text/streams-key-text.ts'
 import type { DecodedPart, Preview } from '../../../contract/views/records.ts'
@@ -48,9 +49,10 @@ export function formatPreview(unwrapped: Unwrapped, bytes: Uint8Array, inner: In
   const preview = inner.preview('key', unwrapped.inner, context)
   const streamsKey = { ...unwrapped, inner: preview.truncated ? `${preview.text}…` : preview.text }
   const reason = `${streamsLayouts[unwrapped.layout]}${explainEnd(unwrapped)}; inner key: ${preview.reason}`
+  const withTime = `${preview.text} ${formatKeyTime(streamsKey, toIso)}`
   // A truncated row is completed from the inspector's text.
-  const time = preview.truncated ? '' : ` ${formatKeyTime(streamsKey, toIso)}`
-  return { ...preview, ...about, text: `${preview.text}${time}`, reason, streamsKey }
+  const truncated = preview.truncated || withTime.length > previewCharsMax
+  return { ...preview, ...about, text: truncated ? preview.text : withTime, truncated, reason, streamsKey }
 }
 
 const valuesShownMax = 20

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionOfKey } from '../../../../broker-core/client/producer/partitioners.ts'
 import { isValidChain } from '../../../../src-main/contract/decoders.ts'
+import { previewCharsMax } from '../../../../src-main/contract/limits.ts'
 import { type DecodingChoice, newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import type { Schemas } from '../../../../src-main/formats/decoders/schemas/schemas.ts'
 import { withoutWindow } from '../../../../src-main/formats/decoders/streams/streams-key.ts'
@@ -200,3 +201,9 @@ test.each([
   ['windowed>', false],
   ['auto', false],
 ])('%s is a valid chain: %s', (choice, isValid) => expect(isValidChain(choice)).toBe(isValid))
+
+test('a key that leaves no room for its window in a row counts as truncated', () => {
+  const key = Buffer.concat([Buffer.alloc(previewCharsMax - 1, 'k'), Buffer.from('0000019caedb17c0', 'hex')])
+  const preview = newDecoding({ topic: 't', key: 'windowed>text', value: 'auto' }).preview('key', key)
+  expect(preview).toMatchObject({ decoder: 'streams', text: 'k'.repeat(previewCharsMax - 1), truncated: true })
+})
