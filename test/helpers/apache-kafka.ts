@@ -49,16 +49,21 @@ export async function startApacheKafka(
         else reject(new Error(`Apache Kafka did not start: ${stderr || error.message}`))
       })
     })
-  const output = await start()
+  const close = () => {
+    spawnSync(join(peers, 'stop'), [folder])
+    if (at?.folder === undefined) rmSync(folder, { recursive: true, force: true })
+  }
+  // After a timeout the brokers are still running, and would slow down all later tests.
+  const output = await start().catch((error: unknown) => {
+    close()
+    throw error
+  })
   const bootstrap = /bootstrap=(\S+)/.exec(output)?.[1]
   if (bootstrap === undefined) throw new Error(`Apache Kafka printed no address: ${output}`)
   return {
     bootstrap,
     kill: nodeId => void process.kill(Number(readFileSync(join(folder, `node-${nodeId}`, 'pid'), 'utf8')), 'SIGKILL'),
     restart: start,
-    close() {
-      spawnSync(join(peers, 'stop'), [folder])
-      if (at?.folder === undefined) rmSync(folder, { recursive: true, force: true })
-    },
+    close,
   }
 }
