@@ -244,6 +244,16 @@ describe('an interrupted copy', () => {
     expect({ done, expired }).toEqual({ done: true, expired: 3_000 - records })
   })
 
+  it('warns before its end if release 6bd4add3 masked its first part', async () => {
+    await fill('older', 1, numbered(3_000))
+    const masking = { anonymize: true, rules: [] }
+    const { rest, notes } = await copy('older', { masking, ratePerSecond: 100 }, stop('older'))
+    const continueFrom = rest && { ...rest, masking: { joins: [], maps: [] } }
+    const resumed = await copy('older', { masking, continueFrom, ratePerSecond: 100 }, stop('older'))
+    expect(notes?.join()).not.toContain('An earlier release')
+    expect(resumed).toMatchObject({ done: false, notes: expect.arrayContaining([expect.stringContaining('An earlier release')]) })
+  })
+
   it('is rejected if the target was recreated', async () => {
     await fill('anew', 1, numbered(3_000))
     const { rest } = await copy('anew', { ratePerSecond: 100 }, stop('anew'))

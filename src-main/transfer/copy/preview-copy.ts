@@ -76,7 +76,7 @@ export async function checkCopy(context: CopyContext, readsAll: boolean): Promis
   const differences = [...partitionWarnings(context, found, partitions.length), ...settingWarnings(context, found)]
   return {
     ...found,
-    warnings: [...differences, ...listGaps(coverage).map(toSentence), ...schemas.notes()],
+    warnings: [...warnOfOlderMasking(request), ...differences, ...listGaps(coverage).map(toSentence), ...schemas.notes()],
     coverage,
     filterNotes,
   }
@@ -107,6 +107,14 @@ class Counts {
     this.first.push(...kept.slice(0, rowsShown - this.first.length))
   }
 }
+
+/** Release 6bd4add3 stored no `fields`. */
+const warnOfOlderMasking = ({ continueFrom }: CopyContext['request']): string[] =>
+  continueFrom?.masking === undefined || continueFrom.masking.fields !== undefined
+    ? []
+    : [
+        'An earlier release began this copy, so times, zeros and some names are masked differently in the rest. To avoid that, delete its records and start again.',
+      ]
 
 type Found = Omit<CopyCheck, 'warnings' | 'coverage' | 'filterNotes'>
 

@@ -36,15 +36,33 @@ export interface MaskedValue {
 export const isSearchable = (text: string): boolean =>
   text.length >= 4 || (text.length > 1 && /^\p{L}{3}$|[^\p{ASCII}]{2}/u.test(text))
 
-export const isBase64Length = (length: number): boolean => length >= 12 && length % 4 === 0
-const isBase64 = (text: string): boolean => isBase64Length(text.length) && /^[A-Za-z\d+/]+={0,2}$/.test(text)
+/** The Base64 of four bytes, without padding. */
+const base64CharsMin = 6
+const isBase64 = (text: string): boolean => text.length >= base64CharsMin && /^[A-Za-z\d+/]+={0,2}$/.test(text)
+const isBase64Byte = Uint8Array.from({ length: 256 }, (_, byte) => Number(/[A-Za-z\d+/=]/.test(String.fromCharCode(byte))))
+
+/** Whether text in ASCII may be in Base64 or URL-encoded, so that a copy in it would have other bytes. */
+export function mayBeEncoded(bytes: Buffer, from: number, to: number): boolean {
+  let mayBeBase64 = to - from >= base64CharsMin
+  for (let at = from; at < to; at += 1) {
+    const byte = bytes[at] as number
+    if (byte === 0x25 || byte === 0x2b) return true
+    if (isBase64Byte[byte] === 0) mayBeBase64 = false
+  }
+  return mayBeBase64
+}
 
 /** Adds the decoded form of a text that may be in Base64. */
 const withDecoded = (text: string): string => (isBase64(text) ? `${text}\n${Buffer.from(text, 'base64').toString()}` : text)
 
-/** The ways in which a value is quoted: as it is, in a URL, and in JSON. */
+/** The ways in which a value is quoted: as it is, in a URL, in a form, and in JSON. */
 const spellingsOf = (text: string): string[] => [
-  ...new Set([text, escapeQuery(Buffer.from(text).toString()), JSON.stringify(text).slice(1, -1)]),
+  ...new Set([
+    text,
+    escapeQuery(Buffer.from(text).toString()),
+    String(new URLSearchParams({ '': text })).slice(1),
+    JSON.stringify(text).slice(1, -1),
+  ]),
 ]
 
 const isMasked = (it: Outcome): boolean => (it.before === undefined ? it.node.isMasked : it.after !== undefined)
@@ -52,9 +70,9 @@ const isMasked = (it: Outcome): boolean => (it.before === undefined ? it.node.is
 const textOf = (it: Outcome): string => it.before ?? it.bytes.toString('latin1', it.from, it.to)
 
 const keptTextOf = (it: Outcome): string =>
-  it.type === 'hex' ? Buffer.from(it.before, 'hex').toString() : withDecoded(textOf(it))
+  it.type === 'hex' ? Buffer.from(it.before, 'hex').toString() : it.type === 'number' ? textOf(it) : withDecoded(textOf(it))
 
-const hasEscapes = (text: string): boolean => text.includes('%') || text.includes('\\')
+const hasEscapes = (text: string): boolean => /[%+\\]/.test(text)
 
 /** Returns the masked values that may occur in what the record keeps. It errs towards more. */
 export function findCopies(
@@ -128,9 +146,23 @@ export function replaceCopies(text: string, copies: readonly MaskedValue[]): str
       )
     }
   if (result !== text) return result
-  const decoded = isBase64(text) ? readableText(Buffer.from(text, 'base64')) : undefined
-  const replaced = decoded === undefined ? undefined : replaceCopies(decoded, copies)
-  return replaced === undefined ? undefined : Buffer.from(replaced).toString('base64')
+  if (!isBase64(text)) return undefined
+  const bytes = Buffer.from(text, 'base64')
+  const decoded = readableText(bytes)
+  const replaced = decoded === undefined ? overwriteCopies(bytes, copies) : replaceCopies(decoded, copies)
+  const encoded = replaced === undefined ? undefined : Buffer.from(replaced).toString('base64')
+  return text.length % 4 === 0 ? encoded : encoded?.replaceAll('=', '')
+}
+
+/** Keeps the length of each copy, on which binary formats depend. Three bytes would often match by chance. */
+function overwriteCopies(bytes: Buffer, copies: readonly MaskedValue[]): Buffer | undefined {
+  const toLowerCase = (it: Buffer) => it.toString('latin1').toLowerCase()
+  const haystack = toLowerCase(bytes)
+  const needles = copies.map(it => toLowerCase(Buffer.from(it.original))).filter(it => it.length >= 4 && haystack.includes(it))
+  for (const needle of needles)
+    for (let at = haystack.indexOf(needle); at >= 0; at = haystack.indexOf(needle, at + 1))
+      bytes.fill('x', at, at + needle.length)
+  return needles.length === 0 ? undefined : bytes
 }
 
 /** Whether a copy is masked even in a field that a rule keeps. An ordinary word may be part of a kept enum or class name. */

@@ -57,12 +57,12 @@ export class Domains {
     const isId = this.joins.has(name) || nodes.some(it => isNamed(it) || isIdentifier(it))
     const isDistinct = isKey || (isId && (kind === 'id' || kind === 'number' || kind === 'phone'))
     const values = nodes.reduce((sum, it) => sum + it.stats.values, 0)
-    const isUnique = !isKey && values >= 1_000 && nodes.some(it => it.stats.distinct.count > 0.9 * values)
+    const rarelyRepeats = !isKey && values >= 1_000 && nodes.some(it => it.stats.distinct.count > 0.9 * values)
     return {
       name,
       kind,
       isDistinct,
-      isUnique,
+      rarelyRepeats,
       isBounded: nodes.some(it => it.stats.isBounded),
       range,
       eventTimes: findEventTimes(nodes),

@@ -7,7 +7,6 @@ import { runChain } from '../../formats/decoders/chain.ts'
 import { decodeCompact, detectDecoder } from '../../formats/decoders/decode.ts'
 import { writeCbor, writeMessagePack } from '../../formats/decoders/typed-json-write.ts'
 import { Unmaskable, type FieldNode } from './field-node.ts'
-import { maskHl7 } from './mask-hl7.ts'
 import { maskText } from './mask-json.ts'
 
 const fieldPatterns = [',', ';', '\t', '|'].map(delimiter => ({
@@ -15,10 +14,8 @@ const fieldPatterns = [',', ';', '\t', '|'].map(delimiter => ({
   pattern: new RegExp(`"([^"]*(?:""[^"]*)*)"(?![^${delimiter}\\r\\n])|[^${delimiter}\\r\\n]+|[${delimiter}\\r\\n]`, 'g'),
 }))
 
-/** Masks HL7, or text with at least three columns as `column1`, `column2` and so on. Returns undefined for other text. */
+/** Masks text with at least three columns as `column1`, `column2` and so on. Returns undefined for other text. */
 export function maskDelimited(text: string, node: FieldNode): string | undefined {
-  const hl7 = maskHl7(text, node)
-  if (hl7 !== undefined) return hl7
   const unquoted = text.replace(/"[^"]*"/g, '""')
   // In a sentence, a space follows each comma.
   const count = (delimiter: string) =>
@@ -43,6 +40,15 @@ const binaryJsonFormats = {
 
 const isGzip = (bytes: Uint8Array): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b
 
+/** HL7's envelope for TCP, which some gateways leave on. */
+const isMllpFrame = (bytes: Buffer): boolean =>
+  bytes.toString('latin1', 0, 5) === '\vMSH|' && bytes.at(-2) === 0x1c && bytes.at(-1) === 0x0d
+
+/** Every byte is a character of Latin-1, so the syntax of JSON, XML and HL7 survives in other encodings too. Other text must have only letters beyond ASCII. */
+const looksLikeLatin1 = (text: string): boolean =>
+  /^\s*(?:\[?\s*\{\s*"|<[?\w]{2}|MSH\|)/.test(text.slice(0, 100)) ||
+  (text.length >= 12 && /[a-z]{3}/i.test(text) && !/[^\t\r\n -~À-ÿ]/.test(text))
+
 /** Decodes binary data, masks it and encodes it again. Returns undefined for an unknown format. Throws Unmaskable and DecodeError. */
 export function maskEncoded(bytes: Buffer, maskDecoded: (decoded: Buffer) => Uint8Array): Uint8Array | undefined {
   const convert = (decoded: Uint8Array, encode: (masked: Buffer) => Uint8Array) => {
@@ -51,8 +57,9 @@ export function maskEncoded(bytes: Buffer, maskDecoded: (decoded: Buffer) => Uin
     return masked === original ? bytes : encode(Buffer.from(masked))
   }
   if (isGzip(bytes)) return convert(gunzip(bytes), masked => gzipSync(masked))
-  // Every byte is a character of Latin-1, so the names and the syntax of other encodings survive too.
-  if (!isUtf8(bytes) && /^\s*(?:\[?\s*\{\s*"|<[?\w]{2})/.test(bytes.toString('latin1', 0, 100)))
+  if (isMllpFrame(bytes))
+    return convert(bytes.subarray(1, -2), masked => Buffer.concat([bytes.subarray(0, 1), masked, bytes.subarray(-2)]))
+  if (!isUtf8(bytes) && looksLikeLatin1(bytes.toString('latin1')))
     return convert(Buffer.from(bytes.toString('latin1')), masked => Buffer.from(masked.toString(), 'latin1'))
   const detected = detectDecoder(bytes)
   const format = detected === 'hex' ? detectList(bytes) : detected

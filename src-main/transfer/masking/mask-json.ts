@@ -26,6 +26,9 @@ export function tryMaskJson(bytes: Buffer, start: number, node: FieldNode, depth
   return masked
 }
 
+const letterT = 0x74
+const letterF = 0x66
+
 function maskLeaves(bytes: Buffer, { count, nodes, types, starts, ends, isPlain }: JsonLeaves, depth: number): Buffer {
   const splices = new Splices(bytes)
   for (let index = 0; index < count; index += 1) {
@@ -35,7 +38,7 @@ function maskLeaves(bytes: Buffer, { count, nodes, types, starts, ends, isPlain 
     const to = ends[index] as number
     const first = bytes[from] as number
     const quotes = first === quote ? 1 : 0
-    const isBoolean = first > 0x39
+    const isBoolean = first === letterT || first === letterF
     const isSimple = isPlain[index] === true && !isBoolean && (type === undefined || isUnconstrained(type, node))
     if (isSimple && maskAscii(node, bytes, from + quotes, to - quotes, quotes === 1 ? 'text' : 'number', splices)) continue
     const text = quotes === 1 ? decodeString(bytes, from, to, isPlain[index] === true) : decodeLiteral(bytes, from, to)
@@ -52,7 +55,7 @@ function maskLeaves(bytes: Buffer, { count, nodes, types, starts, ends, isPlain 
 }
 
 const decodeLiteral = (bytes: Buffer, from: number, to: number): string =>
-  bytes[from] === 0x74 ? 'true' : bytes[from] === 0x66 ? 'false' : bytes.toString('latin1', from, to)
+  bytes[from] === letterT ? 'true' : bytes[from] === letterF ? 'false' : bytes.toString('latin1', from, to)
 
 const isUnconstrained = ({ bytes, symbols, unit, constraintFor }: JsonType, node: FieldNode): boolean =>
   bytes === undefined && symbols === undefined && (!node.isMasked || (unit === undefined && constraintFor === undefined))

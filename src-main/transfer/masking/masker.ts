@@ -7,7 +7,6 @@ import { Unmaskable, type FieldNode, type FieldVisitor } from './field-node.ts'
 import { formName, hashesOf, placementsOf, type KeyedTopic, type KeyForm } from './key-placements.ts'
 import { timeUnits } from './pseudonyms/dates.ts'
 import { domainOfValue, Pseudonyms } from './pseudonyms/pseudonyms.ts'
-import { isEnumLikeColumn } from './safe-fields.ts'
 import { withoutUnreviewedNames, type MaskSummary } from './shared-summary.ts'
 import { appliesTo, type TopicSurvey } from './survey.ts'
 import { TopicMasker } from './topic-masker.ts'
@@ -32,7 +31,6 @@ export class Masker {
   readonly topics: ReadonlyMap<string, TopicMasker>
   readonly #masking: Masking
   readonly #domains: Domains
-  readonly #continuesOlderRelease: boolean
 
   constructor({ masking, secret, surveys, keyedElsewhere = [], earlier }: MaskerOptions) {
     const all = [...surveys, ...keyedElsewhere].sort((left, right) => (left.name < right.name ? -1 : 1))
@@ -44,7 +42,6 @@ export class Masker {
     this.topics = new Map(surveys.map(it => [it.name, new TopicMasker(it, domains, pseudonyms, keyed.get(it)?.hashes ?? [])]))
     this.#masking = masking
     this.#domains = domains
-    this.#continuesOlderRelease = earlier !== undefined && earlier.fields === undefined
   }
 
   /** The rules whose field is in no surveyed record of their topics, nor in a schema of one. */
@@ -92,7 +89,7 @@ export class Masker {
     return [...new Set([...everywhere, ...found.filter(it => !everywhere.includes(it.field)).map(ruleName)])]
   }
 
-  #warn({ name, tree, unread }: TopicSurvey, report: MaskReport): string[] {
+  #warn({ name, tree, unread, enumColumns }: TopicSurvey, report: MaskReport): string[] {
     const fields = [...tree.root.descendants()].filter(it => it.isMasked && it.stats.values >= 20 && it.tally?.masked !== 0)
     const list = (has: (stats: FieldNode['stats']) => boolean) =>
       formatList([...new Set(fields.filter(it => has(it.stats)).map(it => it.path))], 5)
@@ -101,14 +98,14 @@ export class Masker {
     const nameOf = (node: FieldNode) => `${node.tree.topic}:${node.path}`
     // Without its topic, the rule would also keep that column of the others.
     const toOption = (node: FieldNode) => `--keep ${this.topics.size > 1 ? nameOf(node) : node.path}`
-    const keep = fields.filter(isEnumLikeColumn).map(toOption).join(' ')
+    const keep = fields
+      .filter(it => enumColumns.has(it))
+      .map(toOption)
+      .join(' ')
     const doubtful = this.#domains.doubtful.filter(([a, b]) => a.tree === tree && this.#domains.of(a) !== this.#domains.of(b))
     const hasOnlyPlaceholders = report.kept.length === 0 && unread.all().length > 0
     const isUnmasked = report.records > 0 && !hasOnlyPlaceholders && report.masked.length + report.partlyMasked.length === 0
     return [
-      ...(this.#continuesOlderRelease
-        ? ['An earlier release began this copy, so some names and values may be masked differently in its two parts.']
-        : []),
       ...(isUnmasked ? [`Nothing in ${name} was masked.`] : []),
       ...(counters === ''
         ? []

@@ -39,12 +39,26 @@ const isSymbol = (text: string): boolean =>
   /^\d{1,3}(?:\.\d{1,2}){0,2}(?:\.[A-Z][a-z]+\d?)?$/.test(text) ||
   (/^[A-Za-z]/.test(text) && text.split(/[-_.:/+$]/).every(word => wordPattern.test(word)) && signOfValue(text) === undefined)
 
-/** Such a column may just as well hold surnames, so it is only suggested. */
-export const isEnumLikeColumn = ({ path, rule, stats: { distinct, values, examples } }: FieldNode): boolean =>
-  rule === undefined &&
-  /^value\.column\d+$/.test(path) &&
-  distinct.count <= Math.min(valuesMax, values / repeatsMin) &&
-  examples.every(text => /^(?:[A-Z][A-Z_ -]*|[A-Za-z][A-Za-z_-]*)$/.test(text))
+/** Finds the columns that look like enums. They may just as well hold surnames, so they are only suggested. */
+export class EnumColumns {
+  readonly #counts = new Map<FieldNode, Map<string, number>>()
+
+  count(node: FieldNode, text: string): void {
+    if (!node.name.startsWith('column') || node.rule !== undefined || text.length > valueCharsMax) return
+    const counts = this.#counts.get(node) ?? new Map<string, number>()
+    if (counts.size <= valuesMax) this.#counts.set(node, counts.set(detach(text), (counts.get(text) ?? 0) + 1))
+  }
+
+  /** One rare value rules a column out: it may be a name that a stray delimiter has moved there. */
+  has(node: FieldNode): boolean {
+    const counts = [...(this.#counts.get(node) ?? [])]
+    return (
+      /^value\.column\d+$/.test(node.path) &&
+      counts.reduce((sum, [, count]) => sum + count, 0) === node.stats.values &&
+      counts.every(([text, count]) => count >= repeatsMin && /^(?:[A-Z][A-Z_ -]*|[A-Za-z][A-Za-z_-]*)$/.test(text))
+    )
+  }
+}
 
 interface Candidate {
   readonly codes: RegExp | undefined

@@ -14,7 +14,7 @@ import type { DistinctSample } from './field-stats.ts'
 import { decideNames } from './json-names.ts'
 import { mayHoldPrivate, mayRepeatValue } from './private-fields.ts'
 import { detach, type LeafType } from './pseudonyms/pseudonyms.ts'
-import { SafeFields } from './safe-fields.ts'
+import { EnumColumns, SafeFields } from './safe-fields.ts'
 import { orUnmaskable, ReasonCounts, TopicParts, type PartitionRecord } from './topic-parts.ts'
 
 /** In this many records of a topic, all fields are examined and compared with each other. */
@@ -65,6 +65,7 @@ export class TopicSurvey implements FieldVisitor {
   readonly equalCounts = new Map<FieldNode, Map<FieldNode, number>>()
   /** Set if safe values are kept or suggested. */
   readonly safe: SafeFields | undefined
+  readonly enumColumns = new EnumColumns()
   records = 0
   /** The position of the current record among all that were walked. */
   #walked = 0
@@ -159,6 +160,7 @@ export class TopicSurvey implements FieldVisitor {
   leaf(node: FieldNode, text: string, type: LeafType, constraint?: Constraint): undefined {
     const { stats } = node
     this.safe?.count(node, text, this.#walked)
+    this.enumColumns.count(node, text)
     if (this.tree.recordNames && node.mayHoldMasked && !node.isEntryKey) this.#maskedTexts.push([text.toLowerCase(), node])
     const isDetailed = this.records < detailedRecordsMax
     if (isDetailed || this.#judgesAll) stats.judge(text)

@@ -5,8 +5,8 @@ import type { PreviewedField } from '../../contract/views/masking.ts'
 import { withoutWindow } from '../../formats/decoders/streams/streams-key.ts'
 import {
   findCopies,
-  isBase64Length,
   isPrivateCopy,
+  mayBeEncoded,
   replaceCopies,
   type DecodedOutcome,
   type MaskedValue,
@@ -163,7 +163,8 @@ export class TopicMasker implements FieldVisitor {
       const found = cache?.find(bytes, from, to) ?? 0
       if (cache === undefined || found === 0) return false
       splices.putRange(from, to, cache.bytes, found, cache.endOf(found))
-    } else if (this.#copies.length > 0 || isBase64Length(to - from) || mayHoldPrivate(bytes, from, to)) return false
+    } else if (this.#copies.length > 0 || mayHoldPrivate(bytes, from, to)) return false
+    else if (type === 'text' && mayBeEncoded(bytes, from, to)) return false
     this.#outcomes.push({ node, before: undefined, type, bytes, from, to })
     return true
   }

@@ -20,6 +20,7 @@ import { afterPlainAscii } from './json-leaves.ts'
 import { jsonSchemaType } from './json-schemas.ts'
 import { declareAvro, maskAvro } from './mask-avro.ts'
 import { maskDelimited, maskEncoded } from './mask-formats.ts'
+import { maskHl7 } from './mask-hl7.ts'
 import { beginsLikeJson, maskAscii, maskBytes, maskJson, maskText, readableText, tryMaskJson } from './mask-json.ts'
 import { declareProtobuf, maskProtobuf } from './mask-protobuf.ts'
 import { maskXml } from './mask-xml.ts'
@@ -244,7 +245,7 @@ const isUuid = (bytes: Buffer): boolean => uuidDecoder.recognise(bytes, true) !=
 /** Returns undefined for text that has no fields. */
 function maskTextByField(text: string, node: FieldNode): string | undefined {
   if (/^\s*(?:\[\s*)?\{\s*"/.test(text)) throw new Unmaskable('is not valid JSON')
-  if (!/^\s*<[?!\p{L}_]/u.test(text)) return node.isMasked ? maskDelimited(text, node) : undefined
+  if (!/^\s*<[?!\p{L}_]/u.test(text)) return node.isMasked ? (maskHl7(text, node) ?? maskDelimited(text, node)) : undefined
   const xml = maskXml(text, node)
   if (xml === undefined) throw new Unmaskable('is XML that is malformed, or has a DOCTYPE or a processing instruction')
   return xml

@@ -62,7 +62,9 @@ async function preview(context: Context, source: MaskSource, topic: string, mask
   if (missed.length > 0) throw new CommandFailure(`no sampled record has the field ${missed.join(', ')}`)
   const confirms = context.given['confirm-names']
   save(context, confirms ? confirmNames(topic, masking, shown.names) : masking)
-  if (confirms) context.io.printError('Correct "names" in that file: remove data, and add any field name listed as replaced.')
+  if (confirms && shown.names.some(it => it.kind === 'unconfirmed'))
+    context.io.printError('The names that were not confirmed before are now confirmed in that file.')
+  if (confirms) context.io.printError('Correct "names" in that file: remove data, and add any field name that looks like data.')
   else if (shown.names.some(it => it.kind !== 'data'))
     context.io.printError('To confirm the names, add --confirm-names --out FILE, and correct the list in that file.')
 }

@@ -85,7 +85,8 @@ export class PseudonymCache {
 function hashBytes(bytes: Buffer, from: number, to: number): number {
   let hash = 0x811c9dc5 | 0
   for (let at = from; at < to; at += 1) hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193)
-  return Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d) >> 7
+  hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d)
+  return (hash ^ (hash >>> 15)) >> 2
 }
 
 /** Writes a text into `encoded`, and returns its length there. Undefined if it is too long, or UTF-8 cannot represent it. */

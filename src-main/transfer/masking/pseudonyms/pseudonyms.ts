@@ -38,7 +38,7 @@ export interface Domain {
   /** Whether different values must get different pseudonyms, as ids do. */
   readonly isDistinct: boolean
   /** Set if its values hardly ever repeat, so that a cache would only cost time. */
-  readonly isUnique?: boolean
+  readonly rarelyRepeats?: boolean
   /** Whether a schema limits one of its fields, so that pseudonyms must not grow. */
   readonly isBounded?: boolean
   /** For integers with a known range, such as months. */
@@ -108,7 +108,7 @@ export class Pseudonyms {
     const isNear = mayBeNear && isDateNear(text, givenType, timestampMs)
     const own = this.of(fieldDomain)
     const cache =
-      isNear || fieldDomain.isUnique === true
+      isNear || fieldDomain.rarelyRepeats === true
         ? undefined
         : ((mayBeNear ? own.timeCaches : own.caches)[type] ??= new PseudonymCache())
     const known = cache?.get(text)

@@ -154,6 +154,26 @@ describe('checking the output', () => {
     expect([...report.masked, ...report.partlyMasked]).toEqual(['value.email', 'header.error'])
   })
 
+  it.each([
+    ['Ann King', 'x-Ann+King'],
+    ["Ann O'King", 'q=Ann+O%27King'],
+    ['King', btoa('King')],
+    ['annking', btoa('annking').replaceAll('=', '')],
+    ['King', btoa('\n\u0004KING2\u00FE')],
+  ])('masks the copy of %s in %s, also once the field is known', (user, note) => {
+    const { records, report } = run(['value.user'], {
+      t: [
+        { user, note },
+        { user, note },
+      ],
+    })
+    for (const { value } of records[0] ?? []) {
+      const masked = String(JSON.parse(textOf(value) ?? '').note)
+      expect(masked + Buffer.from(masked, 'base64').toString()).not.toMatch(/king/i)
+    }
+    expect(report.partlyMasked).toEqual(['value.note'])
+  })
+
   it('replaces binary data that has a copy', () => {
     const record = recordOf(JSON.stringify({ email }), null, { error: Buffer.from(`\0\0${email}`) })
     const { records, report } = run(['value.email'], { t: [record] })

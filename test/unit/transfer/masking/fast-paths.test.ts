@@ -54,7 +54,8 @@ describe('values in ASCII', () => {
         })
         expect(fast).toEqual(slow)
       }),
-      { numRuns: 5 },
+      // Shrinking sixty records would take minutes.
+      { numRuns: 5, endOnFailure: true },
     )
   })
 
@@ -117,6 +118,13 @@ it('caches pseudonyms like a Map, except for long texts and broken Unicode', () 
     }),
     runs,
   )
+})
+
+it('does not confuse texts whose hashes collide', () => {
+  const cache = new PseudonymCache()
+  const texts = Array.from({ length: 150_000 }, (_, at) => (Math.imul(at, 0x9e3779b1) >>> 0).toString(36).padStart(7, '0'))
+  for (const original of texts) cache.set(original, original)
+  expect(texts.filter(original => cache.get(original) !== original)).toEqual([])
 })
 
 it('keeps the results of splices apart, however they are nested and grow', () => {

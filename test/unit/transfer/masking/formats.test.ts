@@ -165,6 +165,11 @@ describe('formats', () => {
     expect(String(values[0])).toMatch(/^\d\d;"(?:[^"]|"")+";;EUR\r\n\d\d;[ac-z];0;USD$/)
   })
 
+  it('is masked by column in Latin-1 too', () => {
+    const { records } = run(['anonymize'], [recordOf(Buffer.from('1;Müller;PAID;3', 'latin1'))])
+    expect(Buffer.from(records[0]?.value ?? []).toString('latin1')).toMatch(/^\d;[A-Z][à-ú](?!ller)[a-z]{4};[A-Z]{4};\d$/)
+  })
+
   it('suggests the columns that look like enums, but does not keep them', () => {
     const rows = times(30, n => recordOf(`${n % 2};${n % 2 === 0 ? 'PAID' : 'NO ANSWER'};${'Ada'.padEnd(3 + n, 'x')};Ada King`))
     const suggest = (...names: string[]) => {
@@ -177,6 +182,8 @@ describe('formats', () => {
     expect(run(['anonymize', 'keep-safe'], rows).values.join()).not.toContain('PAID')
     expect(suggest('t')).toEqual(['--keep value.column2'])
     expect(suggest('t', 'u')).toEqual(['--keep t:value.column2'])
+    rows.push(recordOf('1;Lovelace;PAID;Ada;Ada King'))
+    expect(suggest('t')).toBeNull()
   })
 
   it('says when it replaces a text as a whole', () => {
@@ -220,6 +227,17 @@ describe('HL7 v2', () => {
       expect.stringMatching(/^PID\|\d\|\|""\|\|(?!King)\w{4}\^(?!Ada)(\w{3})~\1\\T\\\w\w&\w\|\|\|F$/),
       '',
     ])
+  })
+
+  it.each<[string, Buffer, RegExp]>([
+    ['a wrapped line', Buffer.from(`${header}\nNTE|1||ask\nMrs King|F`), /\nNTE\|\d\|\|\w{3}\n\w{3} \w{4}\|\w$/],
+    ['a byte order mark', Buffer.from(`\uFEFF${header}\rPID|King`), /^ï»¿MSH\|.*\rPID\|\w{4}$/],
+    ['Latin-1', Buffer.from(`${header}\rPID|Kingé`, 'latin1'), /\rPID\|\w{4}[à-ú]$/],
+    ['the frame of MLLP', Buffer.from(`\v${header}\rPID|King\u001C\r`), /^\vMSH\|.*\rPID\|\w{4}\p{Cc}\r$/u],
+  ])('keeps its structure with %s', (_, message, pattern) => {
+    const masked = Buffer.from(run(['anonymize'], [recordOf(message)]).records[0]?.value ?? []).toString('latin1')
+    expect(masked).toMatch(pattern)
+    expect(masked).not.toContain('King')
   })
 
   it.each(['19610615', '20260309'])('replaces the date of birth %s by a valid one that is not shifted, also its copies', born => {
