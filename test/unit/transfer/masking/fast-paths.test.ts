@@ -12,9 +12,33 @@ const timeMs = Date.UTC(2026, 2, 9)
 
 /** Few, so that they repeat within a record and between records. */
 const values = fc.constantFrom<unknown>(
-  ...['PAID', 'Zorq', 'ZORQ', 'x-zorq-1', 'Ada Zorq', 'to Ada Zorq', 'Ada%20Zorq', 'Zoë', 'a"b', 'abc', '--', '', 'true'],
-  ...['ada@example.org', btoa('Dear Ada Zorq'), '{"id":"Zorq"}', '2026-03-09', '2026-03-09T10:15:30Z', '4711', '0'],
-  ...[4_711, 123_456, 0, 12.5, timeMs, true, null],
+  'PAID',
+  'Zorq',
+  'ZORQ',
+  'x-zorq-1',
+  'Ada Zorq',
+  'to Ada Zorq',
+  'Ada%20Zorq',
+  'Zoë',
+  'a"b',
+  'abc',
+  '--',
+  '',
+  'true',
+  'ada@example.org',
+  btoa('Dear Ada Zorq'),
+  '{"id":"Zorq"}',
+  '2026-03-09',
+  '2026-03-09T10:15:30Z',
+  '4711',
+  '0',
+  4_711,
+  123_456,
+  0,
+  12.5,
+  timeMs,
+  true,
+  null,
 )
 const text = values.map(String)
 const record = fc

@@ -13,8 +13,19 @@ it('finds the same candidates before and after the search moves to a thread', as
 })
 
 it.each([
-  ...['password=', 'PASSWD:', 'passphrase =', 'Pwd=', 'secret\\":', 'token":', 'API_KEY=', 'accessKey:', 'private.key='],
-  ...['://ada:x@', 'PRIVATE KEY', 'Bearer x', 'Basic x'],
+  'password=',
+  'PASSWD:',
+  'passphrase =',
+  'Pwd=',
+  'secret\\":',
+  'token":',
+  'API_KEY=',
+  'accessKey:',
+  'private.key=',
+  '://ada:x@',
+  'PRIVATE KEY',
+  'Bearer x',
+  'Basic x',
 ])('finds %s at any position of any block', async secret => {
   const filler = fc.stringMatching(/^[a-z ]{0,7}$/)
   await fc.assert(
