@@ -261,7 +261,8 @@ describe.runIf(missing === undefined)('Apache Kafka on an export', { timeout: 60
 
 async function expectWritable(data: string, brokers: number, oldOrders: number): Promise<string> {
   const port = await freePortRun(brokers)
-  const folder = await exported(data, '--port', String(port))
+  // Recorded data is older than the default retention, which Kafka first applies 30 seconds after it starts.
+  const folder = await exported(data, '--port', String(port), '--override', 'log.retention.ms=-1')
   expect(Object.keys(servicesIn(folder))).toHaveLength(brokers)
   const log = await composeUp(folder)
   const client = plainClient(`127.0.0.1:${port}`)
