@@ -39,6 +39,7 @@ const testJars = [
   'org.hamcrest:hamcrest:3.0:',
   ...listJars('4.4.0', 'kafka_2.13:test kafka-tools:test kafka-test-common-runtime kafka-test-common-internal-api'),
   ...listJars('4.4.0', 'kafka-clients:test-fixtures kafka-server-common:test-fixtures kafka-server:test-fixtures'),
+  ...listJars('4.4.0', 'kafka-streams:test-fixtures'),
 ]
 
 /** Kafka 4.4.0 has not published its Streams integration tests. They need the clients of their own release. */
