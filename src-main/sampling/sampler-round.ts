@@ -120,7 +120,10 @@ export async function sampleOnce(
     ])
     const reported = await probe.ends(partitionsOf(cluster), signal)
     const atMs = nowMs()
-    const sampled = 'code' in listed ? listed : withOfflineCoordinators(listed, cluster)
+    let sampled = 'code' in listed ? listed : withOfflineCoordinators(listed, cluster)
+    // A coordinator may have resigned after the metadata was read. Its groups would then count as deleted.
+    if (!('code' in sampled) && hasLostGroups(now.value.groups, sampled))
+      sampled = withOfflineCoordinators(sampled, await probe.metadata(signal))
     // Keep listing the groups that could not be read in this poll.
     const kept = 'code' in sampled ? now.value.groups : groupsOfSilentBrokers(now.value.groups, sampled)
     const groups = 'code' in sampled ? kept : kept.length === 0 ? sampled.groups : [...sampled.groups, ...kept].sort(byGroup)
@@ -277,8 +280,13 @@ function partitionsOf(cluster: ClusterMetadata): TopicPartition[] {
 }
 
 function withOfflineCoordinators({ groups, silent }: SampledGroups, cluster: ClusterMetadata): SampledGroups {
-  const offline = findOfflineCoordinators(cluster).map(brokerId => [brokerId, 'it is offline'] as const)
+  const offline = Array.from(findOfflineCoordinators(cluster), ([brokerId, state]) => [brokerId, `it ${state}`] as const)
   return { groups, silent: new Map([...offline, ...silent]) }
+}
+
+function hasLostGroups(before: readonly SampledGroup[], { groups, silent }: SampledGroups): boolean {
+  const reported = new Set(groups.map(it => it.group))
+  return before.some(it => !reported.has(it.group) && !silent.has(it.coordinatorId ?? -1))
 }
 
 /** Returns the previous values of the groups whose coordinator did not respond in this poll. */

@@ -81,6 +81,25 @@ describe('the sampler', () => {
     expect(formatLag(sampler.now.value.lag)).toBe(total)
   })
 
+  it.each(['before', 'after'])('keeps the groups of a running broker that resigns %s the metadata is read', async when => {
+    const offsets = { ...cluster.topics.get('orders')!, name: '__consumer_offsets', partitions: [{ ...partition, leaderId: -1 }] }
+    const leaderless = { ...cluster, topics: new Map([...cluster.topics, [offsets.name, offsets]]) }
+    let listings = 0
+    const sampler = startSampler({
+      probe: probe({
+        metadata: async () => (listings >= (when === 'before' ? 1 : 2) ? leaderless : cluster),
+        groups: async () => ({ groups: ++listings === 1 ? [groupOf('g', 1)] : [], silent: new Map() }),
+      }),
+      nowMs: () => 5_000,
+    })
+    await sampler.nextRound(2_000)
+    sampler.sampleNow()
+    await sampler.nextRound(3_000)
+    sampler.stop()
+    expect(sampler.now.value.groups.map(it => it.group)).toEqual(['g'])
+    expect(sampler.now.value.groupsFailure?.message).toContain('broker 1 (it has an offline partition')
+  })
+
   it('has end offsets, groups and lag after one round', async () => {
     const sampler = startSampler({ probe: probe(), nowMs: () => 5_000 })
     await sampler.nextRound(2_000)

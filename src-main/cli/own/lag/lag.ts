@@ -49,7 +49,7 @@ export const lag = command({
       if (denied.length > 0 && before.size === 0)
         io.printError(`not shown, because this user may not describe them: ${denied.sort().join(', ')}`)
       const offline = given.group.length > 0 ? [] : findOfflineCoordinators(await client.refresh(null))
-      for (const brokerId of offline) io.printError(`not shown: the groups of broker ${brokerId}, which is offline`)
+      for (const [brokerId, state] of offline) io.printError(`not shown: the groups of broker ${brokerId}, which ${state}`)
       return rows.flat()
     }
     do {
