@@ -44,7 +44,10 @@ const isGzip = (bytes: Uint8Array): boolean => bytes[0] === 0x1f && bytes[1] ===
 const isMllpFrame = (bytes: Buffer): boolean =>
   bytes.toString('latin1', 0, 5) === '\vMSH|' && bytes.at(-2) === 0x1c && bytes.at(-1) === 0x0d
 
-/** Every byte is a character of Latin-1, so the syntax of JSON, XML and HL7 survives in other encodings too. Other text must have only letters beyond ASCII. */
+/**
+ * Every byte is a character of Latin-1, so the syntax of JSON, XML and HL7 survives in other encodings too. In other text, each byte
+ * beyond ASCII must be a letter, because masking keeps symbols.
+ */
 const looksLikeLatin1 = (text: string): boolean =>
   /^\s*(?:\[?\s*\{\s*"|<[?\w]{2}|MSH\|)/.test(text.slice(0, 100)) ||
   (text.length >= 12 && /[a-z]{3}/i.test(text) && !/[^\t\r\n -~À-ÿ]/.test(text))

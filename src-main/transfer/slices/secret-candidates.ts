@@ -19,7 +19,7 @@ function findCandidates(bytes: Uint8Array, ends: readonly number[]): number[][] 
 }
 
 const program = `import { parentPort } from 'node:worker_threads'
-parentPort.on('message', ({ bytes, ends }) => 
+parentPort.on('message', ({ bytes, ends }) =>
   parentPort.postMessage({ bytes, candidates: (${String(findCandidates)})(bytes, ends) }, [bytes.buffer]))`
 
 /** Starting a thread costs as much as searching this many bytes. */

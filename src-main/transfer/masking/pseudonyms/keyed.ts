@@ -13,7 +13,7 @@ const tableEntriesMax = 32_000_000
 /** Maps each number below some size to another one, and never two to the same. */
 type Permutation = (index: number) => number
 
-/** An HMAC that has absorbed its key. For a short text, a copy of it is twice as fast as a new one of Node. */
+/** An HMAC that has absorbed its key. For a short text, cloning it takes half as long as Node's `createHmac`. */
 type Mac = ReturnType<typeof hmac.create>
 
 /** Derives a key for each domain, so that the pseudonyms of one domain reveal nothing about another. */
@@ -77,7 +77,7 @@ function randomBytes(key: Mac, text: string, bytes: number): Buffer {
   return stream
 }
 
-/** For integers below 2^53. Beyond 32 bits, the operator `%` is several times slower. */
+/** For integers below 2^53. Beyond 32 bits, the operator `%` calls into the C library. */
 export const remainder = (dividend: number, divisor: number): number => dividend - Math.floor(dividend / divisor) * divisor
 
 /** Sattolo's shuffle, which yields a single cycle: no number keeps its value, and repeated steps reach all others. */
