@@ -6,6 +6,8 @@ import type { Application, ApplicationMap, TopicUse } from '../../contract/views
 import { knownRecords } from '../../contract/lag.ts'
 import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
 import type { GroupProgress } from '../../admin/topics/topic-consumers.ts'
+import { ApplicationModel, type GroupLink, toEvidence } from './application-model.ts'
+import { isStreamsThreadClient } from './client-ids.ts'
 
 /** The client activity that the local brokers have observed. */
 export interface ObservedTraffic {
@@ -35,45 +37,47 @@ export function buildApplicationMap({
     Object.assign(map.use(map.group(group), 'reads', topic), { total, perSecond })
   if (traffic === undefined) return map.result()
   const clients = new Map([...traffic.all.clients, ...traffic.recent.clients].map(client => [client.key, client]))
-  const seen = { ...traffic, clients, groupsOf: groupsOfClients(traffic, groupProgress) }
-  for (const [client, groups] of seen.groupsOf) for (const group of groups.keys()) map.group(group).clients.add(client)
+  const committed = groupedBy(groupProgress, it => it.group)
+  const seen = { ...traffic, clients, committed, model: modelClients(traffic, group => committed.has(group)) }
+  for (const client of clients.keys())
+    for (const { groupId } of seen.model.listGroups(client)) map.group(groupId).clients.add(client)
   addReads(map, seen)
   addWrites(map, seen, createdMs)
   return map.result()
 }
 
-/** For each client, its groups and the topics that they consume. */
-type GroupsOfClients = ReadonlyMap<string, ReadonlyMap<string, ReadonlySet<string>>>
-
 interface IndexedTraffic extends ObservedTraffic {
   readonly clients: ReadonlyMap<string, ObservedClient>
-  readonly groupsOf: GroupsOfClients
+  readonly model: ApplicationModel
+  readonly committed: ReadonlyMap<string, readonly GroupProgress[]>
 }
 
-/** A client belongs to a group if it is a member, or commits for it as a consumer or in a transaction. An offset reset is neither. */
-function groupsOfClients({ all, recent }: ObservedTraffic, groupProgress: readonly GroupProgress[]): GroupsOfClients {
-  const committed = groupedBy(groupProgress, it => it.group)
-  const consumers = new Set(all.consumed.filter(it => it.shareGroup === undefined).map(it => it.client))
-  const groupsOf = new Map<string, Map<string, Set<string>>>()
-  const add = (client: string, group: string, topics: readonly string[]) => {
-    const groups = groupsOf.get(client) ?? new Map<string, Set<string>>()
-    groupsOf.set(client, groups.set(group, new Set([...(groups.get(group) ?? []), ...topics])))
-  }
-  const committedTopics = (group: string) => committed.get(group)?.map(it => it.topic) ?? []
-  for (const { client, groupId, topics, assigned, protocolType } of recent.members) {
-    if (!['consumer', 'streams'].includes(protocolType ?? 'consumer')) continue
-    add(client, groupId, topics ?? assigned?.map(it => it.topic) ?? committedTopics(groupId))
-  }
-  for (const { client, topic, shareGroup } of recent.consumed) if (shareGroup !== undefined) add(client, shareGroup, [topic])
-  for (const { client, groupId, isTransactional, memberId } of recent.commits) {
-    const isReading = isTransactional || (memberId === '' && consumers.has(client))
-    if (isReading && committed.has(groupId)) add(client, groupId, committedTopics(groupId))
-  }
-  return groupsOf
+/** The map shows what runs now. A request for offsets is too weak to merge two applications, and a group without offsets may be deleted. */
+export function modelClients({ all, recent }: ObservedTraffic, hasOffsets: (group: string) => boolean): ApplicationModel {
+  const past = toEvidence(all)
+  const current = toEvidence(recent)
+  // Stopped producers stay on the map, and each start of a Streams application may give its clients new ids.
+  const threads = new Set(all.clients.filter(it => isStreamsThreadClient(it.clientId)).map(it => it.key))
+  const running = new Set(current.members.map(it => it.client))
+  return new ApplicationModel({
+    clients: [...past.clients, ...current.clients],
+    members: [...current.members, ...past.members.filter(it => threads.has(it.client) && !running.has(it.client))],
+    commits: current.commits.filter(it => hasOffsets(it.groupId)),
+    lookups: [],
+    fetchers: past.fetchers,
+  })
+}
+
+function listConsumingGroups({ model, committed }: IndexedTraffic, client: string, topic: string): string[] {
+  // The restore and global consumers of Kafka Streams read topics that their group does not subscribe to.
+  const consumes = ({ groupId, evidence, topics }: GroupLink) =>
+    evidence === 'sibling' || (topics?.has(topic) ?? committed.get(groupId)?.some(it => it.topic === topic))
+  return [...new Set(model.listGroups(client).flatMap(it => (consumes(it) ? [it.groupId] : [])))]
 }
 
 /** A Fetch request names no group. If a client consumes a topic in several groups, their rates have to come from their commits. */
-function addReads(map: UseList, { recent, clients, groupsOf }: IndexedTraffic): void {
+function addReads(map: UseList, traffic: IndexedTraffic): void {
+  const { recent, clients } = traffic
   const fetched = new Map<Use, number>()
   const shared = new Set<Use>()
   for (const { client: key, topic, counts, positions, shareGroup } of recent.consumed) {
@@ -81,8 +85,9 @@ function addReads(map: UseList, { recent, clients, groupsOf }: IndexedTraffic): 
     if (shareGroup === undefined && positions.every(({ requestedMs }) => recent.asOfMs - requestedMs >= recentMs)) continue
     const client = clients.get(key)
     if (client === undefined || isOurOwn(client)) continue
-    const joined = [...(groupsOf.get(key) ?? [])].filter(([, topics]) => topics.has(topic)).map(([group]) => group)
-    const groups = (shareGroup === undefined ? joined : [shareGroup]).map(group => map.group(group))
+    const groups = (shareGroup === undefined ? listConsumingGroups(traffic, key, topic) : [shareGroup]).map(group =>
+      map.group(group),
+    )
     for (const application of groups.length === 0 ? [map.client(client)] : groups) {
       const use = map.use(application, 'reads', topic)
       fetched.set(use, (fetched.get(use) ?? 0) + perRecentSecond(counts.offsets, recent.asOfMs))
@@ -92,17 +97,13 @@ function addReads(map: UseList, { recent, clients, groupsOf }: IndexedTraffic): 
   for (const [use, perSecond] of fetched) if (!shared.has(use)) use.perSecond = perSecond
 }
 
-/** Clients with a default client id are indistinguishable, so a producer among them cannot be attributed to a group. */
-const defaultClientId = /^(|rdkafka|kafkajs|sarama|kgo|aiokafka-[\d.]+|kafka-python-[\d.]+|brokerbench(-.*)?)$/
-
-function addWrites(map: UseList, { all, recent, clients, groupsOf }: IndexedTraffic, createdMs: MapSources['createdMs']): void {
+function addWrites(map: UseList, { all, recent, clients, model }: IndexedTraffic, createdMs: MapSources['createdMs']): void {
   const recently = new Map(recent.produced.map(it => [`${it.topic} ${it.client}`, it.counts.records]))
   for (const { client: key, topic, lastMs } of all.produced.toSorted((one, other) => one.lastMs - other.lastMs)) {
     const client = clients.get(key)
     if (client === undefined || lastMs < (createdMs?.get(topic) ?? 0)) continue
-    const [group, ...others] = groupsOf.get(key)?.keys() ?? []
-    const isOfGroup = group !== undefined && others.length === 0 && !defaultClientId.test(client.clientId)
-    const use = map.use(isOfGroup ? map.group(group) : map.client(client), 'writes', topic)
+    const group = model.findGroupOfProducer(key)
+    const use = map.use(group === undefined ? map.client(client) : map.group(group), 'writes', topic)
     const records = recently.get(`${topic} ${key}`)
     use.perSecond = (use.perSecond ?? 0) + (records === undefined ? 0 : perRecentSecond(records, recent.asOfMs))
     use.idleSinceMs = use.perSecond > 0 ? null : lastMs

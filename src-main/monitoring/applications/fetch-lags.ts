@@ -5,13 +5,11 @@ import { sumLags, toLag } from '../../contract/lag.ts'
 import type { FetchLag } from '../../contract/views/groups.ts'
 import type { SampledGroup } from '../../sampling/probe.ts'
 import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
+import { modelApplications } from './application-model.ts'
+import { findGroupInClientId, parseStreamsClientId } from './client-ids.ts'
 
 /** A group member has usually made its first commit by then. */
 const firstCommitMs = 10_000
-/** Java's default client id contains the group id. Spark adds its role to that, and uses one consumer for each partition. */
-const defaultClientId = /^consumer-(.+?)(?:-executor|-driver-\d+)?-\d+$/
-/** Kafka Streams leaves these connected after they have read a changelog. */
-const restoreConsumer = /-restore-consumer$/
 
 /** The offset after the last record that the consumer has received. */
 const fetchedUpTo = ({ offset, deliveries, deliveredEnd }: Position): number =>
@@ -26,15 +24,14 @@ export function listFetchLags(
   const committed = new Set(groups.flatMap(({ group, topics }) => topics.map(topic => `${topic} ${group}`)))
   const clients = new Map(activity.clients.map(it => [it.key, it]))
   const memberships = groupedBy(activity.members, it => it.client)
-  const requests = groupedBy([...activity.members, ...activity.offsets, ...activity.commits], it => it.client)
+  const model = modelApplications(activity)
   const fetches = activity.consumed.flatMap(({ client: key, topic, positions }) => {
     const client = clients.get(key)
-    if (client === undefined || isOurOwn(client) || restoreConsumer.test(client.clientId)) return []
+    // Kafka Streams leaves its restore consumers connected after they have read a changelog.
+    if (client === undefined || isOurOwn(client) || parseStreamsClientId(client.clientId)?.role === 'restore-consumer') return []
     const joined = memberships.get(key)?.find(it => it.topics?.includes(topic) ?? true)
-    const name = joined?.groupId ?? defaultClientId.exec(client.clientId)?.[1] ?? clientName(client)
-    const isCommitted = [name, ...(requests.get(key) ?? []).map(it => it.groupId)].some(group =>
-      committed.has(`${topic} ${group}`),
-    )
+    const name = joined?.groupId ?? findGroupInClientId(client.clientId) ?? clientName(client)
+    const isCommitted = [name, ...model.listGroups(key).map(it => it.groupId)].some(group => committed.has(`${topic} ${group}`))
     if (isCommitted || (joined !== undefined && activity.asOfMs - joined.firstMs < firstCommitMs)) return []
     return positions.filter(it => it.isConnected).map(position => ({ name, topic, position }))
   })

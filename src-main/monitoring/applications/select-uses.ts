@@ -1,6 +1,6 @@
 import type { GroupProgress } from '../../admin/topics/topic-consumers.ts'
 import type { ApplicationMap } from '../../contract/views/applications.ts'
-import { buildApplicationMap, type MapSources, type ObservedTraffic } from './application-map.ts'
+import { buildApplicationMap, type MapSources, modelClients, type ObservedTraffic } from './application-map.ts'
 
 interface GroupTopics {
   readonly group: string
@@ -61,10 +61,7 @@ export function selectUses(
 
 function listObservedGroups(traffic: ObservedTraffic | undefined): ReadonlySet<string> {
   if (traffic === undefined) return new Set()
-  const { members, commits, consumed } = traffic.recent
-  const consumers = new Set(traffic.all.consumed.map(it => it.client))
-  const committing = commits.filter(it => it.isTransactional || consumers.has(it.client))
-  return new Set([...[...members, ...committing].map(it => it.groupId), ...consumed.flatMap(it => it.shareGroup ?? [])])
+  return modelClients(traffic, () => true).groups
 }
 
 const countUses = (groups: readonly GroupTopics[]): number => groups.reduce((sum, it) => sum + it.topics.length, 0)

@@ -4,6 +4,7 @@ import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import { type Count, mergeCounts } from '../../../../broker-core/traffic/tally.ts'
 import { plural } from '../../../contract/text/numbers.ts'
+import { modelApplications } from '../../applications/application-model.ts'
 import type { Basis, Draft, DraftContent } from '../finding.ts'
 import { clientName, identifyLibrary } from '../libraries.ts'
 import type { Settings } from '../library-settings.ts'
@@ -59,7 +60,7 @@ export const committedOf = (context: ClientContext, consumed: ConsumedTopic, par
 export const consumedTopicOf = ({ activity }: ClientContext, { client, topic }: Pick<ConsumedTopic, 'client' | 'topic'>) =>
   rowsOfClient(activity.consumed, client).find(it => it.topic === topic)
 
-/** Clients whose ids differ only in the number that their library appends to each new producer, with their activity rows. */
+/** Producers that share their configuration, with their activity rows. */
 interface Application<Row> {
   readonly key: string
   readonly name: string
@@ -67,8 +68,6 @@ interface Application<Row> {
   readonly rows: readonly Row[]
 }
 
-/** The default client ids of Java, kafka-python and aiokafka end like this. */
-const producerNumber = /(?<=^(|kafka-python-|aiokafka-)producer-)\d+$/
 const namedMax = 5
 /** Further applications share one finding, which bounds the work and the length of a report. */
 const applicationsMax = 100
@@ -76,18 +75,17 @@ const othersKey = 'others'
 
 export function groupByApplication<Row extends { readonly client: string }>(
   rows: readonly Row[],
-  clientOf: ClientContext['clientOf'],
+  { activity, clientOf }: ClientContext,
 ): Application<Row>[] {
-  const idOf = ({ clientId }: ObservedClient): string => clientId.replace(producerNumber, '*')
-  const keyOf = (client: ObservedClient): string =>
-    JSON.stringify([idOf(client), client.host, client.user, client.software?.name])
-  const all = [...groupedBy(rows, row => keyOf(clientOf(row)))]
+  const model = modelApplications(activity)
+  const all = [...groupedBy(rows, row => model.identifyProducer(clientOf(row)).key)]
   const others = all.splice(applicationsMax).flatMap(([, theirs]) => theirs)
   if (others.length > 0) all.push([othersKey, others])
   return all.map(([key, theirs]) => {
     const clients = [...new Set(theirs.map(clientOf))]
     const first = clients[0] as ObservedClient
-    const sharedName = key === othersKey ? `Each of ${plural(clients.length, 'other client')}` : idOf(first)
+    const sharedName =
+      key === othersKey ? `Each of ${plural(clients.length, 'other client')}` : model.identifyProducer(first).name
     return { key, name: clients.length === 1 ? clientName(first) : sharedName, clients, rows: theirs }
   })
 }

@@ -4,6 +4,7 @@ import { knownApis } from '../../../../broker-core/kafka/protocol/registry.ts'
 import type { ClientError } from '../../../../broker-core/traffic/client-errors.ts'
 import type { TransactionalIdActivity } from '../../../../broker-core/traffic/transactional-ids.ts'
 import { formatBytes, formatDuration, plural } from '../../../contract/text/numbers.ts'
+import { isStreamsThreadClient } from '../../applications/client-ids.ts'
 import { adviceFor } from '../error-table.ts'
 import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
@@ -274,7 +275,7 @@ const fenced: Refinement = ({ error, transactionalId, count, identity }, { activ
       others: successors,
     }
   // A long rebalance outlasts the 10 s transactions of Kafka Streams, which then recovers by design.
-  if (identity.clientId.includes('-StreamThread-') && count.seconds < streamsTimeoutsMin) return 'harmless'
+  if (isStreamsThreadClient(identity.clientId) && count.seconds < streamsTimeoutsMin) return 'harmless'
   const timeoutMs = rows.find(it => it.timeoutMs !== null)?.timeoutMs ?? 0
   const isOldEnough = rows.some(row => row.claims.some(claim => count.lastMs - claim.atMs >= timeoutMs))
   if (timeoutMs <= 0 || !isOldEnough || rows.every(it => it.fencings.length === 0)) return undefined

@@ -13,9 +13,10 @@ const idempotenceFix = 'Enable idempotence, which requires acks=all. The brokers
 /** Kafka Connect disables idempotence for the producers of its own topics, whatever the worker's properties say. */
 const connectInternal = /-(statuses|offsets|configs)$|offset-syncs/
 
-export const weakAcks: Check = ({ activity, clientOf, topics }) => {
+export const weakAcks: Check = context => {
+  const { activity, topics } = context
   const isWeak = (it: ProducedTopic) => it.acks !== -1 && recordsOf(it).total > 0 && (topics.get(it.topic)?.replicas ?? 1) > 1
-  return groupByApplication(activity.produced.filter(isWeak), clientOf).map(application => {
+  return groupByApplication(activity.produced.filter(isWeak), context).map(application => {
     const { name, rows } = application
     const records = sumOf(rows, recordsOf)
     const acks = distinct(rows.map(it => String(it.acks))).join(' or ')
@@ -34,8 +35,8 @@ export const weakAcks: Check = ({ activity, clientOf, topics }) => {
   })
 }
 
-export const duplicates: Check = ({ activity, clientOf }) =>
-  groupByApplication(activity.produced.filter(hasDuplicates), clientOf).map(application => {
+export const duplicates: Check = context =>
+  groupByApplication(context.activity.produced.filter(hasDuplicates), context).map(application => {
     const { name, rows, clients } = application
     const copies = sumOf(rows, it => it.counts.duplicates)
     const lacksIdempotence = clients.every(it => identifyLibrary(it)?.library === 'kafka-go')
@@ -54,7 +55,8 @@ export const duplicates: Check = ({ activity, clientOf }) =>
   })
 
 /** Only for long-lived producers that can be made idempotent. With acks=0 there are no retries. */
-export const noIdempotence: Check = ({ activity, clientOf }) => {
+export const noIdempotence: Check = context => {
+  const { activity, clientOf } = context
   const longLived = activity.producers.filter(producer => {
     const { requests, connections } = producer.counts
     const client = clientOf(producer)
@@ -67,7 +69,7 @@ export const noIdempotence: Check = ({ activity, clientOf }) => {
   const produced = activity.produced.filter(
     it => keys.has(it.client) && !it.isIdempotent && it.acks !== 0 && recordsOf(it).total > 0,
   )
-  return groupByApplication(produced, clientOf)
+  return groupByApplication(produced, context)
     .filter(({ rows }) => !rows.some(hasDuplicates))
     .map(application => {
       const { name, rows } = application

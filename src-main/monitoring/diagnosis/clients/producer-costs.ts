@@ -29,8 +29,9 @@ const apisOfTests = ['CreateTopics', 'JoinGroup', 'ListOffsets']
 const mayBeKcat = ({ clientId, software }: ObservedClient): boolean =>
   software?.name === 'librdkafka' && /^(rdkafka|kcat)$/.test(clientId)
 
-export const producerPerRecord: Check = ({ clientOf, activity }) =>
-  groupByApplication(activity.producers, clientOf).flatMap(application => {
+export const producerPerRecord: Check = context =>
+  groupByApplication(context.activity.producers, context).flatMap(application => {
+    const { activity } = context
     const connections = sumOf(application.rows, it => it.counts.connections)
     const records = sumOf(application.rows, it => it.counts.records)
     if (connections.seconds < 7 || perActiveSecond(connections) < 5 || records.total > 2 * connections.total) return []

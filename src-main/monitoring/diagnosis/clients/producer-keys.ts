@@ -9,6 +9,7 @@ import {
 import { perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
 import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
 import { formatCount, plural } from '../../../contract/text/numbers.ts'
+import { isStreamsThreadClient } from '../../applications/client-ids.ts'
 import type { Draft } from '../finding.ts'
 import { clientName, type Library, identifyLibrary, libraryText } from '../libraries.ts'
 import { Harm } from '../harm.ts'
@@ -108,7 +109,8 @@ function disagreement(topic: string, one: KeyedProducer, other: KeyedProducer, a
 }
 
 /** Kafka Streams, Kafka Connect and MirrorMaker choose some partitions themselves. */
-const frameworkProducer = /-StreamThread-|^connector-producer-|->/
+const isFrameworkProducer = ({ clientId }: ObservedClient): boolean =>
+  isStreamsThreadClient(clientId) || /^connector-producer-|->/.test(clientId)
 
 /** After a leader change, two brokers have sampled the same key in the same partition. */
 const partitionsOf = (keys: readonly { readonly partition: number }[]): number[] =>
@@ -117,8 +119,7 @@ const partitionsOf = (keys: readonly { readonly partition: number }[]): number[]
 export const keySpread: Check = ({ activity, clientOf }) =>
   activity.produced.flatMap(row => {
     const client = clientOf(row)
-    if (row.sample.keys.length < 2 || activity.grownTopics.includes(row.topic) || frameworkProducer.test(client.clientId))
-      return []
+    if (row.sample.keys.length < 2 || activity.grownTopics.includes(row.topic) || isFrameworkProducer(client)) return []
     const byKey = groupedBy(row.sample.keys, ({ hashes }) => `${hashes.murmur2} ${hashes.CRC32}`)
     const spread = [...byKey.values()].find(same => partitionsOf(same).length > 1 && same[0]?.text !== '')
     if (spread === undefined) return []

@@ -5,6 +5,8 @@ import { isShareGroup, memberName } from '../../../contract/text/member-name.ts'
 import type { GroupDetail, GroupMember, GroupPartition, GroupSummary } from '../../../contract/views/groups.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
 import { oncePer } from '../../../base/once.ts'
+import { type GroupEvidence, modelApplications } from '../../applications/application-model.ts'
+import { parseStreamsClientId } from '../../applications/client-ids.ts'
 import { isOurOwn } from '../libraries.ts'
 import { averageRates, earlierRebalances, withEarlierProgress } from './earlier-history.ts'
 import type { GroupInput, Rebalance } from './group-input.ts'
@@ -69,16 +71,13 @@ function indexOf(clientActivity: ClientActivity): Index {
   return { member: findMember, clientId: key => clients.get(key)?.clientId ?? '', standalone: indexStandalone(clientActivity) }
 }
 
-/** The client ids of one Kafka Streams instance differ only in this suffix. */
-const streamsConsumerSuffix = /-(?:StreamThread|StateUpdater)-\d+-(?:restore-)?consumer$/
-
 /** An instance fetches the changelogs of its own active task only to restore it. Those of standbys do not count. */
 function indexRestores({ consumed }: ClientActivity, clients: ReadonlyMap<string, ObservedClient>) {
-  const findClientId = (client: string): string => clients.get(client)?.clientId ?? ''
+  const parseId = (client: string) => parseStreamsClientId(clients.get(client)?.clientId ?? '')
   const toKey = (client: string, topic: string, partition: number): string =>
-    `${partitionName(topic, partition)} ${findClientId(client).replace(streamsConsumerSuffix, '')}`
+    `${partitionName(topic, partition)} ${parseId(client)?.instance ?? ''}`
   const restoredMs = new Map<string, number>()
-  for (const { client, topic, positions } of consumed.filter(it => findClientId(it.client).endsWith('-restore-consumer')))
+  for (const { client, topic, positions } of consumed.filter(it => parseId(it.client)?.role === 'restore-consumer'))
     for (const { partition, deliveredMs } of positions) {
       const key = toKey(client, topic, partition)
       restoredMs.set(key, Math.max(restoredMs.get(key) ?? 0, deliveredMs ?? 0))
@@ -94,26 +93,23 @@ function indexRestores({ consumed }: ClientActivity, clients: ReadonlyMap<string
   }
 }
 
-function indexStandalone({ clients, commits, consumed, members, offsets }: ClientActivity): Index['standalone'] {
+function indexStandalone(activity: ClientActivity): Index['standalone'] {
+  const { clients, commits, consumed, members } = activity
+  const model = modelApplications(activity)
+  // The fetches of a client that is also a member of some group prove nothing about another consumer with its id.
   const others = new Set([...members.map(it => it.client), ...clients.filter(isOurOwn).map(it => it.key)])
   const connected = consumed.filter(it => !others.has(it.client) && it.positions.some(position => position.isConnected))
   const fetching = groupedBy(connected, it => it.client)
-  const commitsByGroup = groupedBy(
-    commits.filter(it => it.memberId === ''),
-    it => it.groupId,
-  )
-  const offsetsByGroup = groupedBy(offsets, it => it.groupId)
+  const commitsByGroup = groupedBy(commits, it => it.groupId)
   return ({ group, protocolType, topics }) => {
-    const ownTopics = new Set(topics)
-    const fetchers = new Map<string, boolean>()
-    const isFetching = ({ client }: { readonly client: string }): boolean => {
-      if (!fetchers.has(client)) fetchers.set(client, fetching.get(client)?.some(it => ownTopics.has(it.topic)) === true)
-      return fetchers.get(client) === true
-    }
-    const found = commitsByGroup.get(group)?.find(isFetching)
     // In a group that has had members, a client that only requested its offsets may be one that has left.
-    const isFound = found !== undefined || (protocolType === '' && offsetsByGroup.get(group)?.some(isFetching) === true)
-    return isFound ? { commits: found } : undefined
+    const accepted: readonly GroupEvidence[] =
+      protocolType === '' ? ['transaction', 'commit', 'lookup'] : ['transaction', 'commit']
+    const ownTopics = new Set(topics)
+    const found = model
+      .listClients(group)
+      .find(({ client, evidence }) => accepted.includes(evidence) && fetching.get(client)?.some(it => ownTopics.has(it.topic)))
+    return found && { commits: commitsByGroup.get(group)?.find(it => it.client === found.client && it.memberId === '') }
   }
 }
 

@@ -26,7 +26,16 @@ type Rows = Partial<Record<'produced' | 'consumed' | 'members' | 'commits', read
 function factsOf(rows: Rows): ClientActivity {
   const keys = new Set(Object.values(rows).flatMap(table => table.map(row => row.client)))
   const clients = [...keys].map(key => ({ key, clientId: key, host: '::1', software: { name: 'brokerbench' } }))
-  return { asOfMs, clients, produced: [], consumed: [], members: [], commits: [], ...rows } as unknown as ClientActivity
+  return {
+    asOfMs,
+    clients,
+    produced: [],
+    consumed: [],
+    members: [],
+    commits: [],
+    offsets: [],
+    ...rows,
+  } as unknown as ClientActivity
 }
 
 const topics = new Set(['orders', 'invoices'])
@@ -65,6 +74,20 @@ it('treats the members of a group as one application, including what they produc
     'group billing writes invoices 4/s lag null idle null',
     'group billing reads orders 15/s lag 7 idle null',
   ])
+})
+
+it('shows the clients of a Streams application as one application, also after it has stopped', () => {
+  const rows = {
+    members: [member('p-1-StreamThread-1-consumer', 'pricing', 'orders')],
+    consumed: [read('p-1-StreamThread-1-consumer', 'orders', 100), read('p-1-global-consumer', 'invoices', 20)],
+    produced: [write('p-1-StreamThread-1-producer', 'invoices', 30), write('p-1-StreamThread-2-producer', 'invoices', 10)],
+  }
+  expect(usesOf(rows)).toEqual([
+    'group pricing reads invoices 2/s lag null idle null',
+    'group pricing writes invoices 4/s lag null idle null',
+    'group pricing reads orders 10/s lag null idle null',
+  ])
+  expect(usesOf({}, [], rows)).toEqual(['group pricing writes invoices 0/s lag null idle 5'])
 })
 
 it('does not mistake a producer for a member because both have the default client id', () => {

@@ -1,0 +1,150 @@
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
+import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
+import { oncePer } from '../../base/once.ts'
+import { hasDefaultClientId, maskProducerNumber, parseStreamsClientId } from './client-ids.ts'
+
+/**
+ * Why a client is known to act for a group:
+ * - `member`: it has joined the group.
+ * - `transaction`: it is a producer that commits the group's offsets in its transactions.
+ * - `commit`: it fetches records and commits without joining, as after `assign()`.
+ * - `lookup`: it fetches records and has requested the group's offsets, but has not joined the group.
+ * - `sibling`: it belongs to the same Kafka Streams instance as a member, without being one.
+ */
+export type GroupEvidence = 'member' | 'transaction' | 'commit' | 'lookup' | 'sibling'
+
+export interface GroupLink {
+  /** The key of the client. */
+  readonly client: string
+  readonly groupId: string
+  readonly evidence: GroupEvidence
+  /** The topics that it consumes as a member. Null for other evidence, or if they are unknown. */
+  readonly topics: ReadonlySet<string> | null
+}
+
+/** `client` is the key of a client. */
+interface GroupRequest {
+  readonly client: string
+  readonly groupId: string
+}
+
+/** The requests from which the model is built. The caller chooses the period that they cover. */
+export interface ApplicationEvidence {
+  readonly clients: readonly Pick<ObservedClient, 'key' | 'clientId'>[]
+  readonly members: readonly (GroupRequest & { readonly topics?: readonly string[] | null })[]
+  /** `memberId` is empty if the client is not a member. */
+  readonly commits: readonly (GroupRequest & { readonly memberId: string; readonly isTransactional?: boolean })[]
+  /** OffsetFetch requests. */
+  readonly lookups: readonly GroupRequest[]
+  /** The keys of the clients that fetch records. The others only reset or monitor a group's offsets. */
+  readonly fetchers: ReadonlySet<string>
+}
+
+/**
+ * Which clients form an application. A client stands for all connections with one identity, so if it has a default client id, a link
+ * holds for some of its connections, not for all.
+ */
+export class ApplicationModel {
+  readonly #clientIds: ReadonlyMap<string, string>
+  readonly #byClient: ReadonlyMap<string, readonly GroupLink[]>
+  readonly #byGroup: ReadonlyMap<string, readonly GroupLink[]>
+
+  constructor(evidence: ApplicationEvidence) {
+    this.#clientIds = new Map(evidence.clients.map(it => [it.key, it.clientId]))
+    const members = linkMembers(evidence.members)
+    const links = [...members, ...linkNonMembers(evidence, members), ...linkSiblings(this.#clientIds, members)]
+    this.#byClient = groupedBy(links, it => it.client)
+    this.#byGroup = groupedBy(links, it => it.groupId)
+  }
+
+  /** The groups that have any client. */
+  get groups(): ReadonlySet<string> {
+    return new Set(this.#byGroup.keys())
+  }
+
+  /** Returns one link for each group and kind of evidence, the strongest evidence first. */
+  listGroups(client: string): readonly GroupLink[] {
+    return this.#byClient.get(client) ?? []
+  }
+
+  /** Returns one link for each client and kind of evidence, the strongest evidence first. */
+  listClients(groupId: string): readonly GroupLink[] {
+    return this.#byGroup.get(groupId) ?? []
+  }
+
+  /** The group whose output a client produces. Undefined if there are several, or if unrelated producers may share its id. */
+  findGroupOfProducer(client: string): string | undefined {
+    if (hasDefaultClientId(this.#clientIds.get(client) ?? '')) return undefined
+    const links = this.listGroups(client).filter(it => it.evidence !== 'lookup')
+    return links.every(it => it.groupId === links[0]?.groupId) ? links[0]?.groupId : undefined
+  }
+
+  /** Producers with the same `key` share their configuration: the threads of a Streams application, or the numbered producers of a process. */
+  identifyProducer({ key, clientId, host, user, software }: ObservedClient): { readonly key: string; readonly name: string } {
+    const group = this.listGroups(key).some(it => it.evidence === 'sibling') ? this.findGroupOfProducer(key) : undefined
+    if (group !== undefined) return { key: JSON.stringify([group]), name: group }
+    const name = maskProducerNumber(clientId)
+    return { key: JSON.stringify([name, host, user, software?.name]), name }
+  }
+}
+
+/** Cached, because the same activity serves many checks. */
+export const modelApplications: (activity: ClientActivity) => ApplicationModel = oncePer(
+  (activity: ClientActivity) => new ApplicationModel(toEvidence(activity)),
+)
+
+export function toEvidence({ clients, members, commits, offsets, consumed }: ClientActivity): ApplicationEvidence {
+  // The groups of Kafka Connect's workers consume nothing, and a share group is known by the records that a client has acquired.
+  const consumers = members
+    .filter(it => ['consumer', 'streams'].includes(it.protocolType ?? 'consumer'))
+    .map(({ client, groupId, topics, assigned }) => ({
+      client,
+      groupId,
+      topics: topics ?? assigned?.map(it => it.topic) ?? null,
+    }))
+  const sharers = consumed.flatMap(({ client, topic, shareGroup }) =>
+    shareGroup === undefined ? [] : [{ client, groupId: shareGroup, topics: [topic] }],
+  )
+  const fetchers = new Set(consumed.filter(it => it.shareGroup === undefined).map(it => it.client))
+  return { clients, members: [...consumers, ...sharers], commits, lookups: offsets, fetchers }
+}
+
+const toKey = ({ client, groupId }: GroupRequest): string => `${client} ${groupId}`
+
+function toLinks(requests: readonly GroupRequest[], evidence: GroupEvidence): GroupLink[] {
+  const distinct = new Map(requests.map(it => [toKey(it), it]))
+  return [...distinct.values()].map(({ client, groupId }) => ({ client, groupId, evidence, topics: null }))
+}
+
+function linkMembers(members: ApplicationEvidence['members']): GroupLink[] {
+  return [...groupedBy(members, toKey).values()].map(alike => {
+    const { client, groupId } = alike[0] as GroupRequest
+    const topics = alike.some(it => it.topics) ? new Set(alike.flatMap(it => it.topics ?? [])) : null
+    return { client, groupId, evidence: 'member', topics }
+  })
+}
+
+function linkNonMembers({ commits, lookups, fetchers }: ApplicationEvidence, members: readonly GroupLink[]): GroupLink[] {
+  const joined = new Set(members.map(toKey))
+  const transactional = commits.filter(it => it.isTransactional === true)
+  const standalone = commits.filter(it => it.isTransactional !== true && it.memberId === '' && fetchers.has(it.client))
+  const unjoined = lookups.filter(it => fetchers.has(it.client) && !joined.has(toKey(it)))
+  return [...toLinks(transactional, 'transaction'), ...toLinks(standalone, 'commit'), ...toLinks(unjoined, 'lookup')]
+}
+
+function linkSiblings(clientIds: ReadonlyMap<string, string>, members: readonly GroupLink[]): GroupLink[] {
+  const groupsByInstance = new Map<string, Set<string>>()
+  for (const { client, groupId } of members) {
+    const id = parseStreamsClientId(clientIds.get(client) ?? '')
+    if (id?.role === 'consumer')
+      groupsByInstance.set(id.instance, (groupsByInstance.get(id.instance) ?? new Set<string>()).add(groupId))
+  }
+  if (groupsByInstance.size === 0) return []
+  const joined = new Set(members.map(it => it.client))
+  const siblings = [...clientIds].flatMap(([client, clientId]) => {
+    const id = joined.has(client) ? undefined : parseStreamsClientId(clientId)
+    return [...((id && groupsByInstance.get(id.instance)) ?? [])].map(groupId => ({ client, groupId }))
+  })
+  return toLinks(siblings, 'sibling')
+}
