@@ -1,3 +1,4 @@
+import type { Fate } from './processing-log.ts'
 import type { Session } from './recorder/session.ts'
 
 export interface Application {
@@ -21,6 +22,31 @@ export interface BrokenApplication extends Application {
   readonly symptoms?: readonly string[]
   /** Set if the diagnosis is known not to find the cause. It must still not report a wrong one. */
   readonly knownMiss?: string
+}
+
+/** An application that logs what it processes, and against whose log the histories of its records are judged. */
+export interface Situation extends Application {
+  /** The groups that are meant to process every record, including `noGroup`. */
+  readonly groups: readonly string[]
+  /** False if the application has a bug, is misconfigured or gets killed. */
+  readonly isCorrect: boolean
+  /** Matches a fix that the application already follows, or that would not help. It applies to every record. */
+  readonly forbiddenAdvice: RegExp
+  readonly keyRecord: KeyRecord
+}
+
+/** The record of partition 0 whose history a user would open. */
+export interface KeyRecord {
+  readonly offset: number
+  /** What the first group's log must show at the last checkpoint. Otherwise the recording has missed the situation. */
+  readonly fate: Fate
+  readonly cause: string
+  /** Each must match the headline or its fix. */
+  readonly explainedBy: readonly RegExp[]
+  /** Matches a false statement that would otherwise pass for an explanation. */
+  readonly falseClaim?: RegExp
+  /** The checkpoints at which the cause must be stated, in addition to the last one. */
+  readonly alsoAt?: readonly string[]
 }
 
 export const recordingNames = ({ name, clusters }: Application): string[] => clusters?.map(it => `${name}-${it}`) ?? [name]

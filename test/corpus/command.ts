@@ -1,4 +1,4 @@
-// Prints how the diagnosis scores on the corpus. The README describes the options.
+// Prints how the diagnosis and the record histories score on the corpus. The README describes the options.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,10 +6,20 @@ import { parseArgs } from 'node:util'
 import { recordingNames } from './application.ts'
 import { brokenApplications } from './broken.ts'
 import { healthyApplications } from './healthy.ts'
-import { acceptedOutcomes, describeFinding, describeSighting, findProblems, judge, type Outcome } from './judge.ts'
+import { describeHeadline, isUnknownRare, judgeHistories, rules, type Score } from './history-judge.ts'
+import {
+  acceptedOutcomes,
+  describeFinding,
+  describeSighting,
+  findContradictions,
+  findProblems,
+  judge,
+  type Outcome,
+} from './judge.ts'
 import { recordApplications } from './recorder/record.ts'
 import { readRecording, storedRecordings } from './recording.ts'
 import { replay, type ReplayResult } from './replay/replay.ts'
+import { situations } from './situations.ts'
 
 const flag = { type: 'boolean' } as const
 const { values: options, positionals: names } = parseArgs({
@@ -18,7 +28,7 @@ const { values: options, positionals: names } = parseArgs({
 })
 const print = (line: string) => process.stdout.write(`${line}\n`)
 
-const known = [...healthyApplications, ...brokenApplications].map(it => it.name)
+const known = [...healthyApplications, ...brokenApplications, ...situations].map(it => it.name)
 const unknown = names.find(name => !known.includes(name))
 if (unknown !== undefined) {
   print(`There is no application "${unknown}". Choose from: ${known.join(', ')}`)
@@ -27,16 +37,19 @@ if (unknown !== undefined) {
 const isSelected = ({ name }: { readonly name: string }) => names.length === 0 || names.includes(name)
 const healthy = healthyApplications.filter(isSelected)
 const broken = brokenApplications.filter(isSelected)
+const selectedSituations = situations.filter(isSelected)
 const folder = options.live ? mkdtempSync(join(tmpdir(), 'brokerbench-recordings-')) : storedRecordings
 
-function printDetails({ sightings, last }: ReplayResult): void {
+function printDetails({ sightings, last, blamedHistories }: ReplayResult): void {
   if (!options.verbose) return
   for (const sighting of sightings) print(`    ${describeSighting(sighting)}`)
   for (const it of last)
     print(`    at the end: ${describeFinding(it)} Fix: ${it.cure} ${it.lines.map(line => line.text).join(' ')}`)
+  for (const { headline } of blamedHistories) print(`    history: [${headline.tone}] ${headline.main} ${headline.rest}`)
 }
 
 async function scoreHealthy(): Promise<boolean> {
+  if (healthy.length === 0) return true
   const recordings = healthy.flatMap(recordingNames)
   let clean = 0
   for (const name of recordings) {
@@ -51,6 +64,7 @@ async function scoreHealthy(): Promise<boolean> {
 }
 
 async function scoreBroken(): Promise<boolean> {
+  if (broken.length === 0) return true
   const outcomes: Record<'last' | 'single', Outcome[]> = { last: [], single: [] }
   let isAsExpected = true
   print(`${''.padEnd(32)}every second  single call   top finding`)
@@ -64,16 +78,50 @@ async function scoreBroken(): Promise<boolean> {
     })
     const [top] = result.last
     print(`${application.name.padEnd(32)}${columns.join('')}${top === undefined ? '-' : `${top.level} ${top.id}`}`)
+    for (const contradiction of findContradictions(result)) {
+      isAsExpected = false
+      print(`    CONTRADICTED by the history of ${contradiction}`)
+    }
     printDetails(result)
   }
   const summarize = (all: readonly Outcome[]) =>
     (['explained', 'missed', 'wrong'] as const).map(outcome => `${all.filter(it => it === outcome).length} ${outcome}`).join(', ')
-  print(`Broken: ${summarize(outcomes.last)}. With a single call: ${summarize(outcomes.single)}.`)
+  print(`Broken: ${summarize(outcomes.last)}. With a single call: ${summarize(outcomes.single)}.\n`)
   return isAsExpected
 }
 
-const isRecorded = !(options.record || options.live) || (await recordApplications([...healthy, ...broken], folder))
+function summarizeHistories(scores: readonly Score[]): string {
+  const violations = scores.flatMap(it => it.violations)
+  const counts = rules
+    .map(rule => [violations.filter(it => it.rule === rule).length, rule] as const)
+    .filter(([count]) => count > 0)
+  const sum = (field: 'headlines' | 'unknown') => scores.reduce((total, it) => total + it[field], 0)
+  return [`${sum('headlines')} headlines`, `${sum('unknown')} unknown`, ...counts.map(it => it.join(' '))].join(', ')
+}
+
+async function scoreHistories(): Promise<boolean> {
+  if (selectedSituations.length === 0) return true
+  const scores: Score[] = []
+  for (const situation of selectedSituations) {
+    const result = await replay(readRecording(folder, situation.name))
+    const score = judgeHistories(situation, result.checkpoints)
+    scores.push(score)
+    print(`${situation.name.padEnd(32)}${score.violations.length === 0 ? 'passed' : 'FAILED'}  ${summarizeHistories([score])}`)
+    if (!options.verbose) continue
+    for (const headline of score.keyHeadlines) print(`    key record: ${describeHeadline(headline)}`)
+    for (const violation of score.violations) print(`    ${violation.rule}: ${describeHeadline(violation)}`)
+    for (const sighting of result.sightings) print(`    ${describeSighting(sighting)}`)
+  }
+  const passed = scores.filter(it => it.violations.length === 0).length
+  print(`Histories: ${passed} of ${scores.length} situations passed. ${summarizeHistories(scores)}.`)
+  // The limit applies to the whole corpus, not to a selection.
+  return passed === scores.length && (names.length > 0 || isUnknownRare(scores))
+}
+
+const applications = [...healthy, ...broken, ...selectedSituations]
+const isRecorded = !(options.record || options.live) || (await recordApplications(applications, folder))
 const hasPassed = isRecorded && [await scoreHealthy(), await scoreBroken()].every(Boolean)
+if (isRecorded) await scoreHistories()
 if (options.live && hasPassed) rmSync(folder, { recursive: true })
 else if (options.live) print(`The new recordings are in ${folder}`)
 process.exit(hasPassed ? 0 : 1)

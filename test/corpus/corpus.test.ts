@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { recordingNames } from './application.ts'
 import { brokenApplications } from './broken.ts'
 import { healthyApplications } from './healthy.ts'
-import { acceptedOutcomes, describeSighting, findProblems, judge } from './judge.ts'
+import { acceptedOutcomes, describeSighting, findContradictions, findProblems, judge } from './judge.ts'
 import { readRecording, storedRecordings } from './recording.ts'
 import { replay } from './replay/replay.ts'
 
@@ -21,5 +21,6 @@ describe('the top finding states the cause of a broken application', () => {
     const details = [application.cause, ...result.sightings.map(describeSighting)].join('\n')
     expect(acceptedOutcomes(application), details).toContain(judge(application, result, 'last'))
     expect(acceptedOutcomes(application), `With a single call. ${details}`).toContain(judge(application, result, 'single'))
+    expect(findContradictions(result), 'Green histories of records that a problem names').toEqual([])
   })
 })

@@ -29,6 +29,12 @@ export function findProblems({ sightings, single }: ReplayResult): string[] {
   ]
 }
 
+/** A record that a problem names must not have a green history. */
+export const findContradictions = ({ blamedHistories }: ReplayResult): string[] =>
+  blamedHistories
+    .filter(it => it.headline.tone === 'good')
+    .map(({ topic, partition, offset, headline }) => `${topic}-${partition} @ ${offset}: ${headline.main} ${headline.rest}`)
+
 export const acceptedOutcomes = ({ knownMiss }: BrokenApplication): Outcome[] =>
   knownMiss === undefined ? ['explained'] : ['explained', 'missed']
 

@@ -11,6 +11,7 @@ import { describeConfigs } from '../../broker-core/kafka/protocol/messages/32-de
 import { describeProducers } from '../../broker-core/kafka/protocol/messages/61-describe-producers.ts'
 import { describeTransactions } from '../../broker-core/kafka/protocol/messages/65-describe-transactions.ts'
 import { listTransactions } from '../../broker-core/kafka/protocol/messages/66-list-transactions.ts'
+import { consumerGroupDescribe } from '../../broker-core/kafka/protocol/messages/69-consumer-group-describe.ts'
 import type { ResponseOf } from '../../broker-core/kafka/protocol/api.ts'
 import type { ConnectionEnd } from '../../broker-core/kafka/wire/inbound-connection.ts'
 import { projectFolder } from '../tidy/source-files.ts'
@@ -24,6 +25,7 @@ export const stateParts = {
   groups: { api: listGroups, version: 5 },
   committedOffsets: { api: offsetFetch, version: 9 },
   members: { api: describeGroups, version: 5 },
+  consumerGroups: { api: consumerGroupDescribe, version: 0 },
   configs: { api: describeConfigs, version: 4 },
   producers: { api: describeProducers, version: 0 },
   transactionalIds: { api: listTransactions, version: 1 },
@@ -32,6 +34,19 @@ export const stateParts = {
 
 export type StatePart = keyof typeof stateParts
 export type ClusterState = { [Part in StatePart]: ResponseOf<(typeof stateParts)[Part]['api']> }
+
+/** A line of an application's own log, about a record of the topic `orders`. */
+export interface ProcessingStep {
+  /** Numbers the processes of a recording. */
+  readonly instance: number
+  /** The group id, or `noGroup`. */
+  readonly group: string
+  readonly step: 'started' | 'finished' | 'failed'
+  readonly partition: number
+  readonly offset: number
+}
+
+export const noGroup = '-'
 
 /** Frames are in hex, without their size and with a correlation id of 0, so that repeated ones compress well. */
 export type RecordedEvent =
@@ -42,6 +57,10 @@ export type RecordedEvent =
   /** The state is complete. This happens once a second. */
   | readonly [kind: 'poll']
   | readonly [kind: 'phase', name: string]
+  | readonly [kind: 'processing', step: ProcessingStep]
+  | readonly [kind: 'exit', instance: number]
+  /** The histories of the records are judged here. It directly follows a poll. */
+  | readonly [kind: 'checkpoint', name: string]
 
 /** Everything that one broker saw. Each event has the time since the previous one; the first has the time since 1970. */
 export type Recording = readonly (readonly [delayMs: number, event: RecordedEvent])[]

@@ -1,9 +1,10 @@
 """The librdkafka applications of the corpus. Usage: NAME BOOTSTRAP."""
 import itertools
+import signal
 import sys
 import time
 
-from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaException, Producer, TopicPartition
 
 name, bootstrap = sys.argv[1:]
 CLIENT = {"bootstrap.servers": bootstrap}
@@ -103,6 +104,94 @@ def resets_to_latest():
     time.sleep(30)
     for _ in records_of(subscribe({"auto.offset.reset": "latest"})):
         pass
+
+
+# The applications below log what they process, for the record histories.
+SLOW_JOB_OFFSET = 3
+SHORT_SESSION = {"session.timeout.ms": 6000, "heartbeat.interval.ms": 1000}
+
+
+def process(group, record, slow_job_seconds=0):
+    print("started", group, record.partition(), record.offset())
+    if record.offset() == SLOW_JOB_OFFSET:
+        time.sleep(slow_job_seconds)
+    print("finished", group, record.partition(), record.offset())
+
+
+def auto_commit(group, settings, slow_job_seconds=0):
+    consumer = subscribe({"group.id": group, "auto.commit.interval.ms": 1000, **settings})
+    for record in records_of(consumer):
+        process(group, record, slow_job_seconds)
+
+
+def billing():
+    auto_commit("billing", SHORT_SESSION)
+
+
+def hangs_in_job():
+    auto_commit("billing", SHORT_SESSION, slow_job_seconds=600)
+
+
+def shipping():
+    auto_commit("shipping", SHORT_SESSION)
+
+
+def consumer_protocol():
+    auto_commit("billing", {"group.protocol": "consumer"})
+
+
+def commit_in_tens(count):
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+    consumer = subscribe({"enable.auto.commit": False})
+    try:
+        for record in itertools.islice(records_of(consumer), count):
+            process("billing", record)
+            if record.offset() % 10 == 9:
+                consumer.commit(record, asynchronous=False)
+    finally:
+        consumer.close()
+        print("closed")
+
+
+def processes_ten():
+    commit_in_tens(10)
+
+
+def processes_all():
+    commit_in_tens(None)
+
+
+def exceeds_poll_interval():
+    consumer = Consumer({**CONSUMER, **SHORT_SESSION, "enable.auto.commit": False, "max.poll.interval.ms": 6000})
+    consumer.subscribe(["orders"], on_assign=lambda *_: print("ready"))
+    for record in records_of(consumer):
+        process("billing", record, slow_job_seconds=8)
+        try:
+            consumer.commit(record, asynchronous=False)
+        except KafkaException as error:
+            print(error)
+
+
+def pauses():
+    def pause(consumer, partitions):
+        consumer.assign(partitions)
+        consumer.pause(partitions)
+        print("ready")
+
+    consumer = Consumer(CONSUMER)
+    consumer.subscribe(["orders"], on_assign=pause)
+    for record in records_of(consumer):
+        process("billing", record)
+
+
+def peeks():
+    # The library requires a group id, but this script neither joins nor commits.
+    consumer = Consumer({**CLIENT, "group.id": "peek", "enable.auto.commit": False})
+    consumer.assign([TopicPartition("orders", 0, OFFSET_BEGINNING)])
+    for record in itertools.islice(records_of(consumer), 3):
+        process("-", record)
+    consumer.close()
+    print("closed")
 
 
 globals()[name]()

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
@@ -40,10 +41,16 @@ export async function startRecordedBroker() {
   const producer = new KafkaProducer({}, shop)
   const poller = new StatePoller(observer)
   const stopping = new AbortController()
+  const checkpoints: { readonly name: string; readonly resolve: () => void }[] = []
   const polling = (async () => {
     while (!stopping.signal.aborted) {
       await sleep(1_000 - (Date.now() % 1_000))
+      const due = checkpoints.splice(0)
       for (const event of await poller.poll()) add(event)
+      for (const { name, resolve } of due) {
+        add(['checkpoint', name])
+        resolve()
+      }
     }
     isRecording = false
   })()
@@ -51,11 +58,16 @@ export async function startRecordedBroker() {
 
   return {
     bootstrap,
-    startPhase: (name: string) => add(['phase', name]),
+    add,
+    /** Waits for a poll that starts after this call, so that the recorded state includes everything that has happened. */
+    addCheckpoint: (name: string) => Promise.race([polling, new Promise<void>(resolve => checkpoints.push({ name, resolve }))]),
     createTopic: (name: string, configs: Readonly<Record<string, string>> = {}) =>
       createTopics(observer, [{ name, partitions, replicationFactor: 1, configs }]),
-    produce: (topic: string, key: string, value: string) =>
-      producer.send({ topic, key: Buffer.from(key), value: Buffer.from(value) }),
+    produce: (topic: string, key: string, value: string, partition?: number) =>
+      producer.send({ topic, key: Buffer.from(key), value: Buffer.from(value), ...(partition !== undefined && { partition }) }),
+    /** The sum of a group's committed offsets. */
+    countCommitted: async (group: string): Promise<number> =>
+      (await committedOffsets(observer, group)).reduce((sum, it) => sum + Math.max(0, it.offset), 0),
     /** The sum of a topic's end offsets; 0 if the topic does not exist. */
     async countRecords(topic: string): Promise<number> {
       const known = (await observer.refresh(null)).topics.get(topic)?.partitions ?? []

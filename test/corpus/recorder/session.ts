@@ -2,12 +2,15 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { ProcessingStep } from '../recording.ts'
 import type { Programs } from './programs.ts'
 import type { RecordedBroker } from './recorded-broker.ts'
 
 const timeoutMs = 180_000
 const outputCharsMax = 200_000
+const processingLine = /^(started|finished|failed) (\S+) (\d+) (\d+)$/
 
 export interface Instance {
   /** Waits until the output since the previous call matches. */
@@ -24,6 +27,8 @@ export class Session {
   readonly folder: string
   readonly brokers: readonly RecordedBroker[]
   readonly broker: RecordedBroker
+  /** What the applications have logged about their records so far. */
+  readonly steps: ProcessingStep[] = []
   readonly #programs: Programs
   readonly #instances: Instance[] = []
   readonly #feeding = setInterval(() => void this.produceOrders(this.ordersPerSecond).catch(() => undefined), 1_000)
@@ -51,15 +56,16 @@ export class Session {
   }
 
   startPhase(name: string): void {
-    for (const broker of this.brokers) broker.startPhase(name)
+    for (const broker of this.brokers) broker.add(['phase', name])
   }
 
-  async produceOrders(count: number): Promise<void> {
-    await Promise.all(Array.from({ length: count }, () => this.#produceOrder(id => `{"id":${id}}`)))
+  /** Without a partition, the key decides. */
+  async produceOrders(count: number, partition?: number): Promise<void> {
+    await Promise.all(Array.from({ length: count }, () => this.#produceOrder(id => `{"id":${id}}`, partition)))
   }
 
-  async produceInvalidOrder(): Promise<void> {
-    await this.#produceOrder(id => `invalid order ${id}`)
+  async produceInvalidOrder(partition?: number): Promise<void> {
+    await this.#produceOrder(id => `invalid order ${id}`, partition)
   }
 
   wait(seconds: number): Promise<void> {
@@ -79,14 +85,27 @@ export class Session {
     await Promise.all(this.#instances.map(it => it.stop('SIGKILL')))
   }
 
-  #produceOrder(valueOf: (id: number) => string) {
+  #produceOrder(valueOf: (id: number) => string, partition: number | undefined) {
     const id = this.#orders++
-    return this.broker.produce('orders', `customer-${id % 10}`, valueOf(id))
+    // A chosen partition must not spread a customer's key, which would be a bug of its own.
+    const key = partition === undefined ? `customer-${id % 10}` : `order-${id}`
+    return this.broker.produce('orders', key, valueOf(id), partition)
+  }
+
+  #recordStep(instance: number, line: string): void {
+    const [, step, group, partition, offset] = processingLine.exec(line) ?? []
+    if (group === undefined) return
+    const logged = { instance, group, step: step as ProcessingStep['step'], partition: Number(partition), offset: Number(offset) }
+    this.steps.push(logged)
+    this.broker.add(['processing', logged])
   }
 
   #spawn([command = '', ...args]: readonly string[]): Instance {
     const child = spawn(command, args, { cwd: this.folder })
     const ended = once(child, 'close')
+    const index = this.#instances.length
+    createInterface(child.stdout).on('line', line => this.#recordStep(index, line))
+    child.once('close', () => this.broker.add(['exit', index]))
     let output = ''
     for (const stream of [child.stdout, child.stderr])
       stream.on('data', (chunk: Buffer) => {

@@ -44,6 +44,9 @@ export class StatePoller {
     const [starts] = await Promise.all([
       this.#read('startOffsets', offsetsRequest(topics, earliest, 0)),
       this.#read('members', { groups: groups.map(it => it.groupId) }),
+      this.#read('consumerGroups', {
+        groupIds: groups.filter(it => it.groupType.toLowerCase() === 'consumer').map(it => it.groupId),
+      }),
       this.#read('committedOffsets', {
         groups: groups.map(({ groupId }) => ({ groupId, memberId: null, memberEpoch: -1, topics: null })),
       }),

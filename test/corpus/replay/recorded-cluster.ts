@@ -53,7 +53,8 @@ export class RecordedCluster {
     listen: () => Promise.reject(new Error('A replay has no listeners.')),
     connect: () => Promise.resolve(this.#connect()),
   }
-  readonly state = {} as ClusterState
+  /** A recording of classic groups need not contain `consumerGroups`. */
+  readonly state = { consumerGroups: stateParts.consumerGroups.api.response.zero } as ClusterState
   readonly #logs = new Map<string, PartitionLog>()
   readonly #handlers = new Map([...this.#topicHandlers(), ...this.#coordinatorHandlers()].map(it => [it.api.key, it]))
 
@@ -144,6 +145,9 @@ export class RecordedCluster {
       })),
       serve(stateParts.groups, () => state.groups),
       serve(stateParts.members, ({ groups }) => ({ groups: state.members.groups.filter(it => groups.includes(it.groupId)) })),
+      serve(stateParts.consumerGroups, ({ groupIds }) => ({
+        groups: state.consumerGroups.groups.filter(it => groupIds.includes(it.groupId)),
+      })),
       serve(stateParts.committedOffsets, ({ groups }) => ({
         groups: state.committedOffsets.groups.filter(({ groupId }) => groups.some(it => it.groupId === groupId)),
       })),

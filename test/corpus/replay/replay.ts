@@ -4,16 +4,26 @@ import type { Clock, Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { nodeCompression } from '../../../broker-core/kafka/env/node/compression.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { runTrafficQuery, Traffic } from '../../../broker-core/traffic/traffic.ts'
-import type { Finding } from '../../../src-main/contract/views/findings.ts'
+import type { Finding, PartitionPosition } from '../../../src-main/contract/views/findings.ts'
 import type { ClusterHost } from '../../../src-main/local-cluster/cluster-host.ts'
 import { BrokersTraffic } from '../../../src-main/local-cluster/host-traffic.ts'
 import { ConnectionFindings } from '../../../src-main/monitoring/diagnosis/collectors/connection-findings.ts'
+import type { RecordSources } from '../../../src-main/monitoring/diagnosis/collectors/record-inspector.ts'
+import { kafkaSource } from '../../../src-main/records/reading/kafka-source.ts'
 import { startSampler } from '../../../src-main/sampling/cluster-sampler.ts'
 import type { ConnectionMonitor } from '../../../src-main/sampling/connection-monitor.ts'
 import { createDenialCache } from '../../../src-main/sampling/denial-cache.ts'
 import { createKafkaProbe } from '../../../src-main/sampling/kafka-probe.ts'
 import { createTopicDetailsCache } from '../../../src-main/sampling/topic-details-cache.ts'
-import { fromHex, type Recording } from '../recording.ts'
+import { fromHex, type ProcessingStep, type Recording } from '../recording.ts'
+import {
+  type Checkpoint,
+  type ExplainedRecord,
+  explainRecords,
+  listBlamedRecords,
+  listCommits,
+  listOrders,
+} from './checkpoint.ts'
 import { decodeState, RecordedCluster } from './recorded-cluster.ts'
 import { RecordedConnection } from './recorded-connection.ts'
 
@@ -30,6 +40,9 @@ export interface ReplayResult {
   readonly last: readonly Finding[]
   /** What `findings()` returns if its first call is at the end, as in a CI pipeline. */
   readonly single: readonly Finding[]
+  /** The histories of the records that the problems in `last` name. */
+  readonly blamedHistories: readonly ExplainedRecord[]
+  readonly checkpoints: readonly Checkpoint[]
 }
 
 interface VirtualClock extends Clock {
@@ -51,7 +64,7 @@ const timers: Timers = {
   },
 }
 
-/** Plays a recording to the production traffic observer, sampler and diagnosis in virtual time. */
+/** Plays a recording to the production traffic observer, sampler, diagnosis and record history in virtual time. */
 export async function replay(recording: Recording): Promise<ReplayResult> {
   const clock = createVirtualClock(recording[0]?.[0] ?? 0)
   const startMs = clock.nowMs()
@@ -61,6 +74,9 @@ export async function replay(recording: Recording): Promise<ReplayResult> {
   const connection = (id: number) =>
     connections.get(id) ?? (connections.set(id, new RecordedConnection(id, traffic)).get(id) as RecordedConnection)
   const sightings = new Map<string, Sighting>()
+  const checkpoints: Checkpoint[] = []
+  const steps: ProcessingStep[] = []
+  const exited: number[] = []
   let doctor: ReturnType<typeof startDoctor> | undefined
   let last: readonly Finding[] = []
   let phase = 'running'
@@ -73,7 +89,17 @@ export async function replay(recording: Recording): Promise<ReplayResult> {
     else if (event[0] === 'state') cluster.update(event[1], event[2])
     else if (event[0] === 'batches') cluster.append(event[1], event[2], event[3])
     else if (event[0] === 'phase') phase = event[1]
-    else {
+    else if (event[0] === 'processing') steps.push(event[1])
+    else if (event[0] === 'exit') exited.push(event[1])
+    else if (event[0] === 'checkpoint') {
+      if (doctor === undefined) throw new Error('A checkpoint must follow a poll.')
+      checkpoints.push({
+        name: event[1],
+        truth: { steps: [...steps], exited: [...exited], commits: listCommits(cluster.state) },
+        blamed: listBlamedRecords([...last, ...(await doctor.recent())]),
+        histories: await doctor.explain(listOrders(cluster.state)),
+      })
+    } else {
       doctor ??= startDoctor(cluster, traffic, clock, 1)
       last = await doctor.all()
       for (const finding of [...last, ...(await doctor.recent())]) {
@@ -82,9 +108,16 @@ export async function replay(recording: Recording): Promise<ReplayResult> {
       }
     }
   }
+  const blamedHistories = (await doctor?.explain(listBlamedRecords(last))) ?? []
   await doctor?.stop()
   const lateDoctor = startDoctor(cluster, traffic, clock, Number.POSITIVE_INFINITY)
-  return { sightings: [...sightings.values()], last, single: await lateDoctor.all().finally(lateDoctor.stop) }
+  return {
+    sightings: [...sightings.values()],
+    last,
+    blamedHistories,
+    checkpoints,
+    single: await lateDoctor.all().finally(lateDoctor.stop),
+  }
 }
 
 /** A broker knows a topic from its creation, but the recorded state only from the next poll. So all topics are known in advance. */
@@ -125,10 +158,19 @@ function startDoctor(cluster: RecordedCluster, traffic: Traffic, clock: VirtualC
   }
   const facts = createTopicDetailsCache({ client, sampler, clock: env.clock, timers: env.timers, hasConfigs: true })
   const monitor = { client, polling: client, refusals, sampler, facts }
+  const host = createHost(traffic, nowMs)
+  const records: RecordSources = {
+    registry: () => null,
+    async read({ topic, partition, offset }, recordsMax) {
+      const limits = { bytesMax: 65_536, recordsMax, signal: sampler.stopped }
+      return (await kafkaSource(client, topic, 'read-committed').read(partition, offset, limits)).records
+    },
+  }
   const findings = new ConnectionFindings({
     kind: 'local',
     monitor: monitor as ConnectionMonitor,
-    host: createHost(traffic, nowMs),
+    host,
+    records,
     connectors: () => Promise.resolve([]),
     nowMs,
   })
@@ -144,6 +186,7 @@ function startDoctor(cluster: RecordedCluster, traffic: Traffic, clock: VirtualC
       return all
     },
     recent: async () => (await findings.now()).findings,
+    explain: (positions: readonly PartitionPosition[]) => explainRecords(positions, { client, sampler, host, findings, nowMs }),
     stop(): Promise<void> {
       sampler.stop()
       return client.close()

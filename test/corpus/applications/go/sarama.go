@@ -15,6 +15,7 @@ type handler func(sarama.ConsumerGroupSession, *sarama.ConsumerMessage)
 func (handler) Setup(sarama.ConsumerGroupSession) error   { return nil }
 func (handler) Cleanup(sarama.ConsumerGroupSession) error { return nil }
 func (handle handler) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
+	fmt.Println("claimed", claim.Partition())
 	for {
 		select {
 		case message, isOpen := <-claim.Messages():
