@@ -5,6 +5,7 @@ import type { FaultHits } from './fault-hits.ts'
 import type { ObservedClient } from './clients.ts'
 import type { CommitActivity } from './commits.ts'
 import type { GroupIncidents } from './group-incidents.ts'
+import type { ObservedTopology } from './heartbeats.ts'
 import type { MetadataActivity } from './metadata-requests.ts'
 import type { ObservedMember } from './members.ts'
 import type { OffsetActivity } from './offsets.ts'
@@ -35,6 +36,8 @@ export interface ClientActivity {
   readonly grownTopics: readonly string[]
   readonly consumed: readonly ConsumedTopic[]
   readonly members: readonly ObservedMember[]
+  /** The topologies of streams groups, regardless of the scope. */
+  readonly topologies: readonly ObservedTopology[]
   readonly offsets: readonly OffsetActivity[]
   readonly groupIncidents: readonly GroupIncidents[]
   readonly metadataRequests: readonly MetadataActivity[]
@@ -76,6 +79,11 @@ export function mergeActivity(all: readonly ClientActivity[], nowMs: number): Cl
     grownTopics: [...new Set(all.flatMap(it => it.grownTopics))],
     consumed: merge('consumed', it => `${it.topic} ${it.client} ${it.shareGroup ?? ''}`, mergeConsumedTopics),
     members: merge('members', it => `${it.memberId} ${it.groupId}`, mergeMembers),
+    topologies: merge(
+      'topologies',
+      it => it.groupId,
+      (_, other) => other,
+    ),
     offsets: merge('offsets', it => `${it.client} ${it.topic} ${it.groupId}`, mergeRows),
     groupIncidents: merge('groupIncidents', it => `${it.client} ${it.groupId}`, mergeRows),
     metadataRequests: merge('metadataRequests', it => it.client, mergeRows),

@@ -148,7 +148,8 @@ export class FetchTracker {
       row.positions.set(partition, position)
       return this.table.grew(1)
     }
-    if (position.connection !== connection && position.connection.closedMs === null) switchConsumer(position, connection)
+    if (position.connection !== connection && (position.connection.closedMs === null || !isStart))
+      switchConsumer(position, connection)
     if (offset !== position.offset) movePosition(row, position, offset, connection, startedMs)
     position.requestedMs = startedMs
     position.isInSession = isInSession

@@ -26,7 +26,25 @@ export interface Heartbeat {
   readonly statuses?: NonNullable<ResponseOf<typeof heartbeatApis.streams>['status']> | undefined
 }
 
-type Topology = readonly (SubtopologyTopics & { readonly subtopologyId: string })[]
+interface Subtopology extends SubtopologyTopics {
+  readonly subtopologyId: string
+  /** Indexes into the lists of the same names. */
+  readonly copartitionGroups: readonly Readonly<Record<'sourceTopics' | 'repartitionSourceTopics', readonly number[]>>[]
+}
+
+type Topology = readonly Subtopology[]
+
+export interface ObservedTopology {
+  readonly groupId: string
+  /** The sets of topics that the application joins. */
+  readonly copartitionGroups: readonly (readonly string[])[]
+}
+
+const listCopartitionGroups = ({ copartitionGroups, sourceTopics, repartitionSourceTopics }: Subtopology): string[][] =>
+  copartitionGroups.map(group => [
+    ...group.sourceTopics.flatMap(index => sourceTopics[index] ?? []),
+    ...group.repartitionSourceTopics.flatMap(index => repartitionSourceTopics[index]?.name ?? []),
+  ])
 
 const topologiesMax = 200
 
@@ -43,6 +61,13 @@ export class StreamsTopologies {
 
   get(groupId: string): Topology | undefined {
     return this.#byGroup.get(groupId)
+  }
+
+  activity(): ObservedTopology[] {
+    return [...this.#byGroup].map(([groupId, topology]) => ({
+      groupId,
+      copartitionGroups: topology.flatMap(listCopartitionGroups),
+    }))
   }
 }
 

@@ -8,6 +8,8 @@ import { ActivityTable, truncateText } from './activity-table.ts'
 import { type Counts, readCounts, newTallies, type Scope, type Tallies } from './tally.ts'
 
 const countNames = [
+  /** Partitions whose offset the client has requested, as it does after each start and rebalance. */
+  'lookups',
   // Commits that advanced this topic's offsets, and those among them that advanced the offsets by exactly one record in total.
   'steps',
   'stepsOfOne',
@@ -109,6 +111,7 @@ export class OffsetTracker {
       for (const { partitionIndex, committedOffset, errorCode } of partitions) {
         const row = errorCode === 0 ? this.#row(exchange, groupId, name, topicId, nowMs) : undefined
         if (row === undefined) continue
+        row.tallies.lookups.add(nowMs)
         const committed = this.#set(row, partitionIndex, committedOffset, nowMs)
         if (committedOffset < 0) committed.missingMs = nowMs
         if (!committed.resumedAt.includes(committedOffset))

@@ -35,21 +35,37 @@ export interface Position {
   readonly isConnected: boolean
   /** The codecs of the first batches delivered at this offset. */
   readonly codecs: readonly CompressionName[]
+  /** The last of `repeats`. */
   readonly repeat: Repeat | null
+  /** Most recent last. There are several if consumers with the same client id rewind to different offsets. */
+  readonly repeats: readonly Repeat[]
   readonly jump: Jump | null
   /** Set if a consumer has looked up the latest offset and begun to fetch there. */
   readonly startAtEnd: { readonly offset: number; readonly atMs: number } | null
 }
 
-/** The offset that the consumer last rewound to, and how many times in a row its records were redelivered. */
+/** The offset that a consumer last rewound to, and how many times in a row its records were redelivered. */
 export interface Repeat {
   readonly offset: number
   readonly times: number
   /** How many of the redeliveries went to another connection than the delivery before, as after a crash. */
   readonly reconnects: number
+  /** The highest number of connections that received them and were open at the same time. `times` counts for all together. */
+  readonly consumers: number
+  /** How often a consumer that is still at the offset has received its records without moving on. */
+  readonly deliveriesInPlace: number
   readonly sinceMs: number
   readonly lastMs: number
 }
+
+interface RepeatRow extends Omit<Repeat, 'deliveriesInPlace'> {
+  /** The connections that were still open at the most recent delivery. */
+  readonly connections: readonly Connection[]
+}
+
+const repeatsMax = 8
+const repeatConnectionsMax = 16
+const noRepeats: readonly never[] = []
 
 /** The most recent forward offset reset after OFFSET_OUT_OF_RANGE. */
 interface Jump {
@@ -85,7 +101,8 @@ export interface PositionRow {
   wasReading: boolean
   /** Set after OFFSET_OUT_OF_RANGE, until the consumer requests another offset. */
   lost: { isToEnd: boolean } | null
-  repeat: Repeat | null
+  /** With `times` 0, a row only remembers where a connection has started. */
+  repeats: readonly RepeatRow[]
   jump: Jump | null
 }
 
@@ -140,7 +157,17 @@ export function markOutOfRange(position: PositionRow | undefined): void {
 export function recordDelivery(row: TopicRow, partition: number, records: Records, connection: Connection, nowMs: number): void {
   const position = row.positions.get(partition)
   if (position === undefined) return
-  const { batches, offset, repeat } = position
+  const { connection: lastRequester } = position
+  if (connection === lastRequester || position.others?.has(connection) !== true)
+    return deliver(row, position, records, connection, nowMs)
+  // Another consumer with the same client id has sent its request in the meantime.
+  switchConsumer(position, connection)
+  deliver(row, position, records, connection, nowMs)
+  switchConsumer(position, lastRequester)
+}
+
+function deliver(row: TopicRow, position: PositionRow, records: Records, connection: Connection, nowMs: number): void {
+  const { batches, offset } = position
   if (position.deliveries > 0) batches.forgetTransactions()
   const aborted = batches.take(records, row.isReadCommitted)
   if (aborted > 0) row.tallies.aborted.add(nowMs, aborted)
@@ -150,10 +177,11 @@ export function recordDelivery(row: TopicRow, partition: number, records: Record
   const isToOther = connection !== position.connection
   const isReconnect = position.deliveredTo !== connection.id && position.others?.has(connection) !== true
   if (isReconnect || position.receivingSinceMs === 0) position.receivingSinceMs = nowMs
-  if (hasComeBack && !position.isShared && !isToOther) {
-    const { times, reconnects, sinceMs } = repeat?.offset === offset ? repeat : { times: 0, reconnects: 0, sinceMs: nowMs }
-    position.repeat = { offset, times: times + 1, reconnects: reconnects + Number(isReconnect), sinceMs, lastMs: nowMs }
-    row.tallies.repeats.add(nowMs)
+  if (!isToOther && (position.isShared ? isReconnect : hasComeBack)) {
+    // Next to another consumer, a new connection repeats only if a closed one has started at the same offset.
+    const isRepeat = !position.isShared || hasClosedAt(position, offset)
+    noteRepeat(position, isRepeat, isReconnect, nowMs)
+    if (isRepeat) row.tallies.repeats.add(nowMs)
   }
   position.isShared = isToOther
   position.deliveredTo = connection.id
@@ -163,12 +191,36 @@ export function recordDelivery(row: TopicRow, partition: number, records: Record
   position.firstDelivery ??= { offset, atMs: nowMs }
 }
 
+const hasClosedAt = ({ repeats }: PositionRow, offset: number): boolean =>
+  repeats.some(it => it.offset === offset && it.connections.some(connection => connection.closedMs !== null))
+
+/** A connection that rewinds to a new offset ends its own earlier loop, but not those of the others. */
+function noteRepeat(position: PositionRow, isRepeat: boolean, isReconnect: boolean, nowMs: number): void {
+  const { connection, offset, repeats } = position
+  const known = repeats.find(it => it.offset === offset)
+  if (known !== undefined && !isRepeat) return
+  const isFirst = known === undefined || known.times === 0
+  const others = isFirst ? [] : known.connections.filter(it => it !== connection && it.closedMs === null)
+  const connections = [...others, connection].slice(-repeatConnectionsMax)
+  const repeat = {
+    offset,
+    times: (known?.times ?? 0) + Number(isRepeat),
+    reconnects: (known?.reconnects ?? 0) + Number(isRepeat && isReconnect),
+    consumers: Math.max(known?.consumers ?? 0, connections.length),
+    connections,
+    sinceMs: isFirst ? nowMs : known.sinceMs,
+    lastMs: nowMs,
+  }
+  const kept = repeats.filter(it => it !== known && it.connections.some(other => other !== connection))
+  position.repeats = [...kept, repeat].slice(-repeatsMax)
+}
+
 /** Takes back the most recent delivery, because its response never reached the consumer. */
 export function retractDelivery(position: PositionRow): void {
   if (position.firstDelivery?.atMs === position.deliveredMs) position.firstDelivery = null
   position.deliveries = 0
   position.reached = Math.min(position.reached, position.offset)
-  position.repeat = null
+  position.repeats = noRepeats
   position.batches.endOffset = -1
   position.batches.forgetTransactions()
 }
@@ -180,7 +232,7 @@ export function leaveSession(position: PositionRow | undefined, connection: Conn
 }
 
 export function toPosition(partition: number, row: PositionRow): Position {
-  const { batches, connection, deliveredMs, deliveries, firstDelivery, jump, offset, repeat, sinceMs, startAtEnd } = row
+  const { batches, connection, deliveredMs, deliveries, firstDelivery, jump, offset, sinceMs, startAtEnd } = row
   const requestedMs = row.isInSession ? Math.max(row.requestedMs, connection.lastFetchMs) : row.requestedMs
   const isConnected = connection.closedMs === null
   const codecs = deliveries > 0 ? codecNames(batches.codecs) : []
@@ -191,7 +243,14 @@ export function toPosition(partition: number, row: PositionRow): Position {
     receivingSinceMs: row.receivingSinceMs,
     deliveredEnd: batches.endOffset,
   }
-  return { partition, offset, sinceMs, requestedMs, ...delivered, isConnected, codecs, repeat, jump, startAtEnd }
+  const repeats = row.repeats.filter(it => it.times > 0).map(it => toRepeat(row, it))
+  const repeat = repeats.at(-1) ?? null
+  return { partition, offset, sinceMs, requestedMs, ...delivered, isConnected, codecs, repeat, repeats, jump, startAtEnd }
+}
+
+function toRepeat(row: PositionRow, { connections, ...repeat }: RepeatRow): Repeat {
+  const progresses = [row, ...connections.flatMap(it => (it === row.connection ? [] : (row.others?.get(it) ?? [])))]
+  return { ...repeat, deliveriesInPlace: Math.max(...progresses.map(it => (it.offset === repeat.offset ? it.deliveries : 0))) }
 }
 
 export const newPosition = (offset: number, isInSession: boolean, connection: Connection, nowMs: number): PositionRow => ({
@@ -212,7 +271,7 @@ export const newPosition = (offset: number, isInSession: boolean, connection: Co
   startAtEnd: null,
   wasReading: false,
   lost: null,
-  repeat: null,
+  repeats: noRepeats,
   jump: null,
 })
 

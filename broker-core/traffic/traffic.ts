@@ -221,6 +221,7 @@ export class Traffic implements TrafficQueries {
       grownTopics: [...this.#produced.grownTopics],
       consumed: this.#consumed.activity(scope, nowMs),
       members: this.#members.activity(scope, nowMs),
+      topologies: this.topologies.activity(),
       offsets: this.#offsets.activity(scope, nowMs),
       groupIncidents: this.#incidents.activity(scope, nowMs),
       metadataRequests: this.#metadata.activity(scope, nowMs),

@@ -31,6 +31,7 @@ export const findingIds = [
   'hot-key',
   'in-flight-limit',
   'injected-fault',
+  'join-partitioners-differ',
   'key-in-two-partitions',
   'key-spread',
   'late-poll',

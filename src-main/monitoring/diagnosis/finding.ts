@@ -66,10 +66,30 @@ export function rankDrafts(drafts: readonly Draft[], nowMs: number): Draft[] {
     causes.flatMap(cause => subjectsOf(cause).map(subject => ({ subject, cause }))),
     it => it.subject,
   )
+  const shared = findSharedClients(drafts)
   const isExplained = (draft: Draft) =>
-    subjectsOf(draft, true).some(subject => bySubject.get(subject)?.some(({ cause }) => explains(cause, draft, nowMs)))
+    subjectsOf(draft, true).some(subject => {
+      // A cause that names no group cannot tell which of several groups with one client id it affects.
+      const isAmbiguous = (cause: Draft) => shared.has(subject) && !cause.groups?.length && Boolean(draft.groups?.length)
+      return bySubject.get(subject)?.some(({ cause }) => !isAmbiguous(cause) && explains(cause, draft, nowMs))
+    })
   const ranked = drafts.filter(it => !isExplained(it)).sort((one, other) => rankOf(one) - rankOf(other))
   return [...groupedBy(ranked, keyOfDraft).values()].map(mergeDrafts)
+}
+
+/** Returns the subjects that have effects in more than one group. */
+function findSharedClients(drafts: readonly Draft[]): Set<string> {
+  const firstGroups = new Map<string, string>()
+  const shared = new Set<string>()
+  for (const draft of drafts) {
+    const group = draft.groups?.[0]
+    if (group === undefined) continue
+    for (const subject of subjectsOf(draft, true)) {
+      if (!firstGroups.has(subject)) firstGroups.set(subject, group)
+      if (firstGroups.get(subject) !== group) shared.add(subject)
+    }
+  }
+  return shared
 }
 
 /** An effect is matched by its clients, or by its groups if it names no client. */

@@ -44,6 +44,16 @@ export const idempotence: Settings = {
   'brokerbench/client': remove("'enable.idempotence' and acks"),
 }
 
+/** For a producer that already has acks=all. */
+export const idempotenceAlone: Settings = {
+  ...idempotence,
+  Java: remove('enable.idempotence=false and retries=0', 'idempotence is the default since 3.0'),
+  'franz-go': remove('kgo.DisableIdempotentWrite'),
+  sarama: 'config.Producer.Idempotent = true; config.Net.MaxOpenRequests = 1',
+  'kafka-python': remove('enable_idempotence=False', 'idempotence is the default since 3.0'),
+  'brokerbench/client': remove("'enable.idempotence'"),
+}
+
 /** Kafka Connect turns idempotence off for the producers of its connectors. */
 export const connectIdempotence: Settings = { Java: "producer.enable.idempotence=true in the worker's properties" }
 
@@ -138,15 +148,19 @@ export const sessionTimeout = (ms: number): Settings => ({
   '@platformatic/kafka': `sessionTimeout: ${ms}`,
 })
 
-export const fewerRebalances: Settings = {
+export const consumerProtocol: Settings = {
   Java: 'group.protocol=consumer',
   librdkafka: 'group.protocol=consumer',
+  'brokerbench/client': "'group.protocol': 'consumer'",
+}
+
+export const fewerRebalances: Settings = {
+  ...consumerProtocol,
   'franz-go': 'kgo.InstanceID(instanceName)',
   sarama: 'config.Consumer.Group.InstanceId = instanceName',
   'kafka-python': 'group_instance_id=instance_name',
   aiokafka: 'group_instance_id=instance_name',
   '@platformatic/kafka': 'groupInstanceId: instanceName',
-  'brokerbench/client': "'group.protocol': 'consumer'",
 }
 
 export const commitPerPoll: Settings = {

@@ -36,8 +36,19 @@ interface Step {
   readonly path: readonly string[]
 }
 
+/** Why a consumer may not have produced its output yet. */
+interface Obstacle {
+  /** True if it is known not to have finished the record. */
+  readonly isPending: boolean
+  readonly reason: string
+}
+
+/** Kafka Streams names its internal topics with its group id and one of these. Foreign-key joins repartition through the last two. */
+const internalTopicSuffix = /-(changelog|repartition|subscription-registration-topic|subscription-response-topic)$/i
 const depthMax = 5
 const searchesMax = 20
+/** A large topology must leave searches for its outputs. */
+const repartitionSearchesMax = 10
 const scannedMax = 200_000
 const neighboursPerSide = 8
 const abortedShownMax = 2
@@ -66,25 +77,47 @@ export async function followDownstream(request: DownstreamRequest, sources: Down
 
 async function listHops(context: Context): Promise<DownstreamHop[]> {
   const hops: DownstreamHop[] = []
+  const internalHops = new Set<DownstreamHop>()
   const steps = [context.origin]
   let searches = 0
   for (const step of steps)
-    for (const { consumer, topic } of listOutputs(context.map, step.topic)) {
-      const add = (judgement: Judgement) => hops.push({ from: step.topic, consumer, topic, ...judgement })
-      if (topic === null) add(toUnknown(`It is not known where ${consumer} produces to.`))
-      else if (step.path.includes(topic)) add(toUnknown(`${consumer} produces back to ${topic}, which is not searched again.`))
-      else if (step.path.length > depthMax || searches >= searchesMax)
-        add(toUnknown(`${topic} was not searched: the limit is ${depthMax} hops and ${searchesMax} topics.`))
-      else {
+    for (const { consumer, outputs, repartitions } of listConsumers(context.map, step.topic)) {
+      const toHop = (topic: string | null, judgement: Judgement) => ({ from: step.topic, consumer, topic, ...judgement })
+      const isBeyondLimit = () => step.path.length > depthMax || searches >= searchesMax
+      // A commit only counts if it came before the search, which can then see the output.
+      let obstacle = checkCommit(context, consumer, toPosition(step))
+      for (const topic of repartitions) {
+        if (isBeyondLimit() || searches >= repartitionSearchesMax) {
+          obstacle ??= mayBeWaiting(topic)
+          break
+        }
         searches += 1
-        const judgement = await judgeTopic(context, step, consumer, topic)
-        add(judgement)
-        const row = judgement.rows.at(-1)
-        if (judgement.outcome === 'found' && row !== undefined && !steps.some(it => it.topic === topic))
-          steps.push({ topic, row, path: [...step.path, topic] })
+        const passage = await searchRepartition(context, step, consumer, topic)
+        obstacle ??= passage.obstacle
+        const hop = passage.match && toHop(topic, passage.match)
+        if (hop === undefined) continue
+        hops.push(hop)
+        internalHops.add(hop)
+      }
+      if (outputs.length === 0) hops.push(toHop(null, toUnknown(`It is not known where ${consumer} produces to.`)))
+      for (const topic of outputs) {
+        const add = (judgement: Judgement) => hops.push(toHop(topic, judgement))
+        if (step.path.includes(topic)) add(toUnknown(`${consumer} produces back to ${topic}, which is not searched again.`))
+        else if (isBeyondLimit())
+          add(toUnknown(`${topic} was not searched: the limit is ${depthMax} hops and ${searchesMax} topics.`))
+        else {
+          searches += 1
+          const result = await searchTopic(context, step, topic)
+          const judgement = result.match ?? (await judgeAbsence(context, step, consumer, result, obstacle))
+          add(judgement)
+          const row = judgement.rows.at(-1)
+          if (judgement.outcome === 'found' && row !== undefined && !steps.some(it => it.topic === topic))
+            steps.push({ topic, row, path: [...step.path, topic] })
+        }
       }
     }
-  return hops.map(hop => allowForRouting(hop, hops))
+  const routes = hops.filter(hop => !internalHops.has(hop))
+  return hops.map(hop => allowForRouting(hop, routes))
 }
 
 /** A consumer with several outputs may send each record to only one of them. An aborted match shows that it did choose this one. */
@@ -96,56 +129,103 @@ function allowForRouting(hop: DownstreamHop, hops: readonly DownstreamHop[]): Do
   return { ...hop, ...toUnknown(`Not found in ${hop.topic}, but ${hop.consumer} may have routed it to ${chosen.topic} instead.`) }
 }
 
-function listOutputs({ applications, uses }: DownstreamSources['map'], topic: string) {
+/** A Streams application counts as one consumer. Records pass through its repartition topics, and its changelogs lead nowhere. */
+function listConsumers({ applications, uses }: DownstreamSources['map'], source: string) {
   const byApplication = groupedBy(uses, use => use.application)
   return applications.flatMap(({ id, name: consumer }) => {
     const own = byApplication.get(id) ?? []
-    if (!own.some(use => use.does === 'reads' && use.topic === topic)) return []
-    const outputs = own.filter(use => use.does === 'writes').map(use => use.topic)
-    return (outputs.length === 0 ? [null] : outputs).map(output => ({ consumer, topic: output }))
+    if (!own.some(use => use.does === 'reads' && use.topic === source)) return []
+    const written = own.filter(use => use.does === 'writes').map(use => use.topic)
+    const findKind = (topic: string) => (topic.startsWith(`${consumer}-`) ? internalTopicSuffix.exec(topic)?.[1] : undefined)
+    // The application may have written to a repartition topic before the brokers began to observe it.
+    const internal = [...new Set(own.map(use => use.topic))].filter(topic => topic !== source && findKind(topic) !== undefined)
+    return {
+      consumer,
+      outputs: written.filter(topic => findKind(topic) === undefined),
+      repartitions: internal.filter(topic => findKind(topic) !== 'changelog'),
+    }
   })
+}
+
+const toPosition = ({ topic, row }: Pick<Step, 'topic' | 'row'>): PartitionPosition => ({
+  topic,
+  partition: row.partition,
+  offset: row.offset,
+})
+
+function checkCommit({ listCommits }: Context, consumer: string, position: PartitionPosition, where = ''): Obstacle | undefined {
+  const { committedBy, notCommittedBy } = listCommits(position)
+  if (notCommittedBy.includes(consumer))
+    return { isPending: true, reason: `${consumer} has not committed the record${where} yet` }
+  return committedBy.includes(consumer)
+    ? undefined
+    : { isPending: false, reason: `it is not known whether ${consumer} has reached the record${where}` }
+}
+
+const mayBeWaiting = (topic: string): Obstacle => ({ isPending: false, reason: `it may still be waiting in ${topic}` })
+
+/** Streams changes keys here and purges what it has consumed, so a record that is absent from a repartition topic is never missing. */
+async function searchRepartition(context: Context, step: Step, consumer: string, topic: string) {
+  const { match, gap, ranges } = await searchTopic(context, step, topic)
+  const row = match?.rows.at(-1)
+  if (match?.outcome === 'unknown') return { match, obstacle: mayBeWaiting(topic) }
+  if (row !== undefined) return { match, obstacle: checkCommit(context, consumer, toPosition({ topic, row }), ` in ${topic}`) }
+  const isConsumed = ({ partition, fromOffset, toOffset }: OffsetRange) =>
+    toOffset <= fromOffset || checkCommit(context, consumer, { topic, partition, offset: toOffset - 1 }) === undefined
+  const isDrained = gap === undefined && ranges.every(isConsumed)
+  return { match, obstacle: isDrained ? undefined : mayBeWaiting(topic) }
 }
 
 const toUnknown = (text: string, rows: readonly RecordRow[] = []): Judgement => ({ outcome: 'unknown', text, rows })
 
-/** The only place that may conclude `missing`. */
-async function judgeTopic(context: Context, step: Step, consumer: string, topic: string): Promise<Judgement> {
+/** `match` is undefined unless the topic has a record with the link that is, or may become, the output. */
+async function searchTopic(context: Context, step: Step, topic: string) {
   const { link, value } = context
-  const source = { topic: step.topic, partition: step.row.partition, offset: step.row.offset }
-  // A commit only counts if it came before the search, which can then see the output.
-  const { committedBy, notCommittedBy } = context.listCommits(source)
   // A timestamp in the future says nothing about when the output was produced.
   const sinceMs = step.row.timestampMs > context.map.asOfMs + clockSkewMs ? -1 : step.row.timestampMs
   const isOutput = (row: RecordRow) => row.timestampMs >= sinceMs && row.transaction === null
   const search = await searchSince(context, topic, link.toQuery(value), sinceMs, isOutput)
   const later = search.rows.filter(row => row.timestampMs >= sinceMs)
-  const rows = later.filter(row => row.transaction === 'aborted').slice(0, abortedShownMax)
+  const aborted = later.filter(row => row.transaction === 'aborted').slice(0, abortedShownMax)
+  const conclude = (match: Judgement | undefined) => ({ ...search, topic, sinceMs, aborted, match })
   const found = search.rows.find(isOutput)
   const name = link.field ?? 'trace ID'
   if (found !== undefined) {
-    const delay = sinceMs < 0 ? '' : `, ${formatDuration(found.timestampMs - sinceMs)} later`
-    const match = `${topic} has the same ${name}${delay}`
+    // Kafka Streams gives its output the timestamp of the input.
+    const delay = sinceMs < 0 || found.timestampMs === sinceMs ? '' : `, ${formatDuration(found.timestampMs - sinceMs)} later`
+    const text = `${topic} has the same ${name}${delay}`
     // Only a record that was found is followed, so the link need not be checked again after the first hop.
     const doubt = step === context.origin ? await findOtherSource(context, sinceMs, found) : undefined
-    if (doubt !== undefined) return toUnknown(`${match}, but ${doubt}.`, [...rows, found])
-    return { outcome: 'found', text: `${match}.`, rows: [...rows, found] }
+    const rows = [...aborted, found]
+    return conclude(
+      doubt === undefined ? { outcome: 'found', text: `${text}.`, rows } : toUnknown(`${text}, but ${doubt}.`, rows),
+    )
   }
   const open = later.find(row => row.transaction === 'open')
-  if (open !== undefined) {
-    const text = `${topic} has the same ${name} only in an open transaction, which read_committed consumers cannot see yet.`
-    return { outcome: 'pending', text, rows: [...rows, open] }
-  }
-  if (notCommittedBy.includes(consumer))
-    return { outcome: 'pending', text: `${consumer} has not committed the record yet, so it may still reach ${topic}.`, rows }
+  const text = `${topic} has the same ${name} only in an open transaction, which read_committed consumers cannot see yet.`
+  return conclude(open && { outcome: 'pending', text, rows: [...aborted, open] })
+}
+
+/** The only place that may conclude `missing`. */
+async function judgeAbsence(
+  context: Context,
+  step: Step,
+  consumer: string,
+  search: Awaited<ReturnType<typeof searchTopic>>,
+  obstacle: Obstacle | undefined,
+): Promise<Judgement> {
+  const { topic, sinceMs, aborted: rows } = search
+  const name = context.link.field ?? 'trace ID'
+  if (obstacle?.isPending) return { outcome: 'pending', text: `${obstacle.reason}, so it may still reach ${topic}.`, rows }
   const unsure = (reason: string) => toUnknown(`Not found in ${topic}, but ${reason}.`, rows)
-  if (!committedBy.includes(consumer)) return unsure(`it is not known whether ${consumer} has reached the record`)
+  if (obstacle !== undefined) return unsure(obstacle.reason)
   if (search.gap !== undefined) return unsure(search.gap)
   const older = search.rows.findLast(row => row.timestampMs < sinceMs)
   if (older !== undefined)
     return unsure(`an older record there has the same ${name}, ${formatDuration(sinceMs - older.timestampMs)} earlier`)
   if (await context.mayHaveRemoved(topic, search.ranges)) return unsure('retention or compaction may have removed it')
   if (rows.length > 0) return { outcome: 'missing', text: `${topic} has it only in an aborted transaction.`, rows }
-  if (!(await carriesLink(context, source, topic)))
+  if (!(await carriesLink(context, toPosition(step), topic)))
     return unsure(`neither are its neighbours, so ${topic} may not keep the ${name}`)
   return { outcome: 'missing', text: `${topic} lacks it, although ${consumer} has committed past it.`, rows }
 }

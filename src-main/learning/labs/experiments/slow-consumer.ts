@@ -34,7 +34,7 @@ export const slowConsumer = experiment({
     {
       title: 'max.poll.interval.ms=500',
       setting: 'max.poll.interval.ms is 500, and Ada takes longer. The default is 5 minutes. Both commit when an order is done.',
-      why: 'Ada’s client left the group when the interval expired, and Ben got the partition. He began at the last committed offset, with the same order. Ada’s commit came too late and was rejected: in Java, a CommitFailedException. Only her next poll() tells her that the partition is gone.',
+      why: 'Ada’s client left the group when the interval expired, and Ben got the partition. He began at the last committed offset, with the same order. Ada’s commit came too late and was rejected: in Java, a CommitFailedException. Only her next poll() tells her that the partition is gone. If processing is slow, fetch fewer records at a time with max.poll.records, or allow more time.',
       settings: { limitMs: 500 },
     },
     {
@@ -44,7 +44,7 @@ export const slowConsumer = experiment({
       settings: { limitMs: 60_000 },
     },
   ],
-  why: 'Heartbeats only prove that a consumer is alive; only poll() proves that it is making progress. If processing is slow, fetch fewer records at a time with max.poll.records, or allow more time.',
+  why: 'Heartbeats only prove that a consumer is alive; only poll() proves that it is making progress.',
   basis: ['GRP-08', 'KIP-62', 'KafkaConsumer', 'ConsumerRebalanceListener', 'CommitFailedException'],
 
   async run(stage: Stage, { limitMs }: { readonly limitMs: number }): Promise<readonly Work[]> {

@@ -28,6 +28,8 @@ export interface ClientContext {
   readonly seesAllClients: boolean
   /** What is known about the records at which consumers have stopped. */
   readonly oddRecords: OddRecords
+  /** Everything since the last reset. Given only if `activity` is recent, and a check needs older key samples. */
+  readonly cumulative?: ClientContext | undefined
   clientOf(row: { readonly client: string }): ObservedClient
 }
 

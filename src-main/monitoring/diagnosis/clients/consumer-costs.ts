@@ -4,6 +4,7 @@ import { perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
 import { formatCount, formatDuration, formatRate, plural } from '../../../contract/text/numbers.ts'
 import { clientName, isTool, identifyLibrary } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
+import { joinSentences } from '../wording.ts'
 import { clientDraft, type Check, consumedTopicOf, offsetsOf, rowsOfGroup } from './client-context.ts'
 
 export const eagerRebalances: Check = ({ clientOf, activity }) =>
@@ -19,6 +20,7 @@ export const eagerRebalances: Check = ({ clientOf, activity }) =>
         it.client === incidents.client && it.firstMs < leftMs && it.counts.joins.total >= 2 && it.lastMs >= counts.stops.lastMs,
     )
     if (!isRestart || !stayed) return []
+    const isStatic = members.every(it => it.instanceId !== null)
     return clientDraft([clientOf(incidents)], {
       id: 'eager-rebalances',
       sharedCause: groupId,
@@ -27,9 +29,14 @@ export const eagerRebalances: Check = ({ clientOf, activity }) =>
       level: 'hint',
       sentence: `All members of ${groupId} stop whenever one of them restarts.`,
       evidence: `${clientName(clientOf(incidents))} revoked all its partitions ${plural(counts.stops.total, 'time')}, and waited ${formatDuration(counts.stoppedMs.total)} in total for new ones.`,
-      cure: 'Use the consumer protocol of Kafka 4, which moves only the partitions that must move. Or use static membership, so that a restart within the session timeout moves none.',
+      cure: joinSentences(
+        'Use the consumer protocol of Kafka 4, which moves only the partitions that must move.',
+        isStatic
+          ? 'Or let its static members stop without leaving the group.'
+          : 'Or use static membership, so that a restart within the session timeout moves none.',
+      ),
       sinceMs: counts.stops.firstMs,
-      settings: settings.fewerRebalances,
+      settings: isStatic ? settings.consumerProtocol : settings.fewerRebalances,
     })
   })
 

@@ -18,13 +18,29 @@ const exitWithinMs = 15_000
 export const findExits = (context: ClientContext): Exit[] =>
   context.activity.consumed
     .filter(it => !isTool(context.clientOf(it)))
-    .flatMap(consumed => consumed.positions.flatMap(it => findExit(context, consumed, it) ?? []))
+    .flatMap(consumed => consumed.positions.flatMap(it => listExits(context, consumed, it)))
     .sort((one, other) => other.atMs - one.atMs)
 
-function findExit(context: ClientContext, consumed: ConsumedTopic, position: Position): Exit | undefined {
+type Committed = ReturnType<typeof committedOf>[number]
+
+/** Consumers with one client id share a position. It tells about the last of them, and about those that exited along with it. */
+function listExits(context: ClientContext, consumed: ConsumedTopic, position: Position): Exit[] {
+  if (position.isConnected) return []
+  const [last, ...earlier] = committedOf(context, consumed, position.partition).sort(
+    (one, other) => other.row.lastMs - one.row.lastMs,
+  )
+  const concurrent = earlier.filter(({ row }) => row.closedMs !== null && row.closedMs >= position.receivingSinceMs)
+  return [last, ...concurrent].flatMap(own => findExit(context, consumed, position, own) ?? [])
+}
+
+function findExit(
+  context: ClientContext,
+  consumed: ConsumedTopic,
+  position: Position,
+  own: Committed | undefined,
+): Exit | undefined {
   const { partition, firstDelivery, deliveredMs, requestedMs } = position
-  if (position.isConnected || firstDelivery === null || deliveredMs === null) return undefined
-  const [own] = committedOf(context, consumed, partition).sort((one, other) => other.row.lastMs - one.row.lastMs)
+  if (firstDelivery === null || deliveredMs === null) return undefined
   const groupId = own?.row.groupId
   const end = Math.max(position.deliveredEnd, position.offset + Math.min(1, position.deliveries))
   // Another member may have taken over, and a transactional producer commits on a consumer's behalf.
@@ -60,7 +76,7 @@ export const exitAtOddRecord: Check = context => {
       const client = context.clientOf(consumed)
       const draft = clientDraft([client], {
         id: 'odd-record',
-        sharedCause: `${stop.topic} ${odd.what}${odd.isCandidate ? '?' : ''}`,
+        sharedCause: JSON.stringify([groupId, stop.topic, odd.what, odd.isCandidate]),
         // A guess must not hide other findings.
         role: odd.isCandidate ? 'other' : 'cause',
         level: 'risk',

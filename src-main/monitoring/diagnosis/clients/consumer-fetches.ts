@@ -23,9 +23,11 @@ export const abortedRecordsRead: Check = context =>
       of: consumed.topic,
       harm: Harm.fromCounter([consumed], 'aborted'),
       sentence: `${clientName(client)} consumes aborted records from ${consumed.topic}.`,
-      evidence: `It fetches with read_uncommitted and received at least ${plural(aborted.total, 'aborted record')}, which it cannot distinguish from committed ones.`,
-      cure: 'Consume only committed records. The consumer then waits for the end of each transaction.',
-      settings: settings.readCommitted,
+      evidence: `It ${consumed.isReadCommitted ? 'fetched' : 'fetches'} with read_uncommitted and received at least ${plural(aborted.total, 'aborted record')}, which it cannot distinguish from committed ones.`,
+      cure: consumed.isReadCommitted
+        ? 'Its latest fetch used read_committed. Check what was done with the aborted records, and whether another consumer shares this client id.'
+        : 'Consume only committed records. The consumer then waits for the end of each transaction.',
+      settings: consumed.isReadCommitted ? {} : settings.readCommitted,
       groups: groupsOf(context, consumed),
       topics: [consumed.topic],
       ...timesOf(aborted),
@@ -67,7 +69,7 @@ export const missingCodec: Check = context =>
     const client = context.clientOf(consumed)
     const producer = rowsOfTopic(context.activity.produced, consumed.topic).find(it => it.codec === codec)
     const source = producer === undefined ? '' : ` from ${clientName(context.clientOf(producer))}`
-    return clientDraft([client], {
+    const draft = clientDraft([client], {
       id: hasStopped ? 'missing-codec' : 'unread-codec',
       of: consumed.topic,
       role: 'cause',
@@ -77,11 +79,12 @@ export const missingCodec: Check = context =>
       evidence: `It received a ${codec} batch${source} at offset ${formatCount(position.offset)} of partition ${position.partition}, and has not read past it. Its library needs a package for ${codec}.`,
       cure: 'Add the codec to the consumer. Changing the producer does not help with the existing records.',
       settings: settings.codecPackage(codec),
-      groups: groupsOf(context, consumed),
       topics: [consumed.topic],
       sinceMs: position.repeat?.sinceMs ?? position.deliveredMs,
       occurrences: 1 + (position.repeat?.times ?? 0),
     })
+    const groups = groupsOf(context, consumed)
+    return groups.length === 0 ? [draft] : groups.map(group => ({ ...draft, of: `${consumed.topic} ${group}`, groups: [group] }))
   })
 
 function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic) {

@@ -13,6 +13,7 @@ import { abortedRecordsRead, missingCodec, positionLost, startedAtEnd } from './
 import { exitAtOddRecord } from './consumer-exits.ts'
 import { blockedHeartbeat, latePoll, mixedSubscriptions } from './consumer-groups.ts'
 import { injectedFaults, receivedErrors } from './error-checks.ts'
+import { joinedTopics } from './joined-topics.ts'
 import { duplicates, expiredTimestamps, noIdempotence, weakAcks } from './producer-checks.ts'
 import { batching, batchTimeout, producerPerRecord, uncompressed } from './producer-costs.ts'
 import { differentPartitioners, hotKey, keySpread } from './producer-keys.ts'
@@ -57,6 +58,7 @@ const checks: readonly Check[] = [
   neverCommits,
   poisonRecord,
   onlyMetadata,
+  joinedTopics,
   startedAtEnd,
   weakAcks,
   noIdempotence,

@@ -227,7 +227,7 @@ const noCommonAssignor: Refinement = ({ assignors, count, groupId }, { activity 
     id: 'no-common-assignor',
     sentence: who => `${who} cannot join ${groupId}: there is no common assignor.`,
     cause: `The consumer offers ${formatList(assignors)}${common.length === 0 ? '' : `, and the members ${formatList(common)}`}.`,
-    settings: settings.assignor(common[0] ?? ''),
+    settings: settings.assignor(common.find(name => !assignors.includes(name)) ?? ''),
   }
 }
 

@@ -4,14 +4,34 @@ import { Harm } from '../harm.ts'
 import { clientName, identifyLibrary } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { distinct, joinSentences, nameOrCount } from '../wording.ts'
-import { applicationDraft, type Check, clientDraft, groupByApplication, sumOf, timesOf } from './client-context.ts'
+import {
+  applicationDraft,
+  type Check,
+  type ClientDraft,
+  clientDraft,
+  groupByApplication,
+  sumOf,
+  timesOf,
+} from './client-context.ts'
 
 const recordsOf = (row: ProducedTopic) => row.counts.records
 const topicsOf = (rows: readonly ProducedTopic[]): string[] => distinct(rows.map(it => it.topic))
 const hasDuplicates = (row: ProducedTopic): boolean => row.counts.duplicates.total > 0
-const idempotenceFix = 'Enable idempotence, which requires acks=all. The brokers then recognize a batch that they already have.'
 /** Kafka Connect disables idempotence for the producers of its own topics, whatever the worker's properties say. */
 const connectInternal = /-(statuses|offsets|configs)$|offset-syncs/
+
+/** Recommends only what the latest batches of these producers lack. */
+function recommendIdempotence(rows: readonly ProducedTopic[]): Pick<ClientDraft, 'cure' | 'settings'> {
+  const lacking = rows.filter(it => !it.isIdempotent)
+  if (lacking.length === 0)
+    return {
+      cure: 'Its latest batches were idempotent. Deduplicate the earlier records, and check whether another producer shares this client id.',
+    }
+  const effect = 'The brokers then recognize a batch that they already have.'
+  return lacking.every(it => it.acks === -1)
+    ? { cure: `Enable idempotence. ${effect}`, settings: settings.idempotenceAlone }
+    : { cure: `Enable idempotence, which requires acks=all. ${effect}`, settings: settings.idempotence }
+}
 
 export const weakAcks: Check = context => {
   const { activity, topics } = context
@@ -45,10 +65,9 @@ export const duplicates: Check = context =>
       harm: Harm.fromCounter(rows, 'duplicates'),
       sentence: `${name} has written duplicates to ${nameOrCount(topicsOf(rows), 'topic')}.`,
       evidence: `After a timeout or a lost response, it resent records that the broker already had. Consumers get at least ${plural(copies.total, 'duplicate')}.`,
-      cure: lacksIdempotence
-        ? 'kafka-go has no idempotent producer. Deduplicate in the consumers, or use another library.'
-        : idempotenceFix,
-      settings: settings.idempotence,
+      ...(lacksIdempotence
+        ? { cure: 'kafka-go has no idempotent producer. Deduplicate in the consumers, or use another library.' }
+        : recommendIdempotence(rows)),
       topics: topicsOf(rows),
       ...timesOf(copies),
     })
@@ -81,8 +100,8 @@ export const noIdempotence: Check = context => {
         harmless: 'This is fine if the consumers tolerate duplicates.',
         sentence: `${name} produces to ${nameOrCount(topicsOf(rows), 'topic')} without idempotence.`,
         evidence: `It produced ${plural(records.total, 'record')} without a producer id. A retry can store records twice or out of order.`,
-        cure: idempotenceFix,
-        settings: /^connector-(dlq-)?producer-/.test(name) ? settings.connectIdempotence : settings.idempotence,
+        ...recommendIdempotence(rows),
+        ...(/^connector-(dlq-)?producer-/.test(name) && { settings: settings.connectIdempotence }),
         topics: topicsOf(rows),
         sinceMs: records.firstMs,
       })

@@ -19,7 +19,7 @@ import { clientDraft, type Check, type ClientContext, sumOf } from './client-con
 import { formatList } from '../../../contract/text/lists.ts'
 
 /** A producer whose partitioner has been identified. */
-interface KeyedProducer {
+export interface KeyedProducer {
   readonly client: ObservedClient
   readonly partitioner: PartitionerName
   /** All partitioners that are consistent with its sampled keys. */
@@ -35,7 +35,7 @@ const defaultPartitioners: Partial<Readonly<Record<Library, PartitionerName>>> =
  */
 const oddsNeeded = { usual: 8, usualInOnePartition: 100, otherwise: 1_000 }
 
-function identifyPartitioner(row: ProducedTopic, { clientOf, topics, activity }: ClientContext): KeyedProducer[] {
+export function identifyPartitioner(row: ProducedTopic, { clientOf, topics, activity }: ClientContext): KeyedProducer[] {
   const partitions = topics.get(row.topic)?.partitions ?? 1
   // Libraries disagree on whether an empty key is a key.
   const keys = row.sample.keys.filter(key => key.text !== '')
@@ -56,20 +56,20 @@ function identifyPartitioner(row: ProducedTopic, { clientOf, topics, activity }:
 export const differentPartitioners: Check = context =>
   [...groupedBy(context.activity.produced, it => it.topic)].flatMap(([topic, produced]) => {
     const producers = produced.length < 2 ? [] : produced.flatMap(row => identifyPartitioner(row, context))
-    const pairs = disagreeing(producers.sort((one, other) => one.client.key.localeCompare(other.client.key)))
+    const pairs = findDisagreements(producers.sort((one, other) => one.client.key.localeCompare(other.client.key)))
     const pair = pairs.find(it => splitKey(...it) !== undefined) ?? pairs[0]
     return pair === undefined ? [] : [disagreement(topic, ...pair, pairs.flat())]
   })
 
 /** Finds pairs of producers with different partitioners, using a few of the producers that behave alike. */
-function disagreeing(producers: readonly KeyedProducer[]): [KeyedProducer, KeyedProducer][] {
+export function findDisagreements<Producer extends KeyedProducer>(producers: readonly Producer[]): [Producer, Producer][] {
   const some = [...groupedBy(producers, it => `${it.partitioner} ${it.fitting.join()}`).values()].flatMap(group =>
     group.slice(0, 8),
   )
   const agree = (one: KeyedProducer, other: KeyedProducer): boolean =>
     one.fitting.some(partitioner => other.fitting.includes(partitioner))
   return some.flatMap((one, index) =>
-    some.slice(index + 1).flatMap((other): [KeyedProducer, KeyedProducer][] => (agree(one, other) ? [] : [[one, other]])),
+    some.slice(index + 1).flatMap((other): [Producer, Producer][] => (agree(one, other) ? [] : [[one, other]])),
   )
 }
 

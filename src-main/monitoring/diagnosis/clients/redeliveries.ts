@@ -1,13 +1,15 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
-import type { Position } from '../../../../broker-core/traffic/positions.ts'
+import type { OffsetActivity } from '../../../../broker-core/traffic/offsets.ts'
+import type { Repeat } from '../../../../broker-core/traffic/positions.ts'
+import { formatList } from '../../../contract/text/lists.ts'
 import { formatCount, plural } from '../../../contract/text/numbers.ts'
 import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { clientName } from '../libraries.ts'
 import { formatSeconds, joinSentences } from '../wording.ts'
-import { type Check, type ClientContext, clientDraft, committedOf, rowsOfGroup } from './client-context.ts'
+import { type Check, type ClientContext, clientDraft, committedOf, offsetsOf, rowsOfGroup } from './client-context.ts'
 
 /** Fewer redeliveries are ordinary retries or restarts. */
 const repeatsMin = 3
@@ -15,15 +17,23 @@ const repeatsMin = 3
 const commitDelayMs = 10_000
 /** A deployment can restart a waiting consumer once. */
 const restartsMin = 2
+/** A consumer that delays a record on purpose pauses or sleeps, and so seeks back less often than this before the record is due. */
+const delayRepeatsMax = 100
+/** An application that reloads a topic on purpose waits longer than this in between. */
+const reloadIntervalMinMs = 2_000
 
-type Redelivery = NonNullable<ReturnType<typeof findRedelivery>>
+type Redelivery = ReturnType<typeof attributeRepeat>[number]
 type Loop = ReturnType<typeof mergeRedeliveries>
 
 /** Counts by group and partition, because rebalances hand a failing record from one member to the next. */
 export function findLoops(context: ClientContext): Loop[] {
   const redeliveries = context.activity.consumed
     .filter(it => it.counts.repeats.total > 0)
-    .flatMap(consumed => consumed.positions.flatMap(it => findRedelivery(context, consumed, it) ?? []))
+    .flatMap(consumed =>
+      consumed.positions.flatMap(({ partition, repeats }) =>
+        repeats.flatMap(it => attributeRepeat(context, consumed, partition, it)),
+      ),
+    )
   const byRecord = groupedBy(redeliveries, it => JSON.stringify([it.groupId, it.consumed.topic, it.partition, it.offset]))
   return [...byRecord.values()].map(same => mergeRedeliveries(context, same)).filter(it => it.times >= repeatsMin)
 }
@@ -56,7 +66,10 @@ function mergeRedeliveries(context: ClientContext, same: readonly Redelivery[]) 
 /** Reports one partition for each group and topic, preferably one with harm. */
 export const poisonRecord: Check = context =>
   [...groupedBy(findLoops(context), it => JSON.stringify([it.groupId, it.topic])).values()].flatMap(loops => {
-    const drafts = loops.flatMap(it => describeLoop(context, it, loops.length - 1))
+    const newest = new Map(loops.toSorted((one, other) => one.lastMs - other.lastMs).map(it => [it.partition, it]))
+    const drafts = [...newest.values()]
+      .sort((one, other) => one.partition - other.partition)
+      .flatMap(it => describeLoop(context, it, newest.size - 1))
     return drafts.find(it => 'harm' in it && it.harm !== undefined) ?? drafts.slice(0, 1)
   })
 
@@ -67,24 +80,28 @@ function describeLoop(context: ClientContext, loop: Loop, otherPartitions: numbe
   const odd = context.oddRecords.at(loop)
   if (loop.isPeeking && odd?.isCandidate !== false) return []
   const cause = odd?.isCandidate === false ? odd : undefined
+  const isFailing = loop.keepsRestarting || cause !== undefined || times >= delayRepeatsMax
+  const [client] = clients
+  const hasOwnName = client !== undefined && clients.length === 1 && offsetsOf(context, loop.consumed).length === 1
   const draft = clientDraft(clients, {
     id: 'poison-record',
-    // Groups that fail on the same record share one finding.
-    sharedCause: `${topic} ${partition} ${offset}`,
+    sharedCause: `${groupId} ${topic}`,
     role: 'redelivery',
-    // A consumer that delays a record on purpose also seeks back to it, but it keeps running, and the record is ordinary.
-    harm: loop.isBlocked && (loop.keepsRestarting || cause !== undefined) ? Harm.fromRedelivery(loop) : undefined,
+    harm: loop.isBlocked && isFailing ? Harm.fromRedelivery(loop) : undefined,
     harmless: 'This is harmless if it delays the record on purpose, or is retrying and will give up or succeed.',
-    sentence: `${clients.length === 1 && clients[0] ? clientName(clients[0]) : groupId} keeps retrying offset ${formatCount(offset)} of ${topic}-${partition}.`,
+    sentence: `${hasOwnName ? clientName(client) : groupId} keeps retrying offset ${formatCount(offset)} of ${topic}-${partition}.`,
     evidence: joinSentences(
       cause?.sentence,
-      `The records from offset ${formatCount(offset)} were delivered ${formatCount(times + 1)} times in ${formatSeconds(lastMs - sinceMs)}, and ${groupId} has committed nothing beyond.`,
+      `The records from offset ${formatCount(offset)} were delivered ${loop.isEstimate ? 'about ' : ''}${formatCount(times + 1)} times in ${formatSeconds(lastMs - sinceMs)}, and ${groupId} has committed nothing beyond.`,
       cause === undefined && joinSentences('The consumer probably fails on one of them.', odd?.sentence),
+      loop.lookalikes.length > 0 &&
+        `The consumer may instead belong to ${formatList(loop.lookalikes)}, with the same client id and offset.`,
       otherPartitions > 0 && `It is also stuck on ${plural(otherPartitions, 'other partition')}.`,
     ),
     cure: joinSentences(
       odd?.fix ?? "Check the application's log and those records.",
       'If a record can never be processed, send it to a dead-letter topic and continue.',
+      !loop.keepsRestarting && cause === undefined && 'To delay a record, pause its partition until it is due.',
     ),
     groups: [groupId],
     topics: [topic],
@@ -121,18 +138,49 @@ function describeGrowingGroup({ clientOf }: ClientContext, { topic }: ConsumedTo
   })
 }
 
-/** A deliberate replay also returns to an offset, but not to the one at which the group's commits have stopped. */
-function findRedelivery(context: ClientContext, consumed: ConsumedTopic, { deliveries, offset, partition, repeat }: Position) {
-  if (repeat === null) return undefined
-  const committed = committedOf(context, consumed, partition).find(({ offset: committedOffset, sinceMs, row }) => {
+/**
+ * Returns the groups that may have caused a repeat, the likeliest first. A deliberate replay also returns to an offset, but not to the
+ * one at which the group's commits have stopped.
+ */
+function listSuspects(context: ClientContext, consumed: ConsumedTopic, partition: number, repeat: Repeat) {
+  const stopped = committedOf(context, consumed, partition).filter(({ offset, sinceMs, row }) => {
     // librdkafka stores the offset of a record when it hands the record over, so its automatic commit is one past the failing one.
-    if (committedOffset > repeat.offset + 1 || sinceMs > repeat.sinceMs + (committedOffset < 0 ? 0 : commitDelayMs)) return false
+    if (offset > repeat.offset + 1 || sinceMs > repeat.sinceMs + (offset < 0 ? 0 : commitDelayMs)) return false
     const members = rowsOfGroup(context.activity.members, row.groupId).filter(it => it.client === row.client)
     const endsMs = [row.closedMs, ...members.map(it => it.end?.atMs ?? it.disconnectedMs)]
-    return endsMs.some(endMs => endMs === null || endMs >= repeat.lastMs)
+    // Of two consumers that keep crashing, one is always down.
+    return (
+      endsMs.some(endMs => endMs === null || endMs >= repeat.lastMs) ||
+      (isRestarting(row, repeat) && repeat.lastMs - row.lastMs < commitDelayMs)
+    )
   })
-  if (committed === undefined) return undefined
-  // Without any commit, an application that reloads the topic on purpose looks the same, unless it never gets past the offset.
-  const isBlocked = committed.offset >= 0 || (offset === repeat.offset && deliveries > repeatsMin)
-  return { ...repeat, consumed, partition, groupId: committed.row.groupId, isBlocked, hasCommitted: committed.offset >= 0 }
+  const rank = ({ offset, row }: (typeof stopped)[number]) => Number(isRestarting(row, repeat)) + Number(offset === repeat.offset)
+  return stopped.sort((one, other) => rank(other) - rank(one) || other.offset - one.offset)
+}
+
+const isRestarting = ({ counts: { lookups } }: OffsetActivity, repeat: Repeat): boolean =>
+  repeat.reconnects >= restartsMin && lookups.seconds > restartsMin && lookups.lastMs >= repeat.sinceMs
+
+/** A Fetch request names no group. Groups that share a client id and an offset are each blamed only if there is a consumer for each. */
+function attributeRepeat(context: ClientContext, consumed: ConsumedTopic, partition: number, repeat: Repeat) {
+  const suspects = listSuspects(context, consumed, partition, repeat)
+  const alike = suspects.filter(it => it.offset === suspects[0]?.offset)
+  const blamed = alike.filter(({ row }, index) => index < repeat.consumers || isRestarting(row, repeat))
+  const hasRestarts = blamed.some(({ row }) => isRestarting(row, repeat))
+  const lookalikes = hasRestarts ? [] : alike.slice(blamed.length).map(it => it.row.groupId)
+  const times = Math.floor(repeat.times / blamed.length)
+  const isRapid = times >= delayRepeatsMax && repeat.lastMs - repeat.sinceMs < times * reloadIntervalMinMs
+  return blamed.map(({ offset, row: { groupId } }) => ({
+    ...repeat,
+    times,
+    reconnects: Math.floor(repeat.reconnects / blamed.length),
+    isEstimate: blamed.length > 1,
+    lookalikes,
+    consumed,
+    partition,
+    groupId,
+    // Without any commit, an application that reloads the topic on purpose looks the same, unless it never gets past the offset.
+    isBlocked: offset >= 0 || repeat.deliveriesInPlace > repeatsMin || isRapid,
+    hasCommitted: offset >= 0,
+  }))
 }

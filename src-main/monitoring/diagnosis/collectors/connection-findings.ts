@@ -4,9 +4,10 @@ import { isShareGroup } from '../../../contract/text/member-name.ts'
 import type { Coverage, Diagnosis, Finding, GroupDiagnosis } from '../../../contract/views/findings.ts'
 import type { ClusterState } from '../cluster/cluster-state.ts'
 import { diagnoseCluster, diagnoseTopic, type OtherFindings } from '../cluster/verdicts.ts'
-import type { TopicShape } from '../clients/client-context.ts'
+import type { ClientContext, TopicShape } from '../clients/client-context.ts'
 import { checkClients, coverageOf, createClientContext } from '../clients/diagnose-clients.ts'
 import { findExits } from '../clients/consumer-exits.ts'
+import { listJoins } from '../clients/joined-topics.ts'
 import { findLoops } from '../clients/redeliveries.ts'
 import { checkRegistry } from '../clients/registry-checks.ts'
 import { noOddRecords } from '../records/odd-records.ts'
@@ -46,6 +47,8 @@ interface Evaluation extends OtherFindings {
 const freshMs = 900
 /** Evaluating a large cluster takes long, so it is done less often than a survey. A group's own page gets its findings this often. */
 const openGroupFreshMs = 3_000
+/** Old key samples hardly change, and reading all activity is expensive. */
+const cumulativeFreshMs = 10_000
 const sampledWithinMs = 3_000
 /** A broker that was just killed delays a poll for seconds. Client activity is known without the poll. */
 const sampledWithoutBrokerMs = 750
@@ -73,6 +76,7 @@ export class ConnectionFindings {
   readonly #shareGroups: ShareGroupCollector | undefined
   readonly #records: RecordInspector | undefined
   #hints = { sinceMs: 0, steady: new SteadyHints() }
+  #cumulative: ClientContext | undefined
   #last: { readonly atMs: number; readonly outage: string; readonly evaluation: Promise<Evaluation> } | undefined
 
   constructor(sources: DiagnosisSources, proxyTraffic: () => HostTraffic | undefined = () => undefined) {
@@ -202,11 +206,21 @@ export class ConnectionFindings {
     const odd = stops.flatMap(it => oddRecords.at(it) ?? [])
     const pauseIfDue = createTimeSlicer(this.#sources.monitor.client.env)
     const found = [checkRegistry(host?.traffic.registry.activity(scope, nowMs()) ?? [], topics, odd)]
-    for (const drafts of checkClients(context)) {
+    const cumulative = scope === 'recent' ? await this.#loadCumulative(context) : undefined
+    for (const drafts of checkClients({ ...context, cumulative })) {
       found.push(drafts)
       await pauseIfDue()
     }
     return found.flat()
+  }
+
+  async #loadCumulative(recent: ClientContext): Promise<ClientContext | undefined> {
+    if (listJoins(recent).length === 0) return (this.#cumulative = undefined)
+    const { asOfMs, sinceMs } = recent.activity
+    const known = this.#cumulative?.activity
+    if (known?.sinceMs === sinceMs && Math.abs(asOfMs - known.asOfMs) < cumulativeFreshMs) return this.#cumulative
+    const all = await (this.#sources.host?.traffic ?? this.#proxyTraffic())?.activity('all').catch(() => undefined)
+    return (this.#cumulative = all && createClientContext(all, recent))
   }
 
   /** The sampler may not know a topic yet that was created a moment ago. */

@@ -61,3 +61,16 @@ it.each<[string, (s: Stage, member: PlayedConsumer) => unknown, string[]]>([
     exit?.hasLeft ? undefined : { offset: 5, what: 'is odd', sentence: '', fix: '', isCandidate: exit?.commit === 'none' }
   expect(doctorFindings(s.traffic.activity('all'), topics, { oddRecords: { at } }).map(it => it.sentence)).toEqual(expected)
 })
+
+it.each([
+  ['their own client ids', ['a', 'b']],
+  ['one client id', ['app', 'app']],
+])('gives a finding each to two groups with %s that exit at one odd record', (_, clientIds) => {
+  const s = staged()
+  const members = clientIds.map((clientId, index) => s.start(clientId, 'librdkafka', `group-${index}`).join().resume(5))
+  for (const member of members) receive(member, 5, 20)
+  for (const member of members) member.close()
+  const at = () => ({ offset: 5, what: 'is odd', sentence: '', fix: '', isCandidate: false })
+  const findings = doctorFindings(s.traffic.activity('all'), topics, { oddRecords: { at } })
+  expect(findings.map(it => it.groups)).toEqual([['group-0'], ['group-1']])
+})

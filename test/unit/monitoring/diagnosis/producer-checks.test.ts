@@ -419,3 +419,22 @@ describe('costs', () => {
     expect(savings).toEqual(isWorthIt ? [['uncompressed', true, true]] : [])
   })
 })
+
+it.each([
+  [1, true],
+  [-1, false],
+])('the fix for a producer with acks=%i and no idempotence mentions acks: %s', (acks, isMentioned) => {
+  const at = scene()
+  const connection = at.connect('app', 'sarama')
+  times(5, () => (at.send(connection, { acks, producerId: -1 })(), at.pass(1_000)))
+  expect(at.findings().map(it => [it.id, /acks/i.test(it.cure)])).toEqual([['no-idempotence', isMentioned]])
+})
+
+it('does not recommend idempotence to a producer that has enabled it since its duplicates', () => {
+  const at = scene()
+  const connection = at.connect('app', rdkafka)
+  at.send(connection, { producerId: -1 })('REQUEST_TIMED_OUT')
+  at.send(connection, { producerId: -1 })()
+  at.send(connection)()
+  expect(at.findings()).toMatchObject([{ id: 'duplicates-written', lines: [], cure: expect.stringContaining('were idempotent') }])
+})

@@ -37,6 +37,13 @@ it.each<[string, boolean, object, object]>([
   expect(ids.sort()).toEqual(isHidden ? ['late-poll'] : ['late-poll', 'member-stuck'])
 })
 
+it('does not hide two stuck groups behind an error of their shared client id', () => {
+  const stuck = ['a', 'b'].map(group => createDraft('member-stuck', { role: 'symptom', groups: [group], of: group }))
+  const error = createDraft('record-too-large', { role: 'error' })
+  expect(rankDrafts([error, ...stuck], nowMs)).toHaveLength(3)
+  expect(rankDrafts([error, ...stuck.slice(1)], nowMs)).toHaveLength(1)
+})
+
 it('sorts by level, and then by role', () => {
   const drafts = [
     createDraft('group-stopped', { level: 'hint', role: 'outage', clients: [] }),

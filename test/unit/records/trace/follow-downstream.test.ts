@@ -12,6 +12,8 @@ interface World {
   /** Each is an input topic, a group, and its output topic if it has one. */
   readonly flows?: readonly string[]
   readonly commit?: 'committedBy' | 'notCommittedBy' | 'neither'
+  /** A topic in which nothing has been committed. */
+  readonly lagging?: string
   /** How a search of `out` ends. */
   readonly end?: object
   readonly mayHaveRemoved?: boolean
@@ -25,7 +27,7 @@ const toRows = (records: string): RecordRow[] =>
   })
 
 /** Follows the record `b`, at offset 1 of `in`. */
-function follow({ topics, flows = ['in app out'], commit = 'committedBy', end, mayHaveRemoved = false }: World) {
+function follow({ topics, flows = ['in app out'], commit = 'committedBy', lagging, end, mayHaveRemoved = false }: World) {
   const logs: Record<string, string> = { in: 'a b c', ...topics }
   const parts = flows.map(flow => flow.split(' '))
   const groups = [...new Set(parts.map(([, group = '']) => group))]
@@ -38,14 +40,19 @@ function follow({ topics, flows = ['in app out'], commit = 'committedBy', end, m
     { connection: 'local', topic: 'in', partition: 0, offset: 1 },
     {
       map: map as unknown as DownstreamSources['map'],
-      listCommits: () => ({ committedBy: [], notCommittedBy: [], [commit]: groups }),
+      listCommits: ({ topic }) => ({
+        committedBy: [],
+        notCommittedBy: [],
+        [topic === lagging ? 'notCommittedBy' : commit]: groups,
+      }),
       mayHaveRemoved: () => Promise.resolve(mayHaveRemoved),
       async *scan({ topic, filter, ranges }) {
         const terms = filter.kind === 'query' ? filter.text.split(' OR ') : []
         const { fromOffset = 0, toOffset = Infinity } = ranges?.[0] ?? {}
         const rows = toRows(logs[topic] ?? 'b').slice(fromOffset, toOffset)
         yield { kind: 'hits', rows: rows.filter(row => terms.includes('offset>=0') || terms.includes(`key=${row.key?.text}`)) }
-        const done = { kind: 'done', reason: 'range-done', coverage: { gaps: [] }, partitions: [], ...(topic === 'out' && end) }
+        const partitions = [{ partition: 0, fromOffset: 0, toOffset: rows.length }]
+        const done = { kind: 'done', reason: 'range-done', coverage: { gaps: [] }, partitions, ...(topic === 'out' && end) }
         yield await Promise.resolve(done as unknown as ScanItem)
       },
     },
@@ -95,6 +102,21 @@ it.each<[string, string, Record<string, string>, string[]]>([
   const { hops, tone } = await follow({ flows: ['in app left', `in ${consumer} right`], topics })
   expect(hops.map(hop => hop.outcome)).toEqual(outcomes)
   expect(tone === 'warn').toBe(outcomes.includes('missing'))
+})
+
+const repartition = 'app-by-customer-repartition'
+
+it.each<[string, string, string, boolean, string[]]>([
+  ['reaches the output', 'b', 'b', false, [`${repartition} found`, 'out found']],
+  ['has been purged from the repartition topic', 'c', 'b', false, ['out found']],
+  ['is waiting in the repartition topic', 'b', 'a', true, [`${repartition} found`, 'out pending']],
+  ['may be waiting there under another key', 'x', 'a', true, ['out unknown']],
+  ['is dropped after the repartition topic', 'b', 'a c', false, [`${repartition} found`, 'out missing']],
+  ['is dropped before it', 'a c', 'a c', false, ['out missing']],
+])('follows a record through a Streams application, where it %s', async (_, inside, out, isLagging, expected) => {
+  const flows = [`in app ${repartition}`, `${repartition} app app-counts-changelog`, `${repartition} app out`]
+  const { hops } = await follow({ flows, topics: { [repartition]: inside, out }, lagging: isLagging ? repartition : '' })
+  expect(hops.map(hop => `${hop.topic} ${hop.outcome}`)).toEqual(expected)
 })
 
 it('names the nearest topic that lacks the record', async () => {
