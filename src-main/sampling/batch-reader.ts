@@ -8,6 +8,7 @@ import type { ClusterOffsets, EndsResponse } from './cluster-offsets.ts'
 import type { SampleOptions } from './group-lag.ts'
 import { closeSamplesMs } from './offset-history.ts'
 import type { NoticedReset } from './offset-resets.ts'
+import { PairingWindow } from './pairing-window.ts'
 import { type Ends, findUncommitted } from './partition-lag.ts'
 import type { Committed, CommittedResult, OffsetProbe } from './probe.ts'
 import type { Batch } from './schedule.ts'
@@ -36,7 +37,10 @@ export interface ReadOptions {
   readonly signal: AbortSignal
   /** A group with more committed offsets is left for a later batch. */
   readonly offsetsMax?: number
-  /** True if the batch may take so long that its groups must be dated by their committed offsets. */
+  /**
+   * True if the batch may take long. Its groups are then dated by their committed offsets, and left for a later batch if their end offsets
+   * cannot be read soon after those.
+   */
   readonly isLong?: boolean
 }
 
@@ -53,23 +57,54 @@ interface GroupResult {
   readonly result: CommittedResult
 }
 
+interface EndsRequest {
+  readonly topics: ReadonlySet<string>
+  /** These are skipped once it is too late to pair them with the committed offsets. */
+  readonly optional: ReadonlySet<string>
+  readonly window: PairingWindow | undefined
+}
+
+interface FoundEnds {
+  /** The time of the last response. */
+  readonly atMs: number
+  readonly ends: EndsByTopic
+  /** The topics that were skipped, or read too long after the committed offsets. */
+  readonly late: ReadonlySet<string>
+}
+
+const listCommitted = ({ result }: GroupResult): readonly Committed[] => (result.kind === 'offsets' ? result.committed : [])
+
+function listTopics(results: readonly GroupResult[]): Set<string> {
+  const topics = new Set<string>()
+  for (const result of results) for (const { topic } of listCommitted(result)) topics.add(topic)
+  return topics
+}
+
 /** Samples groups and topics: first the committed offsets, then the end offsets, then the start offsets that the lag depends on. */
 export class BatchReader {
   readonly #targets: BatchTargets
+  readonly #window: PairingWindow
 
   constructor(targets: BatchTargets) {
     this.#targets = targets
+    this.#window = new PairingWindow(targets.clock)
   }
 
   async read(batch: Batch, options: ReadOptions): Promise<BatchResult> {
     const { clock, offsets } = this.#targets
     const requestNumber = offsets.nextRequestNumber()
-    const results = await this.#readCommitted(batch.groups, options)
+    const window = options.isLong === true && batch.groups.length > 0 ? this.#window : undefined
+    window?.open()
+    const all = await this.#readCommitted(batch.groups, options)
     const committedAtMs = clock.nowMs()
-    const committed = results.map(({ result }) => (result.kind === 'offsets' ? result.committed : []))
-    const topics = new Set(batch.topics)
-    for (const ofGroup of committed) for (const { topic } of ofGroup) topics.add(topic)
-    const found = await this.#readEnds(topics, options)
+    const oversized = window === undefined ? [] : all.filter(result => this.#isOversized(result))
+    const optional = listTopics(all)
+    // The topics are in the order of their groups, so that the first lookup completes the first groups.
+    const topics = new Set([...optional, ...batch.topics])
+    for (const topic of listTopics(oversized)) optional.delete(topic)
+    const found = await this.#readEnds({ topics, optional, window }, options)
+    const results = all.filter(it => oversized.includes(it) || !listCommitted(it).some(({ topic }) => found.late.has(topic)))
+    const committed = results.map(listCommitted)
     const atMs = options.isLong === true ? committedAtMs : found.atMs
     const ends = this.#viewEnds(atMs, found.ends)
     await this.readStarts(await this.#findDueStarts(committed, ends, atMs), options)
@@ -118,17 +153,28 @@ export class BatchReader {
     })
   }
 
-  /** `atMs` is the time of the last response. */
-  async #readEnds(names: ReadonlySet<string>, { probe, signal }: ReadOptions): Promise<{ atMs: number; ends: EndsByTopic }> {
+  /** A group that fills a lookup by itself would be no faster in a later batch. */
+  #isOversized(result: GroupResult): boolean {
+    let partitions = 0
+    for (const topic of listTopics([result]))
+      partitions += this.#targets.offsets.topics.get(topic)?.metadata.partitions.length ?? 0
+    return partitions >= partitionsPerLookup
+  }
+
+  async #readEnds({ topics: names, optional, window }: EndsRequest, { probe, signal }: ReadOptions): Promise<FoundEnds> {
     const { clock, offsets, wasQueuedSince } = this.#targets
     const all = new Map<string, readonly number[]>()
     let atMs = clock.nowMs()
-    for (const topics of this.#splitIntoLookups(names)) {
+    const late = new Set<string>()
+    for (const planned of this.#splitIntoLookups(names)) {
+      const hasRoom = window?.hasRoom ?? true
+      const topics = hasRoom ? planned : planned.filter(({ name }) => !optional.has(name))
       const requestNumber = offsets.nextRequestNumber()
       const led = topics.flatMap(({ name, partitions }) =>
         partitions.filter(it => it.leaderId >= 0).map(({ partition }) => ({ topic: name, partition })),
       )
       const found = await probe.ends(led, signal)
+      if (!hasRoom || window?.finishLookup() === false) for (const { name } of planned) late.add(name)
       let next = 0
       const takeEnd = ({ leaderId }: { readonly leaderId: number }) =>
         leaderId >= 0 ? (found[next++] ?? Number.NaN) : Number.NaN
@@ -137,7 +183,7 @@ export class BatchReader {
       offsets.addEnds({ atMs, monotonicMs: clock.monotonicMs(), requestNumber, ends, wasQueuedSince })
       for (const [name, ofTopic] of ends) all.set(name, ofTopic)
     }
-    return { atMs, ends: all }
+    return { atMs, ends: all, late }
   }
 
   #splitIntoLookups(names: ReadonlySet<string>): TopicMetadata[][] {

@@ -268,7 +268,8 @@ class BatchBuilder {
     if (this.#groups.has(group)) return
     this.#groups.add(group)
     this.bytes += estimateCommittedBytes(group)
-    if (group.committedCount === undefined) this.bytes += 3 * usualOffsetCount * listedOffsetBytes
+    // Its topics are unknown until it has been sampled.
+    if (group.committedCount === undefined || group.sampleCount === 0) this.bytes += 3 * usualOffsetCount * listedOffsetBytes
     // Lag also needs the start offsets.
     const lookups = knownRecords(group.lag.now.lag) === 0 ? 1 : 2
     for (const topic of group.topics) this.#addTopic(topic, lookups)

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { toLag, unknownLag } from '../../../src-main/contract/lag.ts'
+import { knownRecords, toLag, unknownLag } from '../../../src-main/contract/lag.ts'
 import { BatchReader } from '../../../src-main/sampling/batch-reader.ts'
 import { ClusterPoller } from '../../../src-main/sampling/cluster-poller.ts'
 import type { CommittedResult, Probe } from '../../../src-main/sampling/probe.ts'
@@ -76,6 +76,52 @@ describe('the lag of a group', () => {
     expect(poller.groups.get('1')?.lag.now.lag).toEqual(toLag(1))
     await pollAfter(10_000)
     expect(poller.groups.get('1')?.lag.now.lag).toEqual(unknownLag)
+  })
+})
+
+describe('a large cluster with a slow broker', () => {
+  const partitionCount = 2_000
+  const leaderIds = Array.from({ length: partitionCount }, () => 1)
+
+  /** Each group has its own topic, in whose first partition it keeps up with a record per second. So a lag is an error in seconds. */
+  async function readLags(findDelayMs: (request: number) => number): Promise<(number | null)[]> {
+    const groupCount = 13
+    const large = describeCluster(Array.from({ length: groupCount }, (_, index) => describeTopic(String(index + 1), leaderIds)))
+    let requests = 0
+    const wait = () => new Promise<void>(resolve => time.after(findDelayMs(requests++), resolve))
+    const findEnd = () => Math.floor(time.nowMs() / 1_000)
+    const { poller, time, pollAfter } = createPoller(groupCount, {
+      metadata: async () => large,
+      async committed(groups) {
+        const offset = findEnd()
+        await wait()
+        return groups.map(({ group }) => ({
+          kind: 'offsets',
+          committed: [{ topic: group, partition: 0, offset, metadata: null }],
+        }))
+      },
+      async ends(partitions) {
+        if (partitions.length > 0) await wait()
+        return partitions.map(({ partition }) => (partition === 0 ? findEnd() : 0))
+      },
+      starts: async partitions => partitions.map(() => 0),
+    })
+    const lags = new Map<string, number | null>()
+    poller.listeners.add((_, sampled) => {
+      for (const [group, { now }] of sampled) if (!lags.has(group)) lags.set(group, knownRecords(now.lag))
+    })
+    await pollAfter(0)
+    for (let step = 0; step < 100 && lags.size < groupCount; step += 1) await time.advance(1_000)
+    expect(lags.size).toBe(groupCount)
+    return [...new Set(lags.values())]
+  }
+
+  it.each<[string, (request: number) => number, number]>([
+    ['each request takes 2 s', () => 2_000, 4],
+    ['the first requests also wait for a connection', request => (request < 2 ? 4_000 : 2_000), 4],
+    ['each request takes 4 s', () => 4_000, 8],
+  ])('has lags that include only one round of requests if %s', async (_, findDelayMs, lag) => {
+    expect(await readLags(findDelayMs)).toEqual([lag])
   })
 })
 
