@@ -9,6 +9,7 @@ import { useCall } from '../../bridge/use-call.ts'
 import { useLatest } from '../../bridge/use-stream.ts'
 import { toast } from '../../widgets/toasts.ts'
 import { useConnection } from '../cluster/connections.ts'
+import { useProxy } from '../cluster/proxy.tsx'
 
 interface FaultState {
   /** The active and the recently ended faults. Undefined until loaded. */
@@ -30,12 +31,15 @@ export function useFaultSubscription(connection: string | null): void {
   useEffect(() => useFaultStore.setState({ connection, faults, failure, run }), [connection, faults, failure, run])
 }
 
-/** Falls back to polling if the stream is rejected: it is not reopened, but an external cluster supports faults once its proxy starts. */
+/** Falls back to polling if the stream is rejected, because it is not reopened. An external cluster has faults only through its proxy. */
 function useFaultList(connection: string | null): FaultState {
-  const input = connection === null ? null : { connection }
+  const kind = useConnection(connection ?? '')?.kind
+  const proxy = useProxy(connection ?? '')
+  const input = connection === null || (kind === 'foreign' && !proxy) ? null : { connection }
   const watched = useLatest('faults.watch', input)
-  const polled = useCall('faults.list', watched.failure === undefined ? null : input, { refreshMs: 1_000 })
-  const { data, failure } = watched.failure === undefined ? watched : polled
+  const isPolled = watched.failure !== undefined && kind !== 'directory'
+  const polled = useCall('faults.list', isPolled ? input : null, { refreshMs: 1_000 })
+  const { data, failure } = isPolled ? polled : watched
   return { faults: failure === undefined ? data : undefined, failure }
 }
 
