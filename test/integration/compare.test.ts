@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { OutputClosed } from '../../src-main/cli/shell/io.ts'
+import { mockRegistry } from '../helpers/mock-registry.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
 import { steadyEnv } from '../helpers/steady-env.ts'
 import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
@@ -105,6 +106,30 @@ it.each([
 ])('compare %s exits with %i', async (line, expected, output) => {
   const { status, stdout, stderr } = await runOurs(toWords(line))
   expect({ status, text: stdout + stderr }).toEqual({ status: expected, text: expect.stringMatching(output) as string })
+})
+
+it('leads from Avro keys under new schema ids to the registry and the link that work', async () => {
+  const schema = JSON.stringify({ type: 'record', name: 'Order', fields: [{ name: 'id', type: 'int' }] })
+  async function fillAvro(bench: LocalWorkbench, schemaId: number): Promise<string> {
+    await bench.call('topics.create', { connection: 'local', topic: 'avro', partitions: 1, replicationFactor: 1 })
+    const client = createClient({ bootstrap: bench.host.bootstrap, clientId: 'test' }, steadyEnv({ write: () => undefined }))
+    const producer = new KafkaProducer({}, client)
+    const encode = (id: number) => Uint8Array.of(0, 0, 0, 0, schemaId, 2 * id)
+    await Promise.all(orders.map(id => producer.send({ topic: 'avro', key: encode(id), value: encode(id + 10) })))
+    await producer.close()
+    await client.close()
+    return (await mockRegistry([{ id: schemaId, schema }])).url
+  }
+  const [registry, toRegistry] = await Promise.all([fillAvro(main, 1), fillAvro(mirror, 7)])
+  const compare = (options: string) => runOurs(toWords(`avro avro MIRROR --settled --registry ${registry} ${options}`.trim()))
+  const registryHint = /second topic, 6 of 6 sampled records could not be decoded.*--to-registry/
+  expect(await compare('')).toMatchObject({ status: 1, stdout: expect.stringMatching(registryHint) as string })
+  const undecoded = await compare('--link value')
+  expect(undecoded).toMatchObject({ status: 2, stdout: expect.stringMatching(registryHint) as string })
+  expect(undecoded.stdout).not.toContain('only in the second topic')
+  const { stdout } = await compare(`--to-registry ${toRegistry}`)
+  expect(stdout).toMatch(/6 missing[^]*keys are equal when decoded.*matches 6 of them\. Try --link value\n$/)
+  expect(await compare(`--to-registry ${toRegistry} --link value`)).toMatchObject({ status: 0 })
 })
 
 it('keeps its exit status when the output is closed', async () => {

@@ -27,6 +27,15 @@ export interface ComparedTopic {
   readonly coverage: Coverage
 }
 
+/** Advice that never affects the state or the counts. `message` says what was checked, and names no option. */
+export type ComparisonHint = { readonly message: string } & (
+  | { readonly kind: 'link'; readonly link: string; readonly toLink: string }
+  | { readonly kind: 'registry'; readonly side: 'first' | 'second' }
+  /** The keys by their latest value in the second topic. A `stale` one is an earlier value of the first topic. */
+  | { readonly kind: 'compaction'; readonly keys: Readonly<Record<'current' | 'absent' | 'stale' | 'different', number>> }
+  | { readonly kind: 'note' }
+)
+
 export interface Comparison {
   /** `different` if a difference is proven, even if some records could not be checked. */
   readonly state: 'equal' | 'different' | 'incomplete'
@@ -42,6 +51,8 @@ export interface Comparison {
   readonly records: readonly ComparedRecord[]
   /** Sentences about what the result means, apart from the coverage. */
   readonly notes: readonly string[]
+  /** Absent if there are none. */
+  readonly hints?: readonly ComparisonHint[]
 }
 
 /** `progress` is from 0 to 1. */

@@ -233,7 +233,7 @@ function findSchemaProblem(
 /** Registries count their ids from 1, or from 100,001. */
 const plausibleIdMax = 10_000_000
 
-function hasPlausibleId(bytes: Uint8Array): boolean {
+export function hasPlausibleId(bytes: Uint8Array): boolean {
   const id = framedSchemaId(bytes) ?? 0
   return id > 0 && id < plausibleIdMax
 }

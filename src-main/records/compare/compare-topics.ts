@@ -7,11 +7,12 @@ import { readIntactRecord } from '../reading/one-record.ts'
 import { createFieldReader } from '../search/record-field.ts'
 import { RecordFields } from '../search/record-fields.ts'
 import { countOffsets, type RecordSelection, resolveSelection } from '../search/record-selection.ts'
+import { findHints, suggestLink } from './comparison-hints.ts'
 import { concludeComparison } from './conclude-comparison.ts'
 import { judgeLinks, Tally } from './judge-links.ts'
 import { LinkHash, toLinkText } from './link-hash.ts'
 import { LinkTable, Positions } from './link-table.ts'
-import { findHorizonMs, type LinkedTopic, type LinkListener, readLinks } from './linked-topic.ts'
+import { findHorizonMs, type LinkedTopic, type LinkedTopics, type LinkListener, readLinks } from './linked-topic.ts'
 
 export type TopicSource = Pick<LinkedTopic, 'client' | 'decoding'>
 
@@ -62,11 +63,13 @@ export async function compareTopics(context: CompareContext): Promise<Comparison
   const tally = new Tally(request.listMax)
   const hasFirstGaps = whole.summary.coverage.gaps.length > 0
   const countsExtra = selected === undefined && !hasFirstGaps && !whole.hasHoles
-  const other = await read(topics.second, (partition, { offset, timestampMs }) => {
+  let isLinked = false
+  const other = await read(topics.second, (partition, { offset, timestampMs }, lacksSchema) => {
     const position = second.toPosition(partition, offset)
     if (timestampMs <= firstHorizonMs) oldInSecond[partition] = position
     const isKnown = table.assign(hash, position, timestampMs)
-    if (!isKnown && countsExtra && timestampMs > firstHorizonMs) tally.add('extra', second, position)
+    isLinked ||= isKnown
+    if (!isKnown && !lacksSchema && countsExtra && timestampMs > firstHorizonMs) tally.add('extra', second, position)
   })
   const areKeys = table.linkCount < distinctShareOfIds * table.count
   const isFirstCompacted = whole.hasHoles && !hasFirstGaps
@@ -84,20 +87,27 @@ export async function compareTopics(context: CompareContext): Promise<Comparison
     paired,
     records,
   }
-  return concludeComparison(figures, {
+  const result = concludeComparison(figures, {
     delays: table.takeDelays(),
     hints: (selected ?? whole).hints,
     comparesContent: request.comparesContent,
     ranges: { first: topics.first.resolved.ranges, second: topics.second.resolved.ranges },
     inFlightAgeMs: Date.now() - oldestInFlightMs,
   })
+  const hints = await findHints(topics, result, {
+    isLinked,
+    isSecondCompacted: other.hasHoles && !hasFirstGaps && other.summary.coverage.gaps.length === 0,
+    isSelected: (partition, offset) => selected?.has(first.toPosition(partition, offset)) ?? true,
+    isSettled: request.isSettled,
+  })
+  return hints.length === 0 ? result : { ...result, hints }
 }
 
 const tooManyRecords = (recordsMax: number) =>
   badInput(`cannot compare more than ${formatCount(recordsMax)} records at once: select fewer partitions or a shorter time range`)
 
 /** Two addresses can lead to one cluster. Its id alone proves too little, because container setups often use a fixed one. */
-function isSameTopic({ first, second }: Record<'first' | 'second', LinkedTopic>): boolean {
+function isSameTopic({ first, second }: LinkedTopics): boolean {
   const { topic } = first.selection
   const one = first.client.cluster()
   const other = second.client.cluster()
@@ -143,7 +153,12 @@ function createReader({ onProgress }: CompareContext, topics: Topics, hash: Link
   let done = 0
   return async (topic, onLink) => {
     const offsets = countOffsets(topic.resolved.ranges)
-    const result = await readLinks(topic, { hash, onLink, onProgress: share => onProgress?.((done + share * offsets) / total) })
+    const result = await readLinks(topic, {
+      hash,
+      onLink,
+      onProgress: share => onProgress?.((done + share * offsets) / total),
+      suggestLink: async () => (await suggestLink(topics)).flatMap(hint => (hint.kind === 'note' ? [] : hint.message)),
+    })
     done += offsets
     return result
   }

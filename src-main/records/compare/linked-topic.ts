@@ -28,11 +28,16 @@ export interface LinkedTopic extends SelectionSource {
   readonly linksBy: 'content' | 'key' | 'field'
 }
 
+export type LinkedTopics = Readonly<Record<'first' | 'second', LinkedTopic>>
+
 export interface LinkListener {
   /** The hash holds the record's link during this call. */
   readonly hash: LinkHash
-  onLink(partition: number, record: LogRecord): void
+  /** Without its schema, the link is only the record's bytes in hex. */
+  onLink(partition: number, record: LogRecord, lacksSchema: boolean): void
   onProgress(share: number): void
+  /** Returns sentences that name a better link. Called only if no record has this one. */
+  suggestLink(): Promise<readonly string[]>
 }
 
 /** Reads the link of each selected record. Throws BAD_INPUT if none has one, so that a typo doesn't look like lost records. */
@@ -48,7 +53,7 @@ export async function readLinks(topic: LinkedTopic, listener: LinkListener) {
   function onMatch(partition: number, record: LogRecord): void {
     counts.records += 1
     try {
-      if (hashLink(partition, record, listener.hash)) listener.onLink(partition, record)
+      if (hashLink(partition, record, listener.hash)) listener.onLink(partition, record, search.filter.lacksSchema(record))
       else counts.withoutLink += 1
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error
@@ -65,8 +70,10 @@ export async function readLinks(topic: LinkedTopic, listener: LinkListener) {
   const failure = search.failure()
   if (failure !== null) throw badInput(failure)
   const hints = listHintMessages(search.explain().explanation)
-  if (counts.withoutLink > 0 && counts.withoutLink + counts.undecodable === counts.records)
-    throw badInput(`${selection.topic}: ${hints[0] ?? `No record has the field ${field}. Choose another link field.`}`)
+  if (counts.withoutLink > 0 && counts.withoutLink + counts.undecodable === counts.records) {
+    const problem = hints[0] ?? `No record has the field ${field}. Choose another link field.`
+    throw badInput([`${selection.topic}: ${problem}`, ...(await listener.suggestLink())].join(' '))
+  }
   const undecodable = detail === undefined ? [] : [createGap('undecodable', { records: counts.undecodable, detail })]
   const summary: ComparedTopic = { topic: selection.topic, ...counts, coverage: resolved.coverage(search.gaps(), undecodable) }
   // Unlike the cleanup policy, unused offsets need no permission, and show whether anything was in fact removed.

@@ -46,16 +46,21 @@ export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDia
   const isRunning = input !== null && failure === undefined
   const isQueryInvalid = filter === null && form.query.text.trim() !== ''
   const reason = form.topic === '' ? words.needsTopic : isQueryInvalid ? words.badQuery : undefined
-  function start(): void {
+  function start(chosen: Form): void {
     if (reason !== undefined) return
-    const { comparesContent, isSettled } = form
-    const link = form.link.trim() || undefined
-    const second = { connection: form.connection, topic: form.topic, link: form.toLink.trim() || undefined }
+    const { comparesContent, isSettled } = chosen
+    const link = chosen.link.trim() || undefined
+    const second = { connection: chosen.connection, topic: chosen.topic, link: chosen.toLink.trim() || undefined }
     const to = { ...second, keyDecoder: toDecoders.key, valueDecoder: toDecoders.value }
     const first = { connection, topic, link, keyDecoder: decoders.key, valueDecoder: decoders.value }
     // The contract ignores `startedMs`, but a new one reopens the stream.
     const request = { ...first, to, filter, comparesContent, isSettled, listMax: 100, startedMs: Date.now() }
     setRun({ request })
+  }
+  function restartWithLink(link: string, toLink: string): void {
+    const next = { ...form, link, toLink: toLink === link ? '' : toLink, comparesContent: false }
+    setForm(next)
+    start(next)
   }
   function change(fields: Partial<Form>): void {
     setForm({ ...form, ...fields })
@@ -70,11 +75,25 @@ export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDia
     </>
   )
   return (
-    <Dialog title={words.title(topic)} isOpen={isOpen} onClose={onClose} widthPx={860} onSubmit={start} actions={actions}>
+    <Dialog
+      title={words.title(topic)}
+      isOpen={isOpen}
+      onClose={onClose}
+      widthPx={860}
+      onSubmit={() => start(form)}
+      actions={actions}
+    >
       <CompareFields topic={topic} form={form} onChange={change} />
       {input !== null && failure !== undefined && <FailureText failure={failure} />}
       {isRunning && <ProgressBar name={words.progress} share={item?.state === 'running' ? item.progress : null} />}
-      {result !== undefined && <ComparisonView result={result} connections={[connection, form.connection]} onLeave={onClose} />}
+      {result !== undefined && (
+        <ComparisonView
+          result={result}
+          connections={[connection, form.connection]}
+          onLeave={onClose}
+          onUseLink={restartWithLink}
+        />
+      )}
     </Dialog>
   )
 }

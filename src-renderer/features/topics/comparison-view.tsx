@@ -7,6 +7,7 @@ import {
 import type { ComparedRecord, Comparison } from '../../../src-main/contract/views/comparison.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { historyRoute } from '../../navigation/record-history.ts'
+import { Button } from '../../widgets/button.tsx'
 import styles from './compare.module.css'
 import { texts } from './texts.ts'
 
@@ -17,9 +18,10 @@ interface ComparisonViewProps {
   readonly connections: readonly [first: string, second: string]
   /** Called when the user opens a record. */
   readonly onLeave: () => void
+  readonly onUseLink: (link: string, toLink: string) => void
 }
 
-export function ComparisonView({ result, connections, onLeave }: ComparisonViewProps) {
+export function ComparisonView({ result, connections, onLeave, onUseLink }: ComparisonViewProps) {
   function toRoute({ kind, partition, offset }: ComparedRecord) {
     const connection = connections[kind === 'extra' ? 1 : 0]
     const { topic } = kind === 'extra' ? result.second : result.first
@@ -30,6 +32,14 @@ export function ComparisonView({ result, connections, onLeave }: ComparisonViewP
       <h3 className={tones[result.state]} role="status">
         {describeOutcome(result)}
       </h3>
+      {result.hints?.map(hint => (
+        <div key={hint.message} className={styles.hint} role="note">
+          <p>
+            {hint.message} {hint.kind === 'registry' && texts.compare.checkRegistry}
+          </p>
+          {hint.kind === 'link' && <Button onClick={() => onUseLink(hint.link, hint.toLink)}>{texts.compare.useLink}</Button>}
+        </div>
+      ))}
       <p className="muted">{listComparisonDetails(result).join(' ')}</p>
       {groupComparedRecords(result).map(({ kind, title, records }) => (
         <section key={kind} aria-label={title}>

@@ -204,6 +204,11 @@ test('compares the topic with another, and keeps the result while a record is op
   await page.getByRole('navigation', { name: 'Open tabs' }).getByRole('button', { name: topic, exact: true }).click()
   await openDialog()
   await expect(dialog.getByRole('region', { name: '1 duplicated' })).toContainText('K-9')
+  await dialog.getByLabel('Compare the content').check()
+  await dialog.getByRole('button', { name: 'Compare' }).click()
+  await expect(dialog.getByRole('note')).toContainText('linking by key matches 989')
+  await dialog.getByRole('button', { name: 'Compare with this link' }).click()
+  await expect(dialog.getByRole('region', { name: '1 duplicated' })).toContainText('K-9')
   const words = ['compare', topic, 'mirrored', '--key', 'K-8', '--data', serve.dataFolder]
   const { stdout } = await promisify(execFile)(process.execPath, [join(projectFolder, 'out/main/kafka-commands.js'), ...words])
   expect(stdout).toContain(`mirrored has every selected record of ${topic}.`)

@@ -7,8 +7,8 @@ import {
   groupComparedRecords,
   listComparisonDetails,
 } from '../../../contract/text/comparison-text.ts'
-import { withoutControls } from '../../../contract/text/shell-text.ts'
-import type { ComparedRecord, Comparison } from '../../../contract/views/comparison.ts'
+import { shellText, withoutControls } from '../../../contract/text/shell-text.ts'
+import type { ComparedRecord, Comparison, ComparisonHint } from '../../../contract/views/comparison.ts'
 import { compareTopics, type TopicSource } from '../../../records/compare/compare-topics.ts'
 import { commandRegistry } from '../../connection/command-registry.ts'
 import { type RunningCluster, runningCluster } from '../../connection/running-cluster.ts'
@@ -65,7 +65,7 @@ export const compare = command({
     const result = await readComparison(input, source, io.signal, share =>
       printer.report(() => `${formatPercent(share)} compared`),
     )
-    const lines = given.json ? [JSON.stringify(result)] : formatComparison(result)
+    const lines = given.json ? [JSON.stringify(result)] : formatComparison(result, given.content)
     // A closed pipe would otherwise turn any result into the exit status 0.
     await io.write(lines.map(line => `${withoutControls(line)}\n`).join('')).catch((error: unknown) => {
       if (!(error instanceof OutputClosed)) throw error
@@ -109,9 +109,18 @@ export async function readComparison(
   return last
 }
 
-function formatComparison(result: Comparison): string[] {
+function formatComparison(result: Comparison, comparesContent: boolean): string[] {
+  const hints = (result.hints ?? []).map(hint => `Hint: ${hint.message}${formatAdvice(hint, comparesContent)}`)
   const lists = groupComparedRecords(result).flatMap(({ title, records }) => ['', `${title}:`, ...records.map(formatRecord)])
-  return [describeOutcome(result), ...listComparisonDetails(result), ...lists]
+  return [describeOutcome(result), ...listComparisonDetails(result), ...lists, ...(hints.length > 0 ? ['', ...hints] : [])]
+}
+
+function formatAdvice(hint: ComparisonHint, comparesContent: boolean): string {
+  if (hint.kind === 'registry')
+    return ` Name its schema registry with ${hint.side === 'first' ? '--registry' : '--to-registry'} URL.`
+  if (hint.kind !== 'link') return ''
+  const toLink = hint.toLink === hint.link ? '' : ` --to-link ${shellText(hint.toLink)}`
+  return ` Try --link ${shellText(hint.link)}${toLink}${comparesContent ? ' instead of --content' : ''}`
 }
 
 /** The link comes last, so that no payload can imitate a column. */

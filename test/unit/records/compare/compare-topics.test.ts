@@ -264,6 +264,74 @@ describe('a comparison', () => {
   })
 })
 
+describe('the hints of a comparison', () => {
+  type Entry = readonly [key: string | null, value: string | null, trace?: string]
+
+  /** One partition. A null entry was compacted away. */
+  function writeEntries(entries: readonly (Entry | null)[]): ScriptedLog[] {
+    const toBytes = (text: string | null) => (text === null ? null : Buffer.from(text))
+    const records = entries.flatMap((entry, offsetDelta) => {
+      if (entry === null) return []
+      const [key, value, trace] = entry
+      const headers = trace === undefined ? [] : [{ key: 'trace', value: Buffer.from(trace) }]
+      return [{ timestampMs: baseMs, key: toBytes(key), value: toBytes(value), headers, offsetDelta }]
+    })
+    const log = new ScriptedLog()
+    log.append([], { records })
+    return [log]
+  }
+  const writeMany = (toEntry: (id: number) => Entry, count = 6) =>
+    writeEntries(Array.from({ length: count }, (_, id) => toEntry(id)))
+  const toOrder = (id: number): Entry => [`K-${id}`, `{"status":"paid","order":{"id":"A-${id}"}}`]
+
+  it.each<[string, (id: number) => Entry, Options, object]>([
+    ['the value', id => [`other-${id}`, toOrder(id)[1]], {}, { link: 'value', toLink: 'value' }],
+    ['a header', id => ['x', '{}', `A-${id}`], {}, { link: 'order.id', toLink: 'header.trace' }],
+    ['a field that holds the key', id => ['x', `{"of":"K-${id}"}`], {}, { link: 'key', toLink: 'of' }],
+    ['the key instead of the content', id => [`K-${id}`, '{}'], { comparesContent: true }, { link: 'key', toLink: 'key' }],
+    ['no field that all records share', id => [`other-${id}`, '{"status":"paid"}'], {}, { kind: 'note' }],
+  ])('suggest %s', async (_, toEntry, options, hint) => {
+    const compare = await startClusters()
+    const result = await compare(writeMany(toOrder), writeMany(toEntry), { link: 'key', isSettled: true, ...options })
+    expect(result).toMatchObject({ state: 'different', counts: { missing: 6, extra: 6 }, hints: [hint] })
+  })
+
+  it('come from a bounded sample', async () => {
+    const compare = await startClusters()
+    const second = writeMany(id => ['x', toOrder(id)[1]], 2_100)
+    const { hints } = await compare(writeMany(toOrder, 2_100), second, { link: 'key', recordsMax: 3_000, listMax: 0 })
+    expect(hints?.[0]?.message).toBe(
+      'No records are linked. In a sample of 2,000 and 2,000 records, linking by value matches 2,000 of them.',
+    )
+  })
+
+  it('extend the error about a topic without keys', async () => {
+    const compare = await startClusters()
+    const second = writeMany(id => [null, toOrder(id)[1]])
+    await expect(compare(writeMany(toOrder), second, { link: 'key' })).rejects.toThrow(/field key.*linking by value matches 6/)
+  })
+
+  it('are absent if a record links', async () => {
+    const compare = await startClusters()
+    expect(await compare(writeMany(toOrder), writeMany(toOrder, 1), { link: 'key' })).not.toHaveProperty('hints')
+  })
+
+  const parseEntries = (text: string) =>
+    writeEntries(text.split(' ').map(word => (word === '_' ? null : [word[0]!, word.slice(1) || null])))
+
+  it.each<[Options, string, object]>([
+    [{}, '_ a2 c1 d9', { current: 2, absent: 1, stale: 1, different: 1 }],
+    [{ comparesContent: true }, '_ a2 c1 d9', { current: 2, absent: 1, stale: 1, different: 1 }],
+    [{}, '_ a2 b1 c2 d1', { current: 5, absent: 0, stale: 0, different: 0 }],
+    [{}, '_ a2 b1 c2 d1 e1', { current: 4, absent: 0, stale: 1, different: 0 }],
+    [{ untilOffset: 3 }, '_ a2 c1', { current: 1, absent: 1, stale: 0, different: 0 }],
+  ])('tell absent keys from stale values with %j in the compacted mirror %s', async (options, mirror, keys) => {
+    const compare = await startClusters()
+    const result = await compare(parseEntries('a1 a2 b1 c1 c2 d1 e1 e'), parseEntries(mirror), { link: 'key', ...options })
+    expect(result).toMatchObject({ counts: { missing: 0 }, hints: [{ kind: 'compaction', keys }] })
+  })
+})
+
 it('gives similar links different hashes, with halves that collide no more often than by chance', () => {
   const hash = new LinkHash()
   const count = 200_000

@@ -1,0 +1,115 @@
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import { formatCount, plural } from '../../contract/text/numbers.ts'
+import type { ComparisonHint } from '../../contract/views/comparison.ts'
+import { hasPlausibleId } from '../../formats/decoders/decoding.ts'
+import type { LogRecord } from '../../formats/log-record.ts'
+import type { PayloadPart } from '../reading/missing-schemas.ts'
+import { countOffsets } from '../search/record-selection.ts'
+import { LinkHash } from './link-hash.ts'
+import type { LinkedTopics } from './linked-topic.ts'
+import { takeOffsets, tryDecoding, visitRecords } from './sample-records.ts'
+
+export interface LatestValuesOptions {
+  readonly isSelected: (partition: number, offset: number) => boolean
+  readonly isSettled: boolean
+}
+
+interface KeyState {
+  /** The position of its latest record in the first topic. */
+  readonly partition: number
+  offset: number
+  /** Its values in the first topic, oldest first. Null is a tombstone. */
+  readonly values: (string | null)[]
+  /** Its latest record in the second topic. */
+  target?: { readonly partition: number; readonly value: string | null }
+  /** The key is in several partitions of one topic, so none of its records is the latest. */
+  isSpread: boolean
+}
+
+const offsetsMax = 100_000
+
+/**
+ * Compaction keeps the latest value of each key, so that can be checked even where single records cannot. Reads the newest records of the
+ * first topic and all of the second. Returns no hint if a record is unreadable, or if the topics have no key in common.
+ */
+export async function checkLatestValues(topics: LinkedTopics, options: LatestValuesOptions): Promise<ComparisonHint[]> {
+  const { first, second } = topics
+  const all = first.resolved.ranges
+  const ranges = countOffsets(all) <= offsetsMax ? all : takeOffsets(all, 'newest', offsetsMax)
+  const identify = createIdentifier(topics)
+  const keys = new Map<string | null, KeyState>()
+  const isFirstIntact = await visitRecords(first, ranges, (partition, record) => {
+    const key = identify('first', 'key', record)
+    if (key === null) return
+    const state = keys.get(key) ?? { partition, offset: 0, values: [], isSpread: false }
+    keys.set(key, state)
+    state.isSpread ||= state.partition !== partition
+    state.offset = record.offset
+    state.values.push(identify('first', 'value', record))
+  })
+  if (!isFirstIntact || keys.size === 0) return []
+  const isSecondIntact = await visitRecords(second, second.resolved.ranges, (partition, record) => {
+    const state = keys.get(identify('second', 'key', record))
+    if (state === undefined) return
+    state.isSpread ||= (state.target?.partition ?? partition) !== partition
+    state.target = { partition, value: identify('second', 'value', record) }
+  })
+  const states = [...keys.values()]
+  const checked = states.filter(({ isSpread, partition, offset }) => !isSpread && options.isSelected(partition, offset))
+  if (!isSecondIntact || checked.length === 0 || states.every(({ target }) => target === undefined)) return []
+  const scope = ranges === all ? '' : ` from the newest ${plural(countOffsets(ranges), 'offset')}`
+  const isTruncated = second.resolved.ranges.some(({ fromOffset }) => fromOffset > 0)
+  return [describeKeys(checked, { scope, isTruncated, isSettled: options.isSettled })]
+}
+
+/** Returns a function that hashes a key or value. One with a schema id is decoded, unless the comparison goes by its bytes. */
+function createIdentifier(topics: LinkedTopics) {
+  const hash = new LinkHash()
+  return (side: keyof LinkedTopics, part: PayloadPart, record: LogRecord): string | null => {
+    const { decoding, linksBy } = topics[side]
+    const bytes = record[part]
+    if (bytes === null) return null
+    const isDecoded = linksBy !== 'content' && linksBy !== part && hasPlausibleId(bytes)
+    const text = isDecoded ? tryDecoding(() => decoding.compact(part, bytes, record)) : undefined
+    const { low, high } = text === undefined ? hash.reset().addBytes(bytes) : hash.reset().addText(text)
+    return `${low} ${high}`
+  }
+}
+
+function judgeKey({ values, target }: KeyState): 'current' | 'absent' | 'stale' | 'different' {
+  // Compaction eventually removes tombstones too.
+  if ((target?.value ?? null) === values.at(-1)) return 'current'
+  if (target === undefined) return 'absent'
+  return values.includes(target.value) ? 'stale' : 'different'
+}
+
+interface Circumstances {
+  readonly scope: string
+  readonly isTruncated: boolean
+  readonly isSettled: boolean
+}
+
+function describeKeys(states: readonly KeyState[], { scope, isTruncated, isSettled }: Circumstances): ComparisonHint {
+  const byOutcome = groupedBy(states, judgeKey)
+  const current = byOutcome.get('current') ?? []
+  const absent = byOutcome.get('absent') ?? []
+  const stale = byOutcome.get('stale') ?? []
+  const different = byOutcome.get('different') ?? []
+  const describe = ([example, ...others]: readonly KeyState[], label: string) =>
+    example === undefined
+      ? []
+      : `${formatCount(others.length + 1)} ${label} (see partition ${example.partition}, offset ${example.offset})`
+  const clauses = [
+    `${formatCount(current.length)} up to date`,
+    describe(absent, 'absent'),
+    describe(stale, 'with a stale value'),
+    describe(different, 'with a different or undecodable value'),
+  ].flat()
+  const sentences = [
+    `The second topic is compacted, so the latest values of ${plural(states.length, 'key')}${scope} were checked: ${clauses.join(', ')}.`,
+    absent.length > 0 && isTruncated && 'Retention may have deleted the absent keys.',
+    current.length < states.length && !isSettled && 'Their latest records may still be in flight.',
+  ]
+  const keys = { current: current.length, absent: absent.length, stale: stale.length, different: different.length }
+  return { kind: 'compaction', keys, message: sentences.filter(sentence => sentence !== false).join(' ') }
+}

@@ -1,0 +1,72 @@
+import { reasonOf } from '../../base/failures.ts'
+import { formatCount, plural } from '../../contract/text/numbers.ts'
+import type { Comparison, ComparisonHint } from '../../contract/views/comparison.ts'
+import { checkLatestValues, type LatestValuesOptions } from './check-latest-values.ts'
+import { areKeysReencoded, findLink, readSampleLinks, type SampleLinks } from './find-link.ts'
+import type { LinkedTopics } from './linked-topic.ts'
+import { sampleRecords } from './sample-records.ts'
+
+interface HintEvidence extends LatestValuesOptions {
+  /** Whether any record of the second topic has a link of the first. */
+  readonly isLinked: boolean
+  readonly isSecondCompacted: boolean
+}
+
+const sides = ['first', 'second'] as const
+
+/** Explains a finished comparison. It reads records only if nothing links, or if compaction has left some unverified. */
+export async function findHints(topics: LinkedTopics, result: Comparison, evidence: HintEvidence): Promise<ComparisonHint[]> {
+  const isUnlinked = !evidence.isLinked && result.first.records > 0 && result.second.records > 0
+  const hints = isUnlinked ? await suggestLink(topics) : listMissingRegistries(result)
+  if (!evidence.isSecondCompacted || result.counts.unverified === 0) return hints
+  return [...hints, ...(await catchFailure(topics, 'The latest values of the keys', () => checkLatestValues(topics, evidence)))]
+}
+
+function listMissingRegistries(result: Comparison): ComparisonHint[] {
+  return sides
+    .filter(side => result[side].coverage.gaps.some(gap => gap.reason === 'schema'))
+    .map(side => ({ kind: 'registry', side, message: `Some schemas of the ${side} topic are missing.` }))
+}
+
+/** Tries other links on a sample of both topics, and names the registry that is missing. */
+export function suggestLink(topics: LinkedTopics): Promise<ComparisonHint[]> {
+  return catchFailure(topics, 'Other links', async () => {
+    const first = readSampleLinks(await sampleRecords(topics.first), topics.first.decoding)
+    const second = readSampleLinks(await sampleRecords(topics.second), topics.second.decoding)
+    const registries = sides.flatMap((side): ComparisonHint[] => {
+      const { records, undecoded } = side === 'first' ? first : second
+      const message = `In the ${side} topic, ${formatCount(undecoded)} of ${plural(records, 'sampled record')} could not be decoded, because a schema is missing or does not fit.`
+      return undecoded === 0 ? [] : [{ kind: 'registry', side, message }]
+    })
+    const best = describeBestLink(topics, first, second)
+    // Without the schemas, finding no link says nothing.
+    return best.kind === 'note' && registries.length > 0 ? registries : [best, ...registries]
+  })
+}
+
+function describeBestLink(topics: LinkedTopics, first: SampleLinks, second: SampleLinks): ComparisonHint {
+  const isReencoded = topics.first.linksBy !== 'field' && areKeysReencoded(first, second)
+  const cause = isReencoded ? ': the keys are equal when decoded, but their bytes differ, as with new schema ids' : ''
+  const sample = `In a sample of ${formatCount(first.records)} and ${plural(second.records, 'record')}`
+  const start = `No records are linked${cause}. ${sample}`
+  const found = findLink(first, second)
+  if (found === undefined)
+    return { kind: 'note', message: `${start}, no key, value, field or header matches most of them one to one.` }
+  const { link, toLink, matched } = found
+  const fields = link === toLink ? link : `${link} in the first topic and ${toLink} in the second`
+  return { kind: 'link', link, toLink, message: `${start}, linking by ${fields} matches ${formatCount(matched)} of them.` }
+}
+
+/** A failed check must not cost the user the comparison itself. */
+async function catchFailure(
+  { first }: LinkedTopics,
+  subject: string,
+  check: () => Promise<ComparisonHint[]>,
+): Promise<ComparisonHint[]> {
+  try {
+    return await check()
+  } catch (error) {
+    first.signal.throwIfAborted()
+    return [{ kind: 'note', message: `${subject} could not be checked: ${reasonOf(error)}` }]
+  }
+}

@@ -1,0 +1,127 @@
+import { formatField } from '../../contract/text/record-field.ts'
+import { type Decoding, hasPlausibleId } from '../../formats/decoders/decoding.ts'
+import type { LogRecord } from '../../formats/log-record.ts'
+import { keyAndValue, type PayloadPart } from '../reading/missing-schemas.ts'
+import { createFieldReader, decodeJson } from '../search/record-field.ts'
+import { RecordFields } from '../search/record-fields.ts'
+import { toLinkText } from './link-hash.ts'
+import { tryDecoding } from './sample-records.ts'
+
+/** The values that occur in exactly one sampled record. Only these identify a record: a status also occurs in both topics. */
+type UniqueLinks = ReadonlySet<string>
+
+export interface SampleLinks {
+  readonly records: number
+  /** The records whose key or value names a schema, but could not be decoded with it. */
+  readonly undecoded: number
+  /** In order of preference. Here, `key` is the decoded key. */
+  readonly byField: ReadonlyMap<string, UniqueLinks>
+  readonly keyBytes: UniqueLinks
+}
+
+export interface FoundLink {
+  readonly link: string
+  readonly toLink: string
+  /** The sampled records of the first topic that have exactly one counterpart in the other sample. */
+  readonly matched: number
+}
+
+const fieldsMax = 100
+const fieldCharsMax = 100
+const depthMax = 4
+/** Fewer matches could be chance. */
+const matchesMin = 3
+
+/** Reads every possible link of the records, in the way that a comparison would. */
+export function readSampleLinks(records: readonly LogRecord[], decoding: Decoding): SampleLinks {
+  const undecoded = records.map(record => keyAndValue.filter(part => lacksSchema(decoding, part, record)))
+  const decoded = records.map((record, index) => ({
+    ...record,
+    ...Object.fromEntries(undecoded[index]!.map(part => [part, null])),
+  }))
+  const fields = new RecordFields(decoding)
+  const columns = listFields(decoded, decoding).map(field => ({
+    field,
+    read: createFieldReader(field, fields),
+    links: [] as (string | null)[],
+  }))
+  for (const record of decoded)
+    for (const { read, links } of columns) links.push(tryDecoding(() => toLinkText(read(0, record))) ?? null)
+  return {
+    records: records.length,
+    undecoded: undecoded.filter(parts => parts.length > 0).length,
+    byField: new Map(columns.map(({ field, links }) => [field, keepUnique(links)])),
+    keyBytes: keepUnique(records.map(({ key }) => key && Buffer.from(key).toString('latin1'))),
+  }
+}
+
+/** Returns the pair of fields that links the most records, if these are at least half of the smaller sample. */
+export function findLink(first: SampleLinks, second: SampleLinks): FoundLink | undefined {
+  const pairs = [...first.byField].flatMap(([link, links]) =>
+    [...second.byField].map(([toLink, toLinks]) => {
+      const areKeys = link === 'key' && toLink === 'key'
+      return { link, toLink, matched: areKeys ? countShared(first.keyBytes, second.keyBytes) : countShared(links, toLinks) }
+    }),
+  )
+  const isRenamed = ({ link, toLink }: FoundLink) => Number(link !== toLink)
+  const [best] = pairs.sort((a, b) => b.matched - a.matched || isRenamed(a) - isRenamed(b))
+  return best !== undefined && isConvincing(best.matched, first, second) ? best : undefined
+}
+
+/** Whether the keys link only when decoded. */
+export function areKeysReencoded(first: SampleLinks, second: SampleLinks): boolean {
+  const matched = countShared(first.byField.get('key')!, second.byField.get('key')!)
+  return isConvincing(matched, first, second) && countShared(first.keyBytes, second.keyBytes) === 0
+}
+
+const isConvincing = (matched: number, first: SampleLinks, second: SampleLinks): boolean =>
+  matched >= Math.max(matchesMin, Math.min(first.records, second.records) / 2)
+
+function lacksSchema(decoding: Decoding, part: PayloadPart, record: LogRecord): boolean {
+  const bytes = record[part]
+  if (bytes === null) return false
+  if (decoding.findSchemaProblem(part, record) !== undefined) return true
+  if (!hasPlausibleId(bytes)) return false
+  // In the wrong registry, the id may belong to another schema.
+  return decoding.isUnreadable(part, bytes, record) || tryDecoding(() => decoding.compact(part, bytes, record)) === undefined
+}
+
+function listFields(records: readonly LogRecord[], decoding: Decoding): string[] {
+  const fields = new Set(['value', 'key'])
+  function add(field: string): void {
+    if (fields.size < fieldsMax && field.length <= fieldCharsMax) fields.add(field)
+  }
+  function addMembers(root: PayloadPart, steps: readonly string[], value: unknown): void {
+    if (fields.size === fieldsMax || Array.isArray(value) || value === null) return
+    if (typeof value !== 'object') add(formatField({ root, steps }))
+    else if (steps.length < depthMax)
+      for (const [name, member] of Object.entries(value)) addMembers(root, [...steps, name], member)
+  }
+  for (const record of records) {
+    for (const { name } of record.headers) add(formatField({ root: 'header', name }))
+    for (const part of keyAndValue) {
+      const bytes = record[part]
+      const json = bytes && tryDecoding(() => decodeJson(part, bytes, record, decoding))
+      if (typeof json === 'string') addMembers(part, [], JSON.parse(json))
+    }
+  }
+  return [...fields]
+}
+
+function keepUnique(links: readonly (string | null)[]): UniqueLinks {
+  const seen = new Set<string>()
+  const unique = new Set<string>()
+  for (const link of links) {
+    if (link === null) continue
+    if (seen.has(link)) unique.delete(link)
+    else unique.add(link)
+    seen.add(link)
+  }
+  return unique
+}
+
+function countShared(some: UniqueLinks, others: UniqueLinks): number {
+  let count = 0
+  for (const link of some) if (others.has(link)) count += 1
+  return count
+}
