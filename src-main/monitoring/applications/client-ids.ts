@@ -16,7 +16,7 @@ export const maskProducerNumber = (clientId: string): string => clientId.replace
 /** Java's default client id contains the `group.id`, even if the consumer neither joins nor commits. */
 export const findGroupInClientId = (clientId: string): string | undefined => javaConsumer.exec(clientId)?.[1]
 
-export interface StreamsClientId {
+interface StreamsClientId {
   /** What the clients of one process share: its `client.id`, by default the `application.id` and a UUID. */
   readonly instance: string
   /** The number of the stream thread, or of its state updater. Null for the clients that an instance has only once. */

@@ -13,6 +13,7 @@ import { findDisagreements, identifyPartitioner, type KeyedProducer } from './pr
 interface Join {
   readonly groupId: string
   readonly topics: readonly string[]
+  readonly partitions: number
   /** Only the streams protocol tells the brokers what is joined. For the others, it is a guess from the subscription. */
   readonly isDeclared: boolean
   readonly isStreams: boolean
@@ -27,7 +28,7 @@ interface Side {
 type SightedKey = Side & SampledKey
 
 /** Two topics of a join, with a key that they have in different partitions if one was sampled. */
-type Mismatch = { readonly sides: readonly [Side, Side]; readonly split?: readonly [SampledKey, SampledKey] }
+type Mismatch = { readonly sides: readonly [Side, Side]; readonly split?: readonly [SightedKey, SightedKey] }
 
 /** These assignors give a member unrelated partitions of each topic, so an application that uses one cannot join by partition. */
 const scatteringAssignor = /round-?robin|sticky|^uniform$/i
@@ -45,7 +46,8 @@ export function listJoins({ activity, topics }: ClientContext): Join[] {
     return (known ?? [guessed]).flatMap(candidates =>
       [...groupedBy(candidates, topic => topics.get(topic)?.partitions ?? 1)]
         .filter(([partitions, alike]) => partitions > 1 && alike.length > 1)
-        .map(([, alike]) => ({
+        .map(([partitions, alike]) => ({
+          partitions,
           groupId,
           topics: distinct(alike),
           isDeclared: known !== undefined,
@@ -122,12 +124,14 @@ function checkGuessed(context: ClientContext, { groupId, topics }: Join, listKey
   return isSolved === true ? undefined : mismatch
 }
 
-function describeMismatch({ groupId, isDeclared, isStreams }: Join, { sides, split }: Mismatch): Draft {
+function describeMismatch({ groupId, partitions, isDeclared, isStreams }: Join, { sides, split }: Mismatch): Draft {
   const [one, other] = sides
   const both = `${one.topic} and ${other.topic}`
   const describeSide = ({ client, partitioner, topic }: Side) =>
     partitioner !== undefined && `${clientName(client)} produces to ${topic} with ${partitioner}.`
-  const toChange = sides.filter(it => it.partitioner !== 'murmur2')
+  // Too few keys identify no partitioner, but one is enough to show which side does not use murmur2.
+  const toChange =
+    split?.filter(key => key.hashes.murmur2 % partitions !== key.partition) ?? sides.filter(it => it.partitioner !== 'murmur2')
   return clientDraft([one.client, other.client], {
     id: 'join-partitioners-differ',
     sharedCause: `${groupId} ${both}`,

@@ -86,6 +86,7 @@ it('shows the hint while the group runs, however old the records are', () => {
   expect(diagnose(s, 'recent')).toMatchObject([
     { id: 'join-partitioners-differ', level: 'hint', groups: ['shop'], lines: [{ text: 'partitioner=murmur2_random' }] },
   ])
+  expect(diagnose(s, 'recent')[0]?.cure).toContain('Use murmur2 for customers, and')
   s.pass(60_000)
   expect(diagnose(s, 'recent')).toEqual([])
 })
