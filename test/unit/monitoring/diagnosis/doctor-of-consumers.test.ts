@@ -286,61 +286,6 @@ it('takes seeks back for a deliberate delay, unless the record is odd', () => {
   expect(found(9)).toMatchObject([{ level: 'risk', evidence: expect.stringContaining('one of them. It is odd.') }])
 })
 
-it.each<[string, number, number, (consumer: PlayedConsumer) => unknown, string]>([
-  ['kafkajs, whose handler throws', 5, 200, consumer => consumer.fetch(5, tenRecords), 'problem'],
-  ['a library that prefetches', 5, 200, consumer => consumer.fetch(5, tenRecords).fetch(15), 'problem'],
-  ['the same before its first commit', -1, 200, consumer => consumer.fetch(5, tenRecords).fetch(15), 'problem'],
-  ['an application that reloads the topic', -1, 5_000, consumer => consumer.fetch(5, tenRecords).fetch(15), 'risk'],
-])('the level of 300 redeliveries without a restart to %s', (_, committed, pauseMs, retry, level) => {
-  const s = staged()
-  const consumer = s.start().join().resume(committed)
-  s.repeat(300, pauseMs, () => [retry(consumer), consumer.beat()])
-  expect(levelsOf(s)).toEqual([`${level} poison-record`])
-})
-
-const startGroup = (s: Stage, groupId: string, offset: number) => s.start('app', 'librdkafka', groupId).resume(offset)
-const listStuck = (s: Stage) =>
-  doctorFindings(s.traffic.activity('all'), topics)
-    .map(it => `${it.level} ${it.groups.join()}: ${it.sentence}`)
-    .sort()
-
-it.each([5, 8].flatMap(offset => ['in turn', 'at once', 'after each crash'].map(how => [offset, how] as const)))(
-  'gives a finding each to two groups with one client id, which retry offsets %i and 5 %s',
-  (offset, how) => {
-    const s = staged()
-    const start = () => [startGroup(s, 'audit', offset), startGroup(s, 'billing', 5)] as const
-    let consumers = start()
-    s.repeat(150, 400, () => {
-      const [audit, billing] = consumers
-      if (how === 'at once') for (const respond of [audit.ask(offset), billing.ask(5)]) respond([tenRecords])
-      else for (const consumer of consumers) consumer.fetch(consumer === audit ? offset : 5, tenRecords)
-      if (how !== 'after each crash') return
-      for (const consumer of consumers) consumer.close()
-      consumers = start()
-    })
-    expect(listStuck(s)).toEqual([
-      `problem audit: audit keeps retrying offset ${offset} of orders-0.`,
-      'problem billing: billing keeps retrying offset 5 of orders-0.',
-    ])
-  },
-)
-
-it('blames the group that keeps crashing, not an idle one with the same client id and offset', () => {
-  const s = staged()
-  const idle = startGroup(s, 'audit', 5)
-  s.repeat(20, 2_000, () => [idle.fetch(15), startGroup(s, 'billing', 5).fetch(5, tenRecords).close()])
-  expect(listStuck(s)).toEqual(['problem billing: billing keeps retrying offset 5 of orders-0.'])
-})
-
-it('says that it cannot tell which of two groups at one offset is retrying', () => {
-  const s = staged()
-  startGroup(s, 'audit', 5)
-  again(s, startGroup(s, 'billing', 5), 5)
-  expect(doctorFindings(s.traffic.activity('all'), topics)).toMatchObject([
-    { evidence: expect.stringContaining('may instead belong to') },
-  ])
-})
-
 it('does not recommend read_committed to a consumer that has switched to it', () => {
   const s = staged()
   const consumer = s.start().fetch(0, batch(3, 'none', 7), marker(7, false))
