@@ -21,6 +21,12 @@ export interface CommitActivity {
   readonly counts: Counts<(typeof countNames)[number]>
 }
 
+/** The last accepted commit of a member or another client, in any partition. */
+export interface LastCommit extends Pick<CommitActivity, 'groupId' | 'memberId' | 'isTransactional'> {
+  readonly client: Client['identity']
+  readonly atMs: number
+}
+
 interface CommitRow {
   readonly client: Client
   readonly groupId: string
@@ -62,6 +68,14 @@ export class CommitTracker {
         pausesMs: [...pausesMs],
         counts: readCounts(tallies, scope, nowMs),
       }))
+  }
+
+  lastCommits(): LastCommit[] {
+    return this.table
+      .rows('all', 0)
+      .flatMap(({ client, groupId, memberId, isTransactional, acceptedMs }) =>
+        acceptedMs === null ? [] : { client: client.identity, groupId, memberId, isTransactional, atMs: acceptedMs },
+      )
   }
 
   #committed(exchange: Exchange<CommitApi>, response: CommitResponse | undefined, nowMs: number): void {

@@ -32,6 +32,8 @@ export interface Connection {
   /** The number of requests in flight. */
   waiting: number
   requests: number
+  /** How many assignments a group's coordinator has sent on it. */
+  assignments: number
   lastRequestMs: number
   /** When the most recent Fetch started or completed. */
   lastFetchMs: number

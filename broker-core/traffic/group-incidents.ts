@@ -9,6 +9,7 @@ import type { Client } from './clients.ts'
 import { type Connection, type Exchange, observe, type ApiObserver } from './exchange.ts'
 import { ActivityTable, truncateText } from './activity-table.ts'
 import { type Heartbeat, type HeartbeatExchange, observeHeartbeats } from './heartbeats.ts'
+import type { Eviction, MemberTracker } from './members.ts'
 import type { PauseDetector } from './pause-detector.ts'
 import { type Counts, readCounts, newTallies, type Scope, type Tallies } from './tally.ts'
 
@@ -80,9 +81,12 @@ export class GroupIncidentTracker {
   /** The last membership that each client left, for an application that restarts before it rejoins. */
   readonly #departures = new WeakMap<Client, Membership>()
   readonly #pauses: PauseDetector
+  readonly #members: Pick<MemberTracker, 'markEvicted'>
 
-  constructor(pauses: PauseDetector) {
+  /** `members` must observe each request first. It learns of evictions here, so that a record's history agrees with the findings. */
+  constructor(pauses: PauseDetector, members: Pick<MemberTracker, 'markEvicted'>) {
     this.#pauses = pauses
+    this.#members = members
   }
 
   activity(scope: Scope, nowMs: number): GroupIncidents[] {
@@ -136,10 +140,14 @@ export class GroupIncidentTracker {
     this.#departures.set(exchange.client, membership)
     const { committedMs, joinedMs, pollIntervalMs } = membership
     const wasIdle = atMs - committedMs >= Math.max(resubscribeMs, pollIntervalMs - commitIntervalMs)
-    membership.end = {
-      atMs,
-      isSuspect: !reason && !wasPaused && wasIdle && pollIntervalMs > 0 && atMs - joinedMs >= pollIntervalMs,
-    }
+    const isSuspect = !reason && !wasPaused && wasIdle && pollIntervalMs > 0 && atMs - joinedMs >= pollIntervalMs
+    membership.end = { atMs, isSuspect }
+    if (isLate || isSuspect)
+      this.#markEvicted(membership, { limit: 'poll-interval', limitMs: pollIntervalMs, isInferred: !isLate })
+  }
+
+  #markEvicted({ groupId, memberId }: Membership, eviction: Eviction): void {
+    this.#members.markEvicted(groupId, memberId, eviction)
   }
 
   #rejoined(exchange: Exchange<GroupApi>, nowMs: number): void {
@@ -159,8 +167,11 @@ export class GroupIncidentTracker {
       return membership
     }
     const silentMs = exchange.startedMs - membership.heardMs
-    if (silentMs >= membership.sessionTimeoutMs && membership.heardMs >= this.#pauses.resumedMs)
-      Object.assign(this.#count(exchange, 'silences', nowMs), { silentMs, limitMs: membership.sessionTimeoutMs })
+    const limitMs = membership.sessionTimeoutMs
+    if (silentMs >= limitMs && membership.heardMs >= this.#pauses.resumedMs) {
+      Object.assign(this.#count(exchange, 'silences', nowMs), { silentMs, limitMs })
+      this.#markEvicted(membership, { limit: 'session-timeout', limitMs, isInferred: false })
+    }
     membership.end = { atMs: nowMs, isSuspect: false }
     return undefined
   }

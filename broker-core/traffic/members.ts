@@ -73,17 +73,42 @@ interface OwnedPartition extends AssignedPartition {
 }
 
 /** A member's time in its group, as the history of records needs it. */
-export interface Membership extends Pick<ObservedMember, 'groupId' | 'memberId' | 'topics' | 'firstMs'> {
+export interface Membership
+  extends Pick<
+    ObservedMember,
+    'groupId' | 'memberId' | 'instanceId' | 'topics' | 'firstMs' | 'rebalanceTimeoutMs' | 'disconnectedMs'
+  > {
   readonly client: Client['identity']
+  /** Its connection to the coordinator, which a consumer keeps when it rejoins under a new member id. */
+  readonly connectionId: number
+  /** The most recent times that it left or was removed, oldest first. */
+  readonly departures: readonly Departure[]
   /** When it left, was expelled or disconnected; null if none of that was seen. */
   readonly untilMs: number | null
   /** Its current partitions and the most recent earlier ones. */
   readonly ownerships: readonly Ownership[]
 }
 
-interface Ownership extends OwnedPartition {
+export interface Departure {
+  readonly how: 'left' | 'expelled'
+  readonly atMs: number
+  /** Set if the member exceeded a limit. */
+  eviction: Eviction | null
+}
+
+export interface Eviction {
+  readonly limit: 'poll-interval' | 'session-timeout'
+  /** 0 if it is unknown. */
+  readonly limitMs: number
+  /** True if the member gave no reason, but left after a whole poll interval without commits. */
+  readonly isInferred: boolean
+}
+
+export interface Ownership extends OwnedPartition {
   /** May be in the near future. */
   readonly untilMs: number
+  /** True if it ended with an assignment that lacks the partition. */
+  readonly isRevoked: boolean
 }
 
 type Plain = Omit<ObservedMember, 'client' | 'counts' | 'disconnectedMs'>
@@ -103,6 +128,7 @@ const rowWeight = 20
 const weightMax = 10_000 * rowWeight
 const assignorsMax = 8
 const revokedMax = 64
+const departuresMax = 16
 const statusesMax = 8
 const detailLengthMax = 1_000
 /** A member is assumed to keep its partitions for this long after a request, which covers the usual heartbeat intervals. */
@@ -124,6 +150,8 @@ export class MemberTracker {
   readonly #taken = new WeakSet<MemberRow>()
   /** The partitions that each member has most recently given up. */
   readonly #revoked = new WeakMap<MemberRow, readonly Ownership[]>()
+  /** In the newer protocols, a member keeps its id when it rejoins, and so can depart several times. */
+  readonly #departures = new WeakMap<MemberRow, readonly Departure[]>()
 
   constructor(names: TopicNames, topologies: StreamsTopologies) {
     this.#names = names
@@ -152,15 +180,35 @@ export class MemberTracker {
 
   memberships(): Membership[] {
     return this.table.rows('all', 0).map(row => {
-      const { groupId, memberId, topics, firstMs } = row
-      const untilMs = row.end?.atMs ?? row.connection.closedMs
+      const { groupId, memberId, instanceId, topics, firstMs, rebalanceTimeoutMs, connection } = row
+      const untilMs = row.end?.atMs ?? connection.closedMs
       const ownedUntilMs = Math.min(untilMs ?? Number.POSITIVE_INFINITY, row.lastMs + ownedAfterRequestMs)
       const ownerships = [
         ...(this.#revoked.get(row) ?? []),
-        ...(row.assigned ?? []).map(it => ({ ...it, untilMs: ownedUntilMs })),
+        ...(row.assigned ?? []).map(it => ({ ...it, untilMs: ownedUntilMs, isRevoked: false })),
       ]
-      return { groupId, memberId, topics, firstMs, client: row.client.identity, untilMs, ownerships }
+      return {
+        groupId,
+        memberId,
+        instanceId,
+        topics,
+        rebalanceTimeoutMs,
+        client: row.client.identity,
+        connectionId: connection.id,
+        firstMs,
+        untilMs,
+        disconnectedMs: connection.closedMs,
+        departures: this.#departures.get(row) ?? [],
+        ownerships,
+      }
     })
+  }
+
+  /** Records why the member has just departed. */
+  markEvicted(groupId: string, memberId: string, eviction: Eviction): void {
+    const row = this.table.get(keyOf(groupId, memberId))
+    const departure = row && this.#departures.get(row)?.at(-1)
+    if (departure !== undefined) departure.eviction = eviction
   }
 
   /** Returns the members that disconnected without leaving their group. Each is returned only once. */
@@ -221,7 +269,7 @@ export class MemberTracker {
     const leaving = request.members.length > 0 ? request.members : [{ memberId: request.memberId, reason: null }]
     for (const { memberId, reason } of leaving) {
       const row = this.table.get(keyOf(request.groupId, memberId))
-      if (row !== undefined) row.end ??= { how: 'left', reason: reason && truncateText(reason), atMs }
+      if (row !== undefined) this.#end(row, { how: 'left', reason: reason && truncateText(reason), atMs })
     }
   }
 
@@ -231,7 +279,7 @@ export class MemberTracker {
     const row = this.#member(exchange, seen.memberId, code, nowMs)
     if (row === undefined) return
     row.protocol = row.protocolType = protocol
-    if (memberEpoch < 0) return void (row.end = { how: 'left', reason: null, atMs: nowMs })
+    if (memberEpoch < 0) return this.#end(row, { how: 'left', reason: null, atMs: nowMs })
     if (memberEpoch === 0) row.tallies.joins.add(nowMs)
     countHeartbeat(row, nowMs)
     if (instanceId !== undefined) row.instanceId = truncateText(instanceId)
@@ -259,13 +307,20 @@ export class MemberTracker {
     const row = this.table.get(key) ?? this.table.add(key, newRow(exchange, memberId, nowMs))
     if (expelledCodes.has(code)) {
       // Leave `lastMs` unchanged: it shows how long the member was silent.
-      row.end ??= { how: 'expelled', reason: null, atMs: nowMs }
+      this.#end(row, { how: 'expelled', reason: null, atMs: nowMs })
       row.joiningSinceMs = null
       return undefined
     }
     if (code === 0) row.end = null
     this.#taken.delete(row)
     return touch(row, exchange, nowMs)
+  }
+
+  #end(row: MemberRow, end: NonNullable<ObservedMember['end']>): void {
+    if (row.end !== null) return
+    row.end = end
+    const departure = { how: end.how, atMs: end.atMs, eviction: null }
+    this.#departures.set(row, [...(this.#departures.get(row) ?? []), departure].slice(-departuresMax))
   }
 
   #subscribe(row: MemberRow, topics: readonly string[] | null, nowMs: number): void {
@@ -280,10 +335,11 @@ export class MemberTracker {
       ({ topicId = '', topic = this.#names(topicId) ?? topicId, partitions: numbers, changelogs }) =>
         numbers.map((partition): AssignedPartition => ({ topic, partition, ...(changelogs && { changelogs }) })),
     )
+    row.connection.assignments += 1
     const before = new Map(row.assigned?.map(it => [partitionName(it.topic, it.partition), it.sinceMs]))
     const kept = new Set(partitions.map(it => partitionName(it.topic, it.partition)))
     const revoked = row.assigned?.filter(it => !kept.has(partitionName(it.topic, it.partition))) ?? []
-    const all = [...(this.#revoked.get(row) ?? []), ...revoked.map(it => ({ ...it, untilMs: nowMs }))]
+    const all = [...(this.#revoked.get(row) ?? []), ...revoked.map(it => ({ ...it, untilMs: nowMs, isRevoked: true }))]
     this.#revoked.set(row, all.slice(-revokedMax))
     row.assigned = partitions.map(it => ({ ...it, sinceMs: before.get(partitionName(it.topic, it.partition)) ?? nowMs }))
     this.table.grew(Math.max(0, partitions.length - before.size) + revoked.length)

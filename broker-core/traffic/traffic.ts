@@ -99,7 +99,7 @@ export class Traffic implements TrafficQueries {
   readonly #ids = new TransactionalIdTracker()
   readonly #metadata = new MetadataTracker()
   readonly #pauses = new PauseDetector()
-  readonly #incidents = new GroupIncidentTracker(this.#pauses)
+  readonly #incidents: GroupIncidentTracker
   readonly #errors: ErrorTracker
   readonly #faultHits = new FaultHitTracker()
   readonly #offsets: OffsetTracker
@@ -115,7 +115,8 @@ export class Traffic implements TrafficQueries {
     this.recording = new Recording({ ...options, connectionOf: peer => this.#connections.get(peer) })
     this.#sinceMs = options.clock.nowMs()
     this.#members = new MemberTracker(options.topicNames, this.topologies)
-    this.#history = new HistoryTracker(options, this.#members)
+    this.#incidents = new GroupIncidentTracker(this.#pauses, this.#members)
+    this.#history = new HistoryTracker(options, this.#members, this.#commits)
     this.#errors = new ErrorTracker(options.topicNames)
     this.#consumed = new FetchTracker(options.topicNames)
     this.#offsets = new OffsetTracker(options.topicNames, this.#consumed)
@@ -349,6 +350,7 @@ const newConnection = ({ connectionId, principal }: Peer, nowMs: number): Connec
   principal,
   waiting: 0,
   requests: 0,
+  assignments: 0,
   lastRequestMs: nowMs,
   lastFetchMs: 0,
   emptySecondMs: 0,

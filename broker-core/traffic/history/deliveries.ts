@@ -24,6 +24,8 @@ export interface Fetcher {
   /** The highest log start offset in its responses, and when that first appeared. */
   startOffset: number
   startOffsetMs: number
+  /** The error of the partition in its latest response; 0 if there was none. */
+  errorCode: number
   /** The latest offset that got OFFSET_OUT_OF_RANGE, and the next one that it requested; -1 until then. */
   outOfRange: { readonly from: number; to: number } | null
 }
@@ -102,6 +104,7 @@ export class DeliveryTracker {
       for (const { partitionIndex: partition, errorCode: code, logStartOffset, records } of partitions) {
         const run = this.#newest(topicKey, partition, exchange) ?? this.#begin({ topicKey, partition }, exchange, -1)
         const { fetcher } = run.source
+        fetcher.errorCode = code
         if (code === outOfRangeCode) fetcher.outOfRange = { from: fetcher.fetchOffset, to: -1 }
         if (logStartOffset > fetcher.startOffset) {
           fetcher.startOffset = logStartOffset
@@ -184,6 +187,7 @@ export class DeliveryTracker {
       fetchOffset: offset,
       startOffset: 0,
       startOffsetMs: startedMs,
+      errorCode: 0,
       outOfRange: null,
     }
     return this.#start(key, fetcher, { firstOffset: offset, leaderEpoch: -1, isDoubtful: false }, startedMs)

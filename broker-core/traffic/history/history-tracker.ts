@@ -2,11 +2,12 @@ import type { Compression } from '../../kafka/env/codec.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { deleteRecords } from '../../kafka/protocol/messages/21-delete-records.ts'
+import type { CommitTracker, LastCommit } from '../commits.ts'
 import { type ApiObserver, type Exchange, observe } from '../exchange.ts'
 import type { Membership, MemberTracker } from '../members.ts'
 import { type Append, type Author, AuthorTracker } from './authors.ts'
 import { type Delivery, DeliveryTracker } from './deliveries.ts'
-import { type OffsetMove, OffsetMoveTracker } from './offset-moves.ts'
+import { type OffsetLookup, type OffsetMove, OffsetMoveTracker, type RejectedCommit } from './offset-moves.ts'
 import { extendRun, findTopicKey, OffsetRuns, type PartitionKey, type Run, type TopicLookup } from './offset-runs.ts'
 import { type Rejection, RejectionTracker } from './rejections.ts'
 
@@ -17,11 +18,16 @@ export interface TrafficHistory {
   readonly appends: readonly Run<Append>[]
   readonly deliveries: readonly Run<Delivery>[]
   readonly offsetMoves: readonly Run<OffsetMove>[]
+  readonly offsetLookups: readonly Run<OffsetLookup>[]
+  readonly rejectedCommits: readonly Run<RejectedCommit>[]
+  readonly lastCommits: readonly LastCommit[]
   /** Each run stands for a DeleteRecords request, and ends at the offset that it named. The source is null if its effect is unknown. */
   readonly deletions: readonly Run<Author | null>[]
   readonly rejections: readonly Rejection[]
   readonly members: readonly Membership[]
   readonly hasEvictedMembers: boolean
+  /** The settings of `acks` with which the selected partition has been produced to, apart from 0. Empty without a selection. */
+  readonly acks: readonly number[]
 }
 
 export interface HistoryQuery {
@@ -37,15 +43,23 @@ export function selectHistory(history: TrafficHistory, { topic, topicId, positio
   const isOfPartition = (run: PartitionKey) => run.partition === position?.partition && isOfTopic(run)
   const contains = (run: Run<unknown>) =>
     position !== null && run.firstOffset <= position.offset && position.offset < run.endOffset
-  // The other runs of a partition still show who fetched it and who moved its offsets.
+  // The other runs of a partition still show who fetched it.
   const trim = <Source>(run: Run<Source>) => (contains(run) ? run : { ...run, spans: [] })
   const fetchers = new Set<unknown>()
-  const isNeeded = (run: Run<Delivery>) => fetchers.size < fetchers.add(run.source.fetcher).size || contains(run)
+  const isNeeded = (run: Run<Delivery>): boolean => {
+    const isFirstOfFetcher = !fetchers.has(run.source.fetcher)
+    fetchers.add(run.source.fetcher)
+    return isFirstOfFetcher || contains(run)
+  }
+  const appends = history.appends.filter(isOfPartition)
   return {
     ...history,
-    appends: history.appends.filter(it => contains(it) && isOfPartition(it)),
+    appends: appends.filter(contains),
+    acks: [...new Set(appends.map(it => it.source.acks))],
     deliveries: history.deliveries.filter(it => isOfPartition(it) && isNeeded(it)).map(trim),
-    offsetMoves: history.offsetMoves.filter(isOfPartition).map(trim),
+    offsetMoves: history.offsetMoves.filter(isOfPartition),
+    offsetLookups: history.offsetLookups.filter(isOfPartition),
+    rejectedCommits: history.rejectedCommits.filter(it => contains(it) && isOfPartition(it)),
     deletions: history.deletions.filter(it => contains(it) && isOfPartition(it)),
     rejections: history.rejections.filter(isOfTopic),
     members: history.members.map(member => ({
@@ -63,13 +77,15 @@ export class HistoryTracker {
   readonly observers: readonly ApiObserver[]
   readonly #topics: TopicLookup
   readonly #members: MemberTracker
+  readonly #commits: CommitTracker
   readonly #moves: OffsetMoveTracker
   readonly #deletions = new OffsetRuns<Author | null>(2_000)
   readonly #pendingDeletions = new WeakMap<Exchange<typeof deleteRecords>, readonly Run<Author | null>[]>()
 
-  constructor(options: TopicLookup & { readonly compression: Compression }, members: MemberTracker) {
+  constructor(options: TopicLookup & { readonly compression: Compression }, members: MemberTracker, commits: CommitTracker) {
     this.#topics = options
     this.#members = members
+    this.#commits = commits
     this.authors = new AuthorTracker(options)
     this.deliveries = new DeliveryTracker(options)
     this.rejections = new RejectionTracker(options, options.compression)
@@ -88,15 +104,20 @@ export class HistoryTracker {
       appends: this.authors.runs.all,
       deliveries: this.deliveries.runs.all,
       offsetMoves: this.#moves.runs.all,
+      offsetLookups: this.#moves.lookups.all,
+      rejectedCommits: this.#moves.rejectedCommits.all,
+      lastCommits: this.#commits.lastCommits(),
       deletions: this.#deletions.all,
       rejections: this.rejections.all,
       members: this.#members.memberships(),
       hasEvictedMembers: this.#members.table.forgotten > 0,
+      acks: [],
     }
   }
 
   clear(): void {
-    for (const runs of [this.authors.runs, this.deliveries.runs, this.#moves.runs, this.#deletions]) runs.clear()
+    const { runs: moves, lookups, rejectedCommits } = this.#moves
+    for (const runs of [this.authors.runs, this.deliveries.runs, moves, lookups, rejectedCommits, this.#deletions]) runs.clear()
     this.rejections.all = []
   }
 

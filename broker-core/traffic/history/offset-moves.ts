@@ -1,3 +1,4 @@
+import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { offsetCommit } from '../../kafka/protocol/messages/08-offset-commit.ts'
 import { offsetFetch } from '../../kafka/protocol/messages/09-offset-fetch.ts'
@@ -20,9 +21,28 @@ export interface OffsetMove {
   readonly atMs: number
 }
 
+/** The source of an empty run at the offset that OffsetFetch returned, or at -1 if the group had none. */
+export interface OffsetLookup {
+  readonly groupId: string
+  readonly client: Author
+  readonly connectionId: number
+  /** See `Connection.assignments`. */
+  readonly assignments: number
+  readonly atMs: number
+}
+
+/** The source of a run of offsets that a consumer tried in vain to commit past. */
+export interface RejectedCommit {
+  readonly groupId: string
+  readonly memberId: string
+  readonly error: string
+}
+
 /** Tracks how the committed offsets of each group have moved, and who moved them. */
 export class OffsetMoveTracker {
   readonly runs = new OffsetRuns<OffsetMove>(20_000)
+  readonly lookups = new OffsetRuns<OffsetLookup>(10_000)
+  readonly rejectedCommits = new OffsetRuns<RejectedCommit>(2_000)
   readonly observers: readonly ApiObserver[] = [
     observe(offsetFetch, { answered: (...seen) => this.#fetched(...seen) }),
     observe(offsetCommit, { answered: (...seen) => this.#committed(...seen) }),
@@ -43,11 +63,19 @@ export class OffsetMoveTracker {
       for (const { partitionIndex: partition, committedOffset, errorCode } of partitions) {
         if (topicKey === undefined || errorCode !== 0) continue
         const offset = Math.max(-1, committedOffset)
-        const newest = this.runs.newest(topicKey, partition, groupId)
-        if (newest?.endOffset === offset && (offset >= 0 || newest.source.client === client)) continue
+        this.#addLookup({ topicKey, partition }, groupId, offset, exchange, atMs)
+        if (this.runs.newest(topicKey, partition, groupId)?.endOffset === offset) continue
         this.runs.start({ topicKey, partition }, groupId, { groupId, client, memberId: null, previous: null, atMs }, offset, atMs)
       }
     }
+  }
+
+  /** A consumer looks up its offsets after each assignment. Further lookups, such as those of a monitor, say nothing new. */
+  #addLookup(key: PartitionKey, groupId: string, offset: number, { client, connection }: Exchange, atMs: number): void {
+    const { id: connectionId, assignments } = connection
+    const owner = `${connectionId} ${groupId}`
+    if (this.lookups.newest(key.topicKey, key.partition, owner)?.source.assignments === assignments) return
+    this.lookups.start(key, owner, { groupId, client: client.identity, connectionId, assignments, atMs }, offset, atMs)
   }
 
   #committed(
@@ -55,7 +83,9 @@ export class OffsetMoveTracker {
     response: ResponseOf<typeof offsetCommit> | undefined,
     nowMs: number,
   ): void {
-    if (response === undefined || firstError(response) !== 0) return this.#loseTrack(exchange)
+    const code = firstError(response)
+    if (code !== 0) this.#addRejectedCommit(exchange, errorName(code), nowMs)
+    if (response === undefined || code !== 0) return this.#loseTrack(exchange)
     for (const { name, topicId, partitions } of exchange.request.topics) {
       const topicKey = findTopicKey(this.#topics, name, topicId)
       if (topicKey === undefined) continue
@@ -75,6 +105,18 @@ export class OffsetMoveTracker {
     const previous = newest?.endOffset ?? null
     const source = { groupId, client: client.identity, memberId, previous, atMs: startedMs }
     return this.runs.start(key, groupId, source, Math.min(previous ?? -1, offset), startedMs)
+  }
+
+  #addRejectedCommit({ request, startedMs }: Exchange<typeof offsetCommit>, error: string, nowMs: number): void {
+    const source = { groupId: truncateText(request.groupId), memberId: truncateText(request.memberId), error }
+    for (const { name, topicId, partitions } of request.topics) {
+      const topicKey = findTopicKey(this.#topics, name, topicId)
+      if (topicKey === undefined) continue
+      for (const { partitionIndex: partition, committedOffset } of partitions) {
+        const run = this.rejectedCommits.start({ topicKey, partition }, source.groupId, source, 0, startedMs)
+        extendRun(run, committedOffset, startedMs, nowMs)
+      }
+    }
   }
 
   /** A transactional commit, or one that failed, may or may not take effect. */

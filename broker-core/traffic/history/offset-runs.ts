@@ -43,14 +43,21 @@ export interface Period {
 const spanMs = 100
 const spansMax = 32
 
+// The positions of a span's numbers in `Run.spans`.
+const firstOffsetAt = 0
+const fromMsAt = 1
+const toMsAt = 2
+const spanLength = 3
+
 /** Adds the offsets up to `endOffset`, which were handled between the two times. */
 export function extendRun(run: Run<unknown>, endOffset: number, fromMs: number, toMs: number): void {
   const { spans } = run
-  const last = spans.length - 3
+  const last = spans.length - spanLength
   run.lastMs = toMs
   if (endOffset <= run.endOffset) return
-  if (last >= 0 && toMs - spans[last + 1]! < spanMs) spans[last + 2] = toMs
-  else if (spans.push(run.endOffset, fromMs, toMs) > 3 * spansMax) mergeSpans(spans, toMs)
+  if (last >= 0 && toMs - spans[last + fromMsAt]! < spanMs) spans[last + toMsAt] = toMs
+  else spans.push(run.endOffset, fromMs, toMs)
+  if (spans.length > spansMax * spanLength) mergeSpans(spans, toMs)
   run.endOffset = endOffset
 }
 
@@ -58,22 +65,25 @@ export function extendRun(run: Run<unknown>, endOffset: number, fromMs: number, 
 function mergeSpans(spans: number[], nowMs: number): void {
   let best = 0
   let leastShare = Number.POSITIVE_INFINITY
-  for (let at = 0; at + 3 < spans.length; at += 3) {
-    const share = (spans[at + 5]! - spans[at + 1]!) / (nowMs - spans[at + 5]! + spanMs)
+  for (let at = 0; at + spanLength < spans.length; at += spanLength) {
+    const startMs = spans[at + fromMsAt]!
+    const endMs = spans[at + spanLength + toMsAt]!
+    const share = (endMs - startMs) / (nowMs - endMs + spanMs)
     if (share >= leastShare) continue
     leastShare = share
     best = at
   }
-  spans.splice(best + 2, 3)
+  // This leaves the first span's offset and start, and the second one's end.
+  spans.splice(best + toMsAt, spanLength)
 }
 
 /** Returns when an offset was handled, and where its span ends. Undefined if the run does not contain the offset. */
 export function findSpan({ firstOffset, endOffset, spans }: Run<unknown>, offset: number) {
   if (offset < firstOffset || offset >= endOffset) return undefined
-  let at = spans.length - 3
-  while (spans[at]! > offset) at -= 3
-  const time: Period = { fromMs: spans[at + 1]!, toMs: spans[at + 2]! }
-  return { time, endOffset: spans[at + 3] ?? endOffset }
+  let at = spans.length - spanLength
+  while (spans[at + firstOffsetAt]! > offset) at -= spanLength
+  const time: Period = { fromMs: spans[at + fromMsAt]!, toMs: spans[at + toMsAt]! }
+  return { time, endOffset: spans[at + spanLength + firstOffsetAt] ?? endOffset }
 }
 
 /** A bounded list of runs. At the limit, the least recently used quarter is evicted. */
