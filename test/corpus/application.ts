@@ -32,6 +32,11 @@ export interface Situation extends Application {
   readonly isCorrect: boolean
   /** Matches a fix that the application already follows, or that would not help. It applies to every record. */
   readonly forbiddenAdvice: RegExp
+  /**
+   * From this offset on, a faulty application could have sent the same requests, for example by processing what this one has only
+   * prefetched. These records need not be green.
+   */
+  readonly undecidedFrom?: number
   readonly keyRecord: KeyRecord
 }
 

@@ -120,8 +120,7 @@ async function scoreHistories(): Promise<boolean> {
 
 const applications = [...healthy, ...broken, ...selectedSituations]
 const isRecorded = !(options.record || options.live) || (await recordApplications(applications, folder))
-const hasPassed = isRecorded && [await scoreHealthy(), await scoreBroken()].every(Boolean)
-if (isRecorded) await scoreHistories()
+const hasPassed = isRecorded && [await scoreHealthy(), await scoreBroken(), await scoreHistories()].every(Boolean)
 if (options.live && hasPassed) rmSync(folder, { recursive: true })
 else if (options.live) print(`The new recordings are in ${folder}`)
 process.exit(hasPassed ? 0 : 1)

@@ -62,12 +62,13 @@ export const isUnknownRare = (scores: readonly Pick<Score, 'headlines' | 'unknow
   scores.reduce((sum, it) => sum + it.unknown, 0) <= unknownShareMax * scores.reduce((sum, it) => sum + it.headlines, 0)
 
 function findBrokenRules(situation: Labels, checkpoint: Checkpoint, record: ExplainedRecord, fates: readonly Fate[]): Rule[] {
-  const { groups, isCorrect, forbiddenAdvice } = situation
+  const { groups, isCorrect, forbiddenAdvice, undecidedFrom = Infinity } = situation
   const { truth } = checkpoint
   const { tone } = record.headline
   const hasCommitted = (group: string) => isCommitted(truth, { ...record, group })
   const mayBeGreen = fates.every(it => it === 'processed') && groups.every(it => it === noGroup || hasCommitted(it))
-  const mustBeGreen = isCorrect && mayBeGreen && groups.every(it => hasCommitted(it) && isRunning(truth, it))
+  const isDecided = record.offset < undecidedFrom
+  const mustBeGreen = isCorrect && isDecided && mayBeGreen && groups.every(it => hasCommitted(it) && isRunning(truth, it))
   const isBlameless = isCorrect && fates.every(it => it === 'processed' || it === 'waiting')
   const broken: Rule[] = []
   if (tone === 'good' && !mayBeGreen) broken.push('false-green')

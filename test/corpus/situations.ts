@@ -74,6 +74,7 @@ const evictedInTurn = (name: string, program: keyof Programs): Situation => ({
 const correctSituations: readonly Situation[] = [
   {
     name: 'clean-restarts',
+    undecidedFrom: 9,
     groups: billing,
     isCorrect: true,
     forbiddenAdvice: needless,
@@ -94,6 +95,7 @@ const correctSituations: readonly Situation[] = [
   },
   {
     name: 'retry-by-seek',
+    undecidedFrom: 5,
     needsJvm: true,
     groups: billing,
     isCorrect: true,
@@ -108,6 +110,7 @@ const correctSituations: readonly Situation[] = [
   },
   {
     name: 'driver-and-executor',
+    undecidedFrom: 0,
     needsJvm: true,
     groups: billing,
     isCorrect: true,
@@ -161,6 +164,7 @@ const correctSituations: readonly Situation[] = [
   },
   {
     name: 'scale-out',
+    undecidedFrom: 0,
     groups: billing,
     isCorrect: true,
     forbiddenAdvice: needless,

@@ -51,11 +51,12 @@ it('proves a delivery on the local cluster, keeps it over a restart, and only kn
   await send('a', 'b', 'b', 'last')
   await consume('orders', 'billing')
   await send('late')
+  expect((await explain(atOffset(0))).headline).toMatchObject({ tone: 'good', rest: expect.stringContaining('received it once') })
   const history = await explain({ kind: 'key', key: 'b' })
   expect(history).toMatchObject({
     position: { offset: 2 },
     row: { value: { text: '{"id":"b"}' } },
-    headline: { tone: 'good', rest: 'billing received it once.' },
+    headline: { tone: 'info', main: 'Produced more than once.', fix: { setting: null } },
     events: [{ kind: 'produced', clientId: 'web' }, { kind: 'visible' }],
     groups: [{ events: [{ kind: 'delivered', memberId: expect.stringMatching(/^billing-app-/) }, { kind: 'committed' }] }],
     matches: { others: [{ offset: 1 }] },
@@ -137,4 +138,15 @@ it('finds the dead-letter record that names a record as its origin', async () =>
   await producer.send({ topic: 'parcels-dlt', messages: [{ key: 'bad', value: '{"id":"bad"}', headers }] })
   expect((await explain(atOffset(0))).groups).toMatchObject([{ outcome: 'delivered' }])
   expect((await explain(atOffset(1))).groups).toMatchObject([{ outcome: 'dead-lettered' }])
+})
+
+it('finds the copy of a record without a key in another batch, by its timestamp', async () => {
+  const { producer, explain } = await setUp('retried')
+  for (const timestamp of ['1700000000000', '1700000000000', '1700000000001'])
+    await producer.send({ topic: 'retried', messages: [{ value: 'tick', timestamp }] })
+  expect((await explain(atOffset(0))).headline).toMatchObject({
+    rest: expect.stringContaining('at offset 1.'),
+    fix: { setting: 'enable.idempotence=true' },
+  })
+  expect((await explain(atOffset(2))).headline.main).toBe('In the log.')
 })

@@ -29,6 +29,7 @@ export function historyHandlers(workbench: Workbench, scan: Handlers['records.sc
         traffic: traffic && { source: host ? 'requests' : 'proxy', history: (...query) => traffic.history(...query) },
         scan: (input, stop) => scan(input, { ...context, signal: stop }),
         diagnose: group => getDiagnoses(workbench)(connection).ofGroup(group),
+        listFindings: async () => (await getDiagnoses(workbench)(connection).now()).findings,
         findDeadLetters: async (record, stop) =>
           findDeadLetters(client, await fetchAllTopics(client, { signal: stop }), record, stop),
       })

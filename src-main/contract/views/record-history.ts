@@ -17,6 +17,8 @@ export interface RecordHistory {
   readonly events: readonly HistoryEvent[]
   /** The groups that consume the topic, the most troubled first. Empty for `rejected` and `not-found`. */
   readonly groups: readonly GroupHistory[]
+  /** The consumers that fetched the partition for none of these groups, by client. Missing if the app is of an earlier release. */
+  readonly consumers?: readonly ConsumerHistory[]
   /** For a key or filter; null for an offset. `others` are the next newest matches, and `hasMore` is true if the search stopped there. */
   readonly matches: { readonly others: readonly RecordRow[]; readonly hasMore: boolean; readonly coverage: Coverage } | null
   /** The replicas whose files have the record, even if it was lost. Missing unless the brokers run in this app. */
@@ -92,6 +94,21 @@ export interface GroupHistory {
   readonly events: readonly HistoryEvent[]
 }
 
+/** A consumer without a known group, such as one that calls `assign()`, a global table or MirrorMaker. */
+export interface ConsumerHistory {
+  /** The client's key on the Requests page. */
+  readonly clientKey: string
+  readonly clientId: string
+  /** `started-after`: all of its connections began to fetch after the record. */
+  readonly outcome: 'delivered' | 'started-after' | 'filtered'
+  readonly tone: Verdict['tone']
+  /** One sentence that starts with the client's name. */
+  readonly summary: string
+  /** For all consumers with this client id, address, user and library together. */
+  readonly deliveries: DeliveryCount
+  readonly events: readonly HistoryEvent[]
+}
+
 /**
  * How many fetch responses brought the record to the client library of one of the group's consumers. That does not prove that the
  * application processed it: libraries prefetch. An aborted record does not count under read_committed, because the library drops it.
@@ -115,9 +132,9 @@ export type GroupOutcome =
   | 'committed'
   /** The committed offset is not past the record, or there is none, and no delivery is known. */
   | 'pending'
-  /** The group's commit is overdue, and this is the first record that it receives from its committed offset on. */
+  /** The group's commit is overdue, and this is the first record that it receives when it resumes. */
   | 'stuck-on'
-  /** The group's commit is overdue, and its committed offset is lower than the record's offset. */
+  /** The group's commit is overdue, and it resumes before the record. */
   | 'stuck-before'
   /** The group had no committed offset and began to fetch after the record, and no delivery is known. */
   | 'started-after'
@@ -125,7 +142,7 @@ export type GroupOutcome =
   | 'reset-past'
   /** The record was deleted while the committed offset was not past it, and no delivery is known. */
   | 'deleted-unread'
-  /** The group is past the record, which was never delivered, for another reason such as a seek or compaction. */
+  /** The group has committed or is fetching past the record, which was never delivered, for another reason such as a seek or compaction. */
   | 'skipped'
   /** The record was aborted and the group's consumers use read_committed, or it is a marker. */
   | 'filtered'
@@ -161,6 +178,8 @@ export type HistoryEventKind =
   | 'offset-reset'
   /** The group began to fetch after the record, without a committed offset. */
   | 'started'
+  /** After a delivery and before a commit, a consumer stopped, was evicted, gave up the partition or went back. */
+  | 'interrupted'
   /** The committed offset has not moved during this whole time. */
   | 'stuck'
   /** An event of the record if the headers name none of the groups. */

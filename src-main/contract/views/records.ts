@@ -102,6 +102,8 @@ export interface DamagedRecords {
 
 /** Batch metadata that can be shown in columns. */
 export interface RowBatch {
+  /** Missing if the app is of an earlier release. */
+  readonly baseOffset?: number
   readonly leaderEpoch: number
   /** -1 if there is none. */
   readonly producerId: number

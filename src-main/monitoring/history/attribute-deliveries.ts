@@ -1,73 +1,177 @@
-import type { Fetcher } from '../../../broker-core/traffic/history/deliveries.ts'
-import type { TrafficHistory } from '../../../broker-core/traffic/history/history-tracker.ts'
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { findSpan, type Period } from '../../../broker-core/traffic/history/offset-runs.ts'
-import type { Membership } from '../../../broker-core/traffic/members.ts'
-import type { RecordEvidence } from './record-evidence.ts'
-import { isInLog, type RecordFate } from './record-outcome.ts'
+import { hasDefaultClientId } from '../applications/client-ids.ts'
+import { isOurOwn } from '../diagnosis/libraries.ts'
+import { type GroupConsumer, isOpenAt, isSameProcess, matchConsumers, opensSpareConnections } from './match-consumers.ts'
+import { type FetchConnection, type Member, mergeTraffic, type PartitionTraffic, type SentRecord } from './partition-traffic.ts'
+import type { GroupState, RecordEvidence } from './record-evidence.ts'
+import type { RecordFate } from './record-outcome.ts'
 
-/** A fetch response whose range of offsets included the record. */
-export interface SentRecord {
-  readonly fetcher: Fetcher
-  readonly time: Period
-  /** Where the run of this response ends. */
-  readonly endOffset: number
-  /** False if the response may have had a gap or another record at this offset. */
-  readonly hadRecord: boolean
-  /** True if the client fetched again on the same connection. */
-  readonly hasArrived: boolean
-  /** Null unless the evidence leaves only one group. */
-  readonly owner: { readonly groupId: string; readonly memberId: string | null } | null
+export interface TracedRecord {
+  readonly evidence: RecordEvidence
+  readonly fate: RecordFate
+  readonly offset: number
+  readonly traffic: PartitionTraffic
+  /** By group. */
+  readonly consumers: ReadonlyMap<string, readonly GroupConsumer[]>
+  /** The connections that started for a known group, or for one of several. */
+  readonly matched: ReadonlySet<FetchConnection>
 }
 
-/** A member that has just been assigned a partition needs a moment for its first fetch. */
-const firstFetchMs = 1_000
+/** A response that is known to have gone to the group. */
+export interface GroupDelivery extends SentRecord {
+  /** The member that most likely received it. Null for a consumer that assigns partitions itself, or if it is unknown. */
+  readonly member: Member | null
+  /** Null unless that is certain. */
+  readonly memberId: string | null
+}
 
-/** Returns the responses, oldest first. */
-export function listDeliveries(evidence: RecordEvidence, fate: RecordFate, offset: number): SentRecord[] {
-  const { observed, lostEpochs, row, source, log } = evidence
-  const members = observed.brokers.flatMap(it => it.members)
-  // A proxy cannot tell a recreated topic from its predecessor.
-  const notBeforeMs = source === 'proxy' ? Math.max(evidence.createdMs, row?.timestampMs ?? 0) : 0
-  const sent = observed.brokers.flatMap(broker =>
-    broker.deliveries.flatMap((run): SentRecord[] => {
-      const { fetcher, leaderEpoch, isDoubtful, denseOffset, plainOffset, request, responseOffset } = run.source
-      const time = findSpan(run, offset)?.time
-      const knowsEpochs = leaderEpoch >= 0 && fate.leaderEpoch !== null
-      if (time === undefined || (knowsEpochs && leaderEpoch !== fate.leaderEpoch)) return []
-      const isSameRecord = (knowsEpochs || lostEpochs.length === 0) && time.toMs >= notBeforeMs
-      const isAcquiredGap = fetcher.share !== null && fate.outcome === 'aborted'
-      // Each replica is compacted on its own schedule, so the log vouches only for earlier responses of the same broker.
-      const isUncompacted = offset >= denseOffset || (broker.brokerId === log?.leaderId && time.toMs <= log.readAtMs)
-      const hadRecord =
-        isSameRecord && !isDoubtful && !isAcquiredGap && (isInLog(fate.outcome) ? isUncompacted : offset >= plainOffset)
-      const hasArrived = offset < responseOffset || fetcher.connection.count > request
-      const owner = fetcher.share ?? findOwner(fetcher, time, broker, members)
-      return [{ fetcher, time, endOffset: run.endOffset, hadRecord, hasArrived, owner }]
-    }),
+export interface Attribution {
+  /** Oldest first. */
+  readonly own: readonly GroupDelivery[]
+  /** The responses that may have gone to the group. */
+  readonly doubtful: readonly SentRecord[]
+  /** The responses that `own` and `doubtful` stand for. */
+  readonly covered: readonly SentRecord[]
+}
+
+export function traceRecord(evidence: RecordEvidence, fate: RecordFate): TracedRecord {
+  const offset = evidence.position?.offset ?? 0
+  const traffic = mergeTraffic(evidence, fate, offset)
+  const consumers = matchConsumers(traffic, evidence.asOfMs)
+  const matched = new Set(consumers.flatMap(it => it.candidates))
+  return { evidence, fate, offset, traffic, consumers: groupedBy(consumers, it => it.groupId), matched }
+}
+
+export const listConsumers = (record: TracedRecord, groupId: string): readonly GroupConsumer[] =>
+  record.consumers.get(groupId) ?? []
+
+/** Decides which responses with the record went to a group. Nothing else assigns a delivery to a group. */
+export function attributeDeliveries(record: TracedRecord, state: GroupState): Attribution {
+  const { sent } = record.traffic
+  const acquired = sent.filter(it => it.fetcher.share?.groupId === state.group)
+  const ofConsumers = listConsumers(record, state.group).map(it => attributeToConsumer(record, it))
+  const own = [
+    ...acquired.map(it => ({ ...it, member: null, memberId: it.fetcher.share?.memberId ?? null })),
+    ...ofConsumers.flatMap(it => it.own),
+  ]
+  const unmatched = sent.filter(it => mayBelong(record, state, it.fetcher, it.time))
+  const proven = own.length === 0 ? proveByCommit(record, state, unmatched) : []
+  const [first] = proven
+  if (first !== undefined) own.push(withMember(record, state.group, mergeAlike(first, proven), null))
+  return {
+    own: own.sort((one, other) => one.time.fromMs - other.time.fromMs),
+    doubtful: [...ofConsumers.flatMap(it => it.doubtful), ...unmatched.filter(it => it !== first)],
+    covered: [...acquired, ...ofConsumers.flatMap(it => it.covered), ...unmatched],
+  }
+}
+
+/** It does not matter which candidate is the consumer's connection if all of them received the record equally often. */
+function attributeToConsumer(record: TracedRecord, consumer: GroupConsumer): Attribution {
+  const lists = consumer.candidates.map(fetcher => record.traffic.sent.filter(it => it.fetcher === fetcher))
+  const [first = []] = lists
+  const covered = lists.flat()
+  const isAlike = lists.every(it => it.length === first.length) && haveOneIsolation(covered)
+  if (!isAlike) return { own: [], doubtful: covered, covered }
+  const own = first.map((sent, index) => {
+    const alike = lists.flatMap(list => list[index] ?? [])
+    return withMember(record, consumer.groupId, mergeAlike(sent, alike), consumer.member)
+  })
+  return { own, doubtful: [], covered }
+}
+
+const haveOneIsolation = (sent: readonly SentRecord[]): boolean => new Set(sent.map(it => it.fetcher.isReadCommitted)).size <= 1
+
+/** Returns what is true of whichever of these responses went to the group. */
+const mergeAlike = (first: SentRecord, alike: readonly SentRecord[]): SentRecord => ({
+  ...first,
+  time: {
+    fromMs: alike.reduce((least, it) => Math.min(least, it.time.fromMs), Infinity),
+    toMs: alike.reduce((most, it) => Math.max(most, it.time.toMs), 0),
+  },
+  hadRecord: alike.every(it => it.hadRecord),
+  hasArrived: alike.every(it => it.hasArrived),
+})
+
+function listOwners({ traffic }: TracedRecord, groupId: string, { fromMs, toMs }: Period): Member[] {
+  return traffic.members.filter(
+    member => member.groupId === groupId && member.ownerships.some(it => it.sinceMs <= toMs && fromMs <= it.untilMs),
   )
-  return sent.sort((one, other) => one.time.fromMs - other.time.fromMs)
+}
+
+/** `starter` is the member that opened the connection. It may have rejoined under another id since. */
+function withMember(record: TracedRecord, groupId: string, sent: SentRecord, starter: Member | null): GroupDelivery {
+  const owners = listOwners(record, groupId, sent.time).filter(it => it.client.key === sent.fetcher.client.key)
+  const successor = starter && owners.findLast(it => isSameProcess(it, starter))
+  const member = successor ?? owners.at(-1) ?? starter
+  const isCertain = member !== null && (member === successor || (starter === null && owners.length === 1))
+  return { ...sent, member, memberId: isCertain ? member.memberId : null }
+}
+
+/** Whether a connection that no start has matched may have been fetching for the group at this time. */
+export function mayBelong(record: TracedRecord, state: GroupState, fetcher: FetchConnection, time: Period): boolean {
+  const { traffic, evidence, matched } = record
+  if (fetcher.share !== null || matched.has(fetcher) || isOwnerConnectedOtherwise(record, state.group, fetcher, time))
+    return false
+  const members = traffic.members.filter(it => it.groupId === state.group)
+  const hasClientId = ({ client }: Pick<Member, 'client'>) => client.clientId === fetcher.client.clientId
+  const wasPresent = ({ firstMs, untilMs }: Member) => firstMs <= time.toMs && (untilMs ?? Infinity) >= fetcher.firstMs
+  if (members.some(it => hasClientId(it) && wasPresent(it))) return true
+  const links = traffic.applications.listGroups(fetcher.client.key)
+  if (links.some(it => it.groupId === state.group && it.evidence === 'commit')) return true
+  if (links.some(it => it.evidence === 'sibling')) return false
+  if (!evidence.observed.knowsAllMembers) return true
+  return isCommittedWithoutFetching(record, state)
+}
+
+/** A member fetches a partition on one connection to its leader. */
+function isOwnerConnectedOtherwise(record: TracedRecord, groupId: string, fetcher: FetchConnection, time: Period): boolean {
+  if (opensSpareConnections(fetcher.client)) return false
+  const isBeside = (other: FetchConnection) =>
+    other.brokerRun === fetcher.brokerRun && isOpenAt(other, fetcher.firstMs) && isOpenAt(other, time.toMs)
+  const connected = listConsumers(record, groupId).flatMap(it => (it.candidates.every(isBeside) ? (it.member ?? []) : []))
+  const owners = listOwners(record, groupId, time)
+  return owners.length > 0 && owners.every(owner => connected.some(it => isSameProcess(it, owner)))
+}
+
+/** In Spark, the driver commits what the executors have fetched. */
+function isCommittedWithoutFetching(record: TracedRecord, { group, committedOffset }: GroupState): boolean {
+  const { offset, traffic } = record
+  const crossings = traffic.moves.filter(it => it.source.groupId === group && findSpan(it, offset) !== undefined)
+  const isOurReset = crossings.length > 0 && crossings.every(it => isOurOwn(it.source.client))
+  const hasFetchedPast = listConsumers(record, group).some(it => it.candidates.every(fetcher => fetcher.fetchOffset > offset))
+  return (committedOffset ?? -1) > offset && !isOurReset && !hasFetchedPast
 }
 
 /**
- * A Fetch request names no group, and most applications share their library's default client id. So a response is attributed only if a
- * member with the same identity owned the partition, and nobody else with that identity could have been fetching it.
+ * A consumer that commits past the record has fetched it, unless it jumped. Returns the earlier responses to its client, one of which
+ * went to the group, or nothing if they may all have gone to others.
  */
-function findOwner(fetcher: Fetcher, time: Period, broker: TrafficHistory, members: readonly Membership[]): SentRecord['owner'] {
-  const alike = members.filter(it => it.client.key === fetcher.client.key)
-  const owners = alike.flatMap(({ groupId, memberId, ownerships }) =>
-    ownerships.filter(it => it.sinceMs <= time.fromMs && time.toMs <= it.untilMs).map(it => ({ groupId, memberId, ...it })),
-  )
-  const [owner] = owners.sort((one, other) => one.sinceMs - other.sinceMs)
-  if (owner === undefined || time.fromMs < broker.sinceMs) return null
-  const isRivalMember = ({ groupId, topics, firstMs, untilMs }: Membership) =>
-    groupId !== owner.groupId && topics?.length !== 0 && firstMs <= time.toMs && (untilMs ?? Infinity) >= time.fromMs
-  const rivalsUntilMs = Math.min(time.toMs + firstFetchMs, owner.untilMs, fetcher.connection.closedMs ?? Infinity)
-  const isRivalConnection = ({ client, connection, firstMs, lastMs }: Fetcher) =>
-    client.key === fetcher.client.key &&
-    connection.id !== fetcher.connection.id &&
-    lastMs >= owner.sinceMs &&
-    firstMs <= rivalsUntilMs &&
-    (connection.closedMs ?? Infinity) >= time.fromMs
-  if (alike.some(isRivalMember) || broker.deliveries.some(it => isRivalConnection(it.source.fetcher))) return null
-  return { groupId: owner.groupId, memberId: owners.every(it => it.memberId === owner.memberId) ? owner.memberId : null }
+function proveByCommit(record: TracedRecord, { group }: GroupState, unmatched: readonly SentRecord[]): readonly SentRecord[] {
+  const { traffic, offset, fate, evidence, matched } = record
+  const crossings = traffic.moves.flatMap(run => {
+    const time = findSpan(run, offset)?.time
+    return time === undefined || fate.outcome === 'lost' ? [] : { ...run.source, time }
+  })
+  const commit = crossings.find(it => it.groupId === group)
+  if (commit === undefined) return []
+  const { key, clientId } = commit.client
+  const seesAll = fate.isFullyObserved || evidence.source === 'proxy'
+  const rivalGroups = new Set(crossings.filter(it => it.client.key === key).map(it => it.groupId))
+  if (!seesAll && (hasDefaultClientId(clientId) || traffic.applications.listGroups(key).some(it => it.groupId !== group)))
+    return []
+  const before = unmatched.filter(it => it.fetcher.client.key === key && it.time.fromMs <= commit.time.toMs)
+  const receivers = new Set(traffic.sent.map(it => it.fetcher))
+  const own = new Set(listConsumers(record, group).flatMap(it => it.candidates))
+  const mayHaveJumped = (fetcher: FetchConnection) =>
+    !receivers.has(fetcher) &&
+    fetcher.client.key === key &&
+    fetcher.fetchOffset > offset &&
+    fetcher.firstMs <= commit.time.toMs &&
+    (own.has(fetcher) || (!matched.has(fetcher) && fetcher.firstOffset <= offset))
+  const hasDelivery = (groupId: string) =>
+    listConsumers(record, groupId).some(it => it.candidates.some(one => receivers.has(one)))
+  const groupsInNeed = [...rivalGroups].filter(it => it === group || !hasDelivery(it)).length
+  const connections = new Set(before.map(it => it.fetcher)).size
+  return connections >= groupsInNeed && haveOneIsolation(before) && !traffic.fetchers.some(mayHaveJumped) ? before : []
 }

@@ -3,20 +3,23 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { abortAfter } from '../../base/abort-after.ts'
 import { notFound, reasonOf } from '../../base/failures.ts'
+import { resultWithin } from '../../base/time.ts'
 import { timelineCalls } from '../../contract/calls/timeline.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { toSentence } from '../../contract/coverage.ts'
 import { plural } from '../../contract/text/numbers.ts'
-import type { PartitionPosition } from '../../contract/views/findings.ts'
+import type { Finding, PartitionPosition } from '../../contract/views/findings.ts'
 import type { RecordRow } from '../../contract/views/records.ts'
 import type { HostTraffic } from '../../local-cluster/host-traffic.ts'
 import type { TimelineView } from '../timeline/timeline.ts'
-import { type GroupSources, listGroupStates } from './collect-groups.ts'
+import { diagnosisTimeoutMs, type GroupSources, listGroupStates } from './collect-groups.ts'
+import { findCopies } from './find-copies.ts'
 import { findNewest, findNewestMatches, type SearchSources } from './find-newest.ts'
 import { readCommits } from './read-commits.ts'
 import { isTruncated, mayHaveTransactions, readLogState } from './read-log-state.ts'
 import type { DeadLetterCopy, LogStart, LogState, RecordEvidence } from './record-evidence.ts'
 import { findRejection } from './record-outcome.ts'
+import { selectTopicFindings } from './related-findings.ts'
 
 /** Where the evidence comes from. Only the client and the scan are required, so the CLI needs no running app. */
 interface EvidenceSources extends GroupSources, SearchSources {
@@ -25,6 +28,8 @@ interface EvidenceSources extends GroupSources, SearchSources {
     signal: AbortSignal,
   ) => Promise<{ readonly copies: readonly DeadLetterCopy[]; readonly notes: readonly string[] }>
   readonly traffic?: { readonly source: 'requests' | 'proxy'; readonly history: HostTraffic['history'] } | undefined
+  /** The doctor's current findings about the whole cluster. */
+  readonly listFindings?: () => Promise<readonly Finding[]>
   readonly timeline?: TimelineView | undefined
 }
 
@@ -84,6 +89,8 @@ export async function collectEvidence(request: Request, sources: EvidenceSources
     groups: [],
     retention: [],
     deadLetters: [],
+    copies: [],
+    findings: [],
     logStarts,
   }
   return { ...basis, ...nothing, asOfMs: sources.nowMs(), observed, matches: { ...search, others: rows }, notes: hints }
@@ -139,16 +146,19 @@ async function collectAt(
   const hasRecord = async () =>
     (await readRow()) !== undefined || ((await search)?.coverage.gaps.length === 0 ? false : undefined)
   const log = await readLogState(client, at, hasRecord, options).catch(noteFailure('the partition'))
-  const readCopies = async () => {
+  const readDeadLetters = async () => {
     const row = (log?.leaderEpoch === null || log === null ? undefined : await readRow().catch(noteFailure('the record'))) ?? null
     const search = row && sources.findDeadLetters?.({ ...at, timestampMs: row.timestampMs }, signal)
     const found = await search?.catch(noteFailure('the dead-letter topics'))
     return { row, deadLetters: found?.copies ?? [], notes: found?.notes ?? [] }
   }
-  const [{ row, ...copies }, commits] = await Promise.all([
-    readCopies(),
+  const [{ row, deadLetters, notes: deadLetterNotes }, commits, findings] = await Promise.all([
+    readDeadLetters(),
     readCommits(sources, at, notes).catch(noteFailure('the groups')),
+    readFindings(sources),
   ])
+  // Without the requests, no history is reassuring, so there is nothing for a copy to correct.
+  const copies = row && sources.traffic && (await findCopies(request, sources, row).catch(noteFailure('the records nearby')))
   const observed = await observe(at)
   const isLost = (epoch: number) =>
     isTruncated(client, at, epoch, options).catch(noteFailure('the leader epochs, which show whether a record was lost,'))
@@ -170,11 +180,13 @@ async function collectAt(
       sources.traffic?.source !== 'requests' || log?.content !== 'record' || (await mayHaveTransactions(client, at, options)),
     lostEpochs,
     observed,
-    groups: await listGroupStates(sources, at, { commits, observed }, notes),
+    groups: await listGroupStates(sources, at, { commits, observed, findings }, notes),
     retention: offset < (log?.startOffset ?? 0) ? await readRetention(sources, at) : [],
     newerOffset: newer?.rows.find(it => it.offset > offset && it.transaction === null)?.offset ?? null,
-    deadLetters: copies.deadLetters,
-    notes: [...new Set(notes), ...copies.notes],
+    deadLetters,
+    copies: copies ?? [],
+    findings: selectTopicFindings(findings, topic),
+    notes: [...new Set(notes), ...deadLetterNotes],
     asOfMs: sources.nowMs(),
   }
 }
@@ -195,6 +207,12 @@ async function findLostEpochs(
 }
 
 const anyRecord = { kind: 'query', text: 'offset>=0' } as const
+
+/** Findings about clients need their requests. A diagnosis that is slow must not delay the history. */
+async function readFindings({ client, traffic, listFindings }: EvidenceSources): Promise<readonly Finding[]> {
+  if (traffic === undefined || listFindings === undefined) return []
+  return (await resultWithin(client.env.timers, diagnosisTimeoutMs, listFindings())) ?? []
+}
 
 async function readRetention({ timeline, nowMs }: EvidenceSources, { topic, partition }: PartitionPosition) {
   const request = { connection: 'any', topic, partition, kinds: ['retention'], fromMs: 0, toMs: nowMs(), max: 5_000, steps: 1 }

@@ -1,30 +1,37 @@
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { resultWithin } from '../../base/time.ts'
 import { plural } from '../../contract/text/numbers.ts'
-import type { GroupDiagnosis, PartitionPosition } from '../../contract/views/findings.ts'
+import type { Finding, GroupDiagnosis, PartitionPosition } from '../../contract/views/findings.ts'
 import type { ObservedHistory } from '../../local-cluster/host-traffic.ts'
 import type { CommitSources, PartitionCommits } from './read-commits.ts'
 import { readEarlierRecords } from './read-log-state.ts'
 import type { GroupState } from './record-evidence.ts'
+import { isSamePartition, listNamedRecords, selectGroupFindings } from './related-findings.ts'
 
 export interface GroupSources extends CommitSources {
   readonly diagnose?: (group: string) => Promise<GroupDiagnosis | null>
 }
 
-const diagnosisTimeoutMs = 700
+interface KnownSoFar {
+  readonly commits: PartitionCommits | null
+  readonly observed: ObservedHistory
+  readonly findings: readonly Finding[]
+}
+
+export const diagnosisTimeoutMs = 700
 const readTimeoutMs = 1_000
 const diagnosesMax = 32
-const stallFindings = new Set(['member-stuck', 'record-not-accepted', 'record-comes-back'])
+const stallFindings = new Set(['member-stuck', 'record-not-accepted', 'record-comes-back', 'poison-record'])
 
 /** Selects the groups that have committed offsets in the topic, or whose members are known to consume it. Adds gaps to `notes`. */
 export async function listGroupStates(
   sources: GroupSources,
   at: PartitionPosition,
-  { commits, observed }: { readonly commits: PartitionCommits | null; readonly observed: ObservedHistory },
+  { commits, observed, findings }: KnownSoFar,
   notes: string[],
 ): Promise<GroupState[]> {
   const { client, signal, sampler, diagnose } = sources
-  const isHere = (it: TopicPartition) => it.topic === at.topic && it.partition === at.partition
+  const isHere = (it: TopicPartition) => isSamePartition(it, at)
   const consumers = commits?.consumers ?? new Set()
   for (const { groupId, topics, ownerships } of observed.brokers.flatMap(it => it.members)) {
     const mayExist = commits?.isComplete !== true || commits.groups.has(groupId)
@@ -32,13 +39,12 @@ export async function listGroupStates(
   }
   let diagnoses = 0
   let undiagnosed = 0
-  const findStallAt = async (group: string, offset: number) => {
+  const examine = async (group: string): Promise<GroupDiagnosis | null> => {
     if (diagnose === undefined) return null
     const diagnosis =
       ++diagnoses <= diagnosesMax ? await resultWithin(client.env.timers, diagnosisTimeoutMs, diagnose(group)) : undefined
     if (diagnosis === undefined) undiagnosed += 1
-    const stall = diagnosis ? findStall(diagnosis, it => isHere(it) && it.offset === offset) : null
-    return stall && { ...stall, earlier: await readEarlierRecords(client, at, offset, { signal, timeoutMs: readTimeoutMs }) }
+    return diagnosis ?? null
   }
   const toState = async (group: string): Promise<GroupState> => {
     const offset = commits?.offsets.get(group)
@@ -49,14 +55,18 @@ export async function listGroupStates(
     const tracker = sampler?.group(group)
     const perSecond = tracker?.now.topicRates[tracker.now.topics.indexOf(at.topic)] ?? undefined
     const countLagging = () => tracker?.now.lags.listTopic(at.topic).filter(it => it.isBehind).length ?? 0
-    const isWaiting = typeof committedOffset === 'number' && committedOffset <= at.offset
+    const isWaiting = committedOffset !== undefined && (committedOffset ?? -1) <= at.offset
+    const diagnosis = isWaiting ? await examine(group) : null
+    const stall = diagnosis && findStall(diagnosis, at, committedOffset ?? null)
+    const readOptions = { signal, timeoutMs: readTimeoutMs }
     return {
       group,
       committedOffset,
       pastEnd,
       hasMembers: commits?.groups.get(group)?.state !== 'Empty',
       offsetsPerSecond: perSecond === undefined ? null : perSecond / Math.max(1, countLagging()),
-      stall: isWaiting ? await findStallAt(group, committedOffset) : null,
+      stall: stall && { ...stall, earlier: await readEarlierRecords(client, at, stall.offset, readOptions) },
+      findings: selectGroupFindings(diagnosis?.findings ?? findings, group, at),
       jumps: tracker?.jumps.filter(isHere) ?? [],
     }
   }
@@ -68,8 +78,15 @@ export async function listGroupStates(
   return states
 }
 
-function findStall({ standing, findings }: GroupDiagnosis, isNext: (at: PartitionPosition) => boolean) {
-  const finding = findings.find(({ id, about }) => stallFindings.has(id) && about.kind === 'group' && about.records?.some(isNext))
-  const stalled = standing.find(isNext) ?? finding
-  return stalled === undefined ? null : { sinceMs: stalled.sinceMs, fix: finding?.cure ?? null }
+/** Without a committed offset, the diagnosis names the first offset that the group received. */
+function findStall({ standing, findings }: GroupDiagnosis, at: PartitionPosition, committedOffset: number | null) {
+  const isUpToRecord = (it: PartitionPosition) => isSamePartition(it, at) && it.offset <= at.offset
+  const isNext = (it: PartitionPosition) => isUpToRecord(it) && it.offset === (committedOffset ?? it.offset)
+  const finding = findings.find(it => stallFindings.has(it.id) && listNamedRecords(it).some(isNext))
+  const stalled = standing.find(isNext)
+  const offset = (stalled ?? (finding && listNamedRecords(finding).find(isNext)))?.offset
+  if (offset === undefined) return null
+  // A consumer can begin to refetch a record before it has committed the earlier ones.
+  const findingSinceMs = finding?.about.kind === 'group' ? finding.sinceMs : null
+  return { offset, sinceMs: stalled?.sinceMs ?? findingSinceMs, fix: finding?.cure ?? null }
 }

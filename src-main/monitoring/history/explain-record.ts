@@ -1,147 +1,118 @@
 import { isFailedRead, listGaps, toSentence } from '../../contract/coverage.ts'
+import { formatList } from '../../contract/text/lists.ts'
 import { formatCount, plural } from '../../contract/text/numbers.ts'
-import type {
-  GroupHistory,
-  GroupOutcome,
-  HistoryBasis,
-  HistoryHeadline,
-  RecordHistory,
-  RecordOutcome,
-} from '../../contract/views/record-history.ts'
-import { listDeliveries } from './attribute-deliveries.ts'
-import { type GroupCause, groupTones, isConsumerOf, type JudgedGroup, judgeGroup } from './group-outcome.ts'
+import type { ConsumerHistory, HistoryBasis, HistoryHeadline, RecordHistory } from '../../contract/views/record-history.ts'
+import { joinSentences } from '../diagnosis/wording.ts'
+import { traceRecord } from './attribute-deliveries.ts'
+import { isConsumerOf, type JudgedGroup, judgeGroup, withFinding } from './group-outcome.ts'
+import { groupWordings, recordCauseWordings, recordWordings, type Wording } from './headline-wordings.ts'
+import { listOtherConsumers } from './other-consumers.ts'
 import { createDeadLetterEvent, type RecordEvidence } from './record-evidence.ts'
 import { isInLog, judgeRecord, type RecordFate } from './record-outcome.ts'
 
-const severity = Object.keys(groupTones)
-const rank = ({ history, cause }: JudgedGroup): number => severity.indexOf(cause === 'past-end' ? 'skipped' : history.outcome)
+const toneRanks: Readonly<Record<HistoryHeadline['tone'], number>> = { bad: 0, warn: 1, info: 2, muted: 2, good: 3 }
+const outcomes = Object.keys(groupWordings)
+
+const mostTroubledFirst = ({ history: one }: JudgedGroup, { history: other }: JudgedGroup): number =>
+  toneRanks[one.tone] - toneRanks[other.tone] ||
+  outcomes.indexOf(one.outcome) - outcomes.indexOf(other.outcome) ||
+  (one.group < other.group ? -1 : 1)
 
 /** Draws every conclusion about a record, and nothing that the evidence does not decide. */
-export function explainRecord(evidence: RecordEvidence): RecordHistory {
-  const { asOfMs, topic, position, matches } = evidence
-  const fate = judgeRecord(evidence)
+export function explainRecord(given: RecordEvidence): RecordHistory {
+  const { asOfMs, topic, position, matches } = given
+  const fate = judgeRecord(given)
   const { outcome, leaderEpoch } = fate
-  const offset = position?.offset ?? 0
-  const record = { evidence, fate, offset, sent: listDeliveries(evidence, fate, offset) }
-  const deadLetters = isInLog(outcome) ? evidence.deadLetters : []
-  const judged = (position === null || outcome === 'not-found' ? [] : evidence.groups)
-    .map(state => judgeGroup({ ...record, evidence: { ...evidence, deadLetters } }, state))
-    .sort((one, other) => rank(one) - rank(other) || (one.history.group < other.history.group ? -1 : 1))
+  const evidence = { ...given, deadLetters: isInLog(outcome) ? given.deadLetters : [] }
+  const record = traceRecord(evidence, fate)
+  const hasConsumers = position !== null && outcome !== 'not-found'
+  const judged = (hasConsumers ? evidence.groups : []).map(state => judgeGroup(record, state)).sort(mostTroubledFirst)
   const groups = judged.map(it => it.history)
-  const unowned = deadLetters.filter(it => !groups.some(({ group }) => isConsumerOf(group, it.consumer)))
+  const covered = new Set(judged.flatMap(it => it.covered))
+  const consumers = hasConsumers && outcome !== 'marker' ? listOtherConsumers(record, covered) : []
+  const deadLetterEvents = evidence.deadLetters
+    .filter(it => !groups.some(({ group }) => isConsumerOf(group, it.consumer)))
+    .map(createDeadLetterEvent)
   return {
     asOfMs,
     topic,
     position: position && { ...position, leaderEpoch },
     row: isInLog(outcome) ? evidence.row : null,
-    headline: chooseHeadline(evidence, fate, groups, judged[0]?.cause, unowned.map(createDeadLetterEvent)[0]?.text),
+    headline: chooseHeadline({ evidence, fate, judged, consumers, deadLetter: deadLetterEvents[0]?.text }),
     basis: describeBasis(evidence, fate),
     outcome,
-    events: [...fate.events, ...unowned.map(createDeadLetterEvent)],
+    events: [...fate.events, ...deadLetterEvents],
     groups,
+    consumers,
     matches,
   }
 }
 
-type Wording = readonly [main: string, fix?: string, setting?: string]
-
-const endTransaction =
-  'End the open transaction. If its producer is gone, abort it on the Transactions page, or wait for its timeout.'
-const replay = 'If the group needs the record, replay from its offset.'
-
-const recordWordings: Readonly<Record<Exclude<RecordOutcome, 'visible'>, Wording>> = {
-  'open-transaction': ['In an open transaction.', endTransaction],
-  'behind-transaction': ['Behind an open transaction.', endTransaction],
-  aborted: ['Aborted.', 'Check why the producer aborted, was fenced or timed out. It has to send the record again.'],
-  marker: ['A transaction marker.'],
-  rejected: ['Rejected by the broker.', 'Fix the cause of the error, and check that the application handles failed sends.'],
-  lost: [
-    'Lost with its leader.',
-    'Wait for all in-sync replicas, keep at least 2 of them, and avoid unclean elections.',
-    'acks=all',
-  ],
-  compacted: ['Compacted away.', 'If consumers need every record, raise min.compaction.lag.ms above their lag.'],
-  deleted: ['Deleted.'],
-  'not-found': ['Not found.'],
-  unknown: ['Unknown.'],
+interface Conclusions {
+  readonly evidence: RecordEvidence
+  readonly fate: RecordFate
+  /** The most troubled first. */
+  readonly judged: readonly JudgedGroup[]
+  readonly consumers: readonly ConsumerHistory[]
+  /** Describes a dead-letter record whose headers name none of the groups. */
+  readonly deadLetter: string | undefined
 }
 
-const groupWordings: Readonly<Record<GroupOutcome, Wording>> = {
-  'deleted-unread': ['Deleted before a group got past it.', 'Keep the records for longer than the group can be down or lag.'],
-  'dead-lettered': ['Dead-lettered.', 'Fix the cause, and then replay it from the dead-letter topic.'],
-  'stuck-on': ['Blocking a group.', 'Check what the application does with this record, or skip it for this group.'],
-  'stuck-before': ['Waiting behind another record.', 'Check the record that the group is stuck on, or skip that one.'],
-  'reset-past': ['Skipped by an offset reset.', replay],
-  'started-after': [
-    'Older than the group’s start.',
-    `${replay} A group should start at the earliest offset if it is new, or if its offsets have expired or been deleted.`,
-    'auto.offset.reset=earliest',
-  ],
-  skipped: [
-    'Skipped.',
-    `Check whether the application seeks or commits offsets that it has not consumed, and whether auto.offset.reset has moved it. ${replay}`,
-  ],
-  redelivered: ['Delivered more than once.', 'Commit before a consumer stops or rebalances, and make the processing idempotent.'],
-  pending: ['Waiting.'],
-  unknown: ['In the log.'],
-  committed: ['Committed.'],
-  filtered: ['In the log.'],
-  delivered: ['Delivered.'],
+function toHeadline({ tone, main, consequence, fix, setting }: Wording, summary: string, group: string | null = null) {
+  const rest = joinSentences(summary, consequence)
+  return { tone, main, rest, group, fix: fix === undefined ? null : { text: fix, setting: setting ?? null } }
 }
 
-const causeWordings: Readonly<Record<GroupCause, Wording>> = {
-  'past-end': [
-    'A group’s offset is past the end.',
-    'Reset the group’s offset. While it is out of range, auto.offset.reset decides where the consumers resume.',
-  ],
-  'out-of-range': [
-    'Skipped after an offset was out of range.',
-    `${replay} With auto.offset.reset=latest, a consumer whose offset was deleted also skips the records that remain.`,
-    'auto.offset.reset=earliest',
-  ],
-  uncommitted: [
-    'Delivered more than once.',
-    'Check whether the application fails on this record or a nearby one, or stops before it commits.',
-  ],
-  'delete-records': [
-    'Deleted before a group got past it.',
-    'Delete records only up to the offsets that the groups have committed.',
-  ],
+function chooseHeadline(conclusions: Conclusions): HistoryHeadline {
+  const { evidence, fate, judged, deadLetter } = conclusions
+  const worst = judged[0]?.history
+  if (deadLetter !== undefined && worst?.tone !== 'bad') return toHeadline(groupWordings['dead-lettered'], deadLetter)
+  if (fate.outcome !== 'visible' && worst?.outcome !== 'deleted-unread')
+    return toHeadline(chooseRecordWording(fate.outcome, conclusions), describeOutcome(evidence, fate))
+  const headline = chooseConsumerHeadline(conclusions)
+  return toneRanks[headline.tone] > toneRanks.warn && evidence.copies.length > 0 ? describeCopies(evidence, headline) : headline
 }
 
-const noMatch: Wording = [
-  'Not found.',
-  'If it was sent recently, check that the producer handles the result of each send, and flushes before it exits.',
-]
-
-function toHeadline([main, text, setting]: Wording, tone: HistoryHeadline['tone'], rest: string, group: string | null = null) {
-  return { tone, main, rest, group, fix: text === undefined ? null : { text, setting: setting ?? null } }
+function chooseRecordWording(outcome: keyof typeof recordWordings, { evidence, fate, judged }: Conclusions): Wording {
+  const wording = recordWordings[outcome]
+  // Deletion and compaction are routine once every group has moved on.
+  if ((outcome === 'deleted' || outcome === 'compacted') && judged.every(it => it.history.deliveries.atMost !== 0))
+    return { tone: 'info', main: wording.main }
+  if (outcome === 'not-found' && evidence.position === null && evidence.matches?.coverage.gaps.length === 0)
+    return recordCauseWordings['no-match']
+  if (outcome !== 'lost') return wording
+  if (fate.acks !== null) return fate.acks === acksAll ? recordCauseWordings['lost-despite-acks'] : wording
+  const acks = evidence.observed.brokers.flatMap(it => it.acks)
+  return acks.length > 0 && acks.every(it => it === acksAll) ? recordCauseWordings.unacknowledged : wording
 }
 
-function chooseHeadline(
-  evidence: RecordEvidence,
-  fate: RecordFate,
-  groups: readonly GroupHistory[],
-  cause: GroupCause | undefined,
-  deadLetter: string | undefined,
-) {
-  const { outcome } = fate
-  const [worst] = groups
-  if (deadLetter !== undefined && worst?.tone !== 'bad') return toHeadline(groupWordings['dead-lettered'], 'bad', deadLetter)
-  if (outcome !== 'visible' && worst?.outcome !== 'deleted-unread') {
-    // Deletion and compaction are routine once every group has moved on.
-    const isRoutine = (outcome === 'deleted' || outcome === 'compacted') && groups.every(it => it.deliveries.atMost !== 0)
-    const tone = isRoutine || outcome === 'marker' ? 'info' : outcome === 'lost' || outcome === 'rejected' ? 'bad' : 'warn'
-    const isAbsent = outcome === 'not-found' && evidence.position === null && evidence.matches?.coverage.gaps.length === 0
-    const wording = isAbsent ? noMatch : recordWordings[outcome]
-    return toHeadline(isRoutine ? [wording[0]] : wording, tone, describeOutcome(evidence, fate))
-  }
-  if (worst === undefined) return toHeadline(['In the log.'], 'info', `No group is known to consume ${evidence.topic}.`)
-  if (worst.outcome === 'delivered' && groups.length > 1)
-    return toHeadline(groupWordings.delivered, 'good', `All ${plural(groups.length, 'group')} received it.`)
-  const [main, ...fix] = cause === undefined ? groupWordings[worst.outcome] : causeWordings[cause]
-  const diagnosed = worst.outcome.startsWith('stuck') ? evidence.groups.find(it => it.group === worst.group)?.stall?.fix : null
-  return toHeadline(diagnosed ? [main, diagnosed] : [main, ...fix], worst.tone, worst.summary, worst.group)
+const acksAll = -1
+
+function chooseConsumerHeadline({ evidence, judged, consumers }: Conclusions): HistoryHeadline {
+  const [worst] = judged
+  if (worst?.history.tone === 'good' && judged.length > 1)
+    return toHeadline(worst.wording, `All ${plural(judged.length, 'group')} received and committed it.`)
+  if (worst !== undefined) return toHeadline(worst.wording, worst.history.summary, worst.history.group)
+  const consumer = consumers.find(it => it.outcome === 'started-after') ?? consumers[0]
+  if (consumer !== undefined)
+    return toHeadline(
+      recordCauseWordings[consumer.outcome === 'started-after' ? 'no-group-started-after' : 'no-group'],
+      consumer.summary,
+    )
+  // A group whose consumers cannot join does not exist, so only the doctor knows of it.
+  const obstacle = evidence.findings.find(it => it.level === 'problem' && it.groups.length > 0 && it.about.kind !== 'group')
+  return toHeadline(withFinding(recordCauseWordings['no-consumer'], obstacle), `No group is known to consume ${evidence.topic}.`)
+}
+
+/** Each copy is delivered once, so only the log shows why the application sees the record twice. */
+function describeCopies({ copies, findings }: RecordEvidence, { rest, group }: HistoryHeadline): HistoryHeadline {
+  const offsets = copies.map(it => it.offset).sort((one, other) => one - other)
+  const where = `${offsets.length === 1 ? 'offset' : 'offsets'} ${formatList(offsets.map(it => formatCount(it)))}`
+  const summary = `The partition has the same key and value at ${where}.`
+  if (!copies.some(it => it.isLikeRetry)) return toHeadline({ ...recordCauseWordings.copied, consequence: rest }, summary, group)
+  // An application can also send equal records within a millisecond.
+  const tone = findings.some(it => it.id === 'duplicates-written') ? 'warn' : 'info'
+  return toHeadline({ ...recordCauseWordings['retried-send'], tone }, summary)
 }
 
 function describeNoMatch(evidence: RecordEvidence): string {

@@ -1,36 +1,50 @@
-import type { Fetcher } from '../../../broker-core/traffic/history/deliveries.ts'
+import { errorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import type { OffsetMove } from '../../../broker-core/traffic/history/offset-moves.ts'
 import { findSpan, type Period, type Run } from '../../../broker-core/traffic/history/offset-runs.ts'
-import { formatCount, plural } from '../../contract/text/numbers.ts'
+import { formatCount } from '../../contract/text/numbers.ts'
 import type { DeliveryCount, HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
-import type { SentRecord } from './attribute-deliveries.ts'
-import { byClient, createEvent, type GroupState, type RecordEvidence } from './record-evidence.ts'
-import type { RecordFate } from './record-outcome.ts'
-
-export interface TracedRecord {
-  readonly evidence: RecordEvidence
-  readonly fate: RecordFate
-  readonly offset: number
-  readonly sent: readonly SentRecord[]
-}
+import { attributeDeliveries, type GroupDelivery, listConsumers, type TracedRecord } from './attribute-deliveries.ts'
+import { describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
+import { findStopAfterCommit, type Interruption, listInterruptions } from './interruptions.ts'
+import type { FetchConnection, SentRecord } from './partition-traffic.ts'
+import { byClient, createEvent, type GroupState } from './record-evidence.ts'
 
 /** What the requests and samples show of one group and the record. */
-export interface GroupTrace {
+export interface GroupTrace extends FetchPosition {
   readonly deliveries: DeliveryCount
+  /** The responses that took the record to the group, even if their arrival is not confirmed. */
+  readonly fetches: number
+  /** The names of the clients that may have received the record for the group. */
+  readonly possibleReceivers: readonly string[]
+  /** The responses that the events stand for. */
+  readonly covered: readonly SentRecord[]
+  readonly interruptions: readonly Interruption[]
+  /** One sentence, if the consumer stopped when it had just committed the record. */
+  readonly stopAfterCommit: string | undefined
   readonly events: readonly HistoryEvent[]
   /** True if a tool moved the committed offset past the record, and no consumer is known to have committed past it. */
   readonly wasReset: boolean
   /** The committed offset was not past the record before this time. Null if that is unknown. */
   readonly passedAfterMs: number | null
-  /** Where the group began to fetch without a committed offset, if that was after the record. */
-  readonly startOffset: number | null
-  /** Where the group's consumer was when it got OFFSET_OUT_OF_RANGE, if it then went on after the record. */
-  readonly outOfRangeOffset: number | null
   /** True if the record was sent to the group, and only with read_committed. */
   readonly isReadCommitted: boolean
   /** True if the group is known to use read_committed, and the record was aborted. */
   readonly isFiltered: boolean
+}
+
+/** What the group's connections have requested. */
+interface FetchPosition {
+  /** The connection that began after the record, when the group had no committed offset. */
+  readonly start: FetchConnection | undefined
+  /** The offset that the group is fetching now, if that is after the record. */
+  readonly aheadOffset: number | null
+  /** Where the group's consumer was when it got OFFSET_OUT_OF_RANGE, if it then went on after the record. */
+  readonly outOfRangeOffset: number | null
+  /** True if a running consumer looked up its offset again after a rebalance, and the group still had none. */
+  readonly hasResumedWithoutOffset: boolean
+  /** True if the leader denies its Fetch requests. */
+  readonly isDenied: boolean
 }
 
 /** A commit that took the group past the record. */
@@ -39,92 +53,98 @@ interface Crossing extends OffsetMove {
   readonly endOffset: number
 }
 
-/** Of more events of one kind, the first ones and the last are listed. */
-const eventsOfKindMax = 50
-
-function limit(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
-  const last = events.at(-1)
-  if (last === undefined || events.length <= eventsOfKindMax) return events
-  const omitted = plural(events.length - eventsOfKindMax, 'earlier event')
-  return [...events.slice(0, eventsOfKindMax - 1), { ...last, text: `${last.text} Not listed: ${omitted} like this.` }]
-}
-
 export function traceGroup(record: TracedRecord, state: GroupState): GroupTrace {
-  const { evidence, fate, offset } = record
-  const { brokers, knowsAllMembers } = evidence.observed
-  const notBeforeMs = evidence.source === 'proxy' ? evidence.createdMs : 0
+  const { fate, offset, traffic } = record
+  const { own, doubtful, covered } = attributeDeliveries(record, state)
   // After a truncation, commits refer to the record that has reused the offset.
-  const moves = (fate.outcome === 'lost' ? [] : brokers.flatMap(it => it.offsetMoves))
-    .filter(it => it.source.groupId === state.group && it.source.atMs >= notBeforeMs)
-    .sort((one, other) => one.source.atMs - other.source.atMs)
-  const members = brokers.flatMap(it => it.members).filter(it => it.groupId === state.group)
-  const clients = [...members.map(it => it.client), ...moves.map(it => it.source.client).filter(it => !isOurOwn(it))]
-  const clientIds = new Set(clients.map(it => it.clientId))
-  const mayBelong = ({ client }: Fetcher) =>
-    clientIds.has(client.clientId) || (!isOurOwn(client) && (members.length === 0 || !knowsAllMembers))
-  const sent = record.sent.filter(it => (it.owner === null ? mayBelong(it.fetcher) : it.owner.groupId === state.group))
+  const moves = fate.outcome === 'lost' ? [] : traffic.moves.filter(it => it.source.groupId === state.group)
+  const crossings = listCrossings(record, moves)
   const isDropped = (it: SentRecord) => fate.outcome === 'aborted' && it.fetcher.isReadCommitted
-  const possible = sent.filter(it => !isDropped(it))
-  // A proxy also remembers the commits at this offset from before a restore, or before the topic was recreated unnoticed.
-  const producedMs = evidence.source === 'proxy' ? (evidence.row?.timestampMs ?? 0) : 0
-  const crossings = moves.flatMap((run): Crossing[] =>
-    [findSpan(run, offset)].flatMap(span => (span && span.time.toMs >= producedMs ? { ...run.source, ...span } : [])),
-  )
   // A read_committed consumer got it after the log was read, so its transaction has ended since, perhaps with an abort.
   const mayBeDropped = (it: SentRecord) => it.fetcher.isReadCommitted && fate.outcome.endsWith('-transaction')
-  const certain = possible.filter(
-    it => it.owner !== null && it.hadRecord && !mayBeDropped(it) && (it.hasArrived || isAcknowledged(it, possible, crossings)),
-  )
+  const sent = [...own, ...doubtful]
+  const possible = sent.filter(it => !isDropped(it))
+  const fetched = own.filter(it => it.hadRecord && !isDropped(it) && !mayBeDropped(it))
+  const certain = fetched.filter((it, index) => it.hasArrived || isAcknowledged(it, fetched[index + 1], crossings, possible))
   const deliveries = { atLeast: certain.length, atMost: fate.isFullyObserved ? possible.length : null }
-  const fetchers = brokers.flatMap(it => it.deliveries.map(run => run.source.fetcher))
-  const isTool = ({ memberId, client }: OffsetMove): boolean => {
-    if (memberId !== '') return false
-    if (isOurOwn(client)) return true
-    // A consumer that assigns partitions itself also commits without being a member.
-    const fetches = fetchers.some(it => it.client.clientId === client.clientId)
-    return fate.isFullyObserved && (members.length > 0 ? !fetches || sent.length === 0 : !fetches && sent.length === 0)
-  }
+  const isTool = (move: OffsetMove) => isMovedByTool(record, move, sent)
   const offsets = traceOffsets(record, state, { moves, crossings, isTool, isUndelivered: deliveries.atMost === 0 })
-  const start = possible.some(it => it.owner !== null) ? undefined : findStart(moves, fetchers, record)
-  const own = fetchers.filter(it => clientIds.has(it.client.clientId))
-  const dropped = sent.filter(isDropped)
+  const position = findPosition(record, state.group, moves, possible.length > 0)
+  const interruptions = fate.outcome === 'lost' ? [] : listInterruptions(record, state, fetched)
   const isPast = (state.committedOffset ?? -1) > offset
+  const [onlyDelivery] = fetched.length === 1 ? fetched : []
   return {
     ...offsets,
+    ...position,
     deliveries,
+    fetches: fetched.length,
+    possibleReceivers: [...new Set(possible.map(it => clientName(it.fetcher.client)))],
+    covered,
+    interruptions,
+    stopAfterCommit: isPast && onlyDelivery !== undefined ? findStopAfterCommit(record, onlyDelivery) : undefined,
     events: [
-      ...limit(certain.map(it => describeDelivery('delivered', it))),
-      ...limit(possible.filter(it => !certain.includes(it)).map(it => describeDelivery('possibly-delivered', it))),
-      ...limit(dropped.filter(it => it.owner !== null).map(it => describeDelivery('filtered', it))),
+      ...limitEvents(certain.map(it => describeDelivery('delivered', it))),
+      ...limitEvents(listUncertainDeliveries(own, certain, doubtful, isDropped)),
+      ...limitEvents(own.filter(isDropped).map(it => describeDelivery('filtered', it))),
+      ...limitEvents(interruptions.flatMap(describeInterruption)),
       ...offsets.events,
-      ...(start === undefined ? [] : [describeStart(start)]),
+      ...(position.start === undefined ? [] : [describeStart(position.start, 'Without a committed offset')]),
     ],
-    startOffset: start?.firstOffset ?? null,
-    outOfRangeOffset: findOutOfRange(own, record),
     isReadCommitted: sent.length > 0 && sent.every(it => it.fetcher.isReadCommitted),
-    isFiltered: possible.length === 0 && dropped.some(it => it.owner !== null || (isPast && fate.isFullyObserved)),
+    isFiltered: possible.length === 0 && (own.some(isDropped) || (isPast && fate.isFullyObserved && sent.length > 0)),
   }
 }
 
-/** A consumer that stops does not fetch again. Its commit into the only response with the record shows that this has arrived. */
-const isAcknowledged = (sent: SentRecord, all: readonly SentRecord[], crossings: readonly Crossing[]): boolean =>
-  all.length === 1 &&
-  crossings.some(it => it.memberId === sent.owner?.memberId && it.time.toMs >= sent.time.fromMs && it.endOffset <= sent.endOffset)
+function listCrossings({ evidence, offset }: TracedRecord, moves: readonly Run<OffsetMove>[]): Crossing[] {
+  // A proxy also remembers the commits at this offset from before a restore, or before the topic was recreated unnoticed.
+  const producedMs = evidence.source === 'proxy' ? (evidence.row?.timestampMs ?? 0) : 0
+  return moves.flatMap(run => {
+    const span = findSpan(run, offset)
+    return span !== undefined && span.time.toMs >= producedMs ? { ...run.source, ...span } : []
+  })
+}
 
-function describeDelivery(kind: 'delivered' | 'possibly-delivered' | 'filtered', sent: SentRecord): HistoryEvent {
-  const { fetcher, owner, time, hadRecord } = sent
-  const name = clientName(fetcher.client)
-  const doubt = !hadRecord
-    ? `A response to ${name} covered its offset, but may not have contained it.`
-    : owner === null
-      ? `Sent to ${name}, which may or may not have been a consumer of this group.`
-      : `Sent to ${name}, which has not confirmed the response by fetching again.`
-  const texts = {
-    delivered: `Delivered to ${name}.`,
-    filtered: `Sent to ${name}, which uses read_committed and so drops it.`,
-    'possibly-delivered': doubt,
-  }
-  return createEvent(kind, texts[kind], { ...byClient(fetcher.client), memberId: owner?.memberId ?? null, time })
+/** A consumer that stops does not fetch again. Its commit into the response, before any other with the record, shows that it arrived. */
+function isAcknowledged(
+  delivery: GroupDelivery,
+  next: GroupDelivery | undefined,
+  crossings: readonly Crossing[],
+  possible: readonly SentRecord[],
+): boolean {
+  const { member, memberId, time, endOffset, fetcher } = delivery
+  const committerId = member === null && fetcher.share === null ? '' : memberId
+  const hasRival = possible.some(it => it !== delivery && it.fetcher === fetcher)
+  const isInResponse = (it: Crossing) => it.time.toMs >= time.fromMs && it.endOffset <= endOffset
+  return next === undefined && !hasRival && crossings.some(it => it.memberId === committerId && isInResponse(it))
+}
+
+function listUncertainDeliveries(
+  own: readonly GroupDelivery[],
+  certain: readonly GroupDelivery[],
+  doubtful: readonly SentRecord[],
+  isDropped: (sent: SentRecord) => boolean,
+): HistoryEvent[] {
+  const counted = new Set(certain)
+  return [
+    ...own.filter(it => !counted.has(it) && !isDropped(it)).map(it => describeDelivery('unconfirmed', it)),
+    ...doubtful.filter(it => !isDropped(it)).map(it => describeDelivery('unattributed', it)),
+  ]
+}
+
+/** A change of the committed offset has an event of its own. */
+function describeInterruption({ cause, text, atMs, delivery }: Interruption): HistoryEvent[] {
+  if (cause === 'reset' || cause === 'commit-backwards' || atMs === null) return []
+  const time = { fromMs: atMs, toMs: atMs }
+  return [createEvent('interrupted', text, { ...byClient(delivery.fetcher.client), memberId: delivery.memberId, time })]
+}
+
+function isMovedByTool({ traffic, fate }: TracedRecord, { groupId, memberId, client }: OffsetMove, sent: readonly SentRecord[]) {
+  if (memberId !== '') return false
+  if (isOurOwn(client)) return true
+  // A consumer that assigns partitions itself also commits without being a member.
+  const fetches = traffic.fetchers.some(it => it.client.clientId === client.clientId)
+  const hasMembers = traffic.members.some(it => it.groupId === groupId)
+  return fate.isFullyObserved && (hasMembers ? !fetches || sent.length === 0 : !fetches && sent.length === 0)
 }
 
 interface GroupMoves {
@@ -166,7 +186,7 @@ function traceOffsets(
   })
   const isSure = crossings.length > 0 && crossings.every(it => it.previous !== null)
   return {
-    events: [...limit(passes), ...limit(rewinds), ...sampled],
+    events: [...limitEvents(passes), ...limitEvents(rewinds), ...sampled],
     wasReset:
       known.length > 0 ? known.every(isTool) && known.length === crossings.length : jumps.length === 1 && jumps[0]!.to > offset,
     passedAfterMs:
@@ -174,46 +194,40 @@ function traceOffsets(
   }
 }
 
-/** A group can be without an offset more than once, because offsets expire and can be deleted. */
-function findStart(moves: readonly Run<OffsetMove>[], fetchers: readonly Fetcher[], record: TracedRecord): Fetcher | undefined {
-  const passedMs = moves.find(it => it.endOffset > record.offset)?.source.atMs ?? Infinity
-  // Before `sinceMs`, the first fetch may have gone to a broker whose requests are missing.
-  const sinceMs = record.evidence.observed.sinceMs ?? Infinity
-  const lookups = moves
-    .filter(it => it.source.memberId === null && it.endOffset < 0 && !isOurOwn(it.source.client))
-    .map(it => it.source)
-    .filter(it => it.atMs <= passedMs)
-  const afterCommits = lookups.find(it => it.atMs > (moves.findLast(run => isBefore(run, record.offset))?.lastMs ?? 0))
-  return [lookups[0], afterCommits]
-    .map(lookup => (lookup && lookup.atMs >= sinceMs ? findFirstFetch(lookup, moves, fetchers, record.offset) : undefined))
-    .find(it => it !== undefined)
-}
-
-const isBefore = ({ endOffset }: Run<OffsetMove>, offset: number): boolean => endOffset >= 0 && endOffset <= offset
-
-/** Several groups may share a client's identity, so all of its connections must have begun after the record. */
-function findFirstFetch(lookup: OffsetMove, moves: readonly Run<OffsetMove>[], fetchers: readonly Fetcher[], offset: number) {
-  const since = fetchers.filter(it => it.client.key === lookup.client.key && it.firstMs >= lookup.atMs)
-  const [first] = since.sort((one, other) => one.firstMs - other.firstMs)
-  if (first === undefined) return undefined
-  const hadOffset = moves.some(it => it.lastMs > lookup.atMs && it.source.atMs <= first.firstMs && it.firstOffset >= 0)
-  const until = moves.find(it => it.source.atMs > first.firstMs && it.endOffset >= 0)?.source.atMs ?? Infinity
-  return !hadOffset && since.every(it => it.firstOffset > offset || it.firstMs > until) ? first : undefined
-}
-
-function findOutOfRange(fetchers: readonly Fetcher[], { offset, fate }: TracedRecord): number | null {
+function findPosition(
+  record: TracedRecord,
+  groupId: string,
+  moves: readonly Run<OffsetMove>[],
+  mayBeDelivered: boolean,
+): FetchPosition {
+  const { offset, traffic, fate } = record
+  const consumers = listConsumers(record, groupId)
+  const current = consumers.at(-1)?.candidates.filter(it => it.connection.closedMs === null) ?? []
+  const isAhead = current.length > 0 && current.every(it => it.fetchOffset > offset)
   // A jump to the earliest offset also passes a deleted record.
-  if (fate.deletedByMs !== null) return null
-  const jumps = fetchers.flatMap(it => it.outOfRange ?? [])
-  return jumps.find(({ from, to }) => from >= 0 && from <= offset && offset < to)?.from ?? null
+  const jumps = fate.deletedByMs === null ? consumers.flatMap(it => it.candidates.flatMap(one => one.outOfRange ?? [])) : []
+  const firstMs = consumers.find(it => it.candidates.every(one => one.firstOffset <= offset))?.candidates[0]?.firstMs ?? Infinity
+  const passedMs = moves.find(it => it.endOffset > offset)?.source.atMs ?? Infinity
+  return {
+    start: mayBeDelivered ? undefined : findStart(record, groupId, passedMs),
+    aheadOffset: isAhead ? Math.min(...current.map(it => it.fetchOffset)) : null,
+    outOfRangeOffset: jumps.find(({ from, to }) => from >= 0 && from <= offset && offset < to)?.from ?? null,
+    hasResumedWithoutOffset: traffic.lookups.some(
+      it => it.groupId === groupId && it.offset < 0 && it.atMs > firstMs && it.atMs <= passedMs,
+    ),
+    isDenied: current.length > 0 && current.every(isDenied),
+  }
 }
 
-const describeStart = ({ client, firstOffset, firstMs }: Fetcher): HistoryEvent =>
-  createEvent(
-    'started',
-    `Without a committed offset, ${clientName(client)} began to fetch at offset ${formatCount(firstOffset)}.`,
-    {
-      ...byClient(client),
-      time: { fromMs: firstMs, toMs: firstMs },
-    },
-  )
+const isDenied = ({ errorCode }: FetchConnection): boolean => errorName(errorCode) === 'TOPIC_AUTHORIZATION_FAILED'
+
+/** A group can be without an offset more than once: until its first commit, and after its offsets have expired or been deleted. */
+function findStart(record: TracedRecord, groupId: string, passedMs: number): FetchConnection | undefined {
+  const { offset, evidence } = record
+  // Before `sinceMs`, the first fetch may have gone to a broker whose requests are missing.
+  const sinceMs = evidence.observed.sinceMs ?? Infinity
+  const consumers = listConsumers(record, groupId)
+  const lastBefore = consumers.findLastIndex(it => it.candidates.some(fetcher => fetcher.firstOffset <= offset))
+  const after = consumers.slice(lastBefore + 1)
+  return after.find(it => it.committedOffset === -1 && it.atMs >= sinceMs && it.atMs <= passedMs)?.candidates[0]
+}

@@ -1,6 +1,6 @@
 import type { HistoryBasis, HistoryEvent, RecordHistory } from '../../contract/views/record-history.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
-import type { PartitionPosition } from '../../contract/views/findings.ts'
+import type { Finding, PartitionPosition } from '../../contract/views/findings.ts'
 import type { ObservedHistory } from '../../local-cluster/host-traffic.ts'
 import type { OffsetJump } from '../../sampling/offset-resets.ts'
 
@@ -31,8 +31,18 @@ export interface RecordEvidence extends Pick<RecordHistory, 'asOfMs' | 'topic' |
   /** If nothing matches: the start of each partition whose first records were deleted. Null if they could not be read. */
   readonly logStarts?: readonly LogStart[] | null
   readonly deadLetters: readonly DeadLetterCopy[]
+  /** The records nearby that have the same key and value. */
+  readonly copies: readonly IdenticalRecord[]
+  /** The problems and risks that the doctor currently reports about the topic, its groups or groups that could not form. */
+  readonly findings: readonly Finding[]
   /** What could not be checked, in whole sentences. */
   readonly notes: readonly string[]
+}
+
+export interface IdenticalRecord {
+  readonly offset: number
+  /** True if it is in another batch, with the same timestamp and no producer id, as after a retry without idempotence. */
+  readonly isLikeRetry: boolean
 }
 
 export interface LogStart extends PartitionPosition {
@@ -69,6 +79,15 @@ export interface LogState {
 /** The records from a committed offset up to the explained one. Markers and compacted offsets are not records. */
 export type EarlierRecords = 'none' | 'aborted' | 'other'
 
+export interface Stall {
+  /** The committed offset, or where the group keeps resuming. */
+  readonly offset: number
+  /** Since when the committed offset has not moved; null if it is unknown. */
+  readonly sinceMs: number | null
+  readonly fix: string | null
+  readonly earlier: EarlierRecords
+}
+
 export interface GroupState {
   readonly group: string
   /** Undefined if the offset could not be read or is past the end of the log, and null if the partition has none. */
@@ -78,8 +97,10 @@ export interface GroupState {
   readonly hasMembers: boolean
   /** An estimate of how fast the committed offset of this partition advances; null if it is unknown. */
   readonly offsetsPerSecond: number | null
-  /** Set if the group's diagnosis says that it is stuck at its committed offset. */
-  readonly stall: { readonly sinceMs: number | null; readonly fix: string | null; readonly earlier: EarlierRecords } | null
+  /** Set if the group's diagnosis says that it is stuck at the record or before it. */
+  readonly stall: Stall | null
+  /** The problems and risks that the doctor currently reports about the group, unless they are about other topics. */
+  readonly findings: readonly Finding[]
   /** What the samples have shown of this partition. */
   readonly jumps: readonly OffsetJump[]
 }

@@ -12,6 +12,8 @@ export interface RecordFate {
   readonly outcome: RecordOutcome
   readonly events: readonly HistoryEvent[]
   readonly leaderEpoch: number | null
+  /** The producer's `acks`, if its acknowledgement was seen. */
+  readonly acks: number | null
   /** True if every request since the record was produced has been observed. */
   readonly isFullyObserved: boolean
   /** A time by which the record had certainly been deleted; null unless it was. */
@@ -21,7 +23,7 @@ export interface RecordFate {
 type TimedAppend = Append & { readonly time: Period }
 
 const rejectionsShown = 5
-const unobserved = { leaderEpoch: null, isFullyObserved: false, deletedByMs: null }
+const unobserved = { leaderEpoch: null, acks: null, isFullyObserved: false, deletedByMs: null }
 
 export function judgeRecord(evidence: RecordEvidence): RecordFate {
   const { position, log, lostEpochs, observed } = evidence
@@ -49,6 +51,7 @@ export function judgeRecord(evidence: RecordEvidence): RecordFate {
     outcome,
     events,
     leaderEpoch,
+    acks: append?.acks ?? null,
     isFullyObserved,
     deletedByMs: deletion ? (deletion[0]?.time?.toMs ?? findDeletedBy(evidence, offset)) : null,
   }

@@ -139,5 +139,5 @@ function rowBatch({ batch, offset }: LogRecord): RowBatch | null {
   if (batch === undefined) return null
   const { leaderEpoch, producerId, producerEpoch, baseSequence, baseOffset, compression } = batch
   const sequence = baseSequence < 0 ? -1 : sequenceAfter(baseSequence, offset - baseOffset)
-  return { leaderEpoch, producerId, producerEpoch, sequence, compression }
+  return { baseOffset, leaderEpoch, producerId, producerEpoch, sequence, compression }
 }

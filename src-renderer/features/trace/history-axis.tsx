@@ -1,5 +1,10 @@
 import type { CSSProperties, ReactNode } from 'react'
-import type { GroupHistory, HistoryEvent, RecordHistory } from '../../../src-main/contract/views/record-history.ts'
+import type {
+  ConsumerHistory,
+  GroupHistory,
+  HistoryEvent,
+  RecordHistory,
+} from '../../../src-main/contract/views/record-history.ts'
 import { axisTicks } from '../../charts/ticks.ts'
 import type { TimeRange } from '../../charts/series.ts'
 import { applicationName } from '../../common/monitoring/applications.ts'
@@ -10,8 +15,14 @@ import { texts } from './texts.ts'
 
 const words = texts.history
 
-/** The record and its groups on one time axis. The lists below it have the same information as text. */
-export function HistoryAxis({ history, groups }: { readonly history: RecordHistory; readonly groups: readonly GroupHistory[] }) {
+interface HistoryAxisProps {
+  readonly history: RecordHistory
+  readonly groups: readonly GroupHistory[]
+  readonly consumers: readonly ConsumerHistory[]
+}
+
+/** The record and its consumers on one time axis. The lists below it have the same information as text. */
+export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
   const timeZone = useTimeZone()
   const layout = layOutHistory(history)
   if (layout === null) return null
@@ -59,6 +70,11 @@ export function HistoryAxis({ history, groups }: { readonly history: RecordHisto
             group.deliveries.atMost !== 0 && group.events.every(({ time }) => time === null) && <em>{words.noTimes}</em>
           )}
           {drawEvents(group.events.filter(({ kind }) => kind !== 'stuck'))}
+        </Lane>
+      ))}
+      {consumers.map(({ clientKey, clientId, deliveries, events }) => (
+        <Lane key={clientKey} name={clientId} note={words.deliveries(deliveries)}>
+          {drawEvents(events)}
         </Lane>
       ))}
       <div className={styles.ticks}>

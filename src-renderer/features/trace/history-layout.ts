@@ -8,7 +8,13 @@ export const isWaiting = ({ outcome }: GroupHistory): boolean => outcome === 'pe
 export function isUnsettled({ outcome, groups, position }: RecordHistory): boolean {
   if (['open-transaction', 'behind-transaction', 'not-found', 'unknown'].includes(outcome)) return true
   const offset = position?.offset ?? 0
-  return outcome === 'visible' && groups.some(it => isWaiting(it) || (it.committedOffset ?? Infinity) <= offset)
+  return outcome === 'visible' && groups.some(it => isWaiting(it) || isAhead(offset, it))
+}
+
+/** Whether the record is still ahead of the group, which can then skip it. Otherwise the group can replay it. */
+export function isAhead(offset: number, { outcome, committedOffset }: GroupHistory): boolean {
+  if (committedOffset !== null) return committedOffset <= offset && outcome !== 'skipped'
+  return outcome !== 'started-after' && outcome !== 'skipped' && outcome !== 'unknown'
 }
 
 const isRemoval = ({ kind }: HistoryEvent, { outcome }: RecordHistory): boolean =>
@@ -24,11 +30,12 @@ interface HistoryLayout {
 
 /** Returns null if no time is known. The axis ends at the last event, unless something is still waiting. */
 export function layOutHistory(history: RecordHistory): HistoryLayout | null {
-  const { events, groups, row, asOfMs } = history
+  const { events, groups, consumers = [], row, asOfMs } = history
   const producedMs = events.find(it => it.kind === 'produced')?.time?.toMs
   const timestampMs = row !== null && row.timestampMs > 0 && row.timestampMs <= asOfMs ? row.timestampMs : undefined
   const atMs = producedMs ?? timestampMs
-  const times = [...events, ...groups.flatMap(it => it.events)].flatMap(({ time }) => (time ? [time.fromMs, time.toMs] : []))
+  const consumerEvents = [...groups, ...consumers].flatMap(it => it.events)
+  const times = [...events, ...consumerEvents].flatMap(({ time }) => (time ? [time.fromMs, time.toMs] : []))
   if (atMs !== undefined) times.push(atMs)
   if (times.length === 0) return null
   if (history.outcome.endsWith('transaction') || groups.some(isWaiting)) times.push(asOfMs)

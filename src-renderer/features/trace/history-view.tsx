@@ -1,6 +1,12 @@
 import { useState } from 'react'
 import type { PartitionPosition } from '../../../src-main/contract/views/findings.ts'
-import type { EvidenceLink, GroupHistory, HistoryEvent, RecordHistory } from '../../../src-main/contract/views/record-history.ts'
+import type {
+  ConsumerHistory,
+  EvidenceLink,
+  GroupHistory,
+  HistoryEvent,
+  RecordHistory,
+} from '../../../src-main/contract/views/record-history.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { PageHead } from '../../common/monitoring/headline.tsx'
 import { RecordResetButton, useRecordReset } from '../../common/records/record-reset.tsx'
@@ -17,7 +23,7 @@ import { formatTime } from '../../widgets/time.ts'
 import { usePaged } from '../../widgets/use-paged.tsx'
 import { DownstreamView } from './downstream-view.tsx'
 import { HistoryAxis } from './history-axis.tsx'
-import { isUnsettled } from './history-layout.ts'
+import { isAhead, isUnsettled } from './history-layout.ts'
 import styles from './history.module.css'
 import { texts } from './texts.ts'
 
@@ -54,6 +60,7 @@ export function HistoryView({ connection, history }: { readonly connection: stri
   const timeZone = useTimeZone()
   const [showsAll, setShowsAll] = useState(false)
   const [groups, moreButton] = usePaged(showsAll ? history.groups : history.groups.slice(0, groupsShownAtFirst))
+  const [consumers, moreConsumersButton] = usePaged(history.consumers ?? [])
   const record = position && { topic, partition: position.partition, offset: position.offset }
   const isLong = headline.main.length + headline.rest.length > headlineCharsMax
   return (
@@ -74,7 +81,7 @@ export function HistoryView({ connection, history }: { readonly connection: stri
             {headline.fix.setting !== null && <CopyableCode label={words.setting} text={headline.fix.setting} />}
           </div>
         )}
-        {record && <HistoryAxis history={history} groups={groups} />}
+        {record && <HistoryAxis history={history} groups={groups} consumers={consumers.slice(0, groupsShownAtFirst)} />}
         {history.groups.length > groupsShownAtFirst && (
           <Button isPressed={showsAll} onClick={() => setShowsAll(!showsAll)}>
             {words.allGroups(history.groups.length)}
@@ -91,6 +98,10 @@ export function HistoryView({ connection, history }: { readonly connection: stri
             <GroupEvents key={group.group} connection={connection} record={row && record} group={group} />
           ))}
           {moreButton}
+          {consumers.map(consumer => (
+            <ConsumerEvents key={consumer.clientKey} connection={connection} consumer={consumer} />
+          ))}
+          {moreConsumersButton}
         </div>
         <div className={styles.aside}>
           {record && row && <DownstreamView connection={connection} record={record} row={row} />}
@@ -136,8 +147,9 @@ interface GroupEventsProps {
   readonly group: GroupHistory
 }
 
-function GroupEvents({ connection, record, group: { group, tone, summary, events, committedOffset } }: GroupEventsProps) {
-  const kind = record !== null && committedOffset !== null && committedOffset <= record.offset ? 'skip' : 'replay'
+function GroupEvents({ connection, record, group: history }: GroupEventsProps) {
+  const { group, tone, summary, events } = history
+  const kind = record !== null && isAhead(record.offset, history) ? 'skip' : 'replay'
   return (
     <div role="group" aria-label={group}>
       <div className={styles.line}>
@@ -148,6 +160,19 @@ function GroupEvents({ connection, record, group: { group, tone, summary, events
         {record !== null && <RecordResetButton {...record} connection={connection} group={group} kind={kind} />}
       </div>
       <EventList connection={connection} events={events} />
+    </div>
+  )
+}
+
+function ConsumerEvents({ connection, consumer }: { readonly connection: string; readonly consumer: ConsumerHistory }) {
+  return (
+    <div role="group" aria-label={consumer.clientId}>
+      <div className={styles.line}>
+        <h3>
+          <Status tone={consumer.tone}>{consumer.summary}</Status>
+        </h3>
+      </div>
+      <EventList connection={connection} events={consumer.events} />
     </div>
   )
 }

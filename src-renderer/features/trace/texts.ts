@@ -95,6 +95,7 @@ export const texts = {
       committed: 'Committed',
       'offset-reset': 'Offset reset',
       started: 'Started',
+      interrupted: 'Interrupted',
       stuck: 'Stuck',
       'dead-lettered': 'Dead-lettered',
     },

@@ -83,6 +83,8 @@ function checkEvent(subject: GroupSubject, event: HistoryEvent): Objection {
       )
     case 'possibly-delivered':
       return false
+    case 'interrupted':
+      return !receipts.some(it => isBy(event, it.consumer)) && event.memberId !== null && 'that member had not received it'
     case 'filtered':
       return outcomeChecks.filtered({ ...subject, receipts: [] })
     case 'committed': {

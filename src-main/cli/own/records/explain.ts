@@ -58,8 +58,10 @@ async function openSource(context: CommandContext<typeof options>, topic: string
   return { client, decoding: selectDecoding(given, decoders, { topic, client: () => client }) }
 }
 
-function formatHistory({ topic, position, row, headline, basis, events, groups, matches }: RecordHistory): string[] {
-  const timeWidth = widthOf([...events, ...groups.flatMap(it => it.events)].map(formatTime))
+function formatHistory(history: RecordHistory): string[] {
+  const { topic, position, row, headline, basis, events, matches } = history
+  const consumers = [...history.groups, ...(history.consumers ?? [])]
+  const timeWidth = widthOf([...events, ...consumers.flatMap(it => it.events)].map(formatTime))
   const formatEvent = (event: HistoryEvent) =>
     `  ${formatTime(event).padEnd(timeWidth)}  ${event.text}${event.memberId === null ? '' : ` Member: ${event.memberId}`}`
   const name = position === null ? topic : `${topic}-${position.partition} @ ${position.offset}`
@@ -73,7 +75,7 @@ function formatHistory({ topic, position, row, headline, basis, events, groups, 
     position === null && events.length === 0
       ? []
       : [row?.key ? `${name}, key ${row.key.text}` : name, ...events.map(formatEvent)],
-    ...groups.map(group => [group.summary, ...group.events.map(formatEvent)]),
+    ...consumers.map(it => [it.summary, ...it.events.map(formatEvent)]),
     others.length === 0 ? [] : [`Older matches: ${others.join(', ')}${matches?.hasMore === true ? ', and possibly more' : ''}`],
     [...(basis.sinceMs === null ? [] : [`Observed since ${new Date(basis.sinceMs).toISOString()}.`]), ...basis.notes],
   ]

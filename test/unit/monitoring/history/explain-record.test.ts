@@ -15,8 +15,8 @@ const deleted = gone('outside', 8)
 const waiting = { group: { committedOffset: 1 } }
 const remote = { source: 'samples', observed: { brokers: [], sinceMs: null, knowsAllMembers: false } } as const
 const jump = { topic: 'orders', partition: 0, fromMs: 1, toMs: 2 }
-const stall = { sinceMs: 1, fix: null, earlier: 'none' } as const
-const stuckAt4 = (earlier: EarlierRecords) => ({ group: { committedOffset: 4, stall: { ...stall, earlier } } })
+const stall = { offset: 5, sinceMs: 1, fix: null, earlier: 'none' } as const
+const stuckAt4 = (earlier: EarlierRecords) => ({ group: { committedOffset: 4, stall: { ...stall, offset: 4, earlier } } })
 const consume = (consumer: PlayedConsumer) => consumer.fetch(1, at(1, 9)).fetch(10)
 const nothing: Play = () => undefined
 
@@ -35,6 +35,7 @@ const groupCases: readonly (readonly [string, Play, Given, GroupOutcome, atLeast
   ['it consumes and commits', it => consume(it.member()).commit(10), {}, 'delivered', 1, 1],
   ['it commits and stops without fetching again', it => it.member().fetch(1, at(1, 9)).commit(10).close(), {}, 'delivered', 1, 1],
   ['it dies with the response on its way', it => it.member().fetch(1, at(1, 9)).close(), waiting, 'pending', 0, 1],
+  ['it stays busy with the response', it => [it.member().fetch(1, at(1, 9)), it.pass(1_000)], waiting, 'delivered', 1, 1],
   ['it fetches the record twice', it => consume(consume(it.member())).commit(10), {}, 'redelivered', 2, 2],
   ['a successor fetches it again', it => [consume(it.member()).close(), consume(it.member())], {}, 'redelivered', 2, 2],
   ['it has fetched only earlier records', it => it.member().fetch(1, at(1, 4)).fetch(5), waiting, 'pending', 0, 0],
@@ -82,7 +83,7 @@ const groupCases: readonly (readonly [string, Play, Given, GroupOutcome, atLeast
     0,
     0,
   ],
-  ['it assigns partitions itself', it => consume(it.connect().resume(1)).commit(10), {}, 'committed', 0, 1],
+  ['it assigns partitions itself', it => consume(it.connect().resume(1)).commit(10), {}, 'delivered', 1, 1],
   [
     'it starts at the latest offset',
     it => it.connect().join().resume(-1).fetch(10),
@@ -429,8 +430,6 @@ const headlineCases: readonly (readonly [string, Play, Given, RegExp])[] = [
     /out of range.* at offset 1, .*auto.offset.reset=latest/,
   ],
   ['a seek after such a jump', it => it.member().jump(1, 3).fetch(10).commit(10), {}, /^Skipped\. .* seeks/],
-  ['a retry without a commit', it => consume(consume(it.member())), waiting, /fails on this record/],
-  ['a retry before a commit', it => consume(consume(it.member())).commit(10), {}, /idempotent/],
   ['DeleteRecords', it => it.deleteUpTo(8), { ...deleted, ...waiting }, /Delete records only up to/],
   ['retention', nothing, { ...deleted, ...waiting }, /Keep the records for longer/],
   ['a key that was never sent', nothing, searched(), /^Not found. No record in orders matches. If .* flushes/],

@@ -24,6 +24,8 @@ const usual = {
   lostEpochs: [],
   retention: [],
   deadLetters: [],
+  copies: [],
+  findings: [],
   notes: [],
 } as const
 
@@ -42,7 +44,7 @@ export function setUp() {
   const topic = { topicId: 'first', partitions: [{ leaderEpoch: 0 }] }
   const played = playedTraffic({}, name => (name === 'orders' ? topic : undefined))
   const web = played.connect('web')
-  const send = (bytes: Uint8Array, baseOffset: number, error: KafkaErrorName = 'NONE') => {
+  const send = (bytes: Uint8Array, baseOffset: number, error: KafkaErrorName = 'NONE', acks = -1) => {
     played.pass(1_000)
     const topicData = [{ ...named, partitionData: [{ index: 0, records: { chunks: [bytes], sizeBytes: bytes.length } }] }]
     const unused = { logAppendTimeMs: -1, logStartOffset: 0, recordErrors: [], errorMessage: null }
@@ -53,7 +55,7 @@ export function setUp() {
       baseOffset,
       currentLeader: { leaderId: -1, leaderEpoch: -1 },
     }
-    web.ask(produce, 7, { acks: -1, topicData })({ responses: [{ ...named, partitionResponses: [result] }] })
+    web.ask(produce, 7, { acks, topicData })({ responses: [{ ...named, partitionResponses: [result] }] })
     played.pass(1_000)
   }
   send(at(1, 9), 1)
@@ -72,7 +74,16 @@ export function setUp() {
       log: { ...ends, readAtMs: played.nowMs(), leaderId: 1, content: 'record', leaderEpoch: 0, ...log },
       observed: { brokers: [{ ...history, brokerId: 1 }], sinceMs: history.sinceMs, knowsAllMembers: true },
       groups: [
-        { group: 'billing', committedOffset: 10, hasMembers: true, offsetsPerSecond: null, stall: null, jumps: [], ...group },
+        {
+          group: 'billing',
+          committedOffset: 10,
+          hasMembers: true,
+          offsetsPerSecond: null,
+          stall: null,
+          findings: [],
+          jumps: [],
+          ...group,
+        },
       ],
       ...given,
     })

@@ -85,6 +85,7 @@ describe('payload columns', () => {
     const of = record('x', { batch })
     expect(rowColumns({ fields: [], batchFacts: false }, decoding).batch(of)).toBeNull()
     expect(rowColumns({ fields: [], batchFacts: true }, decoding).batch(of)).toEqual({
+      baseOffset: 5,
       leaderEpoch: 3,
       producerId: 9,
       producerEpoch: 1,

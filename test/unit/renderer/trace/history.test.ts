@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { GroupHistory, HistoryEvent, RecordHistory } from '../../../../src-main/contract/views/record-history.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { findAbsentOffset } from '../../../../src-renderer/features/messages/reading/absent-offset.ts'
-import { isUnsettled, layOutHistory } from '../../../../src-renderer/features/trace/history-layout.ts'
+import { isAhead, isUnsettled, layOutHistory } from '../../../../src-renderer/features/trace/history-layout.ts'
 import { texts } from '../../../../src-renderer/features/trace/texts.ts'
 import { findQueryKey, parsePosition } from '../../../../src-renderer/features/trace/trace-state.ts'
 
@@ -35,7 +35,8 @@ it.each([
 
 const event = (kind: string, fromMs?: number, toMs = fromMs) =>
   ({ kind, time: fromMs === undefined ? null : { fromMs, toMs } }) as HistoryEvent
-const group = (outcome: string, committedOffset: number) => ({ outcome, committedOffset, events: [] }) as unknown as GroupHistory
+const group = (outcome: string, committedOffset: number | null) =>
+  ({ outcome, committedOffset, events: [] }) as unknown as GroupHistory
 const row = (timestampMs: number) => ({ timestampMs }) as RecordRow
 const history = (some: Partial<RecordHistory>) =>
   ({ asOfMs: 9_000, outcome: 'visible', position: { offset: 5 }, row: null, events: [], groups: [], ...some }) as RecordHistory
@@ -71,3 +72,14 @@ it.each<['record' | 'offset', number, boolean]>([
   const absent = findAbsentOffset(choice, [{ partition: 0, startOffset: 10, endOffset: 100 }], window)
   expect(absent).toEqual(isAbsent ? { partition: 0, offset } : null)
 })
+
+it.each([
+  ['stuck-on', null, true],
+  ['delivered', null, true],
+  ['pending', 5, true],
+  ['delivered', 6, false],
+  ['started-after', null, false],
+  ['skipped', 1, false],
+])('offers a skip for a group that is %s at offset %s: %s', (outcome, committedOffset, expected) =>
+  expect(isAhead(5, group(outcome, committedOffset))).toBe(expected),
+)

@@ -1,0 +1,277 @@
+// The headline, tone and fix for each outcome, and for the causes that explain an outcome better. Only harm that the brokers have seen is
+// a warning. Where a correct application would look the same, the tone is `info`, and a fix is conditional.
+import type { GroupOutcome, HistoryHeadline, RecordOutcome } from '../../contract/views/record-history.ts'
+import type { InterruptionCause } from './interruptions.ts'
+
+export interface Wording {
+  readonly tone: HistoryHeadline['tone']
+  readonly main: string
+  /** Follows the summary. */
+  readonly consequence?: string | undefined
+  readonly fix?: string | undefined
+  /** A line of configuration to copy. */
+  readonly setting?: string
+}
+
+const endTransaction =
+  'End the open transaction. If its producer is gone, abort it on the Transactions page, or wait for its timeout.'
+const replay = 'If the group needs the record, replay from its offset.'
+export const earliest = 'auto.offset.reset=earliest'
+
+export const recordWordings: Readonly<Record<Exclude<RecordOutcome, 'visible'>, Wording>> = {
+  'open-transaction': { tone: 'warn', main: 'In an open transaction.', fix: endTransaction },
+  'behind-transaction': { tone: 'warn', main: 'Behind an open transaction.', fix: endTransaction },
+  aborted: {
+    tone: 'warn',
+    main: 'Aborted.',
+    fix: 'Check why the producer aborted, was fenced or timed out. It has to send the record again.',
+  },
+  marker: { tone: 'info', main: 'A transaction marker.' },
+  rejected: {
+    tone: 'bad',
+    main: 'Rejected by the broker.',
+    fix: 'Fix the cause of the error, and check that the application handles failed sends.',
+  },
+  lost: {
+    tone: 'bad',
+    main: 'Lost with its leader.',
+    fix: 'Wait for all in-sync replicas, keep at least 2 of them, and avoid unclean elections.',
+    setting: 'acks=all',
+  },
+  compacted: {
+    tone: 'warn',
+    main: 'Compacted away.',
+    fix: 'If consumers need every record, raise min.compaction.lag.ms above their lag.',
+  },
+  deleted: { tone: 'warn', main: 'Deleted.' },
+  'not-found': { tone: 'warn', main: 'Not found.' },
+  unknown: { tone: 'warn', main: 'Unknown.' },
+}
+
+export const recordCauseWordings = {
+  'no-match': {
+    tone: 'warn',
+    main: 'Not found.',
+    fix: 'If it was sent recently, check that the producer handles the result of each send, and flushes before it exits.',
+  },
+  'lost-despite-acks': {
+    tone: 'bad',
+    main: 'Lost with its leader.',
+    fix: 'The producer waited for all in-sync replicas, but too few were in sync, or an election was unclean. Keep at least 2, and avoid unclean elections.',
+    setting: 'min.insync.replicas=2',
+  },
+  unacknowledged: {
+    tone: 'info',
+    main: 'This copy was not acknowledged.',
+    consequence: 'With acks=all, the producer then sends the record again, or reports an error to the application.',
+  },
+  'retried-send': {
+    tone: 'warn',
+    main: 'Produced more than once.',
+    consequence: 'Its producer is not idempotent, so a retry stores a batch again.',
+    fix: 'Enable idempotence, so that the broker discards retried batches.',
+    setting: 'enable.idempotence=true',
+  },
+  copied: {
+    tone: 'info',
+    main: 'Produced more than once.',
+    fix: 'If that is not intended, check whether the producer sends it again after an error or a restart.',
+  },
+  'no-consumer': { tone: 'info', main: 'In the log.' },
+  'no-group': { tone: 'info', main: 'Fetched without a group.', consequence: 'No commit shows whether it was processed.' },
+  'no-group-started-after': {
+    tone: 'warn',
+    main: 'Older than the consumer’s start.',
+    fix: 'Without committed offsets, a consumer starts where auto.offset.reset says, which is the end by default. If it needs earlier records, start at the earliest offset, or seek.',
+    setting: earliest,
+  },
+} as const satisfies Record<string, Wording>
+
+/** The most troubled outcome comes first. */
+export const groupWordings: Readonly<Record<GroupOutcome, Wording>> = {
+  'deleted-unread': {
+    tone: 'bad',
+    main: 'Deleted before a group got past it.',
+    fix: 'Keep the records for longer than the group can be down or lag.',
+  },
+  'dead-lettered': { tone: 'bad', main: 'Dead-lettered.', fix: 'Fix the cause, and then replay it from the dead-letter topic.' },
+  'stuck-on': {
+    tone: 'bad',
+    main: 'Blocking a group.',
+    fix: 'Check what the application does with this record, or skip it for this group.',
+  },
+  'stuck-before': {
+    tone: 'bad',
+    main: 'Waiting behind another record.',
+    fix: 'Check the record that the group is stuck on, or skip that one.',
+  },
+  'reset-past': { tone: 'warn', main: 'Skipped by an offset reset.', fix: replay },
+  'started-after': {
+    tone: 'warn',
+    main: 'Older than the group’s start.',
+    fix: `${replay} A group without a committed offset should start at the earliest one, and not seek to the end.`,
+    setting: earliest,
+  },
+  skipped: {
+    tone: 'warn',
+    main: 'Skipped.',
+    fix: `Check whether the application seeks or commits offsets that it has not consumed. ${replay}`,
+  },
+  redelivered: {
+    tone: 'warn',
+    main: 'Delivered more than once.',
+    fix: 'Check the application’s log for this record, and make the processing idempotent.',
+  },
+  pending: { tone: 'info', main: 'Waiting.' },
+  unknown: { tone: 'muted', main: 'In the log.' },
+  committed: { tone: 'info', main: 'Committed.' },
+  filtered: { tone: 'muted', main: 'In the log.' },
+  delivered: { tone: 'good', main: 'Delivered.' },
+}
+
+export const groupCauseWordings = {
+  'past-end': {
+    tone: 'warn',
+    main: 'A group’s offset is past the end.',
+    fix: 'Reset the group’s offset. While it is out of range, auto.offset.reset decides where the consumers resume.',
+  },
+  'out-of-range': {
+    tone: 'warn',
+    main: 'Skipped after an offset was out of range.',
+    fix: `${replay} With auto.offset.reset=latest, a consumer whose offset was deleted also skips the records that remain.`,
+    setting: earliest,
+  },
+  'resumed-at-end': {
+    tone: 'warn',
+    main: 'Skipped in a rebalance.',
+    consequence: 'It had no committed offset yet, so it resumed at the end of the partition.',
+    fix: `${replay} A group without a committed offset should start at the earliest one.`,
+    setting: earliest,
+  },
+  'delete-records': {
+    tone: 'bad',
+    main: 'Deleted before a group got past it.',
+    fix: 'Delete records only up to the offsets that the groups have committed.',
+  },
+  denied: {
+    tone: 'bad',
+    main: 'A group is not authorized to fetch it.',
+    consequence: 'The leader denies its Fetch requests with TOPIC_AUTHORIZATION_FAILED.',
+    fix: 'Change the ACLs, so that its user has the Read permission for the topic.',
+  },
+  uncommitted: { tone: 'info', main: 'Delivered, but not committed yet.' },
+  'stop-after-commit': {
+    tone: 'info',
+    main: 'Committed just before a consumer stopped.',
+    consequence: 'If the application had not finished the record by then, as can happen with automatic commits, it has lost it.',
+    fix: 'Check in the application’s log that it finished the record. If it did not, offsets are being committed or stored too early.',
+  },
+  unsure: { tone: 'info', main: 'Delivered, possibly more than once.' },
+} as const satisfies Record<string, Wording>
+
+const repeated = 'Delivered more than once.'
+const fetchedAgain = 'Fetched more than once.'
+const processedAgain = 'Whatever it had processed since its last commit is processed again.'
+const prefetched = 'The record was probably only prefetched, which is harmless.'
+const checkExit =
+  'Check the application’s log for why it stopped. If it failed on this record or a nearby one, handle or skip that record.'
+const commitNext = 'Commit the offset of the next record to consume: the offset of the processed record plus 1.'
+const oneShort = 'Either it commits the last offset instead of offset + 1, or it did not finish this record.'
+const ifOneShort = 'If its log shows that it processed the record, commit the offset of each processed record plus 1.'
+
+/** `main` is for a record that came back. */
+export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> = {
+  'late-poll': {
+    tone: 'warn',
+    main: repeated,
+    consequence: processedAgain,
+    fix: 'Process fewer records per poll, or raise max.poll.interval.ms above the time that a poll’s records take.',
+  },
+  'missed-heartbeats': {
+    tone: 'warn',
+    main: repeated,
+    consequence: processedAgain,
+    fix: 'Find what blocks the consumer: a long handler, a blocked event loop or a paused process. Or raise its session timeout.',
+  },
+  evicted: {
+    tone: 'warn',
+    main: repeated,
+    consequence: processedAgain,
+    fix: 'Check whether a handler takes longer than the session timeout or the rebalance timeout.',
+  },
+  'commit-rejected': {
+    tone: 'warn',
+    main: repeated,
+    consequence: processedAgain,
+    fix: 'Find the cause of that error. After a rebalance, it means that the consumer committed too late. Make the processing idempotent.',
+  },
+  'off-by-one': { tone: 'warn', main: repeated, consequence: 'Each restart repeats the last record.', fix: commitNext },
+  crash: {
+    tone: 'warn',
+    main: repeated,
+    consequence: processedAgain,
+    fix: 'Check the application’s log for why it stopped, and close the consumer when it exits. A crash can always repeat records, so make the processing idempotent.',
+  },
+  'one-short': { tone: 'warn', main: repeated, consequence: oneShort, fix: ifOneShort },
+  'exit-without-commit': {
+    tone: 'warn',
+    main: repeated,
+    consequence: processedAgain,
+    fix: checkExit,
+  },
+  'never-committed': {
+    tone: 'warn',
+    main: repeated,
+    consequence: 'Without a committed offset, each start depends on auto.offset.reset.',
+    fix: `${checkExit} If it did not fail, enable automatic commits, or commit what it has processed.`,
+  },
+  concurrent: {
+    tone: 'warn',
+    main: repeated,
+    consequence: 'Consumers that call assign() do not share partitions, even with the same group id.',
+    fix: 'Subscribe to the topic, or assign each partition to only one consumer.',
+  },
+  'offsets-lost': {
+    tone: 'warn',
+    main: repeated,
+    consequence: 'The group’s offsets had expired or been deleted.',
+    fix: 'If the group can be without members for that long, raise offsets.retention.minutes.',
+  },
+  'commit-backwards': {
+    tone: 'warn',
+    main: repeated,
+    consequence: 'The group resumed there.',
+    fix: 'Commit from one thread and in order. With concurrent processing, commit only the offset below which all records are done.',
+  },
+  'out-of-range-back': {
+    tone: 'warn',
+    main: repeated,
+    fix: 'Check why the offset was out of range: the log was truncated, or the application sought or committed past its end.',
+  },
+  retry: {
+    tone: 'info',
+    main: fetchedAgain,
+    consequence: 'Some libraries also do that after a pause.',
+    fix: 'If you do not expect retries, check the application’s log for errors at this record.',
+  },
+  released: {
+    tone: 'warn',
+    main: repeated,
+    fix: 'Check whether the application fails on this record, or needs longer than the lock duration.',
+  },
+  reset: { tone: 'info', main: 'Replayed after an offset reset.' },
+  replay: { tone: 'info', main: 'Replayed.', fix: 'If that is not intended, check where the application seeks.' },
+  'rebalance-without-commit': {
+    tone: 'info',
+    main: fetchedAgain,
+    consequence: 'The record was processed twice only if the application had already reached it.',
+    fix: 'If it had, commit when partitions are revoked.',
+  },
+  'one-short-at-exit': { tone: 'info', main: fetchedAgain, consequence: oneShort, fix: ifOneShort },
+  'next-after-commit': {
+    tone: 'info',
+    main: fetchedAgain,
+    consequence: `${prefetched} If it was processed, the application commits the last offset instead of offset + 1, or failed on it.`,
+  },
+  prefetch: { tone: 'info', main: fetchedAgain, consequence: prefetched },
+}

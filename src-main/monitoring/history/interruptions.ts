@@ -1,0 +1,313 @@
+// Why a consumer that had received a record did not commit it, or fetched it again. The brokers cannot see whether the application had
+// processed the record by then, but they see how the consumer stopped.
+import { findSpan } from '../../../broker-core/traffic/history/offset-runs.ts'
+import type { Departure, Eviction } from '../../../broker-core/traffic/members.ts'
+import { formatCount, formatDuration } from '../../contract/text/numbers.ts'
+import { isStreamsThreadClient, parseStreamsClientId } from '../applications/client-ids.ts'
+import { clientName } from '../diagnosis/libraries.ts'
+import type { GroupDelivery, TracedRecord } from './attribute-deliveries.ts'
+import type { Member } from './partition-traffic.ts'
+import type { GroupState } from './record-evidence.ts'
+
+/** The most serious comes first. */
+export const interruptionCauses = [
+  'late-poll',
+  'missed-heartbeats',
+  'evicted',
+  'commit-rejected',
+  'off-by-one',
+  'crash',
+  'one-short',
+  'never-committed',
+  'exit-without-commit',
+  'concurrent',
+  'offsets-lost',
+  'commit-backwards',
+  'out-of-range-back',
+  'retry',
+  'released',
+  'reset',
+  'replay',
+  'rebalance-without-commit',
+  'one-short-at-exit',
+  'next-after-commit',
+  'prefetch',
+] as const
+
+export type InterruptionCause = (typeof interruptionCauses)[number]
+
+export interface Interruption {
+  readonly cause: InterruptionCause
+  /** One sentence that starts with a client's name. */
+  readonly text: string
+  /** Null if it is unknown. */
+  readonly atMs: number | null
+  readonly delivery: GroupDelivery
+}
+
+/** The time after a delivery, until the next one or until now. */
+interface Aftermath {
+  readonly record: TracedRecord
+  readonly group: string
+  readonly findings: GroupState['findings']
+  readonly committedOffset: number | null
+  readonly delivery: GroupDelivery
+  readonly next: GroupDelivery | undefined
+  readonly untilMs: number
+  readonly name: string
+  /** Where the group resumed, or will. Null if it has no committed offset. */
+  readonly resumeOffset: number | null
+}
+
+type Explanation = Omit<Interruption, 'delivery'>
+type Rule = (aftermath: Aftermath) => Explanation | undefined
+
+/** A consumer that commits as it closes or rebalances does so within this time before. */
+const finalCommitWithinMs = 2_000
+/** A process closes all its connections within this time. */
+const exitWithinMs = 1_000
+
+/** Explains each repeated delivery and, unless the group has committed the record, what followed the last one. */
+export function listInterruptions(record: TracedRecord, state: GroupState, deliveries: readonly GroupDelivery[]): Interruption[] {
+  const { group, findings, committedOffset = null } = state
+  const isCommitted = (committedOffset ?? -1) > record.offset
+  return deliveries.flatMap((delivery, index) => {
+    const next = deliveries[index + 1]
+    if (next === undefined && isCommitted) return []
+    const untilMs = next?.time.toMs ?? record.evidence.asOfMs
+    const name = nameConsumer(delivery)
+    const resumeOffset = next?.resumeOffset ?? committedOffset
+    const explanation = explain({ record, group, findings, committedOffset, delivery, next, untilMs, name, resumeOffset })
+    return explanation === undefined ? [] : { ...explanation, delivery }
+  })
+}
+
+/** The client id of a stream thread contains a UUID, which would fill the headline. */
+function nameConsumer({ fetcher: { client } }: GroupDelivery): string {
+  const thread = parseStreamsClientId(client.clientId)?.thread ?? null
+  return thread === null ? clientName(client) : `Stream thread ${thread}`
+}
+
+function explain(aftermath: Aftermath): Explanation | undefined {
+  const rules = [explainRelease, explainRewind, explainEviction, explainRejection, explainExit, explainRebalance, explainRefetch]
+  for (const rule of rules) {
+    const explanation = rule(aftermath)
+    if (explanation !== undefined) return explanation
+  }
+  return undefined
+}
+
+const isDuring = ({ delivery, untilMs }: Aftermath, atMs: number | null): atMs is number =>
+  atMs !== null && atMs >= delivery.time.fromMs && atMs <= untilMs
+
+const listMoves = ({ record, group }: Aftermath) => record.traffic.moves.filter(it => it.source.groupId === group)
+
+const listLookups = (aftermath: Aftermath) =>
+  aftermath.record.traffic.lookups.filter(
+    it => it.groupId === aftermath.group && it.atMs > aftermath.delivery.time.fromMs && isDuring(aftermath, it.atMs),
+  )
+
+const explainRelease: Rule = ({ delivery, next, name }) =>
+  delivery.fetcher.share === null || next === undefined
+    ? undefined
+    : { cause: 'released', atMs: null, text: `${name} released it, or its lock expired.` }
+
+/** The group had committed the record, and went back nevertheless. */
+const explainRewind: Rule = aftermath => {
+  const { record, next, name } = aftermath
+  const { offset } = record
+  const moves = listMoves(aftermath)
+  const rewind = moves.find(
+    ({ source, firstOffset }) => (source.previous ?? -1) > offset && firstOffset <= offset && isDuring(aftermath, source.atMs),
+  )
+  const lookups = listLookups(aftermath)
+  if (rewind !== undefined) {
+    const { client, memberId, atMs } = rewind.source
+    const text = `${clientName(client)} moved the committed offset back to ${formatCount(rewind.firstOffset)}.`
+    // A member that seeks back commits its new position, and needs no lookup to fetch from there.
+    const isAccident = memberId !== '' && lookups.some(it => it.atMs > atMs)
+    return { cause: isAccident ? 'commit-backwards' : 'reset', atMs, text }
+  }
+  const committedMs = moves.flatMap(run => findSpan(run, offset)?.time.toMs ?? [])
+  if (next === undefined || !committedMs.some(atMs => isDuring(aftermath, atMs) && atMs < next.time.fromMs)) return undefined
+  const lost = lookups.find(it => it.offset < 0)
+  const from = `offset ${formatCount(next.resumeOffset)}`
+  if (lost !== undefined)
+    return {
+      cause: 'offsets-lost',
+      atMs: lost.atMs,
+      text: `${name} found the committed offset gone, and started over at ${from}.`,
+    }
+  if (next.fetcher.outOfRange?.to === next.resumeOffset)
+    return { cause: 'out-of-range-back', atMs: null, text: `${name} was at an offset out of range, and started over at ${from}.` }
+  return { cause: 'replay', atMs: null, text: `${name} went back to ${from}, although the group had committed past it.` }
+}
+
+const findDeparture = (aftermath: Aftermath): Departure | undefined =>
+  aftermath.delivery.member?.departures.find(it => it.atMs >= aftermath.delivery.time.fromMs)
+
+/** A member that exits also leaves without a reason, but then disconnects. */
+function confirmEviction({ disconnectedMs }: Member, { eviction, atMs }: Departure): Eviction | null {
+  const hasExited = disconnectedMs !== null && disconnectedMs - atMs < exitWithinMs
+  return eviction?.isInferred === true && hasExited ? null : eviction
+}
+
+const explainEviction: Rule = aftermath => {
+  const { delivery, next, name } = aftermath
+  const { member } = delivery
+  if (member === null) return undefined
+  const departure = findDeparture(aftermath)
+  const isTakenOver = next !== undefined && next.member !== null && next.member.memberId !== member.memberId
+  // A blocked member learns of its eviction only later, when another one already has the partition.
+  const isInTime = departure !== undefined && (isDuring(aftermath, departure.atMs) || (isTakenOver && !wasRevoked(aftermath)))
+  const eviction = isInTime ? confirmEviction(member, departure) : null
+  const atMs = isInTime ? Math.min(departure.atMs, aftermath.untilMs) : null
+  const evicted = `${name} was ${eviction?.isInferred === true ? 'probably ' : ''}evicted before it committed`
+  const limit = eviction?.limitMs ? ` of ${formatDuration(eviction.limitMs)}` : ''
+  if (eviction?.limit === 'poll-interval')
+    return { cause: 'late-poll', atMs, text: `${evicted}, because it exceeded its max.poll.interval.ms${limit}.` }
+  if (eviction?.limit === 'session-timeout')
+    return {
+      cause: 'missed-heartbeats',
+      atMs,
+      text: `${evicted}, because it sent no heartbeat within its session timeout${limit}.`,
+    }
+  const isSilent = isTakenOver && departure === undefined && member.disconnectedMs === null && !wasRevoked(aftermath)
+  const isExpelled = isInTime && departure.how === 'expelled'
+  return isExpelled || isSilent ? { cause: 'evicted', atMs, text: `${evicted}, because it did not respond in time.` } : undefined
+}
+
+/** True if the member has accepted an assignment without the partition since the delivery. */
+function wasRevoked(aftermath: Aftermath): boolean {
+  return aftermath.delivery.member?.ownerships.some(it => it.isRevoked && it.untilMs >= aftermath.delivery.time.fromMs) === true
+}
+
+const explainRejection: Rule = aftermath => {
+  const { record, group, name, next } = aftermath
+  const rejected = record.traffic.rejectedCommits.find(it => it.source.groupId === group && isDuring(aftermath, it.lastMs))
+  // Libraries retry a commit, so a rejection matters only once the record has come back.
+  if (rejected === undefined || next === undefined) return undefined
+  const text = `${name} tried to commit past it, but the coordinator responded with ${rejected.source.error}.`
+  return { cause: 'commit-rejected', atMs: rejected.lastMs, text }
+}
+
+interface Exit {
+  readonly atMs: number
+  /** False if a member that would leave its group when it closes has only disconnected. */
+  readonly mayBeClean: boolean
+}
+
+/** Static members and Kafka Streams close without leaving their group. */
+const leavesOnClose = ({ instanceId, client }: Member): boolean => instanceId === null && !isStreamsThreadClient(client.clientId)
+
+function findExit(aftermath: Aftermath): Exit | undefined {
+  const { member, fetcher } = aftermath.delivery
+  const { closedMs } = fetcher.connection
+  const departure = findDeparture(aftermath)
+  if (departure !== undefined && isDuring(aftermath, departure.atMs)) return { atMs: departure.atMs, mayBeClean: true }
+  if (!isDuring(aftermath, closedMs) || fetcher.share !== null) return undefined
+  if (member === null) return { atMs: closedMs, mayBeClean: true }
+  const hasExited = member.disconnectedMs !== null && Math.abs(member.disconnectedMs - closedMs) < exitWithinMs
+  return hasExited && departure === undefined ? { atMs: closedMs, mayBeClean: !leavesOnClose(member) } : undefined
+}
+
+const explainExit: Rule = aftermath => {
+  const exit = findExit(aftermath)
+  if (exit === undefined) return undefined
+  const { name, resumeOffset, record, findings } = aftermath
+  const { atMs } = exit
+  const isNext = resumeOffset === record.offset
+  const committed = resumeOffset === null ? 'committed' : `committed offset ${formatCount(resumeOffset)}`
+  if (isNext && findings.some(it => it.id === 'commit-off-by-one'))
+    return {
+      cause: 'off-by-one',
+      atMs,
+      text: `${name} ${committed}, the record’s own offset instead of offset + 1, and stopped.`,
+    }
+  if (!exit.mayBeClean) return { cause: 'crash', atMs, text: `${name} crashed or was killed before it committed.` }
+  const isClean = hasCommittedAt(aftermath, atMs)
+  if (isNext && isLastReceived(aftermath)) {
+    const text = `${name} received no later record, ${committed}, which is the record’s own, and stopped.`
+    return { cause: isClean ? 'one-short-at-exit' : 'one-short', atMs, text }
+  }
+  if (isClean)
+    return { cause: isNext ? 'next-after-commit' : 'prefetch', atMs, text: `${name} ${committed} and stopped cleanly.` }
+  // Kafka Streams always commits, unless it fails.
+  if (!hasEverCommitted(aftermath) && !isStreamsThreadClient(aftermath.delivery.fetcher.client.clientId))
+    return { cause: 'never-committed', atMs, text: `${name} stopped, and has never committed an offset.` }
+  return { cause: 'exit-without-commit', atMs, text: `${name} stopped without committing it.` }
+}
+
+const hasEverCommitted = ({ record, group, committedOffset }: Aftermath): boolean =>
+  committedOffset !== null || record.traffic.lastCommits.some(it => it.groupId === group)
+
+/** The consumer received nothing after the record, and then committed everything before it. */
+function isLastReceived(aftermath: Aftermath): boolean {
+  const { record, delivery } = aftermath
+  const isCommittedSince = listMoves(aftermath).some(run =>
+    isDuring(aftermath, findSpan(run, record.offset - 1)?.time.toMs ?? null),
+  )
+  return delivery.endOffset === record.offset + 1 && isCommittedSince
+}
+
+/** Whether the consumer committed just before this time. It commits only the partitions in which it has processed records. */
+function hasCommittedAt(aftermath: Aftermath, atMs: number): boolean {
+  const { record, group, delivery, resumeOffset } = aftermath
+  const lastCommits = record.traffic.lastCommits.filter(it => it.groupId === group)
+  // With transactions, whatever was not committed has had no effect.
+  if (lastCommits.some(it => it.isTransactional && it.atMs >= delivery.fetcher.firstMs)) return true
+  const isOwn = ({ memberId, client }: (typeof lastCommits)[number]) =>
+    client.key === delivery.fetcher.client.key && memberId === (delivery.member?.memberId ?? '')
+  const commits = listMoves(aftermath).filter(it => it.source.memberId !== null)
+  const times = [
+    ...lastCommits.filter(isOwn).map(it => it.atMs),
+    ...commits.map(it => it.lastMs),
+    ...commits.flatMap(run => findSpan(run, (resumeOffset ?? 0) - 1)?.time.toMs ?? []),
+  ]
+  return times.some(it => it <= atMs && atMs - it <= finalCommitWithinMs && it >= delivery.fetcher.firstMs)
+}
+
+const explainRebalance: Rule = aftermath => {
+  const { delivery, next, name } = aftermath
+  if (next === undefined || delivery.member === null) return undefined
+  const revokedMs = delivery.member.ownerships.find(it => it.isRevoked && isDuring(aftermath, it.untilMs))?.untilMs
+  const atMs = revokedMs ?? listLookups(aftermath)[0]?.atMs
+  if (atMs === undefined) return undefined
+  const text = `${name} went through a rebalance, after which the group resumed at offset ${formatCount(next.resumeOffset)}.`
+  return { cause: hasCommittedAt(aftermath, atMs) ? 'prefetch' : 'rebalance-without-commit', atMs, text }
+}
+
+const explainRefetch: Rule = ({ record, delivery, next, name }) => {
+  if (next === undefined) return undefined
+  const isBeside = next.fetcher !== delivery.fetcher && next.fetcher.brokerRun === delivery.fetcher.brokerRun
+  if (isBeside && delivery.member === null && (delivery.fetcher.connection.closedMs ?? Infinity) > next.time.toMs)
+    return { cause: 'concurrent', atMs: null, text: `${name} was fetching the partition at the same time as another consumer.` }
+  if (next.resumeOffset === record.offset && next.fetcher === delivery.fetcher)
+    return { cause: 'retry', atMs: null, text: `${name} went back to this record, as it would to retry it.` }
+  return { cause: 'prefetch', atMs: null, text: `${name} went back to offset ${formatCount(next.resumeOffset)}.` }
+}
+
+/**
+ * An automatic commit can come before the application has finished with a record. Describes the stop of a consumer for which this record
+ * was among the last that it committed.
+ */
+export function findStopAfterCommit(record: TracedRecord, delivery: GroupDelivery): string | undefined {
+  const { member, fetcher } = delivery
+  if (member === null || !leavesOnClose(member)) return undefined
+  const commits = record.traffic.moves.findLast(
+    it => it.source.groupId === member.groupId && it.source.memberId === member.memberId,
+  )
+  const commit = commits && findSpan(commits, record.offset)
+  if (commit === undefined || commit.endOffset !== commits?.endOffset) return undefined
+  const name = clientName(fetcher.client)
+  const departure = member.departures.find(it => it.atMs >= commit.time.fromMs)
+  const { disconnectedMs, rebalanceTimeoutMs } = member
+  if (disconnectedMs === null || fetcher.connection.closedMs === null) return undefined
+  // No handler takes longer than the poll interval without an eviction.
+  if (departure === undefined && disconnectedMs - commit.time.toMs < (rebalanceTimeoutMs ?? 0))
+    return `${name} crashed or was killed after this commit, which was its last.`
+  const hasStoppedAtRecord = commit.endOffset === record.offset + 1 && delivery.endOffset > commit.endOffset
+  return departure !== undefined && hasStoppedAtRecord
+    ? `${name} stopped right after this record, with later ones waiting.`
+    : undefined
+}
