@@ -28,7 +28,9 @@ export interface SamplerOptions extends PollerOptions {
   readonly pause?: (ms: number, signal: AbortSignal) => Promise<void>
 }
 
-type SampledTopic = Readonly<Pick<TopicOffsets, 'asOfMs' | 'revision' | 'rate' | 'start' | 'startAsOfMs' | 'lastKnownEnd'>>
+type SampledTopic = Readonly<
+  Pick<TopicOffsets, 'asOfMs' | 'revision' | 'rate' | 'start' | 'startAsOfMs' | 'lastKnownEnd' | 'history'>
+>
 
 export interface ClusterSampler {
   readonly now: Watched<ClusterSample>

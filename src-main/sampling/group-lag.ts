@@ -281,7 +281,7 @@ function sumUp(
 }
 
 /** Unknown if the age of one partition is unknown. */
-function findHighestAgeMs(known: readonly PartitionLag[]): number | null {
+export function findHighestAgeMs(known: readonly Pick<PartitionLag, 'lagMs'>[]): number | null {
   if (known.length === 0 || known.some(it => it.lagMs === null)) return null
   return known.reduce((highest, it) => Math.max(highest, it.lagMs ?? 0), 0)
 }

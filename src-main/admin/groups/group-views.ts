@@ -6,7 +6,8 @@ import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { type TopicPartition, comparePartitions, partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import type { GroupDetail, GroupMember, GroupPartition, GroupSummary, Stall, GroupSetting } from '../../contract/views/groups.ts'
 import { reasonOf, brokerFailure } from '../../base/failures.ts'
-import type { GroupLagTracker } from '../../sampling/group-lag.ts'
+import { findHighestAgeMs, type GroupLagTracker } from '../../sampling/group-lag.ts'
+import { estimateLagMs, type SampledAges } from './lag-age.ts'
 import { pastEndOf } from '../../sampling/partition-lag.ts'
 import { fetchShareOffsets } from '../../sampling/kafka-probe.ts'
 import { keyOf, type Committed, type DescribedMember, type GroupListing, type SampledGroup } from '../../sampling/probe.ts'
@@ -68,7 +69,7 @@ export function summarizeGroup(
   }
 }
 
-export interface GroupSources {
+export interface GroupSources extends Pick<SampledAges, 'findHistory'> {
   readonly client: KafkaClient
   readonly lagTracker: GroupLagTracker | undefined
   /** The partitions in which the group is stuck. */
@@ -101,7 +102,7 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
   }
   const [starts, ends] = await Promise.all([offsetsAt('earliest'), offsetsAt('latest')])
   const offsets = new Map(committed.map(it => [keyOf(it.topic, it.partition), it]))
-  const sampled = sources.lagTracker?.now.lags
+  const ages = { sample: sources.lagTracker?.now, findHistory: sources.findHistory, nowMs: sources.nowMs() }
   const owners = ownersOf(description)
   const partitions = partitionsOfGroup.map(({ topic, partition }): GroupPartition => {
     const key = keyOf(topic, partition)
@@ -111,8 +112,8 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
     const startOffset = starts.get(key) ?? null
     const stall = sources.stalls.get(key)
     // The end offsets were read after the committed ones, so a negative lag is real.
-    const unread =
-      committedOffset === null || endOffset === null ? null : endOffset - nextOffset({ committed: committedOffset, startOffset })
+    const next = nextOffset({ committed: committedOffset, startOffset })
+    const unread = committedOffset === null || endOffset === null ? null : endOffset - next
     const lag = unread === null ? null : Math.min(unread, found?.shareLag ?? unread)
     return {
       topic,
@@ -121,7 +122,7 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
       startOffset,
       endOffset,
       lag,
-      lagMs: lag === 0 ? 0 : lag !== null && lag < 0 ? null : (sampled?.find({ topic, partition })?.lagMs ?? null),
+      lagMs: lag === 0 ? 0 : lag === null || lag < 0 ? null : estimateLagMs({ topic, partition, next, endOffset }, ages),
       memberId: owners.get(key) ?? null,
       metadata: found === undefined || found.metadata === '' ? null : found.metadata,
       stoodSinceMs: stall !== undefined && stall.offset === committedOffset && (lag ?? 0) > 0 ? stall.fromMs : null,
@@ -181,7 +182,7 @@ function summarizeFreshGroup(
   return {
     ...sampled,
     ...(uncommitted > 0 && { uncommittedPartitions: uncommitted }),
-    lagMs: lag.kind === 'unknown' ? null : sampled.lagMs,
+    lagMs: lag.kind === 'unknown' ? null : findHighestAgeMs(known.filter(it => (it.lag ?? 0) >= 0)),
     secondsToCatchUp: secondsToCatchUp(lag, sampled.lagGrowthPerSecond),
     pastEnd: pastEndOf(known.map(it => ({ ...it, recordsPastEnd: Math.max(0, -(it.lag ?? 0)) }))),
     removed: known.reduce((sum, it) => sum + Math.max(0, nextOffset(it) - (it.committed ?? 0)), 0),

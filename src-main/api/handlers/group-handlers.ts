@@ -7,6 +7,8 @@ import type { Handlers, HandlersOf } from '../../base/calls/handlers.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { wholePartitionsMax } from '../../contract/limits.ts'
 import type { GroupDetail } from '../../contract/views/groups.ts'
+import type { StreamsTopology } from '../../contract/views/topology.ts'
+import { observeStreamsApplication } from '../../monitoring/applications/streams-threads.ts'
 import { abridgeDetail, abridgeLagItems } from '../../monitoring/abridged-group.ts'
 import { listGroups, watchGroups } from '../../monitoring/group-list.ts'
 import { describeLargeGroup, waitForFirstSample } from '../../monitoring/large-group.ts'
@@ -15,6 +17,7 @@ import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import type { Workbench } from '../workbench.ts'
 import { getDiagnoses } from './finding-handlers.ts'
 import { lagHandlers } from './lag-handlers.ts'
+import { getProxies } from './proxy-handlers.ts'
 
 /** Handlers for consumer groups, their lag and their offsets. Reading joins no group and commits nothing. */
 export function groupHandlers(sources: Workbench): HandlersOf<'groups'> {
@@ -37,9 +40,7 @@ export function groupHandlers(sources: Workbench): HandlersOf<'groups'> {
       return isStreamsApplication(detail, monitor.sampler.now.value) ? { ...detail, hasTopology: true } : detail
     },
     'groups.topology'({ connection, group }, { signal }) {
-      const monitor = monitors.of(connection)
-      monitor.sampler.show({ groups: [group] })
-      return fetchTopology(monitor, group, signal)
+      return loadTopology(sources, connection, group, signal)
     },
     ...shareHandlers(sources),
     ...lagHandlers(sources),
@@ -68,6 +69,19 @@ export function groupHandlers(sources: Workbench): HandlersOf<'groups'> {
   }
 }
 
+function loadTopology(workbench: Workbench, connection: string, group: string, signal: AbortSignal): Promise<StreamsTopology> {
+  const monitor = workbench.monitors.of(connection)
+  monitor.sampler.show({ groups: [group] })
+  const traffic = (workbench.hostOf(connection) ?? getProxies(workbench).of(connection))?.traffic
+  const members = getDiagnoses(workbench)(connection).lastOfGroup(group)?.members ?? []
+  return fetchTopology(group, {
+    monitor,
+    observe: async () => traffic && observeStreamsApplication(await traffic.activity('all'), group),
+    commitIntervalMs: Math.max(0, ...members.map(it => it.commitsEveryMs ?? 0)),
+    signal,
+  })
+}
+
 async function readDetail(
   monitor: ConnectionMonitor,
   { group, isAbridged = false }: ParsedOf<'groups.detail'>,
@@ -80,7 +94,8 @@ async function readDetail(
   const sampled = isAbridged ? await describeLargeGroup(monitor, group) : undefined
   if (sampled !== undefined) return sampled
   const stalls = lagStore.currentWaits(group)
-  const detail = await fetchGroupDetail(group, { ...options, client, lagTracker: sampler.group(group), stalls })
+  const findHistory = (topic: string) => sampler.topic(topic)?.history
+  const detail = await fetchGroupDetail(group, { ...options, client, lagTracker: sampler.group(group), findHistory, stalls })
   return isAbridged && detail.partitions.length > wholePartitionsMax ? abridgeDetail(detail) : detail
 }
 

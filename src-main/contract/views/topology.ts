@@ -1,15 +1,23 @@
 /** The topology of a Kafka Streams application, and the tasks of its members. */
 export interface StreamsTopology {
-  /** True on the classic protocol, where the brokers know only topic names and assignments. */
+  /** True on the classic protocol, where the application does not report its topology. */
   readonly isInferred: boolean
+  /** True if an inferred topology also rests on the requests of its threads, which the local brokers and the proxy see. */
+  readonly isObserved?: boolean
   /** Empty if the coordinator reports none. */
   readonly subtopologies: readonly Subtopology[]
   /** Global stores, and stores whose subtopology cannot be inferred. */
   readonly otherStores: readonly StateStore[]
+  /** The outputs, repartition topics and changelogs whose producer cannot be inferred, each with the subtopologies that are possible. */
+  readonly unattributed?: readonly { readonly topic: string; readonly candidates: readonly string[] }[]
+  /** The source topics of the global stores of an inferred topology. */
+  readonly globalTopics?: readonly string[]
   /** The internal topics between subtopologies, including those of foreign-key joins. */
   readonly repartitionTopics: readonly string[]
   /** Every topic that is named above. */
   readonly topics: readonly TopologyTopic[]
+  /** The period over which the rates of the topics are averaged. Absent during the first seconds of sampling. */
+  readonly rateWindowMs?: number
   readonly tasks: readonly StreamsTask[]
 }
 
@@ -17,11 +25,13 @@ export interface Subtopology {
   /** Empty for a whole classic application whose assignments are unknown. */
   readonly id: string
   readonly sources: readonly string[]
-  /** Without `processors`, only repartition topics are known. */
+  /** Without `processors`, only repartition topics and observed outputs are known. */
   readonly sinks: readonly { readonly topic: string; readonly isGuess: boolean }[]
   /** True if a sink chooses the topic for each record. */
   readonly hasDynamicSink?: boolean
   readonly stores: readonly StateStore[]
+  /** Those of `otherStores` that it is known or guessed to read. */
+  readonly globalStores?: readonly { readonly name: string; readonly isGuess: boolean }[]
   /** Empty unless the application has sent its topology description (KIP-1331). */
   readonly processors: readonly Processor[]
 }
@@ -30,7 +40,7 @@ export interface StateStore {
   readonly name: string
   /** Null if logging is disabled, or if the store is restored from its source topic. */
   readonly changelog: string | null
-  /** True if only its name suggests that it belongs to the subtopology. */
+  /** True if names, keys or timing suggest that it belongs to the subtopology, but nothing proves it. */
   readonly isGuess: boolean
 }
 

@@ -22,6 +22,7 @@ export function FlowArrows({ arrows }: { readonly arrows: readonly FlowArrow[] }
           id={id + does}
           data-does={does}
           markerUnits="userSpaceOnUse"
+          orient="auto"
           markerWidth={7}
           markerHeight={8}
           refX={1}

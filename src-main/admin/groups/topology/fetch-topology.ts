@@ -1,19 +1,29 @@
 import { coordinatorOf, describeGroup } from '../../../../broker-core/client/admin/describe-group.ts'
+import { listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import { streamsGroupOf } from '../../../../broker-core/client/admin/streams-group.ts'
 import { throwOnError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { describeGroups } from '../../../../broker-core/kafka/protocol/messages/15-describe-groups.ts'
 import type { StreamsTopology } from '../../../contract/views/topology.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
+import { averageRates } from './average-rates.ts'
+import type { ObservedApplication } from './evidence.ts'
 import { inferTopology, listInternalTopics } from './inferred-topology.ts'
 import { readReportedTopology } from './reported-topology.ts'
 
+interface TopologySources {
+  readonly monitor: ConnectionMonitor
+  /** Called only for the classic protocol. */
+  readonly observe: () => Promise<ObservedApplication | undefined>
+  /** 0 if unknown. */
+  readonly commitIntervalMs: number
+  readonly signal: AbortSignal
+}
+
 /** Fetches the topology of a Kafka Streams application on either protocol, and adds the sampler's rates. */
-export async function fetchTopology(
-  { client, sampler }: ConnectionMonitor,
-  group: string,
-  signal: AbortSignal,
-): Promise<StreamsTopology> {
+export async function fetchTopology(group: string, sources: TopologySources): Promise<StreamsTopology> {
+  const { monitor, observe, commitIntervalMs, signal } = sources
+  const { client, sampler } = monitor
   if (sampler.now.value.asOfMs === 0) await sampler.nextRound(5_000)
   const options = { signal, timeoutMs: 10_000, includeTopologyDescription: true }
   const { cluster, groups, asOfMs, failure } = sampler.now.value
@@ -24,24 +34,48 @@ export async function fetchTopology(
       ? readReportedTopology(await client.retry(() => streamsGroupOf(client, group, options), options))
       : inferTopology({
           group,
+          observed: await observe(),
           members: await client.retry(() => fetchClassicMembers(client, group, signal), options),
           committedTopics: sampled?.committed.map(it => it.topic) ?? [],
           internalTopics: listInternalTopics(group, sampler.now.value),
+          countPartitions: topic => cluster.topics.get(topic)?.partitions.length || undefined,
         })
-  const { subtopologies, otherStores } = topology
+  const { subtopologies, otherStores, unattributed = [], globalTopics = [] } = topology
   const names = new Set([
     ...subtopologies.flatMap(it => [...it.sources, ...it.sinks.map(sink => sink.topic)]),
     ...[...subtopologies.flatMap(it => it.stores), ...otherStores].flatMap(it => it.changelog ?? []),
+    ...unattributed.map(it => it.topic),
+    ...globalTopics,
   ])
+  const averages = averageRates(sampler.topicRates(names), commitIntervalMs)
+  const findRate = (topic: string) => {
+    const latest = sampler.topicRate(topic)
+    return latest === null || averages === undefined ? latest : (averages.perSecond.get(topic) ?? 0)
+  }
   const isCurrent = asOfMs > 0 && failure === null
   const topics = [...names].map(name => ({
     name,
     // A classic assignment also names topics that the user may not describe, and that the metadata therefore omits.
     isMissing: isCurrent && !topology.isInferred && !cluster.topics.has(name),
     partitionCount: cluster.topics.get(name)?.partitions.length || null,
-    perSecond: isCurrent ? sampler.topicRate(name) : null,
+    perSecond: isCurrent ? findRate(name) : null,
   }))
-  return { ...topology, topics }
+  return { ...topology, topics, ...(averages && { rateWindowMs: averages.windowMs }) }
+}
+
+/** Infers a topology without a sampler and without observed requests. Undefined unless the group is a running classic application. */
+export async function fetchInferredTopology(client: KafkaClient, group: string, signal: AbortSignal) {
+  const { type, assignor } = await describeGroup(client, group, { signal })
+  if (type !== 'classic' || assignor !== 'stream') return undefined
+  const [cluster, listed] = await Promise.all([client.refresh(null, { signal }), listGroups(client, { signal })])
+  return inferTopology({
+    group,
+    members: await client.retry(() => fetchClassicMembers(client, group, signal), { signal }),
+    committedTopics: [],
+    internalTopics: listInternalTopics(group, { cluster, groups: listed.groups.map(it => ({ group: it.groupId })) }),
+    countPartitions: topic => cluster.topics.get(topic)?.partitions.length || undefined,
+    observed: undefined,
+  })
 }
 
 /** `describeGroup` drops the user data of an assignment, which is where Streams lists the tasks. */

@@ -6,6 +6,8 @@ import { decodeVersioned } from '../../../../broker-core/kafka/protocol/message.
 import { streamsTopicSuffix } from '../../../contract/streams-topics.ts'
 import type { GroupDetail } from '../../../contract/views/groups.ts'
 import type { StateStore, StreamsTask, StreamsTopology } from '../../../contract/views/topology.ts'
+import { attributeTopics, type Attribution } from './attribute-topics.ts'
+import type { Evidence } from './evidence.ts'
 
 interface KnownNames {
   readonly cluster: { readonly topics: ReadonlyMap<string, unknown> }
@@ -34,49 +36,65 @@ export function isStreamsApplication(
 export const findStoreName = (group: string, changelog: string): string =>
   changelog.slice(changelog.startsWith(`${group}-`) ? group.length + 1 : 0).replace(/-changelog$/, '')
 
-interface ClassicApplication {
-  readonly group: string
+interface ClassicApplication extends Pick<Evidence, 'group' | 'countPartitions' | 'observed'> {
   readonly members: readonly { readonly memberId: string; readonly memberAssignment: Uint8Array }[]
   readonly committedTopics: readonly string[]
   readonly internalTopics: readonly string[]
 }
 
 /**
- * Assignments say for certain which subtopology consumes which topic. Nothing says who produces to a topic, so those edges are guesses,
- * and are left out where there are several candidates.
+ * Assignments say for certain which subtopology consumes which topic. Nothing says which one produces to a topic, so that edge is drawn
+ * only if the evidence leaves a single candidate.
  */
 export function inferTopology(application: ClassicApplication): Omit<StreamsTopology, 'topics'> {
-  const { group, members, committedTopics, internalTopics } = application
+  const { group, internalTopics } = application
+  const evidence = collectEvidence(application)
+  const { sources, consumers, tasks, observed } = evidence
+  const repartitionTopics = internalTopics.filter(it => !it.endsWith('-changelog') && consumers.has(it))
+  const changelogs = internalTopics.filter(it => it.endsWith('-changelog') && !consumers.has(it))
+  const { stores, sinks } = attributeTopics(evidence, changelogs, repartitionTopics)
+  const isOf = (id: string) => (it: Attribution) => it.candidates.length === 1 && it.candidates[0] === id
+  const isOpen = (it: Attribution) => it.candidates.length !== 1
+  const toStore = ({ topic, isGuess }: Attribution): StateStore => ({
+    name: findStoreName(group, topic),
+    changelog: topic,
+    isGuess,
+  })
+  return {
+    isInferred: true,
+    isObserved: observed !== undefined,
+    subtopologies: [...sources].map(([id, topics]) => ({
+      id,
+      sources: topics,
+      sinks: sinks.filter(isOf(id)).map(({ topic, isGuess }) => ({ topic, isGuess })),
+      stores: stores.filter(isOf(id)).map(toStore),
+      processors: [],
+    })),
+    otherStores: stores.filter(isOpen).map(toStore),
+    unattributed: [...sinks, ...stores].filter(isOpen).map(({ topic, candidates }) => ({ topic, candidates })),
+    globalTopics: observed?.globalTopics ?? [],
+    repartitionTopics,
+    tasks,
+  }
+}
+
+function collectEvidence({ group, members, committedTopics, countPartitions, observed }: ClassicApplication): Evidence {
   const assigned = members.flatMap(it => readTasks(it.memberId, it.memberAssignment))
   const inputs = assigned.flatMap(({ task, topic }) => (topic === null ? [] : [{ id: task.subtopology, topic }]))
   const known = inputs.length > 0 ? inputs : committedTopics.map(topic => ({ id: '', topic }))
   const sources = groupValues(
-    known,
+    known.toSorted((one, other) => Number(one.id) - Number(other.id)),
     it => it.id,
     it => it.topic,
   )
-  const consumers = new Map(known.map(it => [it.topic, it.id]))
-  const ids = [...sources.keys()]
-  const findOnly = (candidates: readonly string[]) => (candidates.length === 1 ? candidates[0] : undefined)
-  const guessProducer = (topic: string) => findOnly(ids.filter(id => id !== consumers.get(topic)))
-  // An aggregation gives its repartition topic the name of its store.
-  const guessOwner = ({ name }: StateStore) => consumers.get(`${group}-${name}-repartition`) ?? findOnly(ids)
-  const repartitionTopics = internalTopics.filter(it => !it.endsWith('-changelog') && consumers.has(it))
-  const stores = internalTopics
-    .filter(it => it.endsWith('-changelog') && !consumers.has(it))
-    .map(changelog => ({ name: findStoreName(group, changelog), changelog, isGuess: true }))
+  const threads = observed?.threads.filter(thread => members.some(it => it.memberId === thread.memberId)) ?? []
   return {
-    isInferred: true,
-    subtopologies: ids.map(id => ({
-      id,
-      sources: [...new Set(sources.get(id))].sort(),
-      sinks: repartitionTopics.filter(it => guessProducer(it) === id).map(topic => ({ topic, isGuess: true })),
-      stores: stores.filter(it => guessOwner(it) === id),
-      processors: [],
-    })),
-    otherStores: stores.filter(it => guessOwner(it) === undefined),
-    repartitionTopics,
+    group,
+    sources: new Map([...sources].map(([id, topics]) => [id, [...new Set(topics)].sort()])),
+    consumers: new Map(known.map(it => [it.topic, it.id])),
     tasks: [...new Map(assigned.map(({ task }) => [`${task.memberId} ${task.subtopology}_${task.partition}`, task])).values()],
+    countPartitions,
+    observed: observed && threads.length > 0 ? { ...observed, threads } : undefined,
   }
 }
 

@@ -1,6 +1,6 @@
 import type { StreamsGroup } from '../../../../broker-core/client/admin/streams-group.ts'
 import { topologyNodeType } from '../../../../broker-core/kafka/protocol/streams-group-parts.ts'
-import type { StreamsTask, StreamsTopology, Subtopology } from '../../../contract/views/topology.ts'
+import type { Processor, StreamsTask, StreamsTopology, Subtopology } from '../../../contract/views/topology.ts'
 import { findStoreName } from './inferred-topology.ts'
 
 type ReportedSubtopology = NonNullable<NonNullable<StreamsGroup['topology']>['subtopologies']>[number]
@@ -15,7 +15,14 @@ export function readReportedTopology(group: StreamsGroup): Omit<StreamsTopology,
   )
   return {
     isInferred: false,
-    subtopologies: reported.map(it => readSubtopology(group, it, repartitionTopics)),
+    subtopologies: reported.map(it =>
+      readSubtopology(
+        group,
+        it,
+        repartitionTopics,
+        globalStores.map(store => store.name),
+      ),
+    ),
     otherStores: globalStores,
     repartitionTopics: [...repartitionTopics],
     tasks: group.members.flatMap(listTasks),
@@ -26,6 +33,7 @@ function readSubtopology(
   { groupId, topologyDescription }: StreamsGroup,
   reported: ReportedSubtopology,
   repartitionTopics: ReadonlySet<string>,
+  globalStores: readonly string[],
 ): Subtopology {
   const id = reported.subtopologyId
   const nodes = topologyDescription?.subtopologies.find(it => it.subtopologyId === id)?.nodes ?? []
@@ -33,13 +41,14 @@ function readSubtopology(
   const resolve = (topic: string) => (repartitionTopics.has(`${groupId}-${topic}`) ? `${groupId}-${topic}` : topic)
   const sinks = new Set([...reported.repartitionSinkTopics, ...nodes.flatMap(it => it.sinkTopic ?? []).map(resolve)])
   const changelogs = new Map(reported.stateChangelogTopics.map(({ name }) => [findStoreName(groupId, name), name]))
-  const stores = new Set([...changelogs.keys(), ...nodes.flatMap(it => it.stores)])
+  const stores = new Set([...changelogs.keys(), ...nodes.flatMap(it => it.stores).filter(name => !globalStores.includes(name))])
   return {
     id,
     sources: [...reported.sourceTopics, ...reported.repartitionSourceTopics.map(it => it.name)],
     sinks: [...sinks].map(topic => ({ topic, isGuess: false })),
     hasDynamicSink: nodes.some(it => it.nodeType === topologyNodeType.sink && it.sinkTopic === null),
     stores: [...stores].map(name => ({ name, changelog: changelogs.get(name) ?? null, isGuess: false })),
+    globalStores: findGlobalStores(nodes, globalStores),
     processors: nodes.map(({ name, sourceTopics, sinkTopic, stores, successors }) => ({
       name,
       topics: (sinkTopic === null ? sourceTopics : [sinkTopic]).map(resolve),
@@ -47,6 +56,18 @@ function readSubtopology(
       successors,
     })),
   }
+}
+
+/**
+ * A description does not connect a join to its global table. But such a join is the only `KSTREAM-LEFTJOIN` without a store, which is enough
+ * if there is just one global store.
+ */
+function findGlobalStores(nodes: readonly Pick<Processor, 'name' | 'stores'>[], globalStores: readonly string[]) {
+  const hasGlobalJoin = nodes.some(it => /^KSTREAM-LEFTJOIN-\d+$/.test(it.name) && it.stores.length === 0)
+  return globalStores.flatMap(name => {
+    if (nodes.some(it => it.stores.includes(name))) return [{ name, isGuess: false }]
+    return hasGlobalJoin && globalStores.length === 1 ? [{ name, isGuess: true }] : []
+  })
 }
 
 function listTasks({ memberId, assignment, taskOffsets, taskEndOffsets }: Member): StreamsTask[] {

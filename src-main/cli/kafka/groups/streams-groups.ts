@@ -29,7 +29,8 @@ import { deleteOffsets, partitionsWithOffsets, parsePartitions, resetGroups } fr
 import { flag, texts } from '../../shell/options.ts'
 import { resetOptions, resetTarget } from './reset-target.ts'
 import { isTopicOfApplication } from './streams-application-reset.ts'
-import { formatTopology } from './topology-text.ts'
+import { fetchInferredTopology } from '../../../admin/groups/topology/fetch-topology.ts'
+import { formatInferredTopology, formatTopology } from './topology-text.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 
 const describeStreamsGroup = (client: KafkaClient, groupId: string, includeTopologyDescription = false): Promise<StreamsGroup> =>
@@ -206,6 +207,17 @@ const explainMissingTopology = ({ groupId, topologyDescriptionStatus }: StreamsG
     ? `The broker could not read the topology description of streams group '${groupId}'.`
     : `Streams group '${groupId}' has no topology description. That needs Kafka Streams 4.4 or later, and a plug-in on the brokers of Apache Kafka.`
 
+/** Returns false if the group is not a running application on the classic protocol. */
+async function printClassicTopology(client: KafkaClient, groupId: string, io: StreamsContext['io']): Promise<boolean> {
+  const topology = await fetchInferredTopology(client, groupId, io.signal).catch(() => undefined)
+  if (topology === undefined) return false
+  io.printError(
+    `Group '${groupId}' uses the classic protocol, so its topology is inferred. The Topology tab can also show its outputs.`,
+  )
+  await io.write(formatInferredTopology(topology))
+  return true
+}
+
 /** One group without a description does not hide the others. */
 async function describeTopologies(context: StreamsContext): Promise<void> {
   const { given, io } = context
@@ -214,7 +226,11 @@ async function describeTopologies(context: StreamsContext): Promise<void> {
   const client = await context.connect()
   const failures: string[] = []
   for (const groupId of await selectGroupsOfType(client, 'streams', given)) {
-    const group = await describeStreamsGroup(client, groupId, true)
+    const group = await describeStreamsGroup(client, groupId, true).catch(async (error: unknown) => {
+      if (given.json || !(await printClassicTopology(client, groupId, io))) throw error
+      return undefined
+    })
+    if (group === undefined) continue
     if (group.topologyDescription === null) failures.push(explainMissingTopology(group))
     else await io.write(given.json ? `${JSON.stringify(group, null, 2)}\n` : formatTopology(group.topologyDescription))
   }

@@ -1,17 +1,38 @@
 import type { TopologyDescription } from '../../../../broker-core/client/admin/streams-group.ts'
 import { topologyNodeType } from '../../../../broker-core/kafka/protocol/streams-group-parts.ts'
+import type { StreamsTopology } from '../../../contract/views/topology.ts'
 
 type TopologyNode = TopologyDescription['subtopologies'][number]['nodes'][number]
 
 /** The format of `Topology.describe()` in Kafka Streams, which tools that draw topologies can read. */
 export function formatTopology({ subtopologies, globalStores }: TopologyDescription): string {
+  // A description has no ids for its global stores. They are the numbers that the subtopologies skip.
+  const taken = new Set(subtopologies.map(it => it.subtopologyId))
+  const skipped = [...Array(subtopologies.length + globalStores.length).keys()].filter(id => !taken.has(String(id)))
   const sections = [
     ...subtopologies.map(({ subtopologyId, nodes }) => formatSection(subtopologyId, nodes)),
     ...globalStores.map(({ source, processor }, index) =>
-      formatSection(`${subtopologies.length + index} for global store (will not generate tasks)`, [source, processor]),
+      formatSection(`${skipped[index]} for global store (will not generate tasks)`, [source, processor]),
     ),
   ]
   return `Topologies:\n${sections.join('')}\n`
+}
+
+/** A classic application reports no processors, so this lists the topics and stores of each subtopology, as the Topology tab draws them. */
+export function formatInferredTopology({ subtopologies, unattributed = [] }: Omit<StreamsTopology, 'topics'>): string {
+  const mark = (isGuess: boolean) => (isGuess ? ' (inferred)' : '')
+  const lines = [
+    'Topologies:',
+    ...subtopologies.flatMap(({ id, sources, stores, sinks }) => [
+      `   Sub-topology: ${id}`,
+      ...sources.map(topic => `    Source: ${topic}`),
+      ...stores.map(it => `    Store: ${it.name}${mark(it.isGuess)}`),
+      ...sinks.map(it => `    Sink: ${it.topic}${mark(it.isGuess)}`),
+      '',
+    ]),
+    ...unattributed.map(it => `   Producer unknown: ${it.topic} (candidates: ${it.candidates.join(', ')})`),
+  ]
+  return `${lines.join('\n')}\n`
 }
 
 const formatSection = (title: string, nodes: readonly TopologyNode[]): string =>

@@ -1,9 +1,14 @@
 import { formatLag, type Lag } from '../../../../src-main/contract/lag.ts'
 import { formatList } from '../../../../src-main/contract/text/lists.ts'
-import { formatDuration, formatRate, plural } from '../../../../src-main/contract/text/numbers.ts'
+import { formatDuration, formatRate, formatSlowRate, plural } from '../../../../src-main/contract/text/numbers.ts'
 import type { GroupPartition } from '../../../../src-main/contract/views/groups.ts'
 
 const subtopology = (id: string) => (id === '' ? 'Application' : `Subtopology ${id}`)
+
+const formatChoice = (ids: readonly string[]) => formatList(ids, 5).replace(' and ', ' or ')
+
+const describeLag = ({ topic, partition, lag, lagMs }: GroupPartition) =>
+  `Partition ${partition} of ${topic} has a lag of ${plural(lag ?? 0, 'record')}.${lagMs === null ? '' : ` The oldest is ${formatDuration(lagMs)} old.`}`
 
 export const texts = {
   title: 'Topology',
@@ -12,17 +17,22 @@ export const texts = {
     main: topics.length === 1 ? 'A source topic is missing.' : `${topics.length} source topics are missing.`,
     note: `The application cannot run without ${formatList(topics)}.`,
   }),
-  bottleneck: (ids: readonly string[], worst: GroupPartition) => ({
-    main:
-      ids.length === 1 ? `${subtopology(ids[0] ?? '')} is lagging the most.` : `Subtopologies ${formatList(ids)} are lagging.`,
-    note: [
-      `Partition ${worst.partition} of ${worst.topic} has a lag of ${plural(worst.lag ?? 0, 'record')}.`,
-      worst.lagMs === null ? '' : `The oldest is ${formatDuration(worst.lagMs)} old.`,
-      ids.length === 1 ? '' : 'These subtopologies share a stream thread, so a slow step in any of them delays the others.',
-    ].join(' '),
+  bottleneck: (id: string, worst: GroupPartition) => ({
+    main: `${subtopology(id)} is lagging the most.`,
+    note: describeLag(worst),
   }),
-  inferred:
-    'Inferred from assignments and topic names, because the application uses the classic protocol. Dashed arrows are guesses. Outputs and other arrows are unknown.',
+  evenLag: (ids: readonly string[], worst: GroupPartition, isOneThread: boolean) => ({
+    main: `Subtopologies ${formatList(ids)} are lagging about equally.`,
+    note: `${describeLag(worst)}${isOneThread ? ' They share a stream thread, so raise num.stream.threads to find the slow one.' : ''}`,
+  }),
+  inferred: (isObserved: boolean) =>
+    isObserved
+      ? 'The classic protocol reports no topology. Solid arrows follow from the tasks of each thread; dashed arrows are inferred from names, keys and timing.'
+      : 'The classic protocol reports no topology. Dashed arrows are inferred from topic names. Outputs appear only while the application is running on the local cluster or through the proxy.',
+  unknownProducer: (topic: string, candidates: readonly string[]) =>
+    `${topic} comes from subtopology ${formatChoice(candidates)}.`,
+  candidates: (ids: readonly string[]) => `subtopology ${formatChoice(ids)}`,
+  rateWindow: (ms: number) => `Rates are averages over ${formatDuration(ms)}.`,
   noProcessors: 'Processors and output topics are unknown, because the brokers have no description of this topology.',
   none: 'The topology is unknown',
   noneInferred: 'The application has no assignments or committed offsets yet.',
@@ -30,23 +40,20 @@ export const texts = {
   drawn: (count: number, total: number) => `Showing ${count} of ${plural(total, 'subtopology')}.`,
   find: 'Find a subtopology, topic or store',
   noMatch: 'No matching subtopology',
-  otherStores: (isInferred: boolean) => (isInferred ? 'Stores whose subtopology is unknown' : 'Global stores'),
+  otherStores: 'Stores whose subtopology is unknown',
+  otherOutputs: 'Outputs whose subtopology is unknown',
+  globalStores: 'Global stores, which any subtopology may read',
   notFound: 'not found',
   dynamicSink: { name: 'Dynamic output', note: 'topic chosen per record' },
-  /** Leaves out what all repartition topics of an application have in common. */
-  repartitionTopic: (group: string, topic: string) =>
-    topic
-      .slice(topic.startsWith(`${group}-`) ? group.length + 1 : 0)
-      .replace(/^KTABLE-FK-JOIN-SUBSCRIPTION-(\w+)-0*(\d+)-topic$/, 'FK-$1-$2')
-      .replace(/-repartition$|-subscription(-registration|-response)-topic$/, '$1'),
   partitions: (count: number) => plural(count, 'partition'),
   noChangelog: 'no changelog',
-  rate: (perSecond: number | null) => (perSecond === null ? 'rate unknown' : formatRate(perSecond)),
+  rate: (perSecond: number | null) =>
+    perSecond === null ? 'rate unknown' : perSecond > 0 && perSecond < 0.1 ? formatSlowRate(perSecond) : formatRate(perSecond),
   lag: (lag: Lag) => `lag ${formatLag(lag, 'short')}`,
   activeTasks: (count: number) => plural(count, 'active task'),
   troubles: { warn: 'lagging', bad: 'source is missing' },
   noSubtopologies: 'subtopologies unknown',
-  arrow: (from: string, to: string, isGuess: boolean) => `${from} to ${to}${isGuess ? ' (a guess)' : ''}`,
+  arrow: (from: string, to: string, isGuess: boolean) => `${from} to ${to}${isGuess ? ' (inferred)' : ''}`,
   processors: (id: string) => `Processors of subtopology ${id}`,
   processorsHint: 'Select a subtopology to see its tasks and its last reported processors, and again to see all tasks.',
   processorColumns: { name: 'Processor', uses: 'Topics and stores', successors: 'Forwards to' },

@@ -5,10 +5,11 @@ import { curve, headPx, nodeMinPx } from '../../../charts/flow/flow-layout.ts'
 import { FlowArrows, FlowBox } from '../../../charts/flow/flow.tsx'
 import { openPage } from '../../../navigation/tabs.ts'
 import { useWidth } from '../../../widgets/use-width.ts'
+import { shortenRepartitionTopic, shortenStoreName } from './short-names.ts'
 import { texts } from './texts.ts'
-import { buildGraph, toStoreNode, type GraphNode } from './topology-graph.ts'
-import { layoutTopology, type Slot } from './topology-layout.ts'
-import { describeTopic, type TopicState, type Trouble } from './topology-state.ts'
+import { buildGraph, type GraphNode } from './topology-graph.ts'
+import { layoutTopology, sizeColumns, type ColumnBounds, type Slot } from './topology-layout.ts'
+import { describeTopic, listLooseBoxes, type TopicState, type Trouble } from './topology-state.ts'
 import styles from './topology.module.css'
 
 interface DrawingProps {
@@ -24,34 +25,30 @@ interface DrawingProps {
   readonly onSelect: (id: string | undefined) => void
 }
 
-/** A drawing that does not fit with boxes of the smallest width scrolls sideways. */
-const boxMinPx = 136
-const boxMaxPx = 220
-const arrowMinPx = 28
+/** The width of the boxes below the drawing. */
+const looseBoxPx = 220
+/** An arrow that points left runs this far from the middle of its boxes, clear of those that point right. */
+const returnOffsetPx = 13
 
 /** Hovering over or focusing a box fades all arrows but its own. */
 export function TopologyDrawing(props: DrawingProps) {
   const { topology, drawn, center } = props
-  const [frame, widthPx] = useWidth()
+  const [frame, framePx] = useWidth()
   const [activeId, setActiveId] = useState<string | undefined>()
-  const { centers, routes, columnCount, heightPx } = useMemo(() => layoutTopology(buildGraph(drawn)), [drawn])
-  const boxPx = Math.floor(Math.min(boxMaxPx, Math.max(boxMinPx, (widthPx + arrowMinPx) / columnCount - arrowMinPx)))
-  const stepPx = Math.floor(Math.min(boxMaxPx * 1.4, Math.max(boxPx + arrowMinPx, (widthPx - boxPx) / (columnCount - 1))))
-  const centerColumn = [...centers.keys()].find(
-    ({ node }) => node?.kind === 'subtopology' && node.subtopology.id === center,
-  )?.column
-  const scrollPx = (centerColumn ?? 0) * stepPx - (widthPx - boxPx) / 2
+  const layout = useMemo(() => layoutTopology(buildGraph(drawn, topology.otherStores)), [drawn, topology.otherStores])
+  const { centers, routes, heightPx } = layout
+  const columns = sizeColumns(layout, framePx)
+  const findBounds = (column: number) => columns[column] ?? { leftPx: 0, widthPx: 0 }
+  const centerSlot = [...centers.keys()].find(({ node }) => node?.kind === 'subtopology' && node.subtopology.id === center)
+  const centered = findBounds(centerSlot?.column ?? 0)
+  const scrollPx = centered.leftPx - (framePx - centered.widthPx) / 2
   useEffect(() => void frame.current?.firstElementChild?.scrollTo({ left: scrollPx }), [frame, scrollPx])
-  const centerOf = (slot: Slot) => centers.get(slot) ?? 0
   const listRoutes = (id: string | undefined) => routes.filter(({ edge }) => edge.from.id === id || edge.to.id === id)
   const active = listRoutes(activeId)
   const arrows = routes.map(route => ({
     key: `${route.edge.from.id} ${route.edge.to.id}`,
-    does: route.edge.from.kind === 'topic' ? ('reads' as const) : ('writes' as const),
-    path: buildPath(
-      route.slots.map(slot => ({ x: slot.column * stepPx, y: centerOf(slot) })),
-      boxPx,
-    ),
+    does: route.edge.from.kind === 'subtopology' ? ('writes' as const) : ('reads' as const),
+    path: buildPath(route.slots.map(slot => ({ ...findBounds(slot.column), y: centers.get(slot) ?? 0 }))),
     isDashed: route.edge.isGuess,
     isFaded: active.length > 0 && !active.includes(route),
   }))
@@ -62,37 +59,46 @@ export function TopologyDrawing(props: DrawingProps) {
       description={listRoutes(node.id)
         .map(({ edge }) => texts.arrow(nameNode(edge.from), nameNode(edge.to), edge.isGuess))
         .join('. ')}
-      style={{ ...style, width: boxPx, height: nodeMinPx }}
+      style={{ ...style, height: nodeMinPx }}
       onActivate={isActive => setActiveId(isActive ? node.id : undefined)}
     />
   )
+  const renderSlot = ([{ node, column }, y]: [Slot, number]) =>
+    node && renderBox(node, { left: findBounds(column).leftPx, width: findBounds(column).widthPx, top: y - nodeMinPx / 2 })
+  const last = findBounds(columns.length - 1)
   return (
     <div ref={frame} data-chart>
       <div className={styles.frame} role="group" aria-label={texts.title}>
-        <div className={styles.drawing} style={{ height: heightPx, width: (columnCount - 1) * stepPx + boxPx }}>
+        <div className={styles.drawing} style={{ height: heightPx, width: last.leftPx + last.widthPx }}>
           <FlowArrows arrows={arrows} />
-          {[...centers].map(
-            ([{ node, column }, y]) => node && renderBox(node, { left: column * stepPx, top: y - nodeMinPx / 2 }),
-          )}
+          {[...centers].map(renderSlot)}
         </div>
       </div>
-      {topology.otherStores.length > 0 && (
-        <div className={styles.stores} role="group" aria-label={texts.otherStores(topology.isInferred)}>
-          <p className="muted">{texts.otherStores(topology.isInferred)}</p>
-          {topology.otherStores.map(store => renderBox(toStoreNode(store, 'other'), { position: 'static' }))}
+      {listLooseBoxes(topology).map(({ title, nodes }) => (
+        <div key={title} className={styles.loose} role="group" aria-label={title}>
+          <p className="muted">{title}</p>
+          {nodes.map(node => renderBox(node, { position: 'static', width: looseBoxPx }))}
         </div>
-      )}
+      ))}
     </div>
   )
 }
 
-/** Each point is the middle of a slot's left edge. */
-function buildPath(points: readonly { readonly x: number; readonly y: number }[], boxPx: number): string {
-  const steps = points.map(({ x, y }, at) => {
+/** Leads from one box through the gaps between to the other, in either direction. */
+function buildPath(slots: readonly (ColumnBounds & { readonly y: number })[]): string {
+  const direction = Math.sign((slots[1]?.leftPx ?? 0) - (slots[0]?.leftPx ?? 0))
+  const points = slots.map(({ leftPx, widthPx, y }, at) => {
+    const neighbor = at === 0 ? slots[1] : at === slots.length - 1 ? slots[at - 1] : undefined
+    const offsetPx = neighbor === undefined ? 0 : neighbor.y < y ? -returnOffsetPx : returnOffsetPx
+    return direction > 0
+      ? { entry: leftPx, exit: leftPx + widthPx, y }
+      : { entry: leftPx + widthPx, exit: leftPx, y: y + offsetPx }
+  })
+  const steps = points.map(({ entry, exit, y }, at) => {
     const previous = points[at - 1]
-    if (previous === undefined) return `M${x + boxPx} ${y}`
-    const isLast = at === points.length - 1
-    return curve(previous.x + boxPx, previous.y, isLast ? x - headPx - 2 : x, y) + (isLast ? 'h2' : `h${boxPx}`)
+    if (previous === undefined) return `M${exit} ${y}`
+    if (at < points.length - 1) return `${curve(previous.exit, previous.y, entry, y)}H${exit}`
+    return `${curve(previous.exit, previous.y, entry - direction * (headPx + 2), y)}h${2 * direction}`
   })
   return steps.join('')
 }
@@ -125,7 +131,7 @@ function describeBox(node: GraphNode, { connection, group, topology, topics, tro
   const state = topic === null ? undefined : topics.get(topic)
   const isRepartition = !isStore && topology.repartitionTopics.includes(node.topic)
   return {
-    name: isStore ? node.store.name : isRepartition ? texts.repartitionTopic(group, node.topic) : node.topic,
+    name: isStore ? shortenStoreName(node.store.name) : isRepartition ? shortenRepartitionTopic(group, node.topic) : node.topic,
     fullName,
     note: topic === null ? texts.noChangelog : describeTopic(topology, state, isStore ? node.store : undefined),
     icon: isStore ? <Database size={12} aria-hidden /> : isRepartition && <Shuffle size={12} aria-hidden />,

@@ -14,7 +14,7 @@ export interface GraphEdge {
 }
 
 export interface Graph {
-  /** Each edge leads to a later column. */
+  /** An edge never stays within a column. */
   readonly columns: ReadonlyMap<GraphNode, number>
   readonly edges: readonly GraphEdge[]
 }
@@ -61,37 +61,62 @@ export function sortByFlow<Step>(steps: readonly Step[], feeds: (from: Step, to:
   return sorted
 }
 
-/** Builds the boxes and arrows. A topic that closes a cycle appears a second time as an output, so that all arrows point right. */
-export function buildGraph(subtopologies: readonly Subtopology[]): Graph {
-  const columns = new Map<GraphNode, number>()
+/** Builds the boxes and arrows. Each topic appears once, so an arrow that closes a cycle points left. */
+export function buildGraph(subtopologies: readonly Subtopology[], globalStores: readonly StateStore[] = []): Graph {
+  const nodes = new Map<string, GraphNode>()
+  const share = (node: GraphNode): GraphNode => {
+    const shared = nodes.get(node.id) ?? node
+    nodes.set(node.id, shared)
+    return shared
+  }
+  const shareTopic = (topic: string) => share(toTopicNode(topic))
+  const steps: GraphNode[] = []
   const edges: GraphEdge[] = []
-  const outputs = new Map<string, GraphNode>()
-  const addOutput = (from: GraphNode, to: GraphNode, isGuess: boolean) => {
-    columns.set(to, Math.max(columns.get(to) ?? 0, (columns.get(from) ?? 0) + 1))
-    edges.push({ from, to, isGuess })
-  }
   for (const subtopology of sortByFlow(subtopologies, (from, to) => from.sinks.some(it => to.sources.includes(it.topic)))) {
-    const node: GraphNode = { id: `subtopology ${subtopology.id}`, kind: 'subtopology', subtopology }
-    const inputs = subtopology.sources.map(
-      (topic): GraphNode => outputs.get(topic) ?? { id: `source ${subtopology.id} ${topic}`, kind: 'topic', topic },
-    )
-    const column = 1 + Math.max(0, ...inputs.map(it => columns.get(it) ?? 0))
-    for (const from of inputs) {
-      if (!columns.has(from)) columns.set(from, column - 1)
-      edges.push({ from, to: node, isGuess: false })
+    const { id, sources, sinks, stores, hasDynamicSink } = subtopology
+    const node: GraphNode = { id: `subtopology ${id}`, kind: 'subtopology', subtopology }
+    steps.push(node)
+    for (const topic of sources) edges.push({ from: shareTopic(topic), to: node, isGuess: false })
+    for (const { name, isGuess } of subtopology.globalStores ?? []) {
+      const store = globalStores.find(it => it.name === name)
+      if (store !== undefined) edges.push({ from: share(toStoreNode(store, 'other')), to: node, isGuess })
     }
-    columns.set(node, column)
-    for (const topic of subtopology.sources) outputs.delete(topic)
-    for (const { topic, isGuess } of subtopology.sinks) {
-      const to = outputs.get(topic) ?? { id: `output ${subtopology.id} ${topic}`, kind: 'topic', topic }
-      outputs.set(topic, to)
-      addOutput(node, to, isGuess)
-    }
-    if (subtopology.hasDynamicSink === true) addOutput(node, { id: `dynamic ${subtopology.id}`, kind: 'dynamic-sink' }, false)
-    for (const store of subtopology.stores) addOutput(node, toStoreNode(store, subtopology.id), store.isGuess)
+    for (const { topic, isGuess } of sinks) edges.push({ from: node, to: shareTopic(topic), isGuess })
+    if (hasDynamicSink === true) edges.push({ from: node, to: { id: `dynamic ${id}`, kind: 'dynamic-sink' }, isGuess: false })
+    for (const store of stores) edges.push({ from: node, to: toStoreNode(store, id), isGuess: store.isGuess })
   }
-  return { columns, edges }
+  return { columns: assignColumns(sortNodes(steps, edges), edges), edges }
 }
+
+/** Puts the other boxes between the subtopologies, so that as few arrows as possible point backwards. */
+function sortNodes(steps: readonly GraphNode[], edges: readonly GraphEdge[]): GraphNode[] {
+  const findRank = (node: GraphNode): number => {
+    if (node.kind === 'subtopology') return steps.indexOf(node)
+    const producers = edges.filter(it => it.to === node).map(it => steps.indexOf(it.from))
+    const firstConsumer = Math.min(...edges.filter(it => it.from === node).map(it => steps.indexOf(it.to)))
+    const earlier = producers.filter(it => it < firstConsumer)
+    if (earlier.length > 0) return Math.max(...earlier) + 0.5
+    return firstConsumer + (producers.some(it => it > firstConsumer) ? 0.5 : -0.5)
+  }
+  const nodes = new Set([...steps, ...edges.flatMap(it => [it.from, it.to])])
+  return [...nodes]
+    .map(node => ({ node, rank: findRank(node) }))
+    .sort((one, other) => one.rank - other.rank)
+    .map(it => it.node)
+}
+
+/** Each box is one column right of its earlier neighbors. An input without any moves up to its consumer. */
+function assignColumns(sorted: readonly GraphNode[], edges: readonly GraphEdge[]): Map<GraphNode, number> {
+  const listNeighbors = (node: GraphNode) => edges.flatMap(({ from, to }) => (from === node ? [to] : to === node ? [from] : []))
+  const columns = new Map<GraphNode, number>()
+  for (const node of sorted) columns.set(node, 1 + Math.max(-1, ...listNeighbors(node).map(it => columns.get(it) ?? -1)))
+  for (const node of sorted)
+    if (node.kind !== 'subtopology' && columns.get(node) === 0)
+      columns.set(node, Math.min(...listNeighbors(node).map(it => columns.get(it) ?? 1)) - 1)
+  return columns
+}
+
+export const toTopicNode = (topic: string): GraphNode => ({ id: `topic ${topic}`, kind: 'topic', topic })
 
 export const toStoreNode = (store: StateStore, owner: string): GraphNode => ({
   id: `store ${owner} ${store.name}`,

@@ -23,9 +23,9 @@ export function layoutTopology({ columns, edges }: Graph): TopologyLayout {
   const routes = edges.map(edge => {
     const from = boxes.get(edge.from) as Slot
     const to = boxes.get(edge.to) as Slot
-    const gaps = Array.from({ length: to.column - from.column - 1 }, (_, at) => ({
+    const gaps = Array.from({ length: Math.abs(to.column - from.column) - 1 }, (_, at) => ({
       node: undefined,
-      column: from.column + at + 1,
+      column: from.column + (at + 1) * Math.sign(to.column - from.column),
     }))
     return { edge, slots: [from, ...gaps, to] }
   })
@@ -44,6 +44,33 @@ export function layoutTopology({ columns, edges }: Graph): TopologyLayout {
     topPx += heightPx + gapPx
   }
   return { centers, routes, columnCount: 1 + Math.max(0, ...columns.values()), heightPx: Math.max(0, topPx - gapPx) }
+}
+
+/** A drawing that does not fit with the narrowest boxes scrolls sideways. */
+const subtopologyPx = 116
+const boxMinPx = 156
+const boxMaxPx = 220
+const arrowMinPx = 28
+const arrowMaxPx = 88
+
+export interface ColumnBounds {
+  readonly leftPx: number
+  readonly widthPx: number
+}
+
+/** Gives the width to the columns of topics and stores, whose names are long. */
+export function sizeColumns({ centers, columnCount }: TopologyLayout, framePx: number): ColumnBounds[] {
+  const wide = new Set([...centers.keys()].filter(it => it.node && it.node.kind !== 'subtopology').map(it => it.column))
+  const freePx = framePx - (columnCount - wide.size) * subtopologyPx
+  const clamp = (px: number, minPx: number, maxPx: number) => Math.floor(Math.min(maxPx, Math.max(minPx, px)))
+  const boxPx = clamp((freePx - (columnCount - 1) * arrowMinPx) / Math.max(1, wide.size), boxMinPx, boxMaxPx)
+  const arrowPx = clamp((freePx - wide.size * boxPx) / Math.max(1, columnCount - 1), arrowMinPx, arrowMaxPx)
+  let nextPx = 0
+  return Array.from({ length: columnCount }, (_, column) => {
+    const bounds = { leftPx: nextPx, widthPx: wide.has(column) ? boxPx : subtopologyPx }
+    nextPx += bounds.widthPx + arrowPx
+    return bounds
+  })
 }
 
 const heightOf = ({ node }: Slot): number => (node === undefined ? 0 : nodeMinPx)

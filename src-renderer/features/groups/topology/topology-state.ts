@@ -4,7 +4,7 @@ import type { StateStore, StreamsTopology, TopologyTopic } from '../../../../src
 import { groupedBy } from '../../../common/grouped-by.ts'
 import { partitionName } from '../../../common/topics/partition-name.ts'
 import { texts } from './texts.ts'
-import { compareIds } from './topology-graph.ts'
+import { compareIds, toStoreNode, toTopicNode, type GraphNode } from './topology-graph.ts'
 
 export interface TopicState extends TopologyTopic {
   /** Undefined for a topic that the application does not consume. */
@@ -25,10 +25,26 @@ export function indexTopics(
 export function describeTopic(topology: StreamsTopology, state: TopicState | undefined, store?: StateStore): string {
   if (state === undefined) return texts.rate(null)
   const rate = state.isMissing ? texts.notFound : texts.rate(state.perSecond)
+  const candidates = topology.unattributed?.find(it => it.topic === state.name)?.candidates
+  if (candidates !== undefined && state.lag === undefined) return `${rate} · ${texts.candidates(candidates)}`
   if (store !== undefined) return !topology.isInferred && topology.otherStores.includes(store) ? `${state.name} · ${rate}` : rate
   if (state.isMissing || state.lag === undefined) return rate
   const count = topology.tasks.length === 0 ? state.partitionCount : null
   return `${count === null ? rate : texts.partitions(count)} · ${texts.lag(state.lag)}`
+}
+
+/** Lists what belongs to the application, but has no known arrow. */
+export function listLooseBoxes(topology: StreamsTopology): { readonly title: string; readonly nodes: readonly GraphNode[] }[] {
+  const { subtopologies, otherStores, isInferred, repartitionTopics, unattributed = [], globalTopics = [] } = topology
+  const connected = new Set(subtopologies.flatMap(it => it.globalStores ?? []).map(it => it.name))
+  const stores = otherStores.filter(it => !connected.has(it.name)).map(it => toStoreNode(it, 'other'))
+  const isOutput = (topic: string) => !repartitionTopics.includes(topic) && !otherStores.some(it => it.changelog === topic)
+  const outputs = unattributed.map(it => it.topic).filter(isOutput)
+  return [
+    { title: texts.otherOutputs, nodes: outputs.map(toTopicNode) },
+    { title: texts.otherStores, nodes: isInferred ? stores : [] },
+    { title: texts.globalStores, nodes: isInferred ? globalTopics.map(toTopicNode) : stores },
+  ].filter(it => it.nodes.length > 0)
 }
 
 /** What stands out: a headline, and the subtopologies and input topics that it is about. */
@@ -58,9 +74,12 @@ export function findMissingSources(topology: StreamsTopology): Trouble | undefin
 /** Streams commits every 30 s by default, and the diagnosis needs several commits to learn that. */
 const usualLagMs = 35_000
 
+/** A subtopology stands out if its records have waited this many times as long as those of any other. */
+const standOutFactor = 2
+
 /**
- * Starts at the partition whose records have waited longest, because a busy topic can have the highest lag while it keeps up. A slow
- * task delays all tasks of its thread, and they take turns at being the worst, so all that lag on that member are suspects.
+ * Compares how long records have waited, because a busy topic can have the highest lag while it keeps up. A slow task delays all tasks of
+ * its thread, so nothing is marked among subtopologies that lag about equally.
  */
 export function findBottleneck(
   topology: StreamsTopology,
@@ -72,8 +91,13 @@ export function findBottleneck(
   const overdue = lagging.filter(it => it.lagMs === null || it.lagMs > usualLagMs)
   const by = overdue.every(it => it.lagMs !== null) ? 'lagMs' : 'lag'
   const [worst] = overdue.sort((one, other) => (other[by] ?? 0) - (one[by] ?? 0))
-  const topics = lagging.filter(it => it.memberId === worst?.memberId).map(it => it.topic)
+  if (worst === undefined) return undefined
+  const rivals = (by === 'lag' ? overdue : lagging).filter(it => standOutFactor * (it[by] ?? 0) > (worst[by] ?? 0))
+  const topics = [...new Set(rivals.map(it => it.topic))]
   const subtopologies = findConsumers(topology, topics)
-  if (worst === undefined || subtopologies.length === 0) return undefined
-  return { tone: 'warn', ...texts.bottleneck(subtopologies, worst), topics, subtopologies }
+  const [id] = subtopologies
+  if (id === undefined) return undefined
+  if (subtopologies.length === 1) return { tone: 'warn', ...texts.bottleneck(id, worst), topics, subtopologies }
+  const isOneThread = rivals.every(it => it.memberId === worst.memberId)
+  return { tone: 'warn', ...texts.evenLag(subtopologies, worst, isOneThread), topics: [], subtopologies: [] }
 }

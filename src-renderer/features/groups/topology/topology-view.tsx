@@ -10,6 +10,7 @@ import { SearchSelect } from '../../../widgets/search-select.tsx'
 import { StableHeight } from '../../../widgets/stable-height.tsx'
 import { EmptyState, Loaded } from '../../../widgets/states.tsx'
 import styles from '../groups.module.css'
+import { shortenRepartitionTopic } from './short-names.ts'
 import { texts } from './texts.ts'
 import { TopologyDrawing } from './topology-drawing.tsx'
 import { chooseDrawn, compareIds } from './topology-graph.ts'
@@ -41,7 +42,7 @@ export function TopologyView(props: TopologyViewProps) {
 }
 
 function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps & { readonly topology: StreamsTopology }) {
-  const { subtopologies, isInferred } = topology
+  const { subtopologies } = topology
   const trouble = findMissingSources(topology) ?? (diagnosis && findBottleneck(topology, detail.partitions, diagnosis.keepingUp))
   // A large drawing begins at the trouble, but does not follow it, so that it never moves by itself.
   const [center, setCenter] = useState(trouble?.subtopologies[0])
@@ -53,7 +54,6 @@ function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps
     setSelectedId(id)
     if (id !== undefined && isPartial) setCenter(id)
   }
-  const hasProcessors = subtopologies.some(it => it.processors.length > 0)
   const verdict = diagnosis && { ...diagnosis.verdict, note: diagnosis.verdict.rest }
   // A problem such as a lost member is the cause of the lag, so it must not be hidden behind it.
   const head = trouble?.tone === 'warn' && verdict?.tone === 'bad' ? verdict : (trouble ?? verdict)
@@ -87,12 +87,24 @@ function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps
           selected={selected?.id}
           onSelect={select}
         />
-        <p className="muted">{isInferred ? texts.inferred : hasProcessors ? texts.processorsHint : texts.noProcessors}</p>
+        <p className="muted">{explainDrawing(topology, detail.summary.group)}</p>
         {selected !== undefined && selected.processors.length > 0 && <ProcessorTable subtopology={selected} />}
         <TaskTable topology={topology} detail={detail} selected={selected?.id} />
       </div>
     </Scroll>
   )
+}
+
+function explainDrawing(topology: StreamsTopology, group: string): string {
+  const { subtopologies, repartitionTopics, unattributed = [], isInferred, isObserved = false, rateWindowMs } = topology
+  const hasProcessors = subtopologies.some(it => it.processors.length > 0)
+  return [
+    ...unattributed
+      .filter(it => repartitionTopics.includes(it.topic))
+      .map(it => texts.unknownProducer(shortenRepartitionTopic(group, it.topic), it.candidates)),
+    isInferred ? texts.inferred(isObserved) : hasProcessors ? texts.processorsHint : texts.noProcessors,
+    ...(rateWindowMs === undefined ? [] : [texts.rateWindow(rateWindowMs)]),
+  ].join(' ')
 }
 
 const toOption = ({ id, sources, sinks, stores }: Subtopology): SearchOption => ({

@@ -25,8 +25,15 @@ const internalTopics = [
   'shop-countries-changelog',
   'shop-profiles-changelog',
 ]
+const unobserved = { countPartitions: () => 2, observed: undefined }
 const infer = (memberAssignment: Uint8Array) =>
-  inferTopology({ group: 'shop', members: [{ memberId: 'a', memberAssignment }], committedTopics: ['clicks'], internalTopics })
+  inferTopology({
+    ...unobserved,
+    group: 'shop',
+    members: [{ memberId: 'a', memberAssignment }],
+    committedTopics: ['clicks'],
+    internalTopics,
+  })
 
 describe('a classic application', () => {
   it('takes subtopologies and tasks from the assignments', () => {
@@ -71,7 +78,13 @@ describe('a classic application', () => {
     'takes %s for a repartition topic',
     topic => {
       const internalTopics = listInternalTopics('shop', { cluster: { topics: new Map([[topic, {}]]) }, groups: [] })
-      const { repartitionTopics } = inferTopology({ group: 'shop', members: [], committedTopics: ['a', topic], internalTopics })
+      const { repartitionTopics } = inferTopology({
+        ...unobserved,
+        group: 'shop',
+        members: [],
+        committedTopics: ['a', topic],
+        internalTopics,
+      })
       expect(repartitionTopics).toEqual([topic])
     },
   )

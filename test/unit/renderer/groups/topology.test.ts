@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { GroupPartition } from '../../../../src-main/contract/views/groups.ts'
 import type { StreamsTopology, Subtopology } from '../../../../src-main/contract/views/topology.ts'
 import { nodeMinPx } from '../../../../src-renderer/charts/flow/flow-layout.ts'
-import { texts } from '../../../../src-renderer/features/groups/topology/texts.ts'
+import { shortenRepartitionTopic, shortenStoreName } from '../../../../src-renderer/features/groups/topology/short-names.ts'
 import { buildGraph, chooseDrawn, type GraphNode } from '../../../../src-renderer/features/groups/topology/topology-graph.ts'
 import { layoutTopology } from '../../../../src-renderer/features/groups/topology/topology-layout.ts'
 import {
@@ -11,6 +11,7 @@ import {
   findBottleneck,
   findMissingSources,
   indexTopics,
+  listLooseBoxes,
 } from '../../../../src-renderer/features/groups/topology/topology-state.ts'
 
 const subtopology = (id: number, sources: readonly string[], sinks: readonly string[] = []): Subtopology => ({
@@ -34,7 +35,7 @@ describe('the drawing', () => {
   )
   const label = (node: GraphNode) => (node.kind === 'topic' ? node.topic : node.id)
 
-  it('has exactly the edges of the topology, each pointing right', () => {
+  it('has exactly the edges of the topology, and each topic once', () => {
     fc.assert(
       fc.property(topologies, all => {
         const { columns, edges } = buildGraph(all)
@@ -43,8 +44,8 @@ describe('the drawing', () => {
           ...sinks.map(({ topic }) => `subtopology ${id} > ${topic}`),
         ])
         expect(edges.map(it => `${label(it.from)} > ${label(it.to)}`).sort()).toEqual(expected.sort())
-        for (const { from, to } of edges) expect(columns.get(to)).toBeGreaterThan(columns.get(from) ?? Number.NaN)
-        expect(new Set([...columns.keys()].map(it => it.id)).size).toBe(columns.size)
+        for (const { from, to } of edges) expect(columns.get(to)).not.toBe(columns.get(from))
+        expect(new Set([...columns.keys()].map(label)).size).toBe(columns.size)
       }),
     )
   })
@@ -53,7 +54,8 @@ describe('the drawing', () => {
     fc.assert(
       fc.property(topologies, all => {
         const { centers, routes } = layoutTopology(buildGraph(all))
-        for (const { slots } of routes) expect(slots.map(it => it.column - (slots[0]?.column ?? 0))).toEqual([...slots.keys()])
+        for (const { slots } of routes)
+          expect(slots.map(it => Math.abs(it.column - (slots[0]?.column ?? 0)))).toEqual([...slots.keys()])
         const covered = [...centers].filter(([slot, y]) =>
           [...centers].some(
             ([box, boxY]) =>
@@ -68,9 +70,44 @@ describe('the drawing', () => {
     )
   })
 
-  it('draws a topic once if it closes no cycle, whatever the order of the ids', () => {
+  it('points all arrows right if there is no cycle, whatever the order of the ids', () => {
     const { columns } = buildGraph([subtopology(0, ['b']), subtopology(1, ['a'], ['b'])])
     expect([...columns.keys()].map(label)).toEqual(['a', 'subtopology 1', 'b', 'subtopology 0'])
+  })
+
+  it('puts both topics of a foreign-key join between its subtopologies', () => {
+    const left = subtopology(0, ['orders', 'response'], ['registration', 'out'])
+    const { columns } = buildGraph([left, subtopology(1, ['customers', 'registration'], ['response'])])
+    expect(Object.fromEntries([...columns].map(([node, column]) => [label(node), column]))).toEqual({
+      customers: 0,
+      'subtopology 1': 1,
+      registration: 2,
+      response: 2,
+      orders: 2,
+      'subtopology 0': 3,
+      out: 4,
+    })
+  })
+
+  it('draws one arrow from a global store to each subtopology that reads it', () => {
+    const globalStores = [{ name: 'titles', isGuess: true }]
+    const all = [0, 1].map(id => ({ ...subtopology(id, []), globalStores }))
+    const { edges, columns } = buildGraph(all, [{ name: 'titles', changelog: 'pages', isGuess: false }])
+    expect(edges.map(it => [it.from.kind, it.to.id, it.isGuess])).toEqual([
+      ['store', 'subtopology 0', true],
+      ['store', 'subtopology 1', true],
+    ])
+    expect(columns.size).toBe(3)
+  })
+
+  it.each([
+    ['KTABLE-FK-JOIN-SUBSCRIPTION-STATE-STORE-0000000013', 'FK subscription 13'],
+    ['KSTREAM-AGGREGATE-STATE-STORE-0000000003', 'aggregate 3'],
+    ['KSTREAM-JOINTHIS-0000000004-store', 'jointhis 4'],
+    ['orders-STATE-STORE-0000000000', 'orders table'],
+    ['counts', 'counts'],
+  ])('labels the store %s as %s', (name, expected) => {
+    expect(shortenStoreName(name)).toBe(expected)
   })
 
   it('draws a dynamic sink as an output', () => {
@@ -80,11 +117,11 @@ describe('the drawing', () => {
 
   it.each([
     ['shop-counts-repartition', 'counts'],
-    ['shop-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000005-topic', 'FK-REGISTRATION-5'],
-    ['shop-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000013-topic', 'FK-RESPONSE-13'],
+    ['shop-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000005-topic', 'FK registration 5'],
+    ['shop-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000013-topic', 'FK response 13'],
     ['shop-owners-subscription-response-topic', 'owners-response'],
   ])('labels %s as %s', (topic, expected) => {
-    expect(texts.repartitionTopic('shop', topic)).toBe(expected)
+    expect(shortenRepartitionTopic('shop', topic)).toBe(expected)
   })
 
   it.each([
@@ -127,7 +164,8 @@ describe('what stands out', () => {
   it.each<[string, Input, Input, string[], string[] | undefined]>([
     ['the oldest record, not the highest lag', ['x', 9_000, 40_000], ['y', 50, 90_000], [], ['1']],
     ['the highest lag if an age is unknown', ['x', 9_000, null], ['y', 50, 90_000], [], ['0']],
-    ['all that lag on the same thread', ['x', 900, 60_000], ['x', 500, 20_000], [], ['0', '1']],
+    ['only the slow one on a shared thread', ['x', 900, 60_000], ['x', 500, 20_000], [], ['0']],
+    ['none of those that lag about equally', ['x', 900, 60_000], ['x', 500, 31_000], [], []],
     ['not what only awaits its commit', ['x', 900, 2_000], ['x', 500, 50_000], ['a-0'], ['1']],
     ['nothing within the default commit interval', ['x', 900, 29_000], ['x', 500, 29_000], [], undefined],
     ['nothing if the application is stopped', [null, 900, 60_000], [null, 500, 50_000], [], undefined],
@@ -157,6 +195,13 @@ describe('what stands out', () => {
     expect(describeTopic(stopped, topics.get('a'))).toBe('2 partitions · lag 5')
     expect(describeTopic({ ...stopped, tasks }, topics.get('a'))).toBe('rate unknown · lag 5')
     expect(describeTopic(stopped, topics.get('out'), store)).toBe('out · rate unknown')
+  })
+
+  it('lists an output without an arrow, and names the subtopologies that it may come from', () => {
+    const unattributed = ['b-repartition', 'out'].map(topic => ({ topic, candidates: ['0', '1'] }))
+    const topology = { ...build(), isInferred: true, unattributed }
+    expect(listLooseBoxes(topology)).toMatchObject([{ title: 'Outputs whose subtopology is unknown', nodes: [{ topic: 'out' }] }])
+    expect(describeTopic(topology, indexTopics(topology, []).get('out'))).toBe('rate unknown · subtopology 0 or 1')
   })
 
   it('never takes an unknown lag for zero', () => {
