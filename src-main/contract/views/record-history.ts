@@ -178,7 +178,7 @@ export type HistoryEventKind =
   | 'offset-reset'
   /** The group began to fetch after the record, without a committed offset. */
   | 'started'
-  /** After a delivery and before a commit, a consumer stopped, was evicted, gave up the partition or went back. */
+  /** A consumer that had been sent the record stopped, was evicted or went through a rebalance before it committed. */
   | 'interrupted'
   /** The committed offset has not moved during this whole time. */
   | 'stuck'

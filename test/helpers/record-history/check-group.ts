@@ -84,7 +84,11 @@ function checkEvent(subject: GroupSubject, event: HistoryEvent): Objection {
     case 'possibly-delivered':
       return false
     case 'interrupted':
-      return !receipts.some(it => isBy(event, it.consumer)) && event.memberId !== null && 'that member had not received it'
+      // The response may have been on its way, so the member need not have a receipt.
+      return (
+        log.receipts.some(it => it.consumer.group !== claimed.group && it.consumer.memberIds.has(event.memberId ?? '')) &&
+        'that is a member of another group'
+      )
     case 'filtered':
       return outcomeChecks.filtered({ ...subject, receipts: [] })
     case 'committed': {
