@@ -34,6 +34,7 @@ interface Joining {
   /** The topics whose partition 0 it is given; by default those that it subscribes to. */
   readonly given?: readonly string[]
   readonly assignor?: string
+  readonly instanceId?: string
   readonly error?: KafkaErrorName
 }
 
@@ -59,9 +60,14 @@ export class PlayedConsumer {
     return { groupId: this.#groupId, memberId: this.#memberId }
   }
 
-  join({ topics = [topic], given = topics, assignor = 'range', error }: Joining = {}): this {
+  join({ topics = [topic], given = topics, assignor = 'range', instanceId, error }: Joining = {}): this {
     const metadata = encodeVersioned(consumerProtocolSubscription, 0, { ...consumerProtocolSubscription.body.zero, topics })
-    const settings = { protocolType: 'consumer', sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 20_000 }
+    const settings = {
+      protocolType: 'consumer',
+      sessionTimeoutMs: 10_000,
+      rebalanceTimeoutMs: 20_000,
+      groupInstanceId: instanceId ?? null,
+    }
     const answer = this.connection.ask(joinGroup, 5, { ...this.#member, ...settings, protocols: [{ name: assignor, metadata }] })
     if (error === undefined) this.#memberId ||= `member-${++lastMember}`
     answer({ memberId: this.#memberId, protocolName: assignor, errorCode: codeOf(error) })

@@ -149,4 +149,11 @@ it('finds the copy of a record without a key in another batch, by its timestamp'
     fix: { setting: 'enable.idempotence=true' },
   })
   expect((await explain(atOffset(2))).headline.main).toBe('In the log.')
+
+  const idempotent = kafkaOf('till').producer({ idempotent: true })
+  await idempotent.connect()
+  onTestFinished(() => idempotent.disconnect())
+  for (let sent = 0; sent < 2; sent += 1)
+    await idempotent.send({ topic: 'retried', messages: [{ value: 'tock', timestamp: '1700000000002' }] })
+  expect((await explain(atOffset(3))).headline).toMatchObject({ main: 'Produced more than once.', fix: { setting: null } })
 })

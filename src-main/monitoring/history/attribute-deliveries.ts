@@ -31,7 +31,7 @@ export interface Attribution {
   readonly own: readonly GroupDelivery[]
   /** The responses that may have gone to the group. */
   readonly doubtful: readonly SentRecord[]
-  /** The responses that `own` and `doubtful` stand for. */
+  /** All responses behind `own` and `doubtful`. One entry of `own` can represent several that are alike. */
   readonly covered: readonly SentRecord[]
 }
 
@@ -127,9 +127,9 @@ export function mayBelong(record: TracedRecord, state: GroupState, fetcher: Fetc
 /** A member fetches a partition on one connection to its leader. */
 function isOwnerConnectedOtherwise(record: TracedRecord, groupId: string, fetcher: FetchConnection, time: Period): boolean {
   if (opensSpareConnections(fetcher.client)) return false
-  const isBeside = (other: FetchConnection) =>
+  const isConcurrent = (other: FetchConnection) =>
     other.brokerRun === fetcher.brokerRun && isOpenAt(other, fetcher.firstMs) && isOpenAt(other, time.toMs)
-  const connected = listConsumers(record, groupId).flatMap(it => (it.candidates.every(isBeside) ? (it.member ?? []) : []))
+  const connected = listConsumers(record, groupId).flatMap(it => (it.candidates.every(isConcurrent) ? (it.member ?? []) : []))
   const owners = listOwners(record, groupId, time)
   return owners.length > 0 && owners.every(owner => connected.some(it => isSameProcess(it, owner)))
 }
@@ -171,7 +171,7 @@ function proveByCommit(record: TracedRecord, { group }: GroupState, unmatched: r
     (own.has(fetcher) || (!matched.has(fetcher) && fetcher.firstOffset <= offset))
   const hasDelivery = (groupId: string) =>
     listConsumers(record, groupId).some(it => it.candidates.some(one => receivers.has(one)))
-  const groupsInNeed = [...rivalGroups].filter(it => it === group || !hasDelivery(it)).length
+  const unexplainedGroups = [...rivalGroups].filter(it => it === group || !hasDelivery(it)).length
   const connections = new Set(before.map(it => it.fetcher)).size
-  return connections >= groupsInNeed && haveOneIsolation(before) && !traffic.fetchers.some(mayHaveJumped) ? before : []
+  return connections >= unexplainedGroups && haveOneIsolation(before) && !traffic.fetchers.some(mayHaveJumped) ? before : []
 }

@@ -80,6 +80,9 @@ function chooseRecordWording(outcome: keyof typeof recordWordings, { evidence, f
     return { tone: 'info', main: wording.main }
   if (outcome === 'not-found' && evidence.position === null && evidence.matches?.coverage.gaps.length === 0)
     return recordCauseWordings['no-match']
+  const receivers = judged.filter(it => it.history.deliveries.atLeast > 0).map(it => it.history.group)
+  if (outcome === 'aborted' && receivers.length > 0)
+    return { ...wording, consequence: `${formatList(receivers)} received it with read_uncommitted.` }
   if (outcome !== 'lost') return wording
   if (fate.acks !== null) return fate.acks === acksAll ? recordCauseWordings['lost-despite-acks'] : wording
   const acks = evidence.observed.brokers.flatMap(it => it.acks)
@@ -91,17 +94,18 @@ const acksAll = -1
 function chooseConsumerHeadline({ evidence, judged, consumers }: Conclusions): HistoryHeadline {
   const [worst] = judged
   if (worst?.history.tone === 'good' && judged.length > 1)
-    return toHeadline(worst.wording, `All ${plural(judged.length, 'group')} received and committed it.`)
+    return toHeadline(groupWordings.delivered, `All ${plural(judged.length, 'group')} received and committed it.`)
   if (worst !== undefined) return toHeadline(worst.wording, worst.history.summary, worst.history.group)
   const consumer = consumers.find(it => it.outcome === 'started-after') ?? consumers[0]
-  if (consumer !== undefined)
-    return toHeadline(
-      recordCauseWordings[consumer.outcome === 'started-after' ? 'no-group-started-after' : 'no-group'],
-      consumer.summary,
-    )
+  if (consumer !== undefined) return toHeadline(chooseUngroupedWording(consumer), consumer.summary)
   // A group whose consumers cannot join does not exist, so only the doctor knows of it.
   const obstacle = evidence.findings.find(it => it.level === 'problem' && it.groups.length > 0 && it.about.kind !== 'group')
   return toHeadline(withFinding(recordCauseWordings['no-consumer'], obstacle), `No group is known to consume ${evidence.topic}.`)
+}
+
+function chooseUngroupedWording({ outcome, events }: ConsumerHistory): Wording {
+  if (outcome === 'started-after') return recordCauseWordings['no-group-started-after']
+  return recordCauseWordings[events.length > 1 ? 'no-group-repeated' : 'no-group']
 }
 
 /** Each copy is delivered once, so only the log shows why the application sees the record twice. */

@@ -21,7 +21,7 @@ export interface JudgedGroup {
   readonly history: GroupHistory
   /** For a headline about this group. Its consequence follows the summary. */
   readonly wording: Wording
-  /** The responses that the group's events stand for. */
+  /** The responses that are listed under this group. */
   readonly covered: readonly SentRecord[]
 }
 
@@ -157,10 +157,10 @@ function explainDelivery(groupCase: GroupCase): Wording {
     return withFinding(
       {
         ...wording,
-        main: trace.fetches > 1 ? wording.main : notRepeated,
+        main: trace.fetches > 1 || interruption.cause === 'restart-at-end' ? wording.main : notRepeated,
         consequence: joinSentences(interruption.text, wording.consequence),
       },
-      aboutRecord,
+      aboutRecord ?? (interruption.cause === 'rebalance-without-commit' ? state.findings[0] : undefined),
     )
   }
   if (trace.fetches > 1) return groupWordings.redelivered
@@ -171,7 +171,10 @@ function explainDelivery(groupCase: GroupCase): Wording {
     return withFinding({ ...wording, consequence: joinSentences(trace.stopAfterCommit, wording.consequence) }, aboutRecord)
   }
   if (trace.deliveries.atLeast === 0) return groupWordings.committed
-  return withFinding((trace.deliveries.atMost ?? 1) > 1 ? groupCauseWordings.unsure : groupWordings.delivered, aboutRecord)
+  if (trace.mayHaveMore && trace.deliveries.atMost !== null) return withFinding(groupCauseWordings.unsure, aboutRecord)
+  const consequence =
+    trace.oneOfSeveral && `It went only to the member ${trace.oneOfSeveral}, because the members of a group share its records.`
+  return withFinding({ ...groupWordings.delivered, consequence }, aboutRecord)
 }
 
 /** The causes that say more than the finding about the stall that follows from them. */
@@ -264,8 +267,10 @@ const describeReceivers = ({ possibleReceivers }: GroupTrace): string =>
 function summarizeDelivery({ record, state, trace, isPast }: GroupCase): string {
   const { fetches, deliveries } = trace
   const verb = fetches === 1 && deliveries.atLeast === 1 ? 'received' : 'fetched'
-  const count = `${verb} it ${deliveries.atMost === fetches ? '' : 'at least '}${formatTimes(fetches)}`
+  const isExact = deliveries.atMost !== null && !trace.mayHaveMore
+  const count = `${verb} it ${isExact ? '' : 'at least '}${formatTimes(fetches)}`
   if (record.fate.outcome === 'lost' || state.committedOffset === undefined) return `${count}.`
+  if (trace.interruptions.some(it => it.cause === 'restart-at-end')) return `${count}.`
   return isPast ? `${count}, and has committed it.` : `${count}, but has not committed it.`
 }
 

@@ -6,8 +6,8 @@ import type { DeliveryCount, HistoryEvent } from '../../contract/views/record-hi
 import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
 import { attributeDeliveries, type GroupDelivery, listConsumers, type TracedRecord } from './attribute-deliveries.ts'
 import { describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
-import { findStopAfterCommit, type Interruption, listInterruptions } from './interruptions.ts'
-import type { FetchConnection, SentRecord } from './partition-traffic.ts'
+import { findStopAfterCommit, isAfterExit, type Interruption, listInterruptions } from './interruptions.ts'
+import type { FetchConnection, Member, SentRecord } from './partition-traffic.ts'
 import { byClient, createEvent, type GroupState } from './record-evidence.ts'
 
 /** What the requests and samples show of one group and the record. */
@@ -15,9 +15,13 @@ export interface GroupTrace extends FetchPosition {
   readonly deliveries: DeliveryCount
   /** The responses that took the record to the group, even if their arrival is not confirmed. */
   readonly fetches: number
+  /** True if the application may have got the record from yet another response. */
+  readonly mayHaveMore: boolean
+  /** The client id of the member that received it, if the group had other members at that time. */
+  readonly oneOfSeveral: string | undefined
   /** The names of the clients that may have received the record for the group. */
   readonly possibleReceivers: readonly string[]
-  /** The responses that the events stand for. */
+  /** The responses that are listed under this group, and so need no entry of their own. */
   readonly covered: readonly SentRecord[]
   readonly interruptions: readonly Interruption[]
   /** One sentence, if the consumer stopped when it had just committed the record. */
@@ -64,7 +68,7 @@ export function traceGroup(record: TracedRecord, state: GroupState): GroupTrace 
   const mayBeDropped = (it: SentRecord) => it.fetcher.isReadCommitted && fate.outcome.endsWith('-transaction')
   const sent = [...own, ...doubtful]
   const possible = sent.filter(it => !isDropped(it))
-  const fetched = own.filter(it => it.hadRecord && !isDropped(it) && !mayBeDropped(it))
+  const fetched = own.filter(it => it.hadRecord && !isDropped(it) && !mayBeDropped(it) && !isAfterExit(it))
   const certain = fetched.filter((it, index) => it.hasArrived || isAcknowledged(it, fetched[index + 1], crossings, possible))
   const deliveries = { atLeast: certain.length, atMost: fate.isFullyObserved ? possible.length : null }
   const isTool = (move: OffsetMove) => isMovedByTool(record, move, sent)
@@ -78,6 +82,8 @@ export function traceGroup(record: TracedRecord, state: GroupState): GroupTrace 
     ...position,
     deliveries,
     fetches: fetched.length,
+    mayHaveMore: possible.length - own.filter(isAfterExit).length > fetched.length,
+    oneOfSeveral: onlyDelivery && nameOneOfSeveral(record, onlyDelivery),
     possibleReceivers: [...new Set(possible.map(it => clientName(it.fetcher.client)))],
     covered,
     interruptions,
@@ -93,6 +99,13 @@ export function traceGroup(record: TracedRecord, state: GroupState): GroupTrace 
     isReadCommitted: sent.length > 0 && sent.every(it => it.fetcher.isReadCommitted),
     isFiltered: possible.length === 0 && (own.some(isDropped) || (isPast && fate.isFullyObserved && sent.length > 0)),
   }
+}
+
+/** Two services that share a group id each miss the records of the other. */
+function nameOneOfSeveral({ traffic }: TracedRecord, { member, time }: GroupDelivery): string | undefined {
+  const isOther = ({ groupId, memberId, firstMs, untilMs }: Member) =>
+    groupId === member?.groupId && memberId !== member.memberId && firstMs <= time.toMs && (untilMs ?? Infinity) > time.toMs
+  return member !== null && traffic.members.some(isOther) ? clientName(member.client) : undefined
 }
 
 function listCrossings({ evidence, offset }: TracedRecord, moves: readonly Run<OffsetMove>[]): Crossing[] {

@@ -79,6 +79,12 @@ export const recordCauseWordings = {
   },
   'no-consumer': { tone: 'info', main: 'In the log.' },
   'no-group': { tone: 'info', main: 'Fetched without a group.', consequence: 'No commit shows whether it was processed.' },
+  'no-group-repeated': {
+    tone: 'info',
+    main: 'Fetched without a group.',
+    consequence: 'Without a group, consumers neither share the partitions nor remember their position.',
+    fix: 'If each record should be processed once, give the consumers a common group.id and subscribe.',
+  },
   'no-group-started-after': {
     tone: 'warn',
     main: 'Older than the consumer’s start.',
@@ -163,7 +169,8 @@ export const groupCauseWordings = {
   'stop-after-commit': {
     tone: 'info',
     main: 'Committed just before a consumer stopped.',
-    consequence: 'If the application had not finished the record by then, as can happen with automatic commits, it has lost it.',
+    consequence:
+      'That is harmless if the application had finished the record. An automatic commit can come earlier, and then the record is lost.',
     fix: 'Check in the application’s log that it finished the record. If it did not, offsets are being committed or stored too early.',
   },
   unsure: { tone: 'info', main: 'Delivered, possibly more than once.' },
@@ -172,15 +179,23 @@ export const groupCauseWordings = {
 const repeated = 'Delivered more than once.'
 const fetchedAgain = 'Fetched more than once.'
 const processedAgain = 'Whatever it had processed since its last commit is processed again.'
-const prefetched = 'The record was probably only prefetched, which is harmless.'
+const prefetched =
+  'The record was probably only prefetched. It was processed twice only if the application had already reached it.'
 const checkExit =
   'Check the application’s log for why it stopped. If it failed on this record or a nearby one, handle or skip that record.'
 const commitNext = 'Commit the offset of the next record to consume: the offset of the processed record plus 1.'
-const oneShort = 'Either it commits the last offset instead of offset + 1, or it did not finish this record.'
+const oneShort = 'Either it commits the last offset instead of offset + 1, or it stopped before it had processed this record.'
 const ifOneShort = 'If its log shows that it processed the record, commit the offset of each processed record plus 1.'
 
 /** `main` is for a record that came back. */
 export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> = {
+  'restart-at-end': {
+    tone: 'warn',
+    main: 'Abandoned in a restart.',
+    consequence: 'The record is lost unless the application had finished it.',
+    fix: `${replay} A group without a committed offset should start at the earliest one.`,
+    setting: earliest,
+  },
   'late-poll': {
     tone: 'warn',
     main: repeated,
@@ -212,7 +227,7 @@ export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> 
     consequence: processedAgain,
     fix: 'Check the application’s log for why it stopped, and close the consumer when it exits. A crash can always repeat records, so make the processing idempotent.',
   },
-  'one-short': { tone: 'warn', main: repeated, consequence: oneShort, fix: ifOneShort },
+  'last-record-uncommitted': { tone: 'warn', main: repeated, consequence: oneShort, fix: ifOneShort },
   'exit-without-commit': {
     tone: 'warn',
     main: repeated,
@@ -267,11 +282,13 @@ export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> 
     consequence: 'The record was processed twice only if the application had already reached it.',
     fix: 'If it had, commit when partitions are revoked.',
   },
-  'one-short-at-exit': { tone: 'info', main: fetchedAgain, consequence: oneShort, fix: ifOneShort },
-  'next-after-commit': {
+  'last-record-at-clean-exit': { tone: 'info', main: fetchedAgain, consequence: oneShort, fix: ifOneShort },
+  'first-prefetched': {
     tone: 'info',
     main: fetchedAgain,
-    consequence: `${prefetched} If it was processed, the application commits the last offset instead of offset + 1, or failed on it.`,
+    consequence:
+      'The record was probably only prefetched. If it was processed, the application commits the last offset instead of offset + 1, or failed on it.',
   },
+  'seek-back': { tone: 'info', main: fetchedAgain, consequence: prefetched },
   prefetch: { tone: 'info', main: fetchedAgain, consequence: prefetched },
 }

@@ -5,19 +5,20 @@ import type { Departure, Eviction } from '../../../broker-core/traffic/members.t
 import { formatCount, formatDuration } from '../../contract/text/numbers.ts'
 import { isStreamsThreadClient, parseStreamsClientId } from '../applications/client-ids.ts'
 import { clientName } from '../diagnosis/libraries.ts'
-import type { GroupDelivery, TracedRecord } from './attribute-deliveries.ts'
+import { type GroupDelivery, listConsumers, type TracedRecord } from './attribute-deliveries.ts'
 import type { Member } from './partition-traffic.ts'
 import type { GroupState } from './record-evidence.ts'
 
 /** The most serious comes first. */
 export const interruptionCauses = [
+  'restart-at-end',
   'late-poll',
   'missed-heartbeats',
   'evicted',
   'commit-rejected',
   'off-by-one',
   'crash',
-  'one-short',
+  'last-record-uncommitted',
   'never-committed',
   'exit-without-commit',
   'concurrent',
@@ -29,8 +30,9 @@ export const interruptionCauses = [
   'reset',
   'replay',
   'rebalance-without-commit',
-  'one-short-at-exit',
-  'next-after-commit',
+  'last-record-at-clean-exit',
+  'first-prefetched',
+  'seek-back',
   'prefetch',
 ] as const
 
@@ -46,7 +48,7 @@ export interface Interruption {
 }
 
 /** The time after a delivery, until the next one or until now. */
-interface Aftermath {
+interface DeliveryPeriod {
   readonly record: TracedRecord
   readonly group: string
   readonly findings: GroupState['findings']
@@ -60,12 +62,14 @@ interface Aftermath {
 }
 
 type Explanation = Omit<Interruption, 'delivery'>
-type Rule = (aftermath: Aftermath) => Explanation | undefined
+type Rule = (period: DeliveryPeriod) => Explanation | undefined
 
 /** A consumer that commits as it closes or rebalances does so within this time before. */
 const finalCommitWithinMs = 2_000
 /** A process closes all its connections within this time. */
 const exitWithinMs = 1_000
+/** A library may wait for its last Fetch request after it has left the group. */
+const closeWithinMs = 6_000
 
 /** Explains each repeated delivery and, unless the group has committed the record, what followed the last one. */
 export function listInterruptions(record: TracedRecord, state: GroupState, deliveries: readonly GroupDelivery[]): Interruption[] {
@@ -73,6 +77,8 @@ export function listInterruptions(record: TracedRecord, state: GroupState, deliv
   const isCommitted = (committedOffset ?? -1) > record.offset
   return deliveries.flatMap((delivery, index) => {
     const next = deliveries[index + 1]
+    const restart = next === undefined ? explainRestartAtEnd(record, group, delivery) : undefined
+    if (restart !== undefined) return { ...restart, delivery }
     if (next === undefined && isCommitted) return []
     const untilMs = next?.time.toMs ?? record.evidence.asOfMs
     const name = nameConsumer(delivery)
@@ -82,29 +88,52 @@ export function listInterruptions(record: TracedRecord, state: GroupState, deliv
   })
 }
 
+/** Later commits are past the record, but only because a successor without a committed offset began after it. */
+function explainRestartAtEnd(record: TracedRecord, group: string, delivery: GroupDelivery): Explanation | undefined {
+  const { offset, traffic } = record
+  const committedMs = traffic.moves.find(it => it.source.groupId === group && it.endOffset > offset)?.source.atMs ?? Infinity
+  const successor = listConsumers(record, group).find(
+    ({ atMs, committedOffset, candidates }) =>
+      committedOffset === -1 &&
+      atMs > delivery.time.toMs &&
+      atMs <= committedMs &&
+      candidates.every(it => it.firstOffset > offset),
+  )
+  if (successor === undefined) return undefined
+  const restartOffset = formatCount(successor.candidates[0]?.firstOffset)
+  const text = `${nameConsumer(delivery)} stopped without a commit, and the group restarted after the record, at offset ${restartOffset}.`
+  return { cause: 'restart-at-end', atMs: successor.atMs, text }
+}
+
+/** A Fetch request can still be waiting when its consumer closes. The application never sees that response. */
+export function isAfterExit({ member, fetcher, time }: GroupDelivery): boolean {
+  const departure = member?.departures.findLast(it => it.atMs < time.fromMs)
+  return departure?.how === 'left' && (fetcher.connection.closedMs ?? Infinity) - departure.atMs < closeWithinMs
+}
+
 /** The client id of a stream thread contains a UUID, which would fill the headline. */
 function nameConsumer({ fetcher: { client } }: GroupDelivery): string {
   const thread = parseStreamsClientId(client.clientId)?.thread ?? null
   return thread === null ? clientName(client) : `Stream thread ${thread}`
 }
 
-function explain(aftermath: Aftermath): Explanation | undefined {
+function explain(period: DeliveryPeriod): Explanation | undefined {
   const rules = [explainRelease, explainRewind, explainEviction, explainRejection, explainExit, explainRebalance, explainRefetch]
   for (const rule of rules) {
-    const explanation = rule(aftermath)
+    const explanation = rule(period)
     if (explanation !== undefined) return explanation
   }
   return undefined
 }
 
-const isDuring = ({ delivery, untilMs }: Aftermath, atMs: number | null): atMs is number =>
+const isDuring = ({ delivery, untilMs }: DeliveryPeriod, atMs: number | null): atMs is number =>
   atMs !== null && atMs >= delivery.time.fromMs && atMs <= untilMs
 
-const listMoves = ({ record, group }: Aftermath) => record.traffic.moves.filter(it => it.source.groupId === group)
+const listMoves = ({ record, group }: DeliveryPeriod) => record.traffic.moves.filter(it => it.source.groupId === group)
 
-const listLookups = (aftermath: Aftermath) =>
-  aftermath.record.traffic.lookups.filter(
-    it => it.groupId === aftermath.group && it.atMs > aftermath.delivery.time.fromMs && isDuring(aftermath, it.atMs),
+const listLookups = (period: DeliveryPeriod) =>
+  period.record.traffic.lookups.filter(
+    it => it.groupId === period.group && it.atMs > period.delivery.time.fromMs && isDuring(period, it.atMs),
   )
 
 const explainRelease: Rule = ({ delivery, next, name }) =>
@@ -113,14 +142,14 @@ const explainRelease: Rule = ({ delivery, next, name }) =>
     : { cause: 'released', atMs: null, text: `${name} released it, or its lock expired.` }
 
 /** The group had committed the record, and went back nevertheless. */
-const explainRewind: Rule = aftermath => {
-  const { record, next, name } = aftermath
+const explainRewind: Rule = period => {
+  const { record, next, name } = period
   const { offset } = record
-  const moves = listMoves(aftermath)
+  const moves = listMoves(period)
   const rewind = moves.find(
-    ({ source, firstOffset }) => (source.previous ?? -1) > offset && firstOffset <= offset && isDuring(aftermath, source.atMs),
+    ({ source, firstOffset }) => (source.previous ?? -1) > offset && firstOffset <= offset && isDuring(period, source.atMs),
   )
-  const lookups = listLookups(aftermath)
+  const lookups = listLookups(period)
   if (rewind !== undefined) {
     const { client, memberId, atMs } = rewind.source
     const text = `${clientName(client)} moved the committed offset back to ${formatCount(rewind.firstOffset)}.`
@@ -129,7 +158,7 @@ const explainRewind: Rule = aftermath => {
     return { cause: isAccident ? 'commit-backwards' : 'reset', atMs, text }
   }
   const committedMs = moves.flatMap(run => findSpan(run, offset)?.time.toMs ?? [])
-  if (next === undefined || !committedMs.some(atMs => isDuring(aftermath, atMs) && atMs < next.time.fromMs)) return undefined
+  if (next === undefined || !committedMs.some(atMs => isDuring(period, atMs) && atMs < next.time.fromMs)) return undefined
   const lost = lookups.find(it => it.offset < 0)
   const from = `offset ${formatCount(next.resumeOffset)}`
   if (lost !== undefined)
@@ -143,8 +172,8 @@ const explainRewind: Rule = aftermath => {
   return { cause: 'replay', atMs: null, text: `${name} went back to ${from}, although the group had committed past it.` }
 }
 
-const findDeparture = (aftermath: Aftermath): Departure | undefined =>
-  aftermath.delivery.member?.departures.find(it => it.atMs >= aftermath.delivery.time.fromMs)
+const findDeparture = (period: DeliveryPeriod): Departure | undefined =>
+  period.delivery.member?.departures.find(it => it.atMs >= period.delivery.time.fromMs)
 
 /** A member that exits also leaves without a reason, but then disconnects. */
 function confirmEviction({ disconnectedMs }: Member, { eviction, atMs }: Departure): Eviction | null {
@@ -152,16 +181,16 @@ function confirmEviction({ disconnectedMs }: Member, { eviction, atMs }: Departu
   return eviction?.isInferred === true && hasExited ? null : eviction
 }
 
-const explainEviction: Rule = aftermath => {
-  const { delivery, next, name } = aftermath
+const explainEviction: Rule = period => {
+  const { delivery, next, name } = period
   const { member } = delivery
   if (member === null) return undefined
-  const departure = findDeparture(aftermath)
+  const departure = findDeparture(period)
   const isTakenOver = next !== undefined && next.member !== null && next.member.memberId !== member.memberId
   // A blocked member learns of its eviction only later, when another one already has the partition.
-  const isInTime = departure !== undefined && (isDuring(aftermath, departure.atMs) || (isTakenOver && !wasRevoked(aftermath)))
+  const isInTime = departure !== undefined && (isDuring(period, departure.atMs) || (isTakenOver && !wasRevoked(period)))
   const eviction = isInTime ? confirmEviction(member, departure) : null
-  const atMs = isInTime ? Math.min(departure.atMs, aftermath.untilMs) : null
+  const atMs = isInTime ? Math.min(departure.atMs, period.untilMs) : null
   const evicted = `${name} was ${eviction?.isInferred === true ? 'probably ' : ''}evicted before it committed`
   const limit = eviction?.limitMs ? ` of ${formatDuration(eviction.limitMs)}` : ''
   if (eviction?.limit === 'poll-interval')
@@ -172,19 +201,19 @@ const explainEviction: Rule = aftermath => {
       atMs,
       text: `${evicted}, because it sent no heartbeat within its session timeout${limit}.`,
     }
-  const isSilent = isTakenOver && departure === undefined && member.disconnectedMs === null && !wasRevoked(aftermath)
+  const isSilent = isTakenOver && departure === undefined && member.disconnectedMs === null && !wasRevoked(period)
   const isExpelled = isInTime && departure.how === 'expelled'
   return isExpelled || isSilent ? { cause: 'evicted', atMs, text: `${evicted}, because it did not respond in time.` } : undefined
 }
 
 /** True if the member has accepted an assignment without the partition since the delivery. */
-function wasRevoked(aftermath: Aftermath): boolean {
-  return aftermath.delivery.member?.ownerships.some(it => it.isRevoked && it.untilMs >= aftermath.delivery.time.fromMs) === true
+function wasRevoked(period: DeliveryPeriod): boolean {
+  return period.delivery.member?.ownerships.some(it => it.isRevoked && it.untilMs >= period.delivery.time.fromMs) === true
 }
 
-const explainRejection: Rule = aftermath => {
-  const { record, group, name, next } = aftermath
-  const rejected = record.traffic.rejectedCommits.find(it => it.source.groupId === group && isDuring(aftermath, it.lastMs))
+const explainRejection: Rule = period => {
+  const { record, group, name, next } = period
+  const rejected = record.traffic.rejectedCommits.find(it => it.source.groupId === group && isDuring(period, it.lastMs))
   // Libraries retry a commit, so a rejection matters only once the record has come back.
   if (rejected === undefined || next === undefined) return undefined
   const text = `${name} tried to commit past it, but the coordinator responded with ${rejected.source.error}.`
@@ -193,28 +222,28 @@ const explainRejection: Rule = aftermath => {
 
 interface Exit {
   readonly atMs: number
-  /** False if a member that would leave its group when it closes has only disconnected. */
-  readonly mayBeClean: boolean
+  /** True if a member that would leave its group when it closes has only disconnected. */
+  readonly isCrash: boolean
 }
 
 /** Static members and Kafka Streams close without leaving their group. */
 const leavesOnClose = ({ instanceId, client }: Member): boolean => instanceId === null && !isStreamsThreadClient(client.clientId)
 
-function findExit(aftermath: Aftermath): Exit | undefined {
-  const { member, fetcher } = aftermath.delivery
+function findExit(period: DeliveryPeriod): Exit | undefined {
+  const { member, fetcher } = period.delivery
   const { closedMs } = fetcher.connection
-  const departure = findDeparture(aftermath)
-  if (departure !== undefined && isDuring(aftermath, departure.atMs)) return { atMs: departure.atMs, mayBeClean: true }
-  if (!isDuring(aftermath, closedMs) || fetcher.share !== null) return undefined
-  if (member === null) return { atMs: closedMs, mayBeClean: true }
+  const departure = findDeparture(period)
+  if (departure !== undefined && isDuring(period, departure.atMs)) return { atMs: departure.atMs, isCrash: false }
+  if (!isDuring(period, closedMs) || fetcher.share !== null) return undefined
+  if (member === null) return { atMs: closedMs, isCrash: false }
   const hasExited = member.disconnectedMs !== null && Math.abs(member.disconnectedMs - closedMs) < exitWithinMs
-  return hasExited && departure === undefined ? { atMs: closedMs, mayBeClean: !leavesOnClose(member) } : undefined
+  return hasExited && departure === undefined ? { atMs: closedMs, isCrash: leavesOnClose(member) } : undefined
 }
 
-const explainExit: Rule = aftermath => {
-  const exit = findExit(aftermath)
+const explainExit: Rule = period => {
+  const exit = findExit(period)
   if (exit === undefined) return undefined
-  const { name, resumeOffset, record, findings } = aftermath
+  const { name, resumeOffset, record, findings } = period
   const { atMs } = exit
   const isNext = resumeOffset === record.offset
   const committed = resumeOffset === null ? 'committed' : `committed offset ${formatCount(resumeOffset)}`
@@ -224,41 +253,38 @@ const explainExit: Rule = aftermath => {
       atMs,
       text: `${name} ${committed}, the record’s own offset instead of offset + 1, and stopped.`,
     }
-  if (!exit.mayBeClean) return { cause: 'crash', atMs, text: `${name} crashed or was killed before it committed.` }
-  const isClean = hasCommittedAt(aftermath, atMs)
-  if (isNext && isLastReceived(aftermath)) {
+  if (exit.isCrash) return { cause: 'crash', atMs, text: `${name} crashed or was killed before it committed.` }
+  const isClean = hasCommittedAt(period, atMs)
+  if (isNext && isLastReceived(period)) {
     const text = `${name} received no later record, ${committed}, which is the record’s own, and stopped.`
-    return { cause: isClean ? 'one-short-at-exit' : 'one-short', atMs, text }
+    return { cause: isClean ? 'last-record-at-clean-exit' : 'last-record-uncommitted', atMs, text }
   }
-  if (isClean)
-    return { cause: isNext ? 'next-after-commit' : 'prefetch', atMs, text: `${name} ${committed} and stopped cleanly.` }
+  if (isClean) return { cause: isNext ? 'first-prefetched' : 'prefetch', atMs, text: `${name} ${committed} and stopped cleanly.` }
   // Kafka Streams always commits, unless it fails.
-  if (!hasEverCommitted(aftermath) && !isStreamsThreadClient(aftermath.delivery.fetcher.client.clientId))
+  if (!hasEverCommitted(period) && !isStreamsThreadClient(period.delivery.fetcher.client.clientId))
     return { cause: 'never-committed', atMs, text: `${name} stopped, and has never committed an offset.` }
   return { cause: 'exit-without-commit', atMs, text: `${name} stopped without committing it.` }
 }
 
-const hasEverCommitted = ({ record, group, committedOffset }: Aftermath): boolean =>
+const hasEverCommitted = ({ record, group, committedOffset }: DeliveryPeriod): boolean =>
   committedOffset !== null || record.traffic.lastCommits.some(it => it.groupId === group)
 
 /** The consumer received nothing after the record, and then committed everything before it. */
-function isLastReceived(aftermath: Aftermath): boolean {
-  const { record, delivery } = aftermath
-  const isCommittedSince = listMoves(aftermath).some(run =>
-    isDuring(aftermath, findSpan(run, record.offset - 1)?.time.toMs ?? null),
-  )
+function isLastReceived(period: DeliveryPeriod): boolean {
+  const { record, delivery } = period
+  const isCommittedSince = listMoves(period).some(run => isDuring(period, findSpan(run, record.offset - 1)?.time.toMs ?? null))
   return delivery.endOffset === record.offset + 1 && isCommittedSince
 }
 
 /** Whether the consumer committed just before this time. It commits only the partitions in which it has processed records. */
-function hasCommittedAt(aftermath: Aftermath, atMs: number): boolean {
-  const { record, group, delivery, resumeOffset } = aftermath
+function hasCommittedAt(period: DeliveryPeriod, atMs: number): boolean {
+  const { record, group, delivery, resumeOffset } = period
   const lastCommits = record.traffic.lastCommits.filter(it => it.groupId === group)
   // With transactions, whatever was not committed has had no effect.
   if (lastCommits.some(it => it.isTransactional && it.atMs >= delivery.fetcher.firstMs)) return true
   const isOwn = ({ memberId, client }: (typeof lastCommits)[number]) =>
     client.key === delivery.fetcher.client.key && memberId === (delivery.member?.memberId ?? '')
-  const commits = listMoves(aftermath).filter(it => it.source.memberId !== null)
+  const commits = listMoves(period).filter(it => it.source.memberId !== null)
   const times = [
     ...lastCommits.filter(isOwn).map(it => it.atMs),
     ...commits.map(it => it.lastMs),
@@ -267,24 +293,24 @@ function hasCommittedAt(aftermath: Aftermath, atMs: number): boolean {
   return times.some(it => it <= atMs && atMs - it <= finalCommitWithinMs && it >= delivery.fetcher.firstMs)
 }
 
-const explainRebalance: Rule = aftermath => {
-  const { delivery, next, name } = aftermath
+const explainRebalance: Rule = period => {
+  const { delivery, next, name } = period
   if (next === undefined || delivery.member === null) return undefined
-  const revokedMs = delivery.member.ownerships.find(it => it.isRevoked && isDuring(aftermath, it.untilMs))?.untilMs
-  const atMs = revokedMs ?? listLookups(aftermath)[0]?.atMs
+  const revokedMs = delivery.member.ownerships.find(it => it.isRevoked && isDuring(period, it.untilMs))?.untilMs
+  const atMs = revokedMs ?? listLookups(period)[0]?.atMs
   if (atMs === undefined) return undefined
   const text = `${name} went through a rebalance, after which the group resumed at offset ${formatCount(next.resumeOffset)}.`
-  return { cause: hasCommittedAt(aftermath, atMs) ? 'prefetch' : 'rebalance-without-commit', atMs, text }
+  return { cause: hasCommittedAt(period, atMs) ? 'prefetch' : 'rebalance-without-commit', atMs, text }
 }
 
 const explainRefetch: Rule = ({ record, delivery, next, name }) => {
   if (next === undefined) return undefined
-  const isBeside = next.fetcher !== delivery.fetcher && next.fetcher.brokerRun === delivery.fetcher.brokerRun
-  if (isBeside && delivery.member === null && (delivery.fetcher.connection.closedMs ?? Infinity) > next.time.toMs)
+  const isOtherConnection = next.fetcher !== delivery.fetcher && next.fetcher.brokerRun === delivery.fetcher.brokerRun
+  if (isOtherConnection && delivery.member === null && (delivery.fetcher.connection.closedMs ?? Infinity) > next.time.toMs)
     return { cause: 'concurrent', atMs: null, text: `${name} was fetching the partition at the same time as another consumer.` }
   if (next.resumeOffset === record.offset && next.fetcher === delivery.fetcher)
     return { cause: 'retry', atMs: null, text: `${name} went back to this record, as it would to retry it.` }
-  return { cause: 'prefetch', atMs: null, text: `${name} went back to offset ${formatCount(next.resumeOffset)}.` }
+  return { cause: 'seek-back', atMs: null, text: `${name} went back to offset ${formatCount(next.resumeOffset)}.` }
 }
 
 /**

@@ -34,7 +34,7 @@ const rebalanceMs = 5_000
 export function matchConsumers(traffic: PartitionTraffic, nowMs: number): GroupConsumer[] {
   const fetchers = traffic.fetchers.filter(it => it.share === null)
   const starts = [...listMemberStarts(traffic, nowMs), ...listStandaloneStarts(traffic)].sort(byTime)
-  const started = settleRivals(narrowCandidates(findCandidates(starts, fetchers)), traffic.applications)
+  const started = resolveSharedCandidates(narrowCandidates(findCandidates(starts, fetchers)), traffic.applications)
   const matched = new Set(started.flatMap(it => it.candidates))
   const named = fetchers.filter(it => !matched.has(it)).flatMap(it => matchByClientId(it, traffic) ?? [])
   return [...started, ...named].sort(byTime)
@@ -118,7 +118,7 @@ function narrowCandidates(consumers: readonly GroupConsumer[]): readonly GroupCo
 }
 
 /** Consumers that share candidates each have one of them only if there are enough. Otherwise one may be paused, and none is matched. */
-function settleRivals(consumers: readonly GroupConsumer[], applications: ApplicationModel): GroupConsumer[] {
+function resolveSharedCandidates(consumers: readonly GroupConsumer[], applications: ApplicationModel): GroupConsumer[] {
   const claims = groupedBy(
     consumers.flatMap(consumer => consumer.candidates.map(fetcher => ({ consumer, fetcher }))),
     it => it.fetcher,

@@ -112,7 +112,7 @@ export async function readComparison(
 function formatComparison(result: Comparison, comparesContent: boolean): string[] {
   const hints = (result.hints ?? []).map(hint => `Hint: ${hint.message}${formatAdvice(hint, comparesContent)}`)
   const lists = groupComparedRecords(result).flatMap(({ title, records }) => ['', `${title}:`, ...records.map(formatRecord)])
-  return [describeOutcome(result), ...listComparisonDetails(result), ...lists, ...(hints.length > 0 ? ['', ...hints] : [])]
+  return [describeOutcome(result), ...listComparisonDetails(result), ...hints, ...lists]
 }
 
 function formatAdvice(hint: ComparisonHint, comparesContent: boolean): string {

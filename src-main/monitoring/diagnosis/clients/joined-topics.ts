@@ -152,7 +152,7 @@ function describeMismatch({ groupId, partitions, isDeclared, isStreams }: Join, 
       'A join only matches records with the same partition number, and misses the others without an error.',
     ),
     cure: joinSentences(
-      `Use murmur2 for ${distinct(toChange.map(it => it.topic)).join(' and ')}, and produce the existing records again.`,
+      `${isDeclared ? 'Use' : 'If it joins them, use'} murmur2 for ${distinct(toChange.map(it => it.topic)).join(' and ')}, and produce the existing records again.`,
       isStreams && 'Or call repartition() before the join.',
     ),
     settings: settings.murmur2,

@@ -141,6 +141,21 @@ const attributions: readonly Case[] = [
 
 const misses: readonly Case[] = [
   [
+    'a failure before the first commit, and a restart at the end',
+    it => [consume(it.connect().join().resume(-1)).leave().close(), it.connect().join().resume(-1).fetch(10).commit(11)],
+    committedAt(11),
+    'warn',
+    /^Abandoned in a restart.* restarted after the record, at offset 10.*=earliest$/,
+  ],
+  [
+    'a delivery to another service with the same group id',
+    it => [it.connect('mailer').join({ given: [] }), consume(it.member('auditor')).commit(10)],
+    {},
+    'good',
+    /only to the member auditor/,
+  ],
+  ['an abort', it => consume(it.member()), { log: { content: 'aborted' } }, 'warn', /billing received it with read_uncommitted/],
+  [
     'a restart at the end before the first commit',
     it => [it.connect('kafkajs').join().resume(-1).fetch(1).leave().close(), it.connect('kafkajs').join().resume(-1).fetch(10)],
     committedAt(null),
@@ -202,11 +217,56 @@ const misses: readonly Case[] = [
 
 const repeats: readonly Case[] = [
   [
+    'a response to a consumer that had already left',
+    it => {
+      const closing = anonymous(it)
+      const respond = closing.ask(1)
+      closing.leave()
+      it.pass(100)
+      respond([at(1, 9)])
+      closing.close()
+      takeOver(it, 1)
+    },
+    {},
+    'good',
+    /received it once/,
+  ],
+  [
+    'the clean exit of a static member, which does not leave',
+    it => [
+      consume(it.connect('kafkajs').join({ instanceId: 'a' }).resume(1))
+        .commit(3)
+        .close(),
+      takeOver(it, 3),
+    ],
+    {},
+    'info',
+    /stopped cleanly/,
+  ],
+  [
+    'a clean exit and a crash',
+    it => [
+      consume(anonymous(it)).commit(3).leave().close(),
+      consume(it.connect('kafkajs').join().resume(3), 3).close(),
+      takeOver(it, 3),
+    ],
+    {},
+    'warn',
+    /3 times.* crashed/,
+  ],
+  [
+    'two instances without a group',
+    it => [consume(it.connect()), consume(it.connect())],
+    { groups: [] },
+    'info',
+    /common group.id/,
+  ],
+  [
     'a clean exit',
     it => [consume(anonymous(it)).commit(3).leave().close(), takeOver(it, 3)],
     {},
     'info',
-    /^Fetched more than once.* committed offset 3 and stopped cleanly.* prefetched, which is harmless. $/,
+    /^Fetched more than once.* committed offset 3 and stopped cleanly.* probably only prefetched.* reached it. $/,
   ],
   ['a crash', it => [consume(anonymous(it)).commit(3).close(), takeOver(it, 3)], {}, 'warn', /2 times.* crashed/],
   [
@@ -273,7 +333,7 @@ const repeats: readonly Case[] = [
     it => [consume(anonymous(it)).commit(3).join({ given: [] }), takeOver(it, 3)],
     {},
     'info',
-    /rebalance.* harmless. $/,
+    /rebalance.* probably only prefetched/,
   ],
   [
     'a rebalance without a commit',
@@ -297,7 +357,13 @@ const repeats: readonly Case[] = [
     /own offset instead of offset \+ 1/,
   ],
   ['a retry', it => consume(consume(it.member()), offset).commit(10), {}, 'info', /went back to this record/],
-  ['a retry of an earlier record', it => consume(consume(it.member()), 3).commit(10), {}, 'info', /back to offset 3.* harmless/],
+  [
+    'a retry of an earlier record',
+    it => consume(consume(it.member()), 3).commit(10),
+    {},
+    'info',
+    /back to offset 3.* probably only prefetched/,
+  ],
   [
     'a reset',
     it => [consume(anonymous(it)).commit(10).leave().close(), it.connect('admin').commit(1), takeOver(it, 1)],

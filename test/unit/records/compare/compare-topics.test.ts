@@ -296,6 +296,12 @@ describe('the hints of a comparison', () => {
     expect(result).toMatchObject({ state: 'different', counts: { missing: 6, extra: 6 }, hints: [hint] })
   })
 
+  it('suggest no link that matches less than half of the sample', async () => {
+    const compare = await startClusters()
+    const second = writeMany(id => [`other-${id}`, id < 4 ? toOrder(id)[1] : '{}'], 10)
+    expect(await compare(writeMany(toOrder, 10), second, { link: 'key' })).toMatchObject({ hints: [{ kind: 'note' }] })
+  })
+
   it('come from a bounded sample', async () => {
     const compare = await startClusters()
     const second = writeMany(id => ['x', toOrder(id)[1]], 2_100)
