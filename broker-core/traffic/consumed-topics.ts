@@ -7,7 +7,7 @@ import { listOffsets } from '../kafka/protocol/messages/02-list-offsets.ts'
 import { shareFetch } from '../kafka/protocol/messages/78-share-fetch.ts'
 import type { Client } from './clients.ts'
 import {
-  type Codecs,
+  type CodecBits,
   codecNames,
   recordDelivery,
   retractDelivery,
@@ -64,7 +64,7 @@ interface ReadRow {
   isReadCommitted: boolean
   maxWaitMs: number
   minBytes: number
-  codecsRead: Codecs
+  codecsRead: CodecBits
   lastMs: number
   readonly tallies: Tallies<(typeof countNames)[number]>
   readonly positions: Map<number, PositionRow>

@@ -73,7 +73,7 @@ interface OwnedPartition extends AssignedPartition {
 }
 
 /** A member's time in its group, as the history of records needs it. */
-export interface Membership
+export interface ObservedMembership
   extends Pick<
     ObservedMember,
     'groupId' | 'memberId' | 'instanceId' | 'topics' | 'firstMs' | 'rebalanceTimeoutMs' | 'disconnectedMs'
@@ -178,7 +178,7 @@ export class MemberTracker {
     }))
   }
 
-  memberships(): Membership[] {
+  memberships(): ObservedMembership[] {
     return this.table.rows('all', 0).map(row => {
       const { groupId, memberId, instanceId, topics, firstMs, rebalanceTimeoutMs, connection } = row
       const untilMs = row.end?.atMs ?? connection.closedMs

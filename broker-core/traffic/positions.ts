@@ -111,7 +111,7 @@ type ConnectionProgress = Pick<PositionRow, 'offset' | 'sinceMs' | 'deliveries' 
 /** The state that all positions of one client in one topic share. */
 interface TopicRow {
   readonly isReadCommitted: boolean
-  codecsRead: Codecs
+  codecsRead: CodecBits
   readonly tallies: Tallies<'offsets' | 'aborted' | 'rewinds' | 'repeats' | 'jumps'>
   readonly positions: ReadonlyMap<number, PositionRow>
 }
@@ -276,9 +276,9 @@ export const newPosition = (offset: number, isInSession: boolean, connection: Co
 })
 
 /** A set of codecs, with one bit for each. */
-export type Codecs = number
+export type CodecBits = number
 
-export const codecNames = (codecs: Codecs): CompressionName[] => compressionNames.filter((_, bit) => codecs & (1 << bit))
+export const codecNames = (codecs: CodecBits): CompressionName[] => compressionNames.filter((_, bit) => codecs & (1 << bit))
 
 // Limits on the batch headers read per partition and response. Transactional data gets a higher limit, to reach its markers.
 const headersMax = 16
@@ -290,7 +290,7 @@ const markerTypeAt = batchHeaderBytes + 8
 /** Inspects the headers of the batches that one consumer fetches from one partition. */
 class DeliveredBatches {
   /** The codecs in the most recent response. */
-  codecs: Codecs = 0
+  codecs: CodecBits = 0
   /** See `Position.deliveredEnd`. */
   endOffset = -1
   /** The record counts of transactions whose marker has not been seen yet, by producer id. */

@@ -1,4 +1,4 @@
-import type { AnyHandler, Write } from '../base/calls/dispatcher.ts'
+import type { AnyHandler, WriteOperation } from '../base/calls/dispatcher.ts'
 import { type Dispatcher, type Handlers, type HandlersOf, lazyDispatcher } from '../base/calls/handlers.ts'
 import { refused } from '../base/failures.ts'
 import { once, oncePer } from '../base/once.ts'
@@ -11,7 +11,7 @@ import { nodeClock } from '../../broker-core/kafka/env/node/clock.ts'
 import { nodeTimers } from '../../broker-core/kafka/env/node/timers.ts'
 
 /** The implementation of the contract, shared by all transports. Nothing is loaded before the first operation that needs it. */
-export interface Api {
+export interface ControlApi {
   dispatcher(transport: Transport): Dispatcher
   /** Starts sampling metrics now, so that charts begin with the cluster and not with the first window. */
   startMonitoring(): Promise<void>
@@ -97,7 +97,7 @@ const loaders: { readonly [P in Exclude<Prefix, 'testCluster'>]: Loader<Handlers
   wire: monitoring,
 }
 
-export function openApi(options: ApiOptions): Api {
+export function openApi(options: ApiOptions): ControlApi {
   const context = createApiContext(options)
   let testCluster: TestClusterHooks | undefined
   options.host?.onReplaced(event => {
@@ -148,7 +148,7 @@ function withHook(handler: AnyHandler, hook: Hook | undefined): AnyHandler {
  * Gives an operation one audit entry for all its requests. On a read-only connection, it is rejected before it starts; the clients'
  * guard would reject its first write in any case.
  */
-async function guardWrite(context: ApiContext, write: Write, hook: Hook | undefined) {
+async function guardWrite(context: ApiContext, write: WriteOperation, hook: Hook | undefined) {
   const { auditHandler, isAudited } = await import('./audit-handler.ts')
   const log = isAudited(write) ? await context.auditLog() : undefined
   const workbench = write.connection === 'local' ? undefined : await context.workbench()

@@ -4,7 +4,7 @@ import { plural } from '../contract/text/numbers.ts'
 import type { AuditEntry } from '../contract/views/app.ts'
 import { toFailure } from '../base/failures.ts'
 import type { AuditLog } from '../connections/audit-log.ts'
-import type { AnyHandler, Write } from '../base/calls/dispatcher.ts'
+import type { AnyHandler, WriteOperation } from '../base/calls/dispatcher.ts'
 import { formatList } from '../contract/text/lists.ts'
 
 interface AuditOptions {
@@ -18,11 +18,11 @@ interface AuditOptions {
 type Problem = Pick<Failure, 'message' | 'kafkaError'>
 
 /** Every write to another cluster is audited. In the local cluster, only resets and snapshots are, because they destroy data. */
-export const isAudited = ({ name, connection }: Write): boolean =>
+export const isAudited = ({ name, connection }: WriteOperation): boolean =>
   connection !== 'local' || name === 'local.reset' || name.startsWith('snapshots.')
 
 /** Wraps the handler so that the write is logged when it ends, whether it succeeded or not. */
-export function auditHandler(handler: AnyHandler, write: Write, options: AuditOptions): AnyHandler {
+export function auditHandler(handler: AnyHandler, write: WriteOperation, options: AuditOptions): AnyHandler {
   const { log, connectionName, nowMs, beginOperation } = options
   const { name, connection } = write
   const target = targets[name] === null ? undefined : (targets[name] ?? (() => name))(write.input as never)

@@ -20,7 +20,7 @@ import { listImportJournals, removeAbandonedStaging } from '../settings/director
 import { createPrivateDirectory, dataDirectoryOf } from './data-directory.ts'
 import type { ServeOptions } from './serve-options.ts'
 import type { ApiOptions } from '../api/workbench.ts'
-import { type Api, openApi } from '../api/api.ts'
+import { type ControlApi, openApi } from '../api/api.ts'
 import { once } from '../base/once.ts'
 import { startControlServer } from '../api/control/control-socket.ts'
 import type { HttpApi, HttpApiSettings } from '../api/control/http-api.ts'
@@ -53,7 +53,7 @@ export interface RunningApp {
   /** Returns a function that restores the current schemas, or undefined without a schema registry. */
   checkpointSchemas(): Promise<(() => Promise<void>) | undefined>
   readonly notices: Notices
-  readonly api: Api
+  readonly api: ControlApi
   /** Undefined before `startCluster`, and if no port could be opened. */
   httpApi(): Promise<HttpApi | undefined>
   /** Starts the brokers. Resolves when all of them accept requests; rejects with a one-line error for the user. */
@@ -139,7 +139,7 @@ interface PublishedServices {
 }
 
 /** Returns undefined if no port can be opened. The cluster then runs without a control socket. */
-const openControlServer = ({ host }: LocalCluster, api: Api, services: PublishedServices) =>
+const openControlServer = ({ host }: LocalCluster, api: ControlApi, services: PublishedServices) =>
   startControlServer({
     folder: host.shape.dataDirectory,
     dispatcher: api.dispatcher,

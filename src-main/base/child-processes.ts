@@ -29,7 +29,7 @@ const stderrCharsMax = 500
 export const withOutput = (message: string, stderr: string): string =>
   stderr.trim() === '' ? message : `${message}. Its output: ${stderr.trim()}`
 
-export class CommandFailure extends Error {
+export class ChildProcessFailure extends Error {
   /** The message without the command's error output. */
   readonly summary: string
   /** True if the command hung, printed too much or could not be started. */
@@ -42,7 +42,7 @@ export class CommandFailure extends Error {
   }
 }
 
-/** Rejects with a `CommandFailure` unless the process succeeds. That never contains stdout, which may be a token. */
+/** Rejects with a `ChildProcessFailure` unless the process succeeds. That never contains stdout, which may be a token. */
 export function collectOutput(
   child: ChildProcessByStdio<null, Readable, Readable>,
   name: string,
@@ -70,7 +70,8 @@ export function collectOutput(
     child.on('close', status => {
       clearTimeout(timer)
       if (status === 0 && gaveUp === undefined) resolve({ stdout, stderr })
-      else reject(new CommandFailure(`${name} ${gaveUp ?? `failed with exit status ${status}`}`, stderr, gaveUp !== undefined))
+      else
+        reject(new ChildProcessFailure(`${name} ${gaveUp ?? `failed with exit status ${status}`}`, stderr, gaveUp !== undefined))
     })
   })
 }

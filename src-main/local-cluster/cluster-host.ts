@@ -4,7 +4,7 @@ import { watched, type Watched } from '../base/watch.ts'
 import { clusterMembers, type ClusterMembers, type MembersOptions } from './cluster-members.ts'
 import { bootstrapOf, securedBootstrapOf, type ClusterShape } from './cluster-shape.ts'
 import { type HostSecurity, hostSecurity, type SecurityActions } from './security/host-security.ts'
-import type { ClusterFaults, CreateFaultInjector } from './fault-injector.ts'
+import type { InjectedFaults, CreateFaultInjector } from './fault-injector.ts'
 import { hostEvents, type HostEvents } from './host-events.ts'
 import { type HostTraffic, hostTraffic } from './host-traffic.ts'
 import { hasEnded, type LocalBroker } from './local-broker.ts'
@@ -25,7 +25,7 @@ export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'injectedFaul
   readonly log: Pick<HostEvents, 'events'>
   readonly traffic: HostTraffic
   /** All faults end when the whole cluster stops. */
-  readonly faults: ClusterFaults
+  readonly faults: InjectedFaults
   /**
    * Starts the brokers that are not running and resolves when all of them accept requests. If some cannot start, it throws the
    * first error and leaves the others running.

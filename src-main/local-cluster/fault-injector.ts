@@ -10,14 +10,14 @@ import type { HostSecurity } from './security/host-security.ts'
 /** The schema registry calls this before each response. Resolves with the HTTP status to fail with, if any. */
 export type RegistryFault = (isClientGone: () => boolean) => Promise<number | undefined>
 
-export interface ClusterFaults extends Faults {
+export interface InjectedFaults extends Faults {
   forRegistry(): RegistryFault
   /** Makes the brokers record what clients do in this memory (see `Journal`). Pass undefined to stop. */
   keepJournal(memory: SharedArrayBuffer | undefined): Promise<void>
 }
 
 export interface FaultInjector {
-  readonly faults: ClusterFaults
+  readonly faults: InjectedFaults
   /** Wraps `run`, so that every broker receives the active faults when it starts. */
   wrapRun(run: RunBroker): RunBroker
   /** Ends all faults without undoing them. Called before the whole cluster stops. */

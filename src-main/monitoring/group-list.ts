@@ -23,7 +23,7 @@ interface Sources {
 }
 
 /** Lists all groups at once. In a large cluster, those that have not been read after a few seconds have an unknown lag. */
-export async function listGroups(sources: Sources): Promise<GroupList> {
+export async function listGroupSummaries(sources: Sources): Promise<GroupList> {
   const { client, sampler } = sources.monitor
   await sampler.untilRead(firstTurnWaitMs)
   const sample = sampler.now.value

@@ -5,7 +5,7 @@ import { createTimeSlicer } from '../base/time-slicer.ts'
 import type { Feed } from '../base/watch.ts'
 import { knownRecords } from '../contract/lag.ts'
 import type { ClusterOffsets, EndsResponse } from './cluster-offsets.ts'
-import type { SampleOptions } from './group-lag.ts'
+import type { LagSampleOptions } from './group-lag.ts'
 import { closeSamplesMs } from './offset-history.ts'
 import type { NoticedReset } from './offset-resets.ts'
 import { PairingWindow } from './pairing-window.ts'
@@ -44,7 +44,7 @@ export interface ReadOptions {
   readonly isLong?: boolean
 }
 
-export interface BatchResult {
+export interface SampledBatch {
   readonly atMs: number
   /** The coordinators that did not respond. */
   readonly silent: readonly number[]
@@ -90,7 +90,7 @@ export class BatchReader {
     this.#window = new PairingWindow(targets.clock)
   }
 
-  async read(batch: Batch, options: ReadOptions): Promise<BatchResult> {
+  async read(batch: Batch, options: ReadOptions): Promise<SampledBatch> {
     const { clock, offsets } = this.#targets
     const requestNumber = offsets.nextRequestNumber()
     const window = options.isLong === true && batch.groups.length > 0 ? this.#window : undefined
@@ -242,7 +242,7 @@ export class BatchReader {
   #apply(group: TrackedGroup, result: CommittedResult, atMs: number, ends: Ends): void {
     const { clock, groups, offsets, resets, wasQueuedSince, isThinned } = this.#targets
     const { asOfMs: previousMs } = group.lag.now
-    const options: SampleOptions = {
+    const options: LagSampleOptions = {
       wasQueued: previousMs !== null && wasQueuedSince(previousMs),
       isThinned: isThinned(group),
       hiddenTopics: group.hiddenTopics?.filter(topic => !offsets.topics.has(topic)) ?? [],

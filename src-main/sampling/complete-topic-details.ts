@@ -9,7 +9,7 @@ import {
   describeDeniedConfigs,
   fetchConfigs,
   findConfig,
-  type LogDirectory,
+  type SampledLogDirectory,
   sumDirectory,
   type TopicConfigs,
   type TopicDetails,
@@ -34,7 +34,7 @@ export class CompleteTopicDetails implements TopicDetails {
   #starts: ByPartition = new Map()
   #sizes = new Map<number, ByPartition>()
   #configs = new Map<string, TopicConfigs>()
-  #directories: readonly LogDirectory[] | undefined
+  #directories: readonly SampledLogDirectory[] | undefined
   #responseCount = 0
   #tookMs = 0
   #requestedAtMs = Number.NEGATIVE_INFINITY
@@ -56,7 +56,7 @@ export class CompleteTopicDetails implements TopicDetails {
     return findConfig(this.#configs.get(topic), name)
   }
 
-  directories(): readonly LogDirectory[] | undefined {
+  directories(): readonly SampledLogDirectory[] | undefined {
     return this.#directories
   }
 

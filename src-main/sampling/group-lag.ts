@@ -60,7 +60,7 @@ export interface GroupLag extends GroupTotals {
   readonly lags: PartitionLags
 }
 
-export interface SampleOptions {
+export interface LagSampleOptions {
   /** True if the sampler has been serving other groups since the previous sample. */
   readonly wasQueued?: boolean
   /** Keeps fewer samples in the live history. */
@@ -148,7 +148,7 @@ export class GroupLagTracker {
   }
 
   /** Returns the new history entry, or undefined if the list of partitions has changed and with it the whole history. */
-  add(atMs: number, committed: readonly Committed[], ends: Ends, options: SampleOptions = {}): LagSample | undefined {
+  add(atMs: number, committed: readonly Committed[], ends: Ends, options: LagSampleOptions = {}): LagSample | undefined {
     const before = this.#now
     const sorted = committed.toSorted(comparePartitions)
     const earlier = sorted.map((it, row) => before.lags.find(it, row))
@@ -173,14 +173,14 @@ export class GroupLagTracker {
   }
 
   /** Adds a sample in which the committed offsets could not be read. */
-  addFailure(atMs: number, options: SampleOptions = {}): void {
+  addFailure(atMs: number, options: LagSampleOptions = {}): void {
     const { lags: last, topics } = this.#now
     const lags = last.list().map(it => computePartitionLag(atMs, it, noEnds))
     const step = this.#describeStep(atMs, options)
     this.#record({ ...noLag, ...step, isStale: true, lags: new PartitionLags(last.partitions, lags), topics }, lags, options)
   }
 
-  #describeStep(atMs: number, { wasQueued = false }: SampleOptions): Pick<GroupLag, 'asOfMs' | 'stepMs' | 'wasQueued'> {
+  #describeStep(atMs: number, { wasQueued = false }: LagSampleOptions): Pick<GroupLag, 'asOfMs' | 'stepMs' | 'wasQueued'> {
     return { asOfMs: atMs, stepMs: atMs - (this.#now.asOfMs ?? Number.NEGATIVE_INFINITY), wasQueued }
   }
 
@@ -205,7 +205,7 @@ export class GroupLagTracker {
     this.#rates.add(atMs, [sum(byTopic) - this.#moved, appended].concat(byTopic), change.wasQueued)
   }
 
-  #record(now: GroupLag, lags: readonly PartitionLag[], { isThinned = false }: SampleOptions): LagSample {
+  #record(now: GroupLag, lags: readonly PartitionLag[], { isThinned = false }: LagSampleOptions): LagSample {
     const { asOfMs: previousMs, stepMs: previousStepMs } = this.#now
     const isAfterGap = previousMs !== null && !now.wasQueued && isGap(now.stepMs, previousStepMs)
     const sample = {

@@ -16,7 +16,7 @@ import { withSend } from '../base/with-send.ts'
 import { fetchAllTopics, findTopicsAsOfMs, paceAllTopics } from './all-topics.ts'
 import type { PollingBudget, Purpose } from './polling-budget.ts'
 import { connectionFor } from './polling-client.ts'
-import type { Committed, CommittedResult, DescribedGroup, GroupListing, OffsetProbe, Probe } from './probe.ts'
+import type { Committed, CommittedResult, DescribedGroup, ProbedGroup, OffsetProbe, Probe } from './probe.ts'
 import { createDenialCache, type DenialCache } from './denial-cache.ts'
 import { type CircuitBreaker, createCircuitBreaker } from './circuit-breaker.ts'
 
@@ -122,11 +122,7 @@ async function offsetsAt(
   return results.map(result => (result.error === 'NONE' ? result.offset : Number.NaN))
 }
 
-async function describedGroup(
-  client: KafkaClient,
-  group: GroupListing,
-  signal: AbortSignal,
-): Promise<DescribedGroup | undefined> {
+async function describedGroup(client: KafkaClient, group: ProbedGroup, signal: AbortSignal): Promise<DescribedGroup | undefined> {
   if (group.state === 'Empty') return { state: group.state, epoch: null, members: [] }
   const found = await describeGroup(client, group.group, { type: group.type as GroupType, signal, timeoutMs: 1_500 }).catch(
     () => undefined,
@@ -152,7 +148,7 @@ async function describedGroup(
  */
 async function batchedOffsets(
   client: KafkaClient,
-  groups: readonly GroupListing[],
+  groups: readonly ProbedGroup[],
   options: RetryOptions & { readonly signal: AbortSignal },
 ): Promise<ReadonlyMap<string, readonly CommittedOffset[]>> {
   const withOffsets = groups.filter(it => it.type !== 'share')
@@ -196,7 +192,7 @@ export async function fetchShareOffsets(
 
 async function fetchCommitted(
   client: KafkaClient,
-  { group, type }: GroupListing,
+  { group, type }: ProbedGroup,
   options: RetryOptions & { readonly signal: AbortSignal },
 ): Promise<CommittedResult> {
   try {

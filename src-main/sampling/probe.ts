@@ -20,7 +20,7 @@ export interface Probe extends OffsetProbe {
   controllerId(signal: AbortSignal): Promise<number | undefined>
   groups(signal: AbortSignal): Promise<ListedGroups>
   /** Undefined if the coordinator does not respond. */
-  describeGroup(group: GroupListing, signal: AbortSignal): Promise<DescribedGroup | undefined>
+  describeGroup(group: ProbedGroup, signal: AbortSignal): Promise<DescribedGroup | undefined>
   /** Has its own connections, so that large responses do not delay what is on screen. */
   readonly inBackground: OffsetProbe
   /** The traffic so far. It grows while a large response is arriving. */
@@ -29,7 +29,7 @@ export interface Probe extends OffsetProbe {
 
 export interface OffsetProbe {
   /** The results are in the order of the groups. */
-  committed(groups: readonly GroupListing[], signal: AbortSignal): Promise<readonly CommittedResult[]>
+  committed(groups: readonly ProbedGroup[], signal: AbortSignal): Promise<readonly CommittedResult[]>
   /** Returns high watermarks in the order of the partitions, with NaN for those without a response. */
   ends(partitions: readonly TopicPartition[], signal: AbortSignal): Promise<readonly number[]>
   /** Returns log start offsets, like `ends`. */
@@ -50,12 +50,12 @@ export interface ListedTopics extends ClusterMetadata {
 }
 
 export interface ListedGroups {
-  readonly groups: readonly GroupListing[]
+  readonly groups: readonly ProbedGroup[]
   /** Brokers that did not respond to ListGroups, with the reason. */
   readonly silent: ReadonlyMap<number, string>
 }
 
-export interface GroupListing {
+export interface ProbedGroup {
   readonly group: string
   readonly state: string
   readonly type: string
@@ -63,7 +63,7 @@ export interface GroupListing {
   readonly coordinatorId: number | null
 }
 
-export interface SampledGroup extends GroupListing {
+export interface SampledGroup extends ProbedGroup {
   /** The topics with committed offsets, sorted. */
   readonly topics: readonly string[]
   /** The sampler builds this on each access, so avoid reading it for all groups. */

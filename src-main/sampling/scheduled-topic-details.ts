@@ -3,7 +3,7 @@ import { takeHighest } from '../base/take-highest.ts'
 import { resultWithin } from '../base/time.ts'
 import { countReplicas } from './replica-counts.ts'
 import { listedOffsetBytes } from './schedule.ts'
-import { describeDeniedConfigs, findConfig, type LogDirectory, type TopicDetails, type Topics } from './topic-details.ts'
+import { describeDeniedConfigs, findConfig, type SampledLogDirectory, type TopicDetails, type Topics } from './topic-details.ts'
 import { type DetailsSources, TopicDetailsReader, type TopicEntry } from './topic-details-reader.ts'
 
 /** Nothing is requested more often, whatever the budget allows. */
@@ -71,7 +71,7 @@ export class ScheduledTopicDetails implements TopicDetails {
     return findConfig(this.#reader.entries.get(topic)?.configs, name)
   }
 
-  directories(): readonly LogDirectory[] | undefined {
+  directories(): readonly SampledLogDirectory[] | undefined {
     return this.#reader.listDirectories()
   }
 

@@ -7,7 +7,7 @@ import { withSend } from '../base/with-send.ts'
 import type { ClusterSampler } from './cluster-sampler.ts'
 import type { CompleteDetailsSources } from './complete-topic-details.ts'
 import { listedOffsetBytes } from './schedule.ts'
-import { fetchConfigs, type LogDirectory, sumDirectory, type TopicConfigs, type Topics } from './topic-details.ts'
+import { fetchConfigs, type SampledLogDirectory, sumDirectory, type TopicConfigs, type Topics } from './topic-details.ts'
 
 const requestTimeoutMs = 5_000
 /** The sizes of all replicas of a broker may take this long to cross a slow link. */
@@ -51,7 +51,7 @@ export class TopicDetailsReader {
   readonly #clients: Readonly<Record<Purpose, KafkaClient>>
   #topics: Topics | undefined
   #volumes: readonly DescribedLogDir[] | undefined
-  readonly #usages = new Map<number, { readonly atMs: number; readonly directories: readonly LogDirectory[] }>()
+  readonly #usages = new Map<number, { readonly atMs: number; readonly directories: readonly SampledLogDirectory[] }>()
 
   constructor(sources: DetailsSources) {
     // Each has its own connections, so that a large response delays neither the polls nor what is on screen.
@@ -80,7 +80,7 @@ export class TopicDetailsReader {
     }
   }
 
-  listDirectories(): LogDirectory[] | undefined {
+  listDirectories(): SampledLogDirectory[] | undefined {
     return this.#volumes?.map(({ replicas: _none, ...volume }) => {
       const usage = this.#usages.get(volume.brokerId)
       const logBytes = usage?.directories.find(it => it.path === volume.path)?.logBytes ?? null

@@ -7,7 +7,7 @@ import { reasonOf } from '../base/failures.ts'
 
 export type Topics = ClusterMetadata['topics']
 
-export interface LogDirectory extends Omit<DescribedLogDir, 'replicas'> {
+export interface SampledLogDirectory extends Omit<DescribedLogDir, 'replicas'> {
   /** The size of all its replicas; null until they have been read. */
   readonly logBytes: number | null
   /** When `logBytes` was read. Only set in a large cluster. */
@@ -20,7 +20,7 @@ export interface TopicDetails {
   /** The size of the leader's replica; undefined while it is unknown. */
   sizeBytes(topic: string, partition: number, leaderId: number): number | undefined
   config(topic: string, name: string): string | null | undefined
-  directories(): readonly LogDirectory[] | undefined
+  directories(): readonly SampledLogDirectory[] | undefined
   /** Whether transactions have written to this topic, as far as its leaders remember. Also true until a large cluster has been asked. */
   mayHaveTransactions(topic: TopicMetadata): boolean
   /** When the oldest of the topic's start offsets and sizes was read. Undefined in a small cluster, where all are recent. */
@@ -70,7 +70,7 @@ export function describeDeniedConfigs([topic, ...others]: readonly string[]): st
   return [`configurations (${reason}${others.length === 0 ? '' : ` and ${others.length} more`})`]
 }
 
-export const sumDirectory = ({ replicas, ...directory }: DescribedLogDir): LogDirectory => ({
+export const sumDirectory = ({ replicas, ...directory }: DescribedLogDir): SampledLogDirectory => ({
   ...directory,
   logBytes: replicas.reduce((total, replica) => total + replica.sizeBytes, 0),
 })

@@ -1,6 +1,6 @@
 import { liveHistoryMs } from '../contract/limits.ts'
 import { GroupLagTracker } from './group-lag.ts'
-import type { Committed, GroupListing, ListedGroups, SampledGroup } from './probe.ts'
+import type { Committed, ProbedGroup, ListedGroups, SampledGroup } from './probe.ts'
 
 export const pollIntervalMs = 1_000
 export const liveSamplesMax = liveHistoryMs / pollIntervalMs
@@ -46,7 +46,7 @@ export class TrackedGroup implements SampledGroup {
     return this.lag.now.lags.list()
   }
 
-  update({ state, type, protocolType, coordinatorId }: Omit<GroupListing, 'group'>): void {
+  update({ state, type, protocolType, coordinatorId }: Omit<ProbedGroup, 'group'>): void {
     if (state === this.state && type === this.type && protocolType === this.protocolType && coordinatorId === this.coordinatorId)
       return
     this.state = state

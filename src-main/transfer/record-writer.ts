@@ -39,7 +39,7 @@ export interface WriterOptions {
   readonly signal: AbortSignal
 }
 
-export interface RecordToWrite {
+export interface TransferredRecord {
   readonly record: ImportedRecord
   /** The record's position in its source, such as its line in a file. */
   readonly line: number
@@ -119,7 +119,7 @@ export class RecordWriter {
    * Resolves once all records are acknowledged, and can then be called again. After a failure or a stop, it waits briefly for in-flight
    * records, closes the writer, and rejects with the error or the signal's reason.
    */
-  async write<Item extends RecordToWrite>(
+  async write<Item extends TransferredRecord>(
     items: AsyncIterable<Item> | Iterable<Item>,
     options: WriteOptions<Item> = {},
   ): Promise<void> {
@@ -145,7 +145,7 @@ export class RecordWriter {
     await this.#producer.close()
   }
 
-  async #sendAll<Item extends RecordToWrite>(
+  async #sendAll<Item extends TransferredRecord>(
     items: AsyncIterable<Item> | Iterable<Item>,
     options: WriteOptions<Item>,
   ): Promise<void> {
@@ -177,7 +177,7 @@ export class RecordWriter {
     await waitUntilDue(ratePerSecond, 0, atMs, this.#config.signal)
   }
 
-  #send<Item extends RecordToWrite>(partition: number, item: Item, { onAcknowledged }: WriteOptions<Item>): void {
+  #send<Item extends TransferredRecord>(partition: number, item: Item, { onAcknowledged }: WriteOptions<Item>): void {
     const { topic, keepTimestamp } = this.#config
     const { key, value, headers, timestampMs } = item.record
     const time = keepTimestamp && timestampMs !== undefined ? { timestamp: timestampMs } : {}

@@ -17,7 +17,7 @@ import { useLocalCluster } from '../common/cluster/local-cluster.ts'
 import { classes } from '../widgets/classes.ts'
 import { EmptyState } from '../widgets/states.tsx'
 import { useLink } from '../bridge/bridge.ts'
-import { CompareDialog } from '../features/inspector/record-diff.tsx'
+import { RecordDiffDialog } from '../features/inspector/record-diff.tsx'
 import { KeyHistoryDialog } from '../features/inspector/key-history-dialog.tsx'
 import styles from './app.module.css'
 import { FaultBand, QuotaBanner, ReadOnlyBand, ConnectionLost } from './bands.tsx'
@@ -113,7 +113,7 @@ export function App() {
       <StatusBar />
       <Palette />
       <ShortcutHelp />
-      <CompareDialog />
+      <RecordDiffDialog />
       <KeyHistoryDialog />
       <RecordResetDialog />
       <Toasts />

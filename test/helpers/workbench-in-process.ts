@@ -24,7 +24,7 @@ import type { StartWorker } from '../../src-main/api/workers/worker-process.ts'
 import { startWorkerHere } from './worker-here.ts'
 import { steadyEnv } from './steady-env.ts'
 import { caughtUp } from './caught-up.ts'
-import { type Api, openApi } from '../../src-main/api/api.ts'
+import { type ControlApi, openApi } from '../../src-main/api/api.ts'
 import type { ClientEnv } from '../../broker-core/client/client-options.ts'
 import type { ApiOptions } from '../../src-main/api/workbench.ts'
 
@@ -166,7 +166,10 @@ const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery, beforeL
   }
 }
 
-function workbenchIn(folder: string, options: Pick<ApiOptions, 'host' | 'open' | 'startWorker' | 'registryUrl' | 'env'>): Api {
+function workbenchIn(
+  folder: string,
+  options: Pick<ApiOptions, 'host' | 'open' | 'startWorker' | 'registryUrl' | 'env'>,
+): ControlApi {
   const api = openApi({
     ...options,
     notices: newNotices(Date.now, () => undefined),
@@ -183,7 +186,7 @@ function workbenchIn(folder: string, options: Pick<ApiOptions, 'host' | 'open' |
   return api
 }
 
-function inProcess(api: Api, connection: string, folder: string, close: () => Promise<void>): WorkbenchInProcess {
+function inProcess(api: ControlApi, connection: string, folder: string, close: () => Promise<void>): WorkbenchInProcess {
   const isPolling = async () => (await api.workbench)?.monitors.find(connection) !== undefined
   return { ...bridgeTo(api.dispatcher('ui'), 'test'), connection, folder, isPolling, close }
 }

@@ -1,4 +1,4 @@
-import type { Membership } from './voter-history.ts'
+import type { QuorumMembership } from './voter-history.ts'
 import { isVoterOf, type ReplicaKey } from './voter-set.ts'
 
 /** What a follower knows when it decides whether to become a voter by itself (`controller.quorum.auto.join.enable`, KIP-853). */
@@ -7,7 +7,7 @@ export interface JoinConditions {
   /** It has a controller listener where it can be reached as a leader. */
   readonly canVote: boolean
   readonly self: ReplicaKey
-  readonly membership: Membership
+  readonly membership: QuorumMembership
   readonly nowMs: number
   /** It sends no request before this time. */
   readonly notBeforeMs: number

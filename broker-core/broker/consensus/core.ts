@@ -1,7 +1,7 @@
 import type { CancelTimer, Clock, Random, Timers } from '../../kafka/env/clock.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
 import type { Endpoint } from '../../kafka/env/network.ts'
-import { Delivery } from './delivery.ts'
+import { RaftDelivery } from './delivery.ts'
 import type { Leading } from './leading.ts'
 import { Members } from './members.ts'
 import type { ElectionState, OffsetAndEpoch, QuorumStateStore, RaftLog, RaftPeers } from './ports.ts'
@@ -146,7 +146,7 @@ class Node implements Core {
   following: Following | undefined
   readonly #enter: (core: Core) => void
   readonly #leave: (core: Core) => void
-  readonly #delivery: Delivery
+  readonly #delivery: RaftDelivery
   #cancelRoleTimer: CancelTimer = () => {}
 
   constructor(options: RaftOptions, enter: (core: Core) => void, leave: (core: Core) => void) {
@@ -169,7 +169,7 @@ class Node implements Core {
     this.role = restoredRole(options.state.load(), log.lastEpoch, nodeId)
     this.#enter = enter
     this.#leave = leave
-    this.#delivery = new Delivery(log, options.timers, () => ({
+    this.#delivery = new RaftDelivery(log, options.timers, () => ({
       leaderId: this.leaderId(),
       epoch: this.role.epoch,
       // A leader that has not written the first record of its epoch is not announced yet.

@@ -24,7 +24,7 @@ interface Leadership {
  * Delivers committed records and changes of the leader to the listeners, in order, and then resolves the waits for single
  * records.
  */
-export class Delivery {
+export class RaftDelivery {
   readonly #log: RaftLog
   readonly #timers: Timers
   readonly #leadership: () => Leadership

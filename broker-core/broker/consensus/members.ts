@@ -1,6 +1,6 @@
 import { type Endpoint, isSameEndpoint } from '../../kafka/env/network.ts'
 import type { OffsetAndEpoch, RaftLog } from './ports.ts'
-import { type Membership, VoterHistory } from './voter-history.ts'
+import { type QuorumMembership, VoterHistory } from './voter-history.ts'
 import {
   endpointOfVoter,
   isVoterOf,
@@ -54,7 +54,7 @@ export class Members {
   }
 
   /** The latest membership in the log, committed or not. */
-  get inForce(): Membership {
+  get inForce(): QuorumMembership {
     return this.#history.latest()
   }
 
@@ -84,7 +84,7 @@ export class Members {
     return this.isVoter() || (offset >= highWatermark && isVoterOf(before.voters, this.#options.self))
   }
 
-  below(endOffset: number): Membership {
+  below(endOffset: number): QuorumMembership {
     return this.#history.below(endOffset)
   }
 

@@ -9,7 +9,7 @@ import type { removeRaftVoter } from '../../kafka/protocol/messages/81-remove-ra
 import type { updateRaftVoter } from '../../kafka/protocol/messages/82-update-raft-voter.ts'
 import type { RaftBatch } from './ports.ts'
 import type { ChangeOutcome } from './voter-change-rules.ts'
-import type { Membership } from './voter-history.ts'
+import type { QuorumMembership } from './voter-history.ts'
 
 /**
  * The metadata quorum as other layers use it (KIP-595, 630, 853, 996). Each broker process has one node, a voter or an observer.
@@ -27,7 +27,7 @@ export interface RaftNode {
   /** Possible addresses of the controller listener of a voter or of the leader, best first. */
   endpointsOf(nodeId: number): readonly { readonly host: string; readonly port: number }[]
   /** kraft.version and voters: the latest in the log, committed or not. */
-  membership(): Membership
+  membership(): QuorumMembership
   /**
    * For the leader: appends encoded record values as one atomic batch in `epoch` and returns the last offset. Undefined when it
    * no longer leads that epoch.

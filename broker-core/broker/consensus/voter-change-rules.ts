@@ -1,5 +1,5 @@
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
-import type { Membership } from './voter-history.ts'
+import type { QuorumMembership } from './voter-history.ts'
 import {
   isVoterOf,
   keyText,
@@ -24,7 +24,7 @@ export const refusedChange = (error: KafkaErrorName, message: string): ChangeOut
 
 /** What the leader knows when a change is requested. */
 interface ChangeGround {
-  readonly membership: Membership
+  readonly membership: QuorumMembership
   readonly highWatermark: number
   /** Offset of the record that opened this leader's epoch. */
   readonly epochStartOffset: number
@@ -51,7 +51,7 @@ export function whyNotNow(ground: ChangeGround): ChangeOutcome | undefined {
 }
 
 /** The reason why this kind of change is impossible with the present kraft.version. */
-export const whyNever = (membership: Membership, what: string): ChangeOutcome | undefined =>
+export const whyNever = (membership: QuorumMembership, what: string): ChangeOutcome | undefined =>
   membership.kraftVersion > 0
     ? undefined
     : refusedChange(
@@ -62,7 +62,7 @@ export const whyNever = (membership: Membership, what: string): ChangeOutcome | 
 type Judgement = { readonly voters: VoterSet } | ChangeOutcome
 export const isOutcome = (judgement: Judgement): judgement is ChangeOutcome => 'error' in judgement
 
-export function judgeAdd({ voters, kraftVersion }: Membership, voter: Voter): Judgement {
+export function judgeAdd({ voters, kraftVersion }: QuorumMembership, voter: Voter): Judgement {
   const next = withVoter(voters, voter)
   if (next === undefined)
     return refusedChange(
@@ -74,7 +74,7 @@ export function judgeAdd({ voters, kraftVersion }: Membership, voter: Voter): Ju
   return { voters: next }
 }
 
-export function judgeRemove({ voters }: Membership, key: ReplicaKey): Judgement {
+export function judgeRemove({ voters }: QuorumMembership, key: ReplicaKey): Judgement {
   const next = withoutVoter(voters, key)
   if (next !== undefined) return { voters: next }
   if (voters.size === 1 && isVoterOf(voters, key))
@@ -82,7 +82,7 @@ export function judgeRemove({ voters }: Membership, key: ReplicaKey): Judgement 
   return refusedChange('VOTER_NOT_FOUND', `${keyText(key)} cannot be removed: the voters are ${namesOf(voters)}.`)
 }
 
-export function judgeUpdate({ voters, kraftVersion }: Membership, voter: Voter): Judgement {
+export function judgeUpdate({ voters, kraftVersion }: QuorumMembership, voter: Voter): Judgement {
   const next = withUpdatedVoter(voters, voter)
   if (next === undefined) return refusedChange('VOTER_NOT_FOUND', `${keyText(voter)} is not among the voters ${namesOf(voters)}.`)
   if (!supportsKRaftVersion(voter, kraftVersion))
@@ -95,7 +95,7 @@ export function judgeUpdate({ voters, kraftVersion }: Membership, voter: Voter):
  * `reportedVoters` has them by id.
  */
 export function judgeUpgrade(
-  membership: Membership,
+  membership: QuorumMembership,
   level: number,
   reportedVoters: ReadonlyMap<number, Voter>,
 ): { readonly voters: VoterSet } | { readonly why: string } {

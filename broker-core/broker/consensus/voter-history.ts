@@ -2,7 +2,7 @@ import { assert } from '../../kafka/base/assert.ts'
 import { keyText, voterKeys, type VoterSet } from './voter-set.ts'
 
 /** The quorum's version and voters according to the control records up to some offset. */
-export interface Membership {
+export interface QuorumMembership {
   readonly kraftVersion: number
   readonly voters: VoterSet
   /**
@@ -24,7 +24,7 @@ const keysOf = (voters: VoterSet): string =>
 interface Entry {
   /** Offset of the record. The membership applies from here on. */
   readonly offset: number
-  readonly membership: Membership
+  readonly membership: QuorumMembership
 }
 
 /**
@@ -34,19 +34,19 @@ interface Entry {
  */
 export class VoterHistory {
   /** Below the first entry. */
-  #base: Membership
+  #base: QuorumMembership
   #entries: Entry[] = []
 
-  constructor(initial: Pick<Membership, 'kraftVersion' | 'voters'>) {
+  constructor(initial: Pick<QuorumMembership, 'kraftVersion' | 'voters'>) {
     this.#base = { ...initial, votersOffset: -1 }
   }
 
-  latest(): Membership {
+  latest(): QuorumMembership {
     return this.#entries.at(-1)?.membership ?? this.#base
   }
 
   /** The membership according to the records below `endOffset`. */
-  below(endOffset: number): Membership {
+  below(endOffset: number): QuorumMembership {
     return this.#entries.findLast(entry => entry.offset < endOffset)?.membership ?? this.#base
   }
 
@@ -54,7 +54,7 @@ export class VoterHistory {
    * The latest change of the voters: the membership before it, and its offset. A record that only gives new addresses is not a
    * change. Without any change since the base, returns the base at offset -1.
    */
-  latestChange(): { readonly before: Membership; readonly offset: number } {
+  latestChange(): { readonly before: QuorumMembership; readonly offset: number } {
     const keys = keysOf(this.latest().voters)
     const last = this.#entries.findLastIndex(entry => keysOf(entry.membership.voters) !== keys)
     const offset = this.#entries[last + 1]?.offset ?? -1

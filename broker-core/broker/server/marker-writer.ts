@@ -2,7 +2,7 @@ import type { Clock, Timers } from '../../kafka/env/clock.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { BatchCodecs } from '../../kafka/records/batch-writer.ts'
 import { encodeTransactionMarker } from '../../kafka/records/control-records.ts'
-import { waitFor } from '../replication/delayed/wait-for.ts'
+import { waitForPartitions } from '../replication/delayed/wait-for.ts'
 import type { PartitionMarker } from './handlers/27-write-txn-markers.ts'
 import { findReplica, type PartitionDirectory } from './partition-access.ts'
 
@@ -28,7 +28,7 @@ export function markerWriter(deps: MarkerWriterDeps) {
     if (!outcome.ok) return outcome.error
     const { leaderEpoch } = replica
     const standing = () => replica.acknowledgement(outcome.lastOffset, leaderEpoch)
-    await waitFor(() => standing() !== 'waiting', [replica.watermarkMoved], deps.timeoutMs, deps.timers)
+    await waitForPartitions(() => standing() !== 'waiting', [replica.watermarkMoved], deps.timeoutMs, deps.timers)
     const state = standing()
     return state === 'waiting' ? 'REQUEST_TIMED_OUT' : state
   }

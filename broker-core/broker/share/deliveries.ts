@@ -5,7 +5,7 @@ import type { WatchList } from '../replication/delayed/watch-list.ts'
 import type { Acknowledgement } from './acknowledgements.ts'
 import { Acquisition, nextAcquirable, type Wanted } from './acquisition.ts'
 import type { DeadLetters } from './dead-letter-port.ts'
-import type { History, Worker } from './history.ts'
+import type { ShareActivityLog, Worker } from './history.ts'
 import type { DeliveryRules, Ledger, Outcome } from './ledger.ts'
 import { type Lock, type OffsetRange, rangesFrom, rangesUpTo, type Run, sizeOf } from './runs.ts'
 import type { ShareSettings } from './settings.ts'
@@ -61,7 +61,7 @@ interface Parts {
   readonly log: ShareLog
   readonly ledger: Ledger
   readonly stateEpoch: number
-  readonly history: History
+  readonly history: ShareActivityLog
 }
 
 export interface AcknowledgeResult {
@@ -89,7 +89,7 @@ const fencing: readonly KafkaErrorName[] = [
 export class Deliveries {
   readonly ledger: Ledger
   readonly stateEpoch: number
-  readonly history: History
+  readonly history: ShareActivityLog
   readonly #partition: Parts['partition']
   readonly #log: ShareLog
   readonly #ports: SharePorts

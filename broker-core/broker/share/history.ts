@@ -18,7 +18,7 @@ const droppedMax = 20
 const causes = { rejected: 'rejected', released: 'released', expired: 'lock-expired' } as const
 
 /** What happened in one share partition, for those who look at it. No decision depends on it. */
-export class History {
+export class ShareActivityLog {
   readonly #workers = new Map<string, Counts>()
   readonly #dropped: Dropped[] = []
 

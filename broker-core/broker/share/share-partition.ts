@@ -4,7 +4,7 @@ import type { SharePartitionId } from '../coordinator/share-state/store.ts'
 import { WatchList } from '../replication/delayed/watch-list.ts'
 import type { Partition } from '../replication/partition.ts'
 import { Deliveries, type SharePorts } from './deliveries.ts'
-import { History } from './history.ts'
+import { ShareActivityLog } from './history.ts'
 import { Ledger } from './ledger.ts'
 import { ShareLog } from './share-log.ts'
 
@@ -120,7 +120,7 @@ export class SharePartition {
   #begin(ledger: Ledger, stateEpoch: number, isNew: boolean): void {
     const before = this.#deliveries
     const goesOn = before?.stateEpoch === stateEpoch && before.ledger.startOffset === ledger.startOffset
-    const history = goesOn ? before.history : new History()
+    const history = goesOn ? before.history : new ShareActivityLog()
     this.#deliveries = new Deliveries({ partition: this, log: this.#log, ledger, stateEpoch, history }, this.#ports)
     // Stored at once: a later leader would choose a later `latest`, and the records in between would be lost to the group.
     if (isNew || !this.#deliveries.isAtRest) this.#deliveries.store()

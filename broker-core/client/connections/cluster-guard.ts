@@ -1,7 +1,7 @@
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 import type { Clock } from '../../kafka/env/clock.ts'
 import { type Endpoint, isSameEndpoint } from '../../kafka/env/network.ts'
-import { type ClusterId, clusterName, ClusterReplaced, findMismatch, type Mismatch } from '../../kafka/wire/cluster-pin.ts'
+import { type ClusterId, clusterName, ClusterReplacedError, findMismatch, type Mismatch } from '../../kafka/wire/cluster-pin.ts'
 import type { OutboundConnection } from '../../kafka/wire/outbound-connection.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { ClientSettings, ClusterIdentity } from '../client-options.ts'
@@ -27,8 +27,8 @@ export const isOtherCluster = (error: unknown): error is KafkaClientError =>
   error instanceof KafkaClientError && error.code === 'INCONSISTENT_CLUSTER_ID'
 
 /** Returns the details if a bootstrap address leads to a different cluster, as opposed to an address that a broker advertises. */
-export const replacementOf = (error: unknown): ClusterReplaced | undefined =>
-  isOtherCluster(error) && error.cause instanceof ClusterReplaced ? error.cause : undefined
+export const replacementOf = (error: unknown): ClusterReplacedError | undefined =>
+  isOtherCluster(error) && error.cause instanceof ClusterReplacedError ? error.cause : undefined
 
 /**
  * Keeps a client on the cluster of its pin. The cluster behind an address can be replaced at any time, and a cluster may advertise
@@ -114,7 +114,7 @@ export class ClusterGuard {
   #toError({ address, foundId, isReplacement }: Mismatch, cluster: ClusterIdentity): KafkaClientError {
     const { pin, bootstrap } = this.#settings
     if (!isReplacement) return otherCluster(address, foundId, cluster, bootstrap.map(addressOf).includes(address))
-    const replaced = new ClusterReplaced(address, cluster.id, foundId, pin.advice)
+    const replaced = new ClusterReplacedError(address, cluster.id, foundId, pin.advice)
     return new KafkaClientError('INCONSISTENT_CLUSTER_ID', {}, replaced.message, replaced)
   }
 }

@@ -103,7 +103,7 @@ export function remotePin(
 export const clusterName = (id: ClusterId): string => (id === null ? 'a cluster without an id' : `cluster ${id}`)
 
 /** A bootstrap address leads to a different cluster than the pinned one. */
-export class ClusterReplaced extends Error {
+export class ClusterReplacedError extends Error {
   override readonly name = 'ClusterReplaced'
   readonly expectedId: ClusterId
   readonly foundId: ClusterId

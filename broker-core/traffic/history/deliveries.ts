@@ -9,7 +9,7 @@ import { extendRun, findTopicKey, OffsetRuns, type PartitionKey, type Run, type 
 import { type SentRange, visitSentRanges } from './sent-ranges.ts'
 
 /** One connection that fetches one partition. */
-export interface Fetcher {
+export interface PartitionFetcher {
   readonly client: Author
   readonly connection: ConnectionFetches
   readonly isReadCommitted: boolean
@@ -32,7 +32,7 @@ export interface Fetcher {
 
 /** The source of a run of records that were sent to a consumer. */
 export interface Delivery {
-  readonly fetcher: Fetcher
+  readonly fetcher: PartitionFetcher
   /** -1 if it is unknown. */
   readonly leaderEpoch: number
   /** True if the client may have skipped these records, or never received them. */
@@ -176,7 +176,7 @@ export class DeliveryTracker {
   /** Starts an empty run, because a consumer that has received nothing is evidence too. */
   #begin(key: PartitionKey, { client, connection, request, startedMs }: FetchExchange, offset: number): Run<Delivery> {
     const isShare = 'memberId' in request
-    const fetcher: Fetcher = {
+    const fetcher: PartitionFetcher = {
       client: client.identity,
       connection: connection.fetches,
       isReadCommitted: !isShare && request.isolationLevel === 1,
@@ -195,7 +195,7 @@ export class DeliveryTracker {
 
   #start(
     key: PartitionKey,
-    fetcher: Fetcher,
+    fetcher: PartitionFetcher,
     range: Pick<SentRange, 'firstOffset' | 'leaderEpoch'> & Pick<Delivery, 'isDoubtful'>,
     nowMs: number,
   ): Run<Delivery> {

@@ -4,12 +4,12 @@ import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { deleteRecords } from '../../kafka/protocol/messages/21-delete-records.ts'
 import type { CommitTracker, LastCommit } from '../commits.ts'
 import { type ApiObserver, type Exchange, observe } from '../exchange.ts'
-import type { Membership, MemberTracker } from '../members.ts'
+import type { ObservedMembership, MemberTracker } from '../members.ts'
 import { type Append, type Author, AuthorTracker } from './authors.ts'
 import { type Delivery, DeliveryTracker } from './deliveries.ts'
 import { type OffsetLookup, type OffsetMove, OffsetMoveTracker, type RejectedCommit } from './offset-moves.ts'
 import { extendRun, findTopicKey, OffsetRuns, type PartitionKey, type Run, type TopicLookup } from './offset-runs.ts'
-import { type Rejection, RejectionTracker } from './rejections.ts'
+import { type RejectedBatch, RejectionTracker } from './rejections.ts'
 
 /** What one broker, or one port of a proxy, has seen happen to records. Plain data, in ranges of offsets. */
 export interface TrafficHistory {
@@ -23,8 +23,8 @@ export interface TrafficHistory {
   readonly lastCommits: readonly LastCommit[]
   /** Each run stands for a DeleteRecords request, and ends at the offset that it named. The source is null if its effect is unknown. */
   readonly deletions: readonly Run<Author | null>[]
-  readonly rejections: readonly Rejection[]
-  readonly members: readonly Membership[]
+  readonly rejections: readonly RejectedBatch[]
+  readonly members: readonly ObservedMembership[]
   readonly hasEvictedMembers: boolean
   /** The settings of `acks` with which the selected partition has been produced to, apart from 0. Empty without a selection. */
   readonly acks: readonly number[]

@@ -10,7 +10,7 @@ import type { Author } from './authors.ts'
 import { findTopicKey, type PartitionKey, type TopicLookup } from './offset-runs.ts'
 
 /** A batch that was not appended. */
-export interface Rejection extends PartitionKey {
+export interface RejectedBatch extends PartitionKey {
   readonly client: Author
   readonly error: string
   readonly atMs: number
@@ -31,7 +31,7 @@ const utf8 = new TextDecoder()
 
 /** Keeps the most recent batches that were rejected. */
 export class RejectionTracker {
-  all: Rejection[] = []
+  all: RejectedBatch[] = []
   readonly observers: readonly ApiObserver[] = [observe(produce, { answered: (...seen) => this.#onResponse(...seen) })]
   readonly #topics: TopicLookup
   readonly #compression: Compression
@@ -44,7 +44,7 @@ export class RejectionTracker {
   /** Adds the batches of a request that were rejected: those of one topic or partition, or else all. */
   add(
     request: RequestOf<typeof produce>,
-    rejection: Pick<Rejection, 'client' | 'error' | 'atMs'>,
+    rejection: Pick<RejectedBatch, 'client' | 'error' | 'atMs'>,
     topic?: string,
     only?: number,
   ) {

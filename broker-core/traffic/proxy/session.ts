@@ -7,7 +7,7 @@ import { saslHandshake } from '../../kafka/protocol/messages/17-sasl-handshake.t
 import { saslAuthenticate } from '../../kafka/protocol/messages/36-sasl-authenticate.ts'
 import { apiVersions } from '../../kafka/protocol/messages/18-api-versions.ts'
 import { apisByKey } from '../../kafka/protocol/registry.ts'
-import { ClusterReplaced } from '../../kafka/wire/cluster-pin.ts'
+import { ClusterReplacedError } from '../../kafka/wire/cluster-pin.ts'
 import { ConnectionLost } from '../../kafka/wire/connection-errors.ts'
 import type { ConnectionEnd, ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
 import type { Peer } from '../exchange.ts'
@@ -245,7 +245,7 @@ export class Session implements ClientServer, Peer {
   #open(): Promise<BrokerLink> {
     const opening = this.#parts.upstream.open(this.#nodeId).catch((error: unknown) => {
       const who = this.#nodeId === anyBroker ? 'the cluster' : `broker ${this.#nodeId}`
-      this.#parts.notice(error instanceof ClusterReplaced ? error.message : `cannot reach ${who}: ${messageOf(error)}`)
+      this.#parts.notice(error instanceof ClusterReplacedError ? error.message : `cannot reach ${who}: ${messageOf(error)}`)
       throw new ConnectionLost(`the proxy cannot reach ${who}`)
     })
     // This runs in the same batch of callbacks as the waiting requests, so no later request can overtake them.
@@ -260,7 +260,7 @@ export class Session implements ClientServer, Peer {
   }
 
   #brokerClosed(cause: Error | undefined): void {
-    if (cause instanceof ClusterReplaced || cause instanceof OtherCluster) this.#parts.notice(cause.message)
+    if (cause instanceof ClusterReplacedError || cause instanceof OtherCluster) this.#parts.notice(cause.message)
     if (!(cause instanceof SlowClientEvicted))
       return this.#client.finish(new ConnectionLost('the broker has closed it', { cause }))
     this.refused(cause.message)

@@ -8,7 +8,7 @@ import { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
 import {
   clusterName,
   type ClusterPin,
-  ClusterReplaced,
+  ClusterReplacedError,
   findMismatch,
   memoryPin,
   type Mismatch,
@@ -101,7 +101,7 @@ export class Upstream {
       return await this.#checkedLink(nodeId)
     } catch (error) {
       await this.#refreshMetadata().catch((cause: unknown) => {
-        if (cause instanceof ClusterReplaced) throw cause
+        if (cause instanceof ClusterReplacedError) throw cause
       })
       if (isSameEndpoint(this.#addressOf(nodeId), known) && !(error instanceof OtherCluster)) throw error
       return await this.#checkedLink(nodeId)
@@ -268,7 +268,7 @@ export class Upstream {
   }
 
   #toError({ address, expectedId, foundId, isReplacement }: Mismatch): Error {
-    if (isReplacement) return new ClusterReplaced(address, expectedId, foundId, this.#pin.advice)
+    if (isReplacement) return new ClusterReplacedError(address, expectedId, foundId, this.#pin.advice)
     return new OtherCluster(
       `another cluster answers at ${address}: ${clusterName(foundId)} instead of ${clusterName(expectedId)}`,
     )
@@ -286,7 +286,7 @@ export class OtherCluster extends Error {}
 function firstSuccess<T>(attempts: readonly Promise<T>[]): Promise<T> {
   return Promise.any(attempts).catch(({ errors }: { errors: Error[] }) => {
     const informative =
-      errors.find(it => it instanceof ClusterReplaced) ?? errors.find(it => it instanceof AuthenticationRequired)
+      errors.find(it => it instanceof ClusterReplacedError) ?? errors.find(it => it instanceof AuthenticationRequired)
     throw informative ?? (errors[0] as Error)
   })
 }

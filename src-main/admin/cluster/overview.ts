@@ -9,7 +9,7 @@ import { isUnsupported } from '../../../broker-core/client/unsupported-api.ts'
 import type { TopicDetailsCache } from '../../sampling/topic-details-cache.ts'
 import { fetchAllTopics } from '../../sampling/all-topics.ts'
 import { countReplicas, noReplicas, type ReplicaCounts } from '../../sampling/replica-counts.ts'
-import type { LogDirectory, Topics } from '../../sampling/topic-details.ts'
+import type { SampledLogDirectory, Topics } from '../../sampling/topic-details.ts'
 
 const cacheMaxAgeMs = 5_000
 
@@ -59,7 +59,7 @@ export async function fetchClusterOverview(sources: OverviewSources): Promise<Cl
 interface BrokerViewContext {
   readonly controllerId: number
   readonly replicas: ReplicaCounts['brokers']
-  readonly directories: readonly LogDirectory[]
+  readonly directories: readonly SampledLogDirectory[]
 }
 
 /** The brokers of the cluster, and those that are down but still listed as replicas. */
@@ -83,15 +83,16 @@ function brokerViews(described: ClusterDescription, context: BrokerViewContext):
   })
 }
 
-const failedOf = (directories: readonly LogDirectory[], brokerId: number): string[] =>
+const failedOf = (directories: readonly SampledLogDirectory[], brokerId: number): string[] =>
   directories.filter(directory => directory.brokerId === brokerId && directory.error !== 'NONE').map(({ path }) => path)
 
 type DiskUsage = Pick<BrokerView, 'logBytes' | 'logBytesAsOfMs' | 'volumeTotalBytes' | 'volumeFreeBytes'>
 
-function diskOf(directories: readonly LogDirectory[]): DiskUsage {
+function diskOf(directories: readonly SampledLogDirectory[]): DiskUsage {
   const [first] = directories
   if (first === undefined) return { logBytes: null, volumeTotalBytes: null, volumeFreeBytes: null }
-  const sum = (of: (directory: LogDirectory) => number) => directories.reduce((total, directory) => total + of(directory), 0)
+  const sum = (of: (directory: SampledLogDirectory) => number) =>
+    directories.reduce((total, directory) => total + of(directory), 0)
   const knownBytes = (bytes: number) => (bytes < 0 ? null : bytes)
   return {
     logBytes: directories.some(it => it.logBytes === null) ? null : sum(directory => directory.logBytes ?? 0),

@@ -10,7 +10,7 @@ import { findHighestAgeMs, type GroupLagTracker } from '../../sampling/group-lag
 import { estimateLagMs, type SampledAges } from './lag-age.ts'
 import { pastEndOf } from '../../sampling/partition-lag.ts'
 import { fetchShareOffsets } from '../../sampling/kafka-probe.ts'
-import { keyOf, type Committed, type DescribedMember, type GroupListing, type SampledGroup } from '../../sampling/probe.ts'
+import { keyOf, type Committed, type DescribedMember, type ProbedGroup, type SampledGroup } from '../../sampling/probe.ts'
 import { alterConfigs, type ConfigChange, describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { knownRecords, secondsToCatchUp, sumLags, toPartitionLag, unknownLag } from '../../contract/lag.ts'
@@ -40,7 +40,7 @@ export async function changeGroupSetting(
 
 /** Summarizes a group for lists, from the sampler's last poll. */
 export function summarizeGroup(
-  group: GroupListing & Pick<SampledGroup, 'topics'>,
+  group: ProbedGroup & Pick<SampledGroup, 'topics'>,
   lagTracker: GroupLagTracker | undefined,
   memberCount: number | null = null,
 ): GroupSummary {

@@ -5,7 +5,7 @@ import { toSentence } from '../../contract/coverage.ts'
 import { formatCount, formatDuration, plural } from '../../contract/text/numbers.ts'
 import type { RecordClients } from '../../contract/views/applications.ts'
 import type { PartitionPosition } from '../../contract/views/findings.ts'
-import type { ConsumerRow, MissingGroups, TopicConsumer, TopicReader } from '../../contract/views/topics.ts'
+import type { ConsumerRow, MissingGroups, TopicConsumer, GroupLagOnTopic } from '../../contract/views/topics.ts'
 import { type Lag, knownRecords } from '../../contract/lag.ts'
 import type { ListedSampledGroup } from '../../sampling/cluster-sample.ts'
 import type { ClusterSampler } from '../../sampling/cluster-sampler.ts'
@@ -131,7 +131,7 @@ const groupByTopic = oncePer((partitions: readonly TopicPartition[]) => groupedB
 const sumTopicLag = (topic: string, lags: readonly PartitionLag[], { uncommitted }: GroupLag): Lag =>
   sumGroupLag(lags, uncommitted.length === 0 ? [] : (groupByTopic(uncommitted).get(topic) ?? []))
 
-export function toTopicReader(group: string, topic: string, now: GroupLag, sample: ConsumersSample): TopicReader {
+export function toTopicReader(group: string, topic: string, now: GroupLag, sample: ConsumersSample): GroupLagOnTopic {
   const lags = now.lags.listTopic(topic)
   const total = sumTopicLag(topic, lags, now)
   const lagMs = total.kind === 'unknown' ? null : ageOf(lags)
@@ -143,13 +143,13 @@ const ageOf = (lags: readonly PartitionLag[]): number | null =>
   lags.reduce<number | null>((oldest, { lagMs }) => (oldest === null || lagMs === null ? null : Math.max(oldest, lagMs)), 0)
 
 /** The progress of one group on one topic. */
-export interface GroupProgress extends TopicReader {
+export interface GroupTopicProgress extends GroupLagOnTopic {
   readonly topic: string
   /** The consume rate, derived from commits; null while unknown. */
   readonly perSecond: number | null
 }
 
-export const listGroupProgress = (sample: ConsumersSample): GroupProgress[] =>
+export const listGroupProgress = (sample: ConsumersSample): GroupTopicProgress[] =>
   sample.groups.flatMap(({ group }) => {
     const now = sample.lagTracker(group)?.now
     if (now === undefined) return []

@@ -1,4 +1,4 @@
-import type { TopicLag, TopicReader } from '../../contract/views/topics.ts'
+import type { TopicLag, GroupLagOnTopic } from '../../contract/views/topics.ts'
 import type { GroupLag } from '../../sampling/group-lag.ts'
 import { type ConsumersSample, toTopicReader } from './topic-consumers.ts'
 
@@ -13,7 +13,7 @@ export interface TopicLagChanges {
 /** Keeps the lag of each group on each of its topics, so that an update only computes that of the groups with a new sample. */
 export class TopicLagIndex {
   #indexed = new Map<string, GroupLag>()
-  readonly #readers = new Map<string, Map<string, TopicReader>>()
+  readonly #readers = new Map<string, Map<string, GroupLagOnTopic>>()
 
   /** Returns the changes since the last call. The first call returns all topics that are consumed. */
   async update(sample: ConsumersSample, pauseIfDue: () => Promise<void>): Promise<TopicLagChanges> {
@@ -33,7 +33,7 @@ export class TopicLagIndex {
     for (const [group, now] of current) {
       if (this.#indexed.get(group) === now) continue
       for (const topic of now.topics) {
-        const readers = this.#readers.get(topic) ?? new Map<string, TopicReader>()
+        const readers = this.#readers.get(topic) ?? new Map<string, GroupLagOnTopic>()
         this.#readers.set(topic, readers.set(group, toTopicReader(group, topic, now, sample)))
         affected.add(topic)
       }
@@ -61,4 +61,4 @@ export class TopicLagIndex {
   }
 }
 
-const byLag = (a: TopicReader, b: TopicReader): number => (b.lag ?? -1) - (a.lag ?? -1) || (a.group < b.group ? -1 : 1)
+const byLag = (a: GroupLagOnTopic, b: GroupLagOnTopic): number => (b.lag ?? -1) - (a.lag ?? -1) || (a.group < b.group ? -1 : 1)

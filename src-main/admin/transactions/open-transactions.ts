@@ -28,7 +28,7 @@ import { formatList } from '../../contract/text/lists.ts'
 import { plural } from '../../contract/text/numbers.ts'
 import { TopicTurns } from './topic-turns.ts'
 import { isBlocking } from './blocking.ts'
-import { ProducerActivity } from './producer-activity.ts'
+import { ProducerActivityTracker } from './producer-activity.ts'
 import { BudgetExhausted } from '../../records/reading/background-reads.ts'
 
 async function describeRows(
@@ -149,7 +149,7 @@ function indexCommits(groups: readonly SampledGroup[], holders: readonly Holder[
 }
 
 /** All callers that poll through one client share what it has seen, so that they agree. */
-const activities = new WeakMap<KafkaClient, ProducerActivity>()
+const activities = new WeakMap<KafkaClient, ProducerActivityTracker>()
 const recheckAfterMs = 1_000
 
 /** Returns when each producer last wrote. One whose pause would make it blocking is polled again, unless it was seen idle. */
@@ -159,7 +159,7 @@ async function findLastWrites(
   rowsOf: RowsOfHolder,
   { cluster, nowMs, signal }: HeldSources,
 ): Promise<ReadonlyMap<number, number>> {
-  const activity = activities.get(client) ?? new ProducerActivity()
+  const activity = activities.get(client) ?? new ProducerActivityTracker()
   activities.set(client, activity)
   activity.prune(nowMs())
   const lastWrites = new Map<number, number>()

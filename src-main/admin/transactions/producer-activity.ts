@@ -12,7 +12,7 @@ export interface Activity {
  * Tracks when producers last wrote, from the advance of their sequences. A broker only reports the timestamp of the last record, which
  * the application may have set to any event time.
  */
-export class ProducerActivity {
+export class ProducerActivityTracker {
   readonly #polls = new Map<string, { readonly sequence: string; readonly atMs: number; readonly activeAtMs: number }>()
 
   observe({ topic, partition }: TopicPartition, producer: ActiveProducer, nowMs: number): Activity {

@@ -10,7 +10,7 @@ import type { GroupDetail } from '../../contract/views/groups.ts'
 import type { StreamsTopology } from '../../contract/views/topology.ts'
 import { observeStreamsApplication } from '../../monitoring/applications/streams-threads.ts'
 import { abridgeDetail, abridgeLagItems } from '../../monitoring/abridged-group.ts'
-import { listGroups, watchGroups } from '../../monitoring/group-list.ts'
+import { listGroupSummaries, watchGroups } from '../../monitoring/group-list.ts'
 import { describeLargeGroup, waitForFirstSample } from '../../monitoring/large-group.ts'
 import { watchRebalances } from '../../monitoring/timeline/group-events.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
@@ -32,7 +32,7 @@ export function groupHandlers(sources: Workbench): HandlersOf<'groups'> {
     sampler?.sampleNow()
   }
   return {
-    'groups.list': async ({ connection }) => await listGroups(getListSources(connection)),
+    'groups.list': async ({ connection }) => await listGroupSummaries(getListSources(connection)),
     'groups.watch': ({ connection }, { signal }) => watchGroups(getListSources(connection), signal),
     async 'groups.detail'(request, { signal }) {
       const monitor = monitors.of(request.connection)

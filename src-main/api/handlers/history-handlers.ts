@@ -1,6 +1,6 @@
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { collectEvidence } from '../../monitoring/history/collect-evidence.ts'
-import { explainRecord } from '../../monitoring/history/explain-record.ts'
+import { buildRecordHistory } from '../../monitoring/history/explain-record.ts'
 import { findStoredCopies } from '../../records/messages/find-stored-copies.ts'
 import { localReplicas } from '../../records/messages/replica-files.ts'
 import { fetchAllTopics } from '../../sampling/all-topics.ts'
@@ -10,7 +10,7 @@ import { getDiagnoses } from './finding-handlers.ts'
 import { getProxies } from './proxy-handlers.ts'
 
 /** Records are searched and decoded by `scan`, in a worker process. */
-export function historyHandlers(workbench: Workbench, scan: Handlers['records.scan']): Pick<Handlers, 'records.explain'> {
+export function recordHistoryHandlers(workbench: Workbench, scan: Handlers['records.scan']): Pick<Handlers, 'records.explain'> {
   const { clusters, hostOf, monitors, nowMs, timelines } = workbench
   return {
     async 'records.explain'(request, context) {
@@ -34,7 +34,7 @@ export function historyHandlers(workbench: Workbench, scan: Handlers['records.sc
           findDeadLetters(client, await fetchAllTopics(client, { signal: stop }), record, stop),
       })
       signal.throwIfAborted()
-      const history = explainRecord(evidence)
+      const history = buildRecordHistory(evidence)
       if (host === undefined) return history
       const replicas = client.cluster().topics.get(history.topic)?.partitions[history.position?.partition ?? -1]?.replicas ?? []
       return { ...history, storedCopies: findStoredCopies(history, replicas, localReplicas(host.shape.dataDirectory)) }

@@ -6,7 +6,7 @@ import type { Workbench } from '../workbench.ts'
 import { getWorkerPool } from '../worker-pool.ts'
 import { replicaFiles } from '../../records/messages/replica-files.ts'
 import { downstreamHandlers } from './downstream-handlers.ts'
-import { historyHandlers } from './history-handlers.ts'
+import { recordHistoryHandlers } from './history-handlers.ts'
 import { searchHandlers } from './search-handlers.ts'
 import { notFound } from '../../base/failures.ts'
 import { seededRandom } from '../../base/random.ts'
@@ -44,7 +44,7 @@ export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'tr
     ...forward(['masking.propose', 'masking.preview']),
     ...produceHandlers(workbench),
     ...search,
-    ...historyHandlers(workbench, search['records.scan']),
+    ...recordHistoryHandlers(workbench, search['records.scan']),
     ...downstreamHandlers(workbench, search['records.scan']),
     ...traceHandlers(clusters, workers),
     'records.location': (request, { signal }) =>

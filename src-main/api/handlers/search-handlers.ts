@@ -12,7 +12,7 @@ import {
   toFilterError,
   toWriteError,
   type DedicatedWorkers,
-  type RunOptions,
+  type WorkerRunOptions,
 } from '../workers/dedicated-worker.ts'
 import { WorkerLost } from '../workers/worker-watch.ts'
 import { createResumableScan, createResumableTail, endScan } from '../../records/search/resumable-streams.ts'
@@ -127,7 +127,7 @@ async function* holdScanCache(
 async function* streamScan(
   workers: DedicatedWorkers,
   request: ParsedOf<'records.scan'>,
-  options: RunOptions,
+  options: WorkerRunOptions,
 ): AsyncGenerator<ScanItem, void> {
   if (request.filter.kind === 'javascript') checkExpression(request.filter.expression)
   const scan = createResumableScan(request)

@@ -13,7 +13,7 @@ import { hasRegex } from '../../contract/query/query-node.ts'
 /** How long a stream may take to finish cleanly after it was cancelled. */
 const finishTimeoutMs = 10_000
 
-export interface RunOptions {
+export interface WorkerRunOptions {
   readonly signal: AbortSignal
   /** Whether the run writes to a cluster. It is then not retried after a crash, because some records may already have been written. */
   readonly writes?: boolean
@@ -31,7 +31,7 @@ export interface DedicatedWorkers {
    * `inputNow` returns the input for the remaining work. Throws WorkerLost if no value caused the crash, which leaves the user's filter
    * as the cause.
    */
-  stream<N extends StreamName>(name: N, inputNow: () => ParsedOf<N>, options: RunOptions): AsyncGenerator<ItemOf<N>, void>
+  stream<N extends StreamName>(name: N, inputNow: () => ParsedOf<N>, options: WorkerRunOptions): AsyncGenerator<ItemOf<N>, void>
   call<N extends CallName>(name: N, input: ParsedOf<N>, signal: AbortSignal): Promise<OutputOf<N>>
   /** Starts a worker before it is needed. */
   prepare(): void
@@ -90,7 +90,7 @@ async function* retryAfterCrash<Item>(
   }
 }
 
-interface WorkerRun extends RunOptions {
+interface WorkerRun extends WorkerRunOptions {
   readonly input: unknown
   readonly guard: DecodeGuard
 }

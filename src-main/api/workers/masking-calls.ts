@@ -15,7 +15,7 @@ async function openSampleSource({ sources }: WorkerContext, connection: string, 
 }
 
 /** Handlers for masking. They must not write, because the main process retries them if the worker crashes. */
-export const maskingCalls = (context: WorkerContext) =>
+export const maskingWorkerCalls = (context: WorkerContext) =>
   ({
     async 'masking.propose'({ connection, topic, span }, { signal }) {
       const source = await openSampleSource(context, connection, signal)

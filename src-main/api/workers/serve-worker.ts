@@ -21,13 +21,13 @@ import { computeStats } from '../../records/stats/compute-stats.ts'
 import { traceTopics } from '../../records/trace/trace-topics.ts'
 import { connectCache } from './cache-channel.ts'
 import { noGuard, type DecodeGuard } from './decode-guard.ts'
-import { maskingCalls } from './masking-calls.ts'
+import { maskingWorkerCalls } from './masking-calls.ts'
 import { remember, type FromWorker, type ToWorker } from './messages.ts'
 import { pageCalls } from './page-calls.ts'
 import type { ParentPort } from './parent-port.ts'
 import { schemaCalls } from './schema-calls.ts'
 import { openSources } from './sources.ts'
-import { copyCalls, deadLetterCalls, sliceCalls, transferCalls } from './transfer-calls.ts'
+import { copyWorkerCalls, deadLetterCalls, sliceCalls, transferWorkerCalls } from './transfer-calls.ts'
 import { autoDecoders, createRequestDecoding, newSeed, runScan, scanClientId, type WorkerContext } from './worker-context.ts'
 
 /** Serves the calls of all ports to this process. The main process may kill it at any time. */
@@ -54,12 +54,12 @@ export function serveWorker(parent: ParentPort): void {
   const handlers: Partial<Handlers> = {
     ...pageCalls(context),
     ...schemaCalls(context),
-    ...maskingCalls(context),
+    ...maskingWorkerCalls(context),
     ...searchCalls(context),
     ...deadLetterCalls(context),
-    ...transferCalls(context),
+    ...transferWorkerCalls(context),
     ...sliceCalls(context),
-    ...copyCalls(context),
+    ...copyWorkerCalls(context),
     'decoders.add': async ({ path }) => await Promise.resolve(loadDecoder(decoderAt(path))),
   }
   // The main process has already checked the caller's transport and the permission to write.

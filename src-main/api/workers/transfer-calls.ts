@@ -15,7 +15,7 @@ import type { CopyContext } from '../../transfer/copy/copy-context.ts'
 import { copyRecords } from '../../transfer/copy/copy-records.ts'
 import { withMasking } from '../../transfer/copy/masked-copy.ts'
 import { previewCopy } from '../../transfer/copy/preview-copy.ts'
-import type { TopicReader } from '../../transfer/dead-letters/dead-letter-records.ts'
+import type { DeadLetterReader } from '../../transfer/dead-letters/dead-letter-records.ts'
 import { describeDeadLetter, probeDeadLetters, readDeadLetters } from '../../transfer/dead-letters/read-dead-letters.ts'
 import { journalPath, ReplayJournal } from '../../transfer/dead-letters/replay-journal.ts'
 import { planReplay } from '../../transfer/dead-letters/replay-plan.ts'
@@ -33,7 +33,7 @@ import type { OpenSource } from './sources.ts'
 import { autoDecoders, createRequestDecoding, newSeed, scanClientId, openSource, type WorkerContext } from './worker-context.ts'
 
 /** Handlers that write records or files. The main process checks whether that is allowed, and passes absolute paths. */
-export const transferCalls = (context: WorkerContext) => {
+export const transferWorkerCalls = (context: WorkerContext) => {
   const { sources } = context
   const runs = createProduceRuns({ nowMs: Date.now, pathOf: path => path })
   const openCheck = ({ connection, topic }: { readonly connection: string; readonly topic: string }, source: OpenSource) =>
@@ -86,7 +86,7 @@ export const transferCalls = (context: WorkerContext) => {
 }
 
 /** Handlers for copying records. The main process checks whether the target is writable. */
-export function copyCalls(context: WorkerContext) {
+export function copyWorkerCalls(context: WorkerContext) {
   const { sources } = context
   const stops = new Map<string | undefined, AbortController>()
   /** Runs `work` with dedicated clients for both connections. */
@@ -183,7 +183,7 @@ export const deadLetterCalls = (context: WorkerContext) => {
     topic,
     signal,
   })
-  const journalOf = async (connection: string, reading: TopicReader) =>
+  const journalOf = async (connection: string, reading: DeadLetterReader) =>
     new ReplayJournal(await journalPath(sources.get(connection).sentLetters, reading))
   return {
     'deadLetters.probe': async ({ connection, topic }, { signal }) =>

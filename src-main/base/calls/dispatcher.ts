@@ -10,7 +10,7 @@ import { isObject } from '../../contract/is-object.ts'
 export type AnyHandler = (input: unknown, context: CallContext) => unknown
 
 /** An operation that is about to change a cluster. */
-export interface Write {
+export interface WriteOperation {
   readonly name: keyof Handlers
   readonly kind: Operation['kind']
   readonly input: unknown
@@ -22,7 +22,7 @@ export interface DispatcherOptions {
   /** Returns handlers that include the one for `name`. An operation without a handler is rejected with REFUSED. */
   loadHandlers(name: keyof Handlers): Partial<Handlers> | Promise<Partial<Handlers>>
   /** Called before every operation that writes. Throws to reject it, or returns a function that wraps its handler. */
-  guardWrite?(write: Write): Promise<(handler: AnyHandler) => AnyHandler>
+  guardWrite?(write: WriteOperation): Promise<(handler: AnyHandler) => AnyHandler>
   /** Called when an operation on a connection starts. The returned function is called when it has ended. */
   holdConnection?(connection: string): () => void
 }

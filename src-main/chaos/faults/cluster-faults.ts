@@ -13,7 +13,7 @@ import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
 import { resultWithin } from '../../base/time.ts'
 import type { BrokerEvent, BrokerHandle, RunBroker } from '../../local-cluster/broker-runner.ts'
 import { type ClusterShape, membersOf } from '../../local-cluster/cluster-shape.ts'
-import type { ClusterFaults, FaultInjector, FaultTarget, RegistryFault } from '../../local-cluster/fault-injector.ts'
+import type { InjectedFaults, FaultInjector, FaultTarget, RegistryFault } from '../../local-cluster/fault-injector.ts'
 import { hasEnded } from '../../local-cluster/local-broker.ts'
 
 // A broker that hangs or cannot start must not block `add` or `clear` forever.
@@ -30,7 +30,7 @@ export const createFaultInjector = (target: FaultTarget): FaultInjector => new C
 
 /** Sends the active faults to the local brokers, and carries out those that a broker cannot apply to itself, such as a kill. */
 class ClusterFaultInjector implements FaultInjector {
-  readonly faults: ClusterFaults
+  readonly faults: InjectedFaults
   readonly #list: FaultList
   readonly #env = nodeEnv()
   readonly #members: () => Members

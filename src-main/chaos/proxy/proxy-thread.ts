@@ -3,7 +3,7 @@ import { endpointText, reachableEndpoint } from '../../../broker-core/kafka/env/
 import { NetworkError } from '../../../broker-core/kafka/env/network.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import {
-  ClusterReplaced,
+  ClusterReplacedError,
   createMismatches,
   type Mismatch,
   type PinSnapshot,
@@ -82,7 +82,7 @@ async function start(target: ProxyTarget, snapshot: PinSnapshot): Promise<void> 
   try {
     await proxy.start()
   } catch (error) {
-    if (error instanceof ClusterReplaced) throw error
+    if (error instanceof ClusterReplacedError) throw error
     if (error instanceof OwnAddress) throw refused(error.message, undefined, 'PORT_UNAVAILABLE')
     if (error instanceof NetworkError && error.kind === 'address-in-use')
       throw refused(`port ${target.port} on 127.0.0.1 is already in use: choose another one`, undefined, 'PORT_UNAVAILABLE')

@@ -17,8 +17,8 @@ import { validateProxyFault } from '../../../broker-core/traffic/faults/validate
 import type { ProxyAddress } from '../../../broker-core/traffic/proxy/proxy.ts'
 import type { Scope } from '../../../broker-core/traffic/tally.ts'
 import { messageOf } from '../../base/process-end.ts'
-import type { Coverage, Finding } from '../../contract/views/findings.ts'
-import { coverageOf, doctorFindings } from '../../monitoring/diagnosis/clients/diagnose-clients.ts'
+import type { DiagnosisScope, Finding } from '../../contract/views/findings.ts'
+import { summarizeScope, doctorFindings } from '../../monitoring/diagnosis/clients/diagnose-clients.ts'
 import { raiseHeapFloor } from '../../base/heap-floor.ts'
 import { BrokersTraffic, type HostTraffic } from '../../local-cluster/host-traffic.ts'
 import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
@@ -48,7 +48,7 @@ export interface RunningProxy {
   readonly faults: Faults
   /** Runs the doctor's checks on the proxy's clients. */
   findings(scope: Scope): Promise<Finding[]>
-  coverage(): Promise<Coverage>
+  coverage(): Promise<DiagnosisScope>
   /** Resolves when the setting applies to all further requests, including those on open connections. */
   setReadOnly(isReadOnly: boolean): Promise<void>
   /** Takes over the pin's mismatches, and its cluster. If that has changed, the clients reconnect. */
@@ -145,8 +145,8 @@ class ProxyThread implements RunningProxy {
     return doctorFindings(activity, await this.#thread.call('topics'), { seesAllClients: false })
   }
 
-  async coverage(): Promise<Coverage> {
-    return coverageOf(await this.traffic.activity('all'))
+  async coverage(): Promise<DiagnosisScope> {
+    return summarizeScope(await this.traffic.activity('all'))
   }
 
   setReadOnly(isReadOnly: boolean): Promise<void> {

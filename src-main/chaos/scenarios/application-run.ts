@@ -8,7 +8,7 @@ import { plural } from '../../contract/text/numbers.ts'
 import type { ExpectationView } from '../../contract/views/scenarios.ts'
 import type { RunTools } from '../../local-cluster/run-tools.ts'
 import { secondInstanceFailure } from './application-faults.ts'
-import { Application, type ApplicationExit } from './application.ts'
+import { ScenarioApplication, type ApplicationExit } from './application.ts'
 import type { BaselineRun } from './baseline/baseline.ts'
 import { type CommandOptions, UserCommands } from './baseline/user-commands.ts'
 import { clockText, type Report, withOutcome } from './report.ts'
@@ -36,7 +36,7 @@ export class ApplicationRun {
   wasStarted = false
   readonly #options: Options
   readonly #run: ScenarioRun
-  readonly #application: Application
+  readonly #application: ScenarioApplication
   readonly #commands: UserCommands
   /** How the application exited, if it did so before the timeline began. */
   #earlyExit: string | undefined
@@ -46,7 +46,7 @@ export class ApplicationRun {
   constructor(options: Options) {
     this.#options = options
     this.#commands = new UserCommands(options)
-    this.#application = new Application({
+    this.#application = new ScenarioApplication({
       ...options,
       onExit: exit => this.#onExit(exit),
       onNote: sentence => this.#run.notes.push(sentence),

@@ -35,7 +35,7 @@ interface Instance {
 }
 
 /** The instances of the application under test. Their output goes to stderr, because stdout has the report. */
-export class Application implements ApplicationControl {
+export class ScenarioApplication implements ApplicationControl {
   exitedAtMs: number | undefined
   readonly #options: ApplicationOptions
   readonly #instances = new Set<Instance>()

@@ -2,7 +2,7 @@ import { type PathStep, tryParsePath } from '../../contract/text/field-path.ts'
 import { resolveField } from '../../contract/text/record-field.ts'
 
 /** The field that identifies an input record, and the field of an output record that repeats it. Paths start with the part of the record. */
-export interface Link {
+export interface ScenarioLink {
   readonly input: readonly PathStep[]
   readonly output: readonly PathStep[]
 }
@@ -11,7 +11,7 @@ export const linkSyntax =
   'a field such as key, value.id or headers.trace-id, or the input and output fields as in value.id=value.orderId'
 
 /** Returns undefined unless the text follows `linkSyntax`. */
-export function parseLink(text: string): Link | undefined {
+export function parseLink(text: string): ScenarioLink | undefined {
   // An equals sign inside a quoted name does not separate the two fields.
   const fields = text.split(/=(?![^[]*\])/).map(it => parseField(it.trim()))
   const [input, output] = fields.length === 1 ? [fields[0], fields[0]] : fields

@@ -67,7 +67,7 @@ ${catchUp.join('\n')}
 }
 
 /** The current state of the properties and topics that a scenario names. */
-export interface ClusterState {
+export interface ScenarioClusterState {
   readonly properties: ReadonlyMap<string, string>
   readonly topics: ReadonlyMap<string, ExistingTopic>
 }
@@ -89,7 +89,7 @@ export function takenByShop({ topics, expectations }: Scenario, shop: Shop): str
 }
 
 /** Why the faults may have less effect on this cluster than intended. Such a run can fail, but cannot pass. */
-export function doubtsAbout({ properties, topics }: Scenario, present: ClusterState): string[] {
+export function doubtsAbout({ properties, topics }: Scenario, present: ScenarioClusterState): string[] {
   const others = Object.entries(properties).filter(([name, value]) => present.properties.get(name) !== value)
   const settings = inWords(others.map(([name, value]) => `${name}=${value}`))
   return [
@@ -118,7 +118,10 @@ const withoutBaseline =
   'Here every input record needs an output with the same key. To test a filter, an aggregator or a database sink, run "brokerbench scenario" in a terminal.'
 
 /** What a run needs, and what it leaves in the cluster. */
-export function planOf({ topics, feeds, expectations, lengthMs, hasBaseline }: Scenario, present: ClusterState): string[] {
+export function planOf(
+  { topics, feeds, expectations, lengthMs, hasBaseline }: Scenario,
+  present: ScenarioClusterState,
+): string[] {
   const missing = topics.map(it => it.name).filter(name => !present.topics.has(name))
   const groups = groupsOf({ expectations })
   const writes = [...new Set(feeds.map(it => it.topic))].map(topic => {
@@ -221,7 +224,7 @@ function clusterObstacle(host: ClusterHost, { brokers, faults }: Scenario): stri
   return host.faults.list().some(it => it.ended === null) ? 'Other faults are active. End them first.' : undefined
 }
 
-async function describeExistingTopics(client: KafkaClient, { topics }: Scenario): Promise<ClusterState['topics']> {
+async function describeExistingTopics(client: KafkaClient, { topics }: Scenario): Promise<ScenarioClusterState['topics']> {
   const named = (await listTopics(client)).filter(({ name }) => topics.some(it => it.name === name))
   const described = named.map(async ({ name, partitions }) => {
     const configs = new Map((await describeTopicConfigs(client, name)).map(it => [it.name, it.value]))

@@ -7,7 +7,7 @@ import type { Journal } from '../../../broker-core/traffic/journal/journal.ts'
 import type { ScenarioSample } from '../../contract/views/scenarios.ts'
 import type { RunTools } from '../../local-cluster/run-tools.ts'
 import { endsOf, type Offsets } from './read-logs.ts'
-import type { GroupLag } from './verdicts/verdict.ts'
+import type { ScenarioLag } from './verdicts/verdict.ts'
 
 const samplesMax = 600
 const everyMs = 500
@@ -34,7 +34,7 @@ interface Figure {
 export class Measures {
   samples: readonly ScenarioSample[] = []
   /** These lists are bounded by the length of the run. */
-  readonly lags = new Map<string, GroupLag[]>()
+  readonly lags = new Map<string, ScenarioLag[]>()
   readonly #parts: Parts
   #lag: Figure | undefined
   /** The highest total lag since the last sample, so that the chart shows the same peak as the verdicts. */

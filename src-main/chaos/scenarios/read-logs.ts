@@ -7,7 +7,7 @@ import { partitionName, type TopicPartition } from '../../../broker-core/kafka/m
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import { openRecords, recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
 import { checksumOf, recordChecksum } from '../../../broker-core/traffic/journal/journal.ts'
-import type { FieldReader, RecordFields } from './record-fields.ts'
+import type { ScenarioFieldReader, ScenarioFields } from './record-fields.ts'
 import { recordsMax } from './scenario.ts'
 import { lookUpOffsets } from '../../records/reading/offset-lookups.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
@@ -21,11 +21,11 @@ export interface LoggedRecord {
   /** `visible` to read_committed consumers. A `marker` ends a transaction. */
   readonly state: 'visible' | 'open' | 'aborted' | 'marker'
   /** Decoded only if outputs are linked to inputs by something other than a unique key. */
-  readonly fields?: RecordFields | undefined
+  readonly fields?: ScenarioFields | undefined
 }
 
 /** The records that a partition has received since the run began. */
-export interface Log extends TopicPartition {
+export interface TopicLog extends TopicPartition {
   readonly replicas: readonly number[]
   readonly from: number
   readonly end: number
@@ -68,10 +68,10 @@ export async function allEnds(client: KafkaClient): Promise<Offsets> {
 export async function readLogs(
   source: LogSource,
   starts: Offsets,
-  findReader: (topic: string) => FieldReader | undefined,
-): Promise<Log[]> {
+  findReader: (topic: string) => ScenarioFieldReader | undefined,
+): Promise<TopicLog[]> {
   const { client, signal } = source
-  const logs: Log[] = []
+  const logs: TopicLog[] = []
   let room = 2 * recordsMax
   for (const [topic, partitions] of groupedBy(await allPartitions(client), it => it.topic)) {
     const view = { topic, isolation: 'read-uncommitted' } as const
@@ -103,7 +103,7 @@ export async function readLogs(
 
 const states = { none: 'visible', committed: 'visible', aborted: 'aborted', open: 'open', unknown: 'open' } as const
 
-async function readBatch({ bytes, header, outcome }: FetchedBatch, { env }: KafkaClient, readFields?: FieldReader) {
+async function readBatch({ bytes, header, outcome }: FetchedBatch, { env }: KafkaClient, readFields?: ScenarioFieldReader) {
   const state = batchIsControl(bytes, 0) ? 'marker' : states[outcome]
   const fields = state === 'marker' ? undefined : await readFields?.([...recordsOf(bytes, env.compression)])
   const records: LoggedRecord[] = []

@@ -15,7 +15,7 @@ import { serverProperties, serverPropertiesProblem } from '../../local-cluster/s
 import { linkSyntax, parseLink } from './link-field.ts'
 import {
   type Expectation,
-  type Feed,
+  type ScenarioFeed,
   applicationFaults,
   flowHarms,
   type Guarantee,
@@ -148,7 +148,7 @@ function scenarioOf(file: Fields, name: string, requested: Guarantee | undefined
 
 const afterLastMs = 3_000
 
-function lengthOf(file: Fields, feeds: readonly Feed[], faults: readonly PlannedFault[]): number {
+function lengthOf(file: Fields, feeds: readonly ScenarioFeed[], faults: readonly PlannedFault[]): number {
   const lastMs = Math.max(0, ...feeds.map(it => it.atMs + ('forMs' in it ? it.forMs : 0)), ...faults.map(it => it.untilMs))
   const lengthMs = file.timeMs('length', lastMs + afterLastMs)
   if (lengthMs > faultMaxMs) file.refuse('faults', 'A scenario may last at most one hour.')
@@ -200,7 +200,7 @@ function topicsAt(entry: Fields, name: string, declared: Declared): string[] {
   return given.map(topic => topicAt(entry, name, declared, topic))
 }
 
-function feedOf(entry: Fields, declared: Declared): Feed {
+function feedOf(entry: Fields, declared: Declared): ScenarioFeed {
   entry.only(
     entry.has('poison')
       ? ['topic', 'at', 'poison']

@@ -9,13 +9,13 @@ import { type ExactJson, LongNumber, parseExactJson } from '../../formats/json/e
 type Content = Pick<RecordView, 'key' | 'value' | 'headers'>
 
 /** The text of each scalar field of a record by its path, such as `value.id`. The number 7 and the string "7" are the same. */
-export type RecordFields = ReadonlyMap<string, string>
-export type FieldReader = (records: readonly Content[]) => Promise<RecordFields[]>
+export type ScenarioFields = ReadonlyMap<string, string>
+export type ScenarioFieldReader = (records: readonly Content[]) => Promise<ScenarioFields[]>
 
 const fieldsMax = 1_000
 
 /** Decodes records as the UI does by default, with the schemas of the registry. */
-export function createFieldReader(topic: string, registry: HttpAddress | undefined): FieldReader {
+export function createScenarioFieldReader(topic: string, registry: HttpAddress | undefined): ScenarioFieldReader {
   const decoding = newDecoding({ topic, key: 'auto', value: 'auto', schemas: registry && registrySchemas(registry) })
   return async records => {
     await decoding.prepare(records.map(it => ({ ...it, headers: it.headers.map(({ key, value }) => ({ name: key, value })) })))

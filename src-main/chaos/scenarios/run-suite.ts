@@ -1,10 +1,10 @@
 import { messageOf } from '../../base/process-end.ts'
-import type { Baseline, BaselineRun } from './baseline/baseline.ts'
+import type { ScenarioBaseline, BaselineRun } from './baseline/baseline.ts'
 import { type Report, type SuiteReport, summarizeSuite } from './report.ts'
 import type { RunOptions } from './scenario-run.ts'
 
 export interface NamedScenario extends Pick<RunOptions, 'name' | 'scenario'> {
-  readonly baseline?: Baseline
+  readonly baseline?: ScenarioBaseline
   /** The number of the first instance, if it is not 1. */
   readonly instance?: number
   /** As with --restart. */

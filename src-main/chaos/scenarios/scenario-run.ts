@@ -19,15 +19,15 @@ import { type ApplicationControl, expireSessions } from './application-faults.ts
 import { collectOutputs, type ObservedResult, trackChanges } from './baseline/run-result.ts'
 import type { InputSource } from './feed.ts'
 import { Measures } from './measures.ts'
-import { allEnds, allPartitions, type Log, type Offsets, readLogs } from './read-logs.ts'
-import { createFieldReader, type FieldReader } from './record-fields.ts'
+import { allEnds, allPartitions, type TopicLog, type Offsets, readLogs } from './read-logs.ts'
+import { createScenarioFieldReader, type ScenarioFieldReader } from './record-fields.ts'
 import { withOutcome } from './report.ts'
 import { type Expectation, groupsOf, recordsMax, type Scenario, type ScenarioTopic, titleOf } from './scenario.ts'
-import { planFaults, Timeline } from './timeline.ts'
-import { type History, partitionKey, readHistory } from './verdicts/history.ts'
+import { planFaults, ScenarioTimeline } from './timeline.ts'
+import { type RunEvidence, partitionKey, readRunEvidence } from './verdicts/history.ts'
 import { applyTimeout, judge } from './verdicts/judge.ts'
 import { loadSampleEveryMs, OverloadDetector, sampleLoad } from './verdicts/overload.ts'
-import { type Evidence, inconclusive, type Verdict, waiting } from './verdicts/verdict.ts'
+import { type Evidence, inconclusive, type ScenarioVerdict, waiting } from './verdicts/verdict.ts'
 
 export interface RunOptions {
   readonly name: string | null
@@ -73,9 +73,9 @@ export class ScenarioRun {
   readonly #memory = new SharedArrayBuffer(journalBytes(journalEntriesMax))
   readonly #journal = new Journal(this.#memory)
   #phase: ScenarioRunView['phase'] = 'preparing'
-  #timeline: Timeline | undefined
+  #timeline: ScenarioTimeline | undefined
   #measures: Measures | undefined
-  #verdicts: readonly Verdict[] | undefined
+  #verdicts: readonly ScenarioVerdict[] | undefined
   #tookMs: number | undefined
 
   constructor(options: RunOptions) {
@@ -128,7 +128,7 @@ export class ScenarioRun {
     return withOutcome(run, this.failure, clock?.isWaiting)
   }
 
-  #describeProgress(expectation: Expectation): Verdict {
+  #describeProgress(expectation: Expectation): ScenarioVerdict {
     if (this.#phase === 'preparing') return waiting('The timeline has not begun.')
     if (expectation.kind !== 'group')
       return waiting(`${plural(this.#journal.produced, 'record')} acknowledged so far, in all topics.`)
@@ -151,7 +151,18 @@ export class ScenarioRun {
     const source = await loadSource?.()
     const hold = new RequestHold(this.#memory)
     const journal = this.#journal
-    const timeline = new Timeline({ scenario, tools, client, journal, hold, application, source, startTimeoutMs, history, say })
+    const timeline = new ScenarioTimeline({
+      scenario,
+      tools,
+      client,
+      journal,
+      hold,
+      application,
+      source,
+      startTimeoutMs,
+      history,
+      say,
+    })
     this.#timeline = timeline
     this.#phase = 'running'
     const groups = groupsOf(scenario)
@@ -164,20 +175,21 @@ export class ScenarioRun {
     await this.#judge(client, timeline, starts, history)
   }
 
-  #historyReader(partitions: readonly TopicPartition[], starts: Offsets): () => History {
+  #historyReader(partitions: readonly TopicPartition[], starts: Offsets): () => RunEvidence {
     const byKey = new Map(partitions.map(it => [partitionKey(it), starts.get(partitionName(it.topic, it.partition)) ?? 0]))
     return () => {
       if (this.#journal.hasOverflowed)
         throw new Error(`more than ${formatCount(recordsMax)} records were sent, which is more than a scenario can compare`)
-      return readHistory(this.#journal.entries(), byKey)
+      return readRunEvidence(this.#journal.entries(), byKey)
     }
   }
 
   /** Records are decoded only if their keys may not be enough to link outputs to inputs. */
-  #createFieldReaders(): (topic: string) => FieldReader | undefined {
+  #createFieldReaders(): (topic: string) => ScenarioFieldReader | undefined {
     const { scenario, registry, loadSource } = this.#options
-    const readers = new Map<string, FieldReader>()
-    const findReader = (topic: string) => readers.get(topic) ?? readers.set(topic, createFieldReader(topic, registry)).get(topic)
+    const readers = new Map<string, ScenarioFieldReader>()
+    const findReader = (topic: string) =>
+      readers.get(topic) ?? readers.set(topic, createScenarioFieldReader(topic, registry)).get(topic)
     if (scenario.inputSize !== undefined) return findReader
     const hasUniqueKeys =
       loadSource === undefined && scenario.feeds.length > 0 && scenario.feeds.every(it => 'poison' in it || it.keys === undefined)
@@ -187,7 +199,7 @@ export class ScenarioRun {
     return topic => (topics.includes(topic) ? findReader(topic) : undefined)
   }
 
-  async #observeResult(logs: readonly Log[]): Promise<ObservedResult | undefined> {
+  async #observeResult(logs: readonly TopicLog[]): Promise<ObservedResult | undefined> {
     const { scenario, readResult } = this.#options
     const expectation = scenario.expectations.find(it => 'input' in it)
     if (expectation === undefined) return undefined
@@ -200,7 +212,12 @@ export class ScenarioRun {
   }
 
   /** Evaluates the expectations repeatedly, as long as waiting may change a verdict. */
-  async #judge(client: KafkaClient, timeline: Timeline, starts: Offsets, readHistoryNow: () => History): Promise<void> {
+  async #judge(
+    client: KafkaClient,
+    timeline: ScenarioTimeline,
+    starts: Offsets,
+    readHistoryNow: () => RunEvidence,
+  ): Promise<void> {
     const { scenario, doubt, application } = this.#options
     const { expectations, timeoutMs } = scenario
     const readers = this.#createFieldReaders()

@@ -3,7 +3,7 @@ import type { ProtocolEvent } from '../../../broker-core/traffic/journal/request
 import { durationText } from '../../contract/text/amounts.ts'
 import { formatCount } from '../../contract/text/numbers.ts'
 import type { ExpectedPart } from './baseline/compare-results.ts'
-import type { Link } from './link-field.ts'
+import type { ScenarioLink } from './link-field.ts'
 
 /** A run that sends more cannot be evaluated. */
 export const recordsMax = 500_000
@@ -31,11 +31,11 @@ export interface Scenario {
   readonly catches: readonly string[]
   /** Whether the application is restarted after a crash. */
   readonly restarts: boolean
-  readonly link: Link | undefined
+  readonly link: ScenarioLink | undefined
   readonly brokers: number
   readonly properties: Readonly<Record<string, string>>
   readonly topics: readonly ScenarioTopic[]
-  readonly feeds: readonly Feed[]
+  readonly feeds: readonly ScenarioFeed[]
   readonly faults: readonly PlannedFault[]
   readonly expectations: readonly Expectation[]
   readonly lengthMs: number
@@ -70,7 +70,7 @@ export interface SteadyFeed {
   readonly backlog: number | undefined
 }
 
-export type Feed = PoisonFeed | SteadyFeed
+export type ScenarioFeed = PoisonFeed | SteadyFeed
 
 export const applicationFaults = ['kill', 'stop', 'freeze', 'start', 'replace'] as const
 export type ApplicationFault = (typeof applicationFaults)[number]

@@ -11,7 +11,7 @@ import { type ApplicationControl, describeApplicationFault, playApplicationFault
 import { Feeder, type InputSource } from './feed.ts'
 import type { ApplicationFault, PlannedFault, PoisonFeed, Scenario, Trigger } from './scenario.ts'
 import { TimelineClock } from './timeline-clock.ts'
-import type { History } from './verdicts/history.ts'
+import type { RunEvidence } from './verdicts/history.ts'
 import { slowCommitMs } from './verdicts/judge-recovery.ts'
 import type { Disruption } from './verdicts/verdict.ts'
 import { findWork } from './verdicts/work.ts'
@@ -26,7 +26,7 @@ interface TimelineParts {
   readonly source: InputSource | undefined
   /** How long the application may take to start. */
   readonly startTimeoutMs: number
-  history(): History
+  history(): RunEvidence
   say(line: string): void
 }
 
@@ -49,7 +49,7 @@ export const planFaults = ({ faults }: Scenario): ScenarioFaultView[] =>
  * Starts and ends the faults of a scenario, and produces its feeds. Between faults it waits for the application to work, so that a slow
  * application or a busy computer makes a run longer instead of changing its result.
  */
-export class Timeline {
+export class ScenarioTimeline {
   readonly faults: ScenarioFaultView[]
   readonly disruptions: Disruption[] = []
   readonly poison = new Map<string, number[]>()

@@ -3,7 +3,7 @@ import { createIgnoreFilter } from '../../contract/text/finding-ids.ts'
 import { formatFinding } from '../../contract/text/findings-text.ts'
 import { formatManualCommand } from '../../contract/text/manual-links.ts'
 import { formatDuration, plural } from '../../contract/text/numbers.ts'
-import { type Coverage, type FindingLevel, toPublicFinding, type PublicFinding } from '../../contract/views/findings.ts'
+import { type DiagnosisScope, type FindingLevel, toPublicFinding, type PublicFinding } from '../../contract/views/findings.ts'
 import { runningCluster } from '../connection/running-cluster.ts'
 import { command } from '../shell/command.ts'
 import { withoutControls } from '../../contract/text/shell-text.ts'
@@ -56,7 +56,7 @@ function parseIgnored(values: readonly string[]): ReturnType<typeof createIgnore
   }
 }
 
-function formatCoverage(coverage: Coverage | null): string {
+function formatCoverage(coverage: DiagnosisScope | null): string {
   if (coverage === null) return 'The cluster did not report how many clients it has seen.'
   const duration = formatDuration(Math.max(1, Math.round(coverage.durationMs / 1_000)) * 1_000)
   const gap = coverage.isComplete ? '' : ' The activity of some clients is missing.'

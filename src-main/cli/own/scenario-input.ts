@@ -5,7 +5,7 @@ import { batchesIn } from '../../../broker-core/kafka/records/batch-iterator.ts'
 import { type RecordView, recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
 import { messageOf } from '../../base/process-end.ts'
 import type { InputRecord, InputSource } from '../../chaos/scenarios/feed.ts'
-import type { Link } from '../../chaos/scenarios/link-field.ts'
+import type { ScenarioLink } from '../../chaos/scenarios/link-field.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
 import { addressInUrl, type RegistryClient, registryClient } from '../../connections/registry/client.ts'
 import { latestSchema } from '../../connections/registry/registry-schemas.ts'
@@ -29,7 +29,7 @@ export interface ScenarioInput {
   /** Copies the schemas, with their ids, into the registry of a temporary cluster. */
   registerSchemas(registry: HttpAddress, folder: string): Promise<void>
   /** Call it once the application has started, since that may register the schema. */
-  createSource(registry: HttpAddress, link: Link | undefined): Promise<InputSource>
+  createSource(registry: HttpAddress, link: ScenarioLink | undefined): Promise<InputSource>
 }
 
 interface FileContents {

@@ -26,4 +26,4 @@ export function createProgressPrinter(
   }
 }
 
-export const formatPercent = (share: number): string => `${Math.floor(share * 100)}%`
+export const formatProgressPercent = (share: number): string => `${Math.floor(share * 100)}%`

@@ -39,7 +39,7 @@ function startOfNext(settings: readonly Setting[], from: number, address: number
 }
 
 /** The settings of one cluster. */
-export interface ClusterSettings {
+export interface PastedClusterSettings {
   readonly name: string
   readonly settings: readonly Setting[]
 }
@@ -60,7 +60,7 @@ interface LocatedSetting {
  * Separates the settings of several clusters, so that a password is never sent to the wrong one. The object, prefix or section around a
  * cluster's addresses belongs to that cluster alone. Settings outside of these apply to all. Returns at least one cluster.
  */
-export function splitByCluster(settings: readonly Setting[]): readonly ClusterSettings[] {
+export function splitByCluster(settings: readonly Setting[]): readonly PastedClusterSettings[] {
   const located = settings.map(locateSetting)
   const addresses = located.filter(it => it.isAddress)
   const withAddress = new Set(addresses.map(({ setting }) => setting.section))

@@ -6,7 +6,7 @@ import { readJaasFile } from './java-options.ts'
 import { resolveKerberos } from './kerberos-settings.ts'
 import { resolveOauth } from './oauth-settings.ts'
 import { resolveRegistryLogin } from './registry-settings.ts'
-import { type ClusterSettings, separateRepeatedAddresses, splitByCluster } from './cluster-settings.ts'
+import { type PastedClusterSettings, separateRepeatedAddresses, splitByCluster } from './cluster-settings.ts'
 import { removeConflicts } from './setting-conflicts.ts'
 import { applyTlsSwitch } from './tls-settings.ts'
 import { describeSetting, isJavaProperty, type KnownSetting, lookUpSetting } from './setting-names.ts'
@@ -68,7 +68,7 @@ const withoutOverridden = (settings: readonly Setting[]): readonly Setting[] => 
 ]
 
 /** In a file without sections, Kafka's tools use `bootstrap.servers` and ignore addresses with a prefix, such as an interceptor's. */
-function findMainCluster(clusters: readonly ClusterSettings[]): string | undefined {
+function findMainCluster(clusters: readonly PastedClusterSettings[]): string | undefined {
   const isFlat = clusters.every(({ settings }) => settings.every(it => (it.section ?? it.subject) === undefined))
   return isFlat ? clusters.find(({ settings }) => settings.some(it => it.name === 'bootstrap.servers'))?.name : undefined
 }
@@ -98,7 +98,7 @@ export async function readConnection(
     resolveVariables(isOneFile ? withoutOverridden(all) : separateRepeatedAddresses(all), followsJavaRules),
   )
   const wanted = chosen ?? (isOneFile ? findMainCluster(clusters) : undefined)
-  const { name: cluster, settings } = clusters.find(({ name }) => name === wanted) ?? (clusters[0] as ClusterSettings)
+  const { name: cluster, settings } = clusters.find(({ name }) => name === wanted) ?? (clusters[0] as PastedClusterSettings)
   const draft = emptyDraft()
   // Commands stop at any problem, and Kafka's tools accept such a file as properties.
   if (syntaxProblem !== undefined && !isOneFile) draft.problems.push(syntaxProblem)

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Coverage, Diagnosis, DiagnosisUpdate, Finding, GroupDiagnosis } from '../views/findings.ts'
+import type { DiagnosisScope, Diagnosis, DiagnosisUpdate, Finding, GroupDiagnosis } from '../views/findings.ts'
 import { call, onAbridgedGroup, onConnection, onTopic, stream, offset, partition, topicName } from './common.ts'
 import type { ApplicationMap, RecordClients } from '../views/applications.ts'
 import type { ObservedClientView, RequestFields, RequestsUpdate } from '../views/requests.ts'
@@ -47,7 +47,7 @@ export const findingsCalls = {
   /** What is wrong now, and what clients have done wrong at any time since the cluster was started or reset. */
   'findings.all': call<readonly Finding[]>()(onConnection, { writes: false, transports: ['ui', 'cli', 'library', 'mcp'] }),
   /** How many clients and groups `findings.all` has judged, and over what time. Null if the clients cannot be observed. */
-  'findings.coverage': call<Coverage | null>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
+  'findings.coverage': call<DiagnosisScope | null>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
   /** The current findings of `findings.watch`. */
   'findings.recent': call<readonly Finding[]>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
   /** The diagnosis of one group. Null if the cluster does not list the group. */

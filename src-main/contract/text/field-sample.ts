@@ -1,7 +1,7 @@
 import { everyElement, type PathStep } from './field-path.ts'
 import { forEachChild, parseString, skipWhitespace, valueEnd } from './json-scanner.ts'
 
-export interface SampledField {
+export interface FieldSample {
   readonly steps: readonly PathStep[]
   /** The value's JSON text. */
   readonly json: string
@@ -14,8 +14,8 @@ const fieldsMax = 1_000
  * Lists the fields of a JSON text, also those of JSON inside strings, parents first. The elements of an array share the step `[*]`. A
  * truncated text gives the fields before the cut.
  */
-export function listFieldPaths(text: string): SampledField[] {
-  const fields: SampledField[] = []
+export function listFieldPaths(text: string): FieldSample[] {
+  const fields: FieldSample[] = []
   function visit(json: string, steps: readonly PathStep[]): void {
     const inner = parseString(json) ?? json
     const from = skipWhitespace(inner, 0)

@@ -45,7 +45,7 @@ export function toPublicFinding({ id, level, clients, groups, topics, error, sen
 }
 
 /** What a diagnosis has seen since the cluster was started or reset. Brokerbench's own clients do not count. */
-export interface Coverage {
+export interface DiagnosisScope {
   readonly clients: number
   readonly groups: number
   readonly durationMs: number

@@ -220,7 +220,7 @@ export interface TopicLag {
   readonly worstLag: number | null
   readonly worstGroup: string | null
   /** The three groups with the highest lag, highest first. */
-  readonly readers: readonly TopicReader[]
+  readonly readers: readonly GroupLagOnTopic[]
 }
 
 export interface TopicLagsPart extends ListChanges<TopicLag> {
@@ -228,7 +228,7 @@ export interface TopicLagsPart extends ListChanges<TopicLag> {
   readonly rates?: TopicRates
 }
 
-export interface TopicReader {
+export interface GroupLagOnTopic {
   readonly group: string
   /** Its total lag on this topic. */
   readonly total: Lag

@@ -21,7 +21,7 @@ import {
   isShopGroup,
 } from './shop-topics.ts'
 import { configureShareGroup, shareLevel, type ShopShareGroup } from './shop-share-group.ts'
-import type { Traffic } from './shop-traffic.ts'
+import type { ShopTraffic } from './shop-traffic.ts'
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { shareOffsets } from '../../../broker-core/client/admin/share-offsets.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -135,7 +135,7 @@ export const createSampleShop = (sources: ShopSources): SampleShop => new Shop(s
 class Shop implements SampleShop {
   readonly view = watched<SampleShopView>(closed)
   readonly #sources: ShopSources
-  #traffic: Traffic | undefined
+  #traffic: ShopTraffic | undefined
   /** Incremented by each pause and replacement, which cancel a start that is in progress. */
   #epoch = 0
 
@@ -227,7 +227,7 @@ class Shop implements SampleShop {
     }
   }
 
-  #takeTraffic(): Traffic | undefined {
+  #takeTraffic(): ShopTraffic | undefined {
     const traffic = this.#traffic
     this.#traffic = undefined
     return traffic

@@ -84,7 +84,7 @@ const unprintableEveryMs = 300_000
 /** The number of records in flight. Beyond it, the shop waits for the cluster instead of filling the memory. */
 const inFlightMax = 20_000
 
-export interface Traffic {
+export interface ShopTraffic {
   read(isReading: boolean): Promise<void>
   stop(): Promise<void>
   /** Disconnects all clients first, so that none of them reaches the cluster again. */
@@ -108,7 +108,7 @@ interface TrafficControl {
 }
 
 /** Starts the shop's producers and consumers. */
-export function openTraffic(sources: TrafficSources, control: TrafficControl): Traffic {
+export function openTraffic(sources: TrafficSources, control: TrafficControl): ShopTraffic {
   const { nowMs, nextOrder, names, shareGroup, schemaId } = sources
   const clients = new Map<string, KafkaClient>()
   const serviceClient = (clientId: string) => {

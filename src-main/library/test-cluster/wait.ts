@@ -21,13 +21,13 @@ export interface WaitContext {
 }
 
 /** The result of a wait, or else the state that prevents it, in sentences. A function is only called if the wait times out. */
-export type Check<Result> = { readonly result: Result } | { readonly state: string | (() => Promise<string>) }
+export type WaitCheck<Result> = { readonly result: Result } | { readonly state: string | (() => Promise<string>) }
 
 interface Condition<Result> {
   /** Continues "Timed out waiting for". */
   describe(): string
   readonly timeoutMs: number
-  check(signal: AbortSignal): Promise<Check<Result>>
+  check(signal: AbortSignal): Promise<WaitCheck<Result>>
   isRelevant(finding: PublicFinding): boolean
 }
 
@@ -54,7 +54,7 @@ async function checkOnce<Result>(
   { signal: caller, timers }: WaitContext,
   { check }: Condition<Result>,
   timeoutMs: number,
-): Promise<Check<Result>> {
+): Promise<WaitCheck<Result>> {
   const ended = new AbortController()
   const abort = () => ended.abort()
   const cancelTimer = timers.after(timeoutMs, abort)

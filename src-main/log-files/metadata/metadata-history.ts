@@ -23,7 +23,7 @@ import { batchesIn } from '../../../broker-core/kafka/records/batch-iterator.ts'
 import { recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
 import { notFound } from '../../base/failures.ts'
 
-export interface LoggedRecord {
+export interface MetadataLogRecord {
   readonly offset: number
   readonly epoch: number
   readonly atMs: number
@@ -34,7 +34,7 @@ export interface LoggedRecord {
 export interface MetadataHistory {
   /** The state before the first record in `records`. */
   readonly start: MetadataImage
-  readonly records: readonly LoggedRecord[]
+  readonly records: readonly MetadataLogRecord[]
   readonly endOffset: number
   imageBefore(offset: number): MetadataImage
 }
@@ -65,7 +65,7 @@ interface GrowingLog extends MetadataHistory {
 
 function openLog(directory: string, recordsMax: number): GrowingLog {
   let start = startImage(directory)
-  const records: LoggedRecord[] = []
+  const records: MetadataLogRecord[] = []
   let endOffset = start.offset
   /** Where the next read starts. */
   let segment = segmentsIn(directory).findLast(baseOffset => baseOffset <= endOffset) ?? 0
@@ -87,7 +87,7 @@ function openLog(directory: string, recordsMax: number): GrowingLog {
   function evictOldest(): void {
     if (records.length <= recordsMax) return
     const old = records.splice(0, records.length - recordsMax)
-    const last = old.at(-1) as LoggedRecord
+    const last = old.at(-1) as MetadataLogRecord
     start = evolveImage(
       start,
       old.map(it => it.record),
@@ -154,7 +154,7 @@ function imageBuilder(log: () => Pick<MetadataHistory, 'start' | 'records'>): Me
     const to = firstAt(records, offset)
     for (let from = firstAt(records, image.offset); from < to; ) {
       const next = Math.min(to, from - (from % recordsPerImage) + recordsPerImage)
-      const last = records[next - 1] as LoggedRecord
+      const last = records[next - 1] as MetadataLogRecord
       const added = records.slice(from, next).map(it => it.record)
       image = evolveImage(image, added, { offset: last.offset + 1, epoch: last.epoch })
       if (next % recordsPerImage === 0 && image.offset > (cached.at(-1)?.offset ?? start.offset)) cached.push(image)
@@ -166,12 +166,12 @@ function imageBuilder(log: () => Pick<MetadataHistory, 'start' | 'records'>): Me
 }
 
 /** The index of the first record at or after an offset. */
-export function firstAt(records: readonly LoggedRecord[], offset: number): number {
+export function firstAt(records: readonly MetadataLogRecord[], offset: number): number {
   let from = 0
   let to = records.length
   while (from < to) {
     const middle = (from + to) >> 1
-    if ((records[middle] as LoggedRecord).offset < offset) from = middle + 1
+    if ((records[middle] as MetadataLogRecord).offset < offset) from = middle + 1
     else to = middle
   }
   return from

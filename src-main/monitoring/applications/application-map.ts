@@ -5,7 +5,7 @@ import type { ClientActivity } from '../../../broker-core/traffic/client-activit
 import type { Application, ApplicationMap, TopicUse } from '../../contract/views/applications.ts'
 import { knownRecords } from '../../contract/lag.ts'
 import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
-import type { GroupProgress } from '../../admin/topics/topic-consumers.ts'
+import type { GroupTopicProgress } from '../../admin/topics/topic-consumers.ts'
 import { ApplicationModel, type GroupLink, toEvidence } from './application-model.ts'
 import { isStreamsThreadClient } from './client-ids.ts'
 
@@ -21,7 +21,7 @@ export interface MapSources {
   /** When each topic was created. Earlier writes to the same name went to a different topic. */
   readonly createdMs?: ReadonlyMap<string, number>
   /** The progress of groups, from their committed offsets. */
-  readonly groupProgress: readonly GroupProgress[]
+  readonly groupProgress: readonly GroupTopicProgress[]
   readonly traffic: ObservedTraffic | undefined
 }
 
@@ -49,7 +49,7 @@ export function buildApplicationMap({
 interface IndexedTraffic extends ObservedTraffic {
   readonly clients: ReadonlyMap<string, ObservedClient>
   readonly model: ApplicationModel
-  readonly committed: ReadonlyMap<string, readonly GroupProgress[]>
+  readonly committed: ReadonlyMap<string, readonly GroupTopicProgress[]>
 }
 
 /** The map shows what runs now. A request for offsets is too weak to merge two applications, and a group without offsets may be deleted. */

@@ -1,4 +1,4 @@
-import type { GroupProgress } from '../../admin/topics/topic-consumers.ts'
+import type { GroupTopicProgress } from '../../admin/topics/topic-consumers.ts'
 import type { ApplicationMap } from '../../contract/views/applications.ts'
 import { buildApplicationMap, type MapSources, modelClients, type ObservedTraffic } from './application-map.ts'
 
@@ -12,7 +12,7 @@ interface SelectionSources extends Omit<MapSources, 'groupProgress'> {
   readonly groups: readonly GroupTopics[]
   readonly findLag: (group: string) => number
   /** Expensive, so it is called only for the groups that are returned. */
-  readonly listProgress: (groups: ReadonlySet<string>) => readonly GroupProgress[]
+  readonly listProgress: (groups: ReadonlySet<string>) => readonly GroupTopicProgress[]
 }
 
 interface UseSelection {

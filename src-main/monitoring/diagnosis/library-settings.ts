@@ -5,12 +5,12 @@ import type { Library } from './libraries.ts'
 // kafka-python 3.0, aiokafka 0.15 and @platformatic/kafka 1.35. Java's were checked against the ConfigDefs of Kafka 4.4.
 // Where the right value is the default, the fix may be to remove the override. A library that lacks the setting has no entry.
 
-export type Settings = Partial<Readonly<Record<Library, string>>>
+export type LibrarySettings = Partial<Readonly<Record<Library, string>>>
 
 const remove = (setting: string, remark = 'use the default'): string => `${removalPrefix}${setting} (${remark})`
 
 /** A setting that Java, librdkafka, the Python libraries and our own client spell alike. */
-function property(name: string, value: string | number): Settings {
+function property(name: string, value: string | number): LibrarySettings {
   const literal = typeof value === 'number' ? value : `'${value}'`
   const python = `${name.replaceAll('.', '_')}=${literal}`
   const plain = `${name}=${value}`
@@ -23,7 +23,7 @@ function property(name: string, value: string | number): Settings {
   }
 }
 
-export const acksAll: Settings = {
+export const acksAll: LibrarySettings = {
   ...property('acks', 'all'),
   kafkajs: 'producer.send({ topic, messages, acks: -1 })',
   'franz-go': 'kgo.RequiredAcks(kgo.AllISRAcks())',
@@ -32,7 +32,7 @@ export const acksAll: Settings = {
   '@platformatic/kafka': 'acks: ProduceAcks.ALL',
 }
 
-export const idempotence: Settings = {
+export const idempotence: LibrarySettings = {
   Java: remove('enable.idempotence=false, acks and retries=0', 'idempotence is the default since 3.0'),
   librdkafka: 'enable.idempotence=true',
   kafkajs: 'kafka.producer({ idempotent: true, maxInFlightRequests: 1 })',
@@ -45,7 +45,7 @@ export const idempotence: Settings = {
 }
 
 /** For a producer that already has acks=all. */
-export const idempotenceAlone: Settings = {
+export const idempotenceAlone: LibrarySettings = {
   ...idempotence,
   Java: remove('enable.idempotence=false and retries=0', 'idempotence is the default since 3.0'),
   'franz-go': remove('kgo.DisableIdempotentWrite'),
@@ -55,9 +55,9 @@ export const idempotenceAlone: Settings = {
 }
 
 /** Kafka Connect turns idempotence off for the producers of its connectors. */
-export const connectIdempotence: Settings = { Java: "producer.enable.idempotence=true in the worker's properties" }
+export const connectIdempotence: LibrarySettings = { Java: "producer.enable.idempotence=true in the worker's properties" }
 
-export const uniqueTransactionalId: Settings = {
+export const uniqueTransactionalId: LibrarySettings = {
   ...property('transactional.id', 'APPLICATION-INSTANCE'),
   kafkajs: "kafka.producer({ transactionalId: 'APPLICATION-INSTANCE' })",
   'franz-go': 'kgo.TransactionalID("APPLICATION-INSTANCE")',
@@ -65,14 +65,14 @@ export const uniqueTransactionalId: Settings = {
   '@platformatic/kafka': "new Producer({ transactionalId: 'APPLICATION-INSTANCE' })",
 }
 
-export const transactionTimeout = (ms: number): Settings => ({
+export const transactionTimeout = (ms: number): LibrarySettings => ({
   ...property('transaction.timeout.ms', ms),
   kafkajs: `kafka.producer({ transactionTimeout: ${ms} })`,
   'franz-go': `kgo.TransactionTimeout(${ms / 1_000} * time.Second)`,
   sarama: `config.Producer.Transaction.Timeout = ${ms / 1_000} * time.Second`,
 })
 
-export const smallerBatches: Settings = {
+export const smallerBatches: LibrarySettings = {
   librdkafka: 'batch.size=MAX_MESSAGE_BYTES',
   kafkajs: 'await producer.send({ topic, messages: fewerMessages })',
   'franz-go': 'kgo.ProducerBatchMaxBytes(MAX_MESSAGE_BYTES)',
@@ -82,7 +82,7 @@ export const smallerBatches: Settings = {
   '@platformatic/kafka': 'await producer.send({ messages: fewerMessages })',
 }
 
-export const murmur2: Settings = {
+export const murmur2: LibrarySettings = {
   librdkafka: 'partitioner=murmur2_random',
   kafkajs: remove('createPartitioner', 'murmur2 is the default since 2.0'),
   'franz-go': remove('kgo.RecordPartitioner'),
@@ -90,7 +90,7 @@ export const murmur2: Settings = {
   'kafka-go': 'kafka.Writer{Balancer: &kafka.Murmur2Balancer{}}',
 }
 
-export const asyncSend: Settings = {
+export const asyncSend: LibrarySettings = {
   Java: 'producer.send(record, callback); // no get(), and flush() only at the end',
   librdkafka: 'flush() once, after the last produce()',
   kafkajs: 'await producer.send({ topic, messages: manyMessages })',
@@ -102,9 +102,9 @@ export const asyncSend: Settings = {
   'brokerbench/client': 'await Promise.all(records.map(record => producer.send(record)))',
 }
 
-export const shortBatchTimeout: Settings = { 'kafka-go': 'kafka.Writer{BatchTimeout: 10 * time.Millisecond}' }
+export const shortBatchTimeout: LibrarySettings = { 'kafka-go': 'kafka.Writer{BatchTimeout: 10 * time.Millisecond}' }
 
-export const linger = (ms: number): Settings => ({
+export const linger = (ms: number): LibrarySettings => ({
   ...property('linger.ms', ms),
   kafkajs: 'await producer.send({ topic, messages: collectedMessages })',
   'franz-go': `kgo.ProducerLinger(${ms} * time.Millisecond)`,
@@ -112,7 +112,7 @@ export const linger = (ms: number): Settings => ({
   'kafka-go': `kafka.Writer{BatchTimeout: ${ms} * time.Millisecond}`,
 })
 
-export const gzip: Settings = {
+export const gzip: LibrarySettings = {
   ...property('compression.type', 'gzip'),
   kafkajs: 'producer.send({ topic, messages, compression: CompressionTypes.GZIP })',
   'franz-go': 'kgo.ProducerBatchCompression(kgo.GzipCompression())',
@@ -121,7 +121,7 @@ export const gzip: Settings = {
   '@platformatic/kafka': "compression: 'gzip'",
 }
 
-export const readCommitted: Settings = {
+export const readCommitted: LibrarySettings = {
   ...property('isolation.level', 'read_committed'),
   kafkajs: remove('readUncommitted'),
   'franz-go': 'kgo.FetchIsolationLevel(kgo.ReadCommitted())',
@@ -129,16 +129,16 @@ export const readCommitted: Settings = {
   'kafka-go': 'kafka.ReaderConfig{IsolationLevel: kafka.ReadCommitted}',
 }
 
-export const resetToEarliest: Settings = {
+export const resetToEarliest: LibrarySettings = {
   ...property('auto.offset.reset', 'earliest'),
   kafkajs: 'consumer.subscribe({ topics, fromBeginning: true })',
   'franz-go': 'kgo.ConsumeResetOffset(kgo.NewOffset().AtStart())',
   sarama: 'config.Consumer.Offsets.Initial = sarama.OffsetOldest',
 }
 
-export const pollInterval = (ms: number): Settings => property('max.poll.interval.ms', ms)
+export const pollInterval = (ms: number): LibrarySettings => property('max.poll.interval.ms', ms)
 
-export const sessionTimeout = (ms: number): Settings => ({
+export const sessionTimeout = (ms: number): LibrarySettings => ({
   ...property('session.timeout.ms', ms),
   kafkajs: 'eachMessage: async ({ message, heartbeat }) => { /* between the steps of long work: */ await heartbeat() }',
   'franz-go': `kgo.SessionTimeout(${ms / 1_000} * time.Second)`,
@@ -148,13 +148,13 @@ export const sessionTimeout = (ms: number): Settings => ({
   '@platformatic/kafka': `sessionTimeout: ${ms}`,
 })
 
-export const consumerProtocol: Settings = {
+export const consumerProtocol: LibrarySettings = {
   Java: 'group.protocol=consumer',
   librdkafka: 'group.protocol=consumer',
   'brokerbench/client': "'group.protocol': 'consumer'",
 }
 
-export const fewerRebalances: Settings = {
+export const fewerRebalances: LibrarySettings = {
   ...consumerProtocol,
   'franz-go': 'kgo.InstanceID(instanceName)',
   sarama: 'config.Consumer.Group.InstanceId = instanceName',
@@ -163,7 +163,7 @@ export const fewerRebalances: Settings = {
   '@platformatic/kafka': 'groupInstanceId: instanceName',
 }
 
-export const commitPerPoll: Settings = {
+export const commitPerPoll: LibrarySettings = {
   Java: 'consumer.commitSync(); // once, after the loop over the records of a poll',
   librdkafka: 'enable.auto.offset.store=false with automatic commits, and store each offset after processing',
   kafkajs: remove('autoCommitThreshold and commitOffsets'),
@@ -175,12 +175,12 @@ export const commitPerPoll: Settings = {
   'brokerbench/client': 'await consumer.commitSync() // once, after the loop over the records of a poll',
 }
 
-export const markProcessed: Settings = {
+export const markProcessed: LibrarySettings = {
   sarama: 'session.MarkMessage(message, "")',
   'kafka-go': 'reader.CommitMessages(ctx, message) // after FetchMessage',
 }
 
-export const fetchWait: Settings = {
+export const fetchWait: LibrarySettings = {
   Java: remove('fetch.max.wait.ms and fetch.min.bytes'),
   librdkafka: remove('fetch.wait.max.ms'),
   kafkajs: remove('maxWaitTimeInMs and minBytes'),
@@ -192,7 +192,7 @@ export const fetchWait: Settings = {
   'brokerbench/client': remove("'fetch.max.wait.ms' and 'fetch.min.bytes'"),
 }
 
-export const negotiatedVersions: Settings = {
+export const negotiatedVersions: LibrarySettings = {
   'franz-go': remove('kgo.MaxVersions'),
   sarama: 'config.Version = sarama.V2_1_0_0 // or newer',
   'kafka-python': remove('api_version'),
@@ -206,7 +206,7 @@ const kafkajsCodecs: Readonly<Record<string, string>> = {
 }
 
 /** These libraries support only gzip without an extra package. The others have all codecs built in. */
-export function codecPackage(codec: string): Settings {
+export function codecPackage(codec: string): LibrarySettings {
   const kafkajs = kafkajsCodecs[codec]
   if (kafkajs === undefined) return {}
   return { kafkajs, 'kafka-python': `pip install 'kafka-python[${codec}]'`, aiokafka: `pip install 'aiokafka[${codec}]'` }
@@ -219,7 +219,7 @@ const assignorClasses = new Map([
   ['cooperative-sticky', 'CooperativeSticky'],
 ])
 
-export function assignor(name: string): Settings {
+export function assignor(name: string): LibrarySettings {
   const className = assignorClasses.get(name)
   if (className === undefined) return {}
   const isCooperative = name === 'cooperative-sticky'

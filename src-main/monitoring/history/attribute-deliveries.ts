@@ -3,11 +3,17 @@ import { findSpan, type Period } from '../../../broker-core/traffic/history/offs
 import { hasDefaultClientId } from '../applications/client-ids.ts'
 import { isOurOwn } from '../diagnosis/libraries.ts'
 import { type GroupConsumer, isOpenAt, isSameProcess, matchConsumers, opensSpareConnections } from './match-consumers.ts'
-import { type FetchConnection, type Member, mergeTraffic, type PartitionTraffic, type SentRecord } from './partition-traffic.ts'
+import {
+  type FetchConnection,
+  type MemberAtBroker,
+  mergeTraffic,
+  type PartitionTraffic,
+  type SentRecord,
+} from './partition-traffic.ts'
 import type { GroupState, RecordEvidence } from './record-evidence.ts'
 import type { RecordFate } from './record-outcome.ts'
 
-export interface TracedRecord {
+export interface ObservedRecord {
   readonly evidence: RecordEvidence
   readonly fate: RecordFate
   readonly offset: number
@@ -21,7 +27,7 @@ export interface TracedRecord {
 /** A response that is known to have gone to the group. */
 export interface GroupDelivery extends SentRecord {
   /** The member that most likely received it. Null for a consumer that assigns partitions itself, or if it is unknown. */
-  readonly member: Member | null
+  readonly member: MemberAtBroker | null
   /** Null unless that is certain. */
   readonly memberId: string | null
 }
@@ -35,7 +41,7 @@ export interface Attribution {
   readonly covered: readonly SentRecord[]
 }
 
-export function traceRecord(evidence: RecordEvidence, fate: RecordFate): TracedRecord {
+export function observeRecord(evidence: RecordEvidence, fate: RecordFate): ObservedRecord {
   const offset = evidence.position?.offset ?? 0
   const traffic = mergeTraffic(evidence, fate, offset)
   const consumers = matchConsumers(traffic, evidence.asOfMs)
@@ -43,11 +49,11 @@ export function traceRecord(evidence: RecordEvidence, fate: RecordFate): TracedR
   return { evidence, fate, offset, traffic, consumers: groupedBy(consumers, it => it.groupId), matched }
 }
 
-export const listConsumers = (record: TracedRecord, groupId: string): readonly GroupConsumer[] =>
+export const listConsumers = (record: ObservedRecord, groupId: string): readonly GroupConsumer[] =>
   record.consumers.get(groupId) ?? []
 
 /** Decides which responses with the record went to a group. Nothing else assigns a delivery to a group. */
-export function attributeDeliveries(record: TracedRecord, state: GroupState): Attribution {
+export function attributeDeliveries(record: ObservedRecord, state: GroupState): Attribution {
   const { sent } = record.traffic
   const acquired = sent.filter(it => it.fetcher.share?.groupId === state.group)
   const ofConsumers = listConsumers(record, state.group).map(it => attributeToConsumer(record, it))
@@ -67,7 +73,7 @@ export function attributeDeliveries(record: TracedRecord, state: GroupState): At
 }
 
 /** It does not matter which candidate is the consumer's connection if all of them received the record equally often. */
-function attributeToConsumer(record: TracedRecord, consumer: GroupConsumer): Attribution {
+function attributeToConsumer(record: ObservedRecord, consumer: GroupConsumer): Attribution {
   const lists = consumer.candidates.map(fetcher => record.traffic.sent.filter(it => it.fetcher === fetcher))
   const [first = []] = lists
   const covered = lists.flat()
@@ -93,14 +99,14 @@ const mergeAlike = (first: SentRecord, alike: readonly SentRecord[]): SentRecord
   hasArrived: alike.every(it => it.hasArrived),
 })
 
-function listOwners({ traffic }: TracedRecord, groupId: string, { fromMs, toMs }: Period): Member[] {
+function listOwners({ traffic }: ObservedRecord, groupId: string, { fromMs, toMs }: Period): MemberAtBroker[] {
   return traffic.members.filter(
     member => member.groupId === groupId && member.ownerships.some(it => it.sinceMs <= toMs && fromMs <= it.untilMs),
   )
 }
 
 /** `starter` is the member that opened the connection. It may have rejoined under another id since. */
-function withMember(record: TracedRecord, groupId: string, sent: SentRecord, starter: Member | null): GroupDelivery {
+function withMember(record: ObservedRecord, groupId: string, sent: SentRecord, starter: MemberAtBroker | null): GroupDelivery {
   const owners = listOwners(record, groupId, sent.time).filter(it => it.client.key === sent.fetcher.client.key)
   const successor = starter && owners.findLast(it => isSameProcess(it, starter))
   const member = successor ?? owners.at(-1) ?? starter
@@ -109,13 +115,13 @@ function withMember(record: TracedRecord, groupId: string, sent: SentRecord, sta
 }
 
 /** Whether a connection that no start has matched may have been fetching for the group at this time. */
-export function mayBelong(record: TracedRecord, state: GroupState, fetcher: FetchConnection, time: Period): boolean {
+export function mayBelong(record: ObservedRecord, state: GroupState, fetcher: FetchConnection, time: Period): boolean {
   const { traffic, evidence, matched } = record
   if (fetcher.share !== null || matched.has(fetcher) || isOwnerConnectedOtherwise(record, state.group, fetcher, time))
     return false
   const members = traffic.members.filter(it => it.groupId === state.group)
-  const hasClientId = ({ client }: Pick<Member, 'client'>) => client.clientId === fetcher.client.clientId
-  const wasPresent = ({ firstMs, untilMs }: Member) => firstMs <= time.toMs && (untilMs ?? Infinity) >= fetcher.firstMs
+  const hasClientId = ({ client }: Pick<MemberAtBroker, 'client'>) => client.clientId === fetcher.client.clientId
+  const wasPresent = ({ firstMs, untilMs }: MemberAtBroker) => firstMs <= time.toMs && (untilMs ?? Infinity) >= fetcher.firstMs
   if (members.some(it => hasClientId(it) && wasPresent(it))) return true
   const links = traffic.applications.listGroups(fetcher.client.key)
   if (links.some(it => it.groupId === state.group && it.evidence === 'commit')) return true
@@ -125,7 +131,7 @@ export function mayBelong(record: TracedRecord, state: GroupState, fetcher: Fetc
 }
 
 /** A member fetches a partition on one connection to its leader. */
-function isOwnerConnectedOtherwise(record: TracedRecord, groupId: string, fetcher: FetchConnection, time: Period): boolean {
+function isOwnerConnectedOtherwise(record: ObservedRecord, groupId: string, fetcher: FetchConnection, time: Period): boolean {
   if (opensSpareConnections(fetcher.client)) return false
   const isConcurrent = (other: FetchConnection) =>
     other.brokerRun === fetcher.brokerRun && isOpenAt(other, fetcher.firstMs) && isOpenAt(other, time.toMs)
@@ -135,7 +141,7 @@ function isOwnerConnectedOtherwise(record: TracedRecord, groupId: string, fetche
 }
 
 /** In Spark, the driver commits what the executors have fetched. */
-function isCommittedWithoutFetching(record: TracedRecord, { group, committedOffset }: GroupState): boolean {
+function isCommittedWithoutFetching(record: ObservedRecord, { group, committedOffset }: GroupState): boolean {
   const { offset, traffic } = record
   const crossings = traffic.moves.filter(it => it.source.groupId === group && findSpan(it, offset) !== undefined)
   const isOurReset = crossings.length > 0 && crossings.every(it => isOurOwn(it.source.client))
@@ -147,7 +153,7 @@ function isCommittedWithoutFetching(record: TracedRecord, { group, committedOffs
  * A consumer that commits past the record has fetched it, unless it jumped. Returns the earlier responses to its client, one of which
  * went to the group, or nothing if they may all have gone to others.
  */
-function proveByCommit(record: TracedRecord, { group }: GroupState, unmatched: readonly SentRecord[]): readonly SentRecord[] {
+function proveByCommit(record: ObservedRecord, { group }: GroupState, unmatched: readonly SentRecord[]): readonly SentRecord[] {
   const { traffic, offset, fate, evidence, matched } = record
   const crossings = traffic.moves.flatMap(run => {
     const time = findSpan(run, offset)?.time

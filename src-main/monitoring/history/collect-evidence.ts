@@ -12,17 +12,17 @@ import type { Finding, PartitionPosition } from '../../contract/views/findings.t
 import type { RecordRow } from '../../contract/views/records.ts'
 import type { HostTraffic } from '../../local-cluster/host-traffic.ts'
 import type { TimelineView } from '../timeline/timeline.ts'
-import { diagnosisTimeoutMs, type GroupSources, listGroupStates } from './collect-groups.ts'
-import { findCopies } from './find-copies.ts'
-import { findNewest, findNewestMatches, type SearchSources } from './find-newest.ts'
+import { diagnosisTimeoutMs, type GroupStateSources, listGroupStates } from './collect-groups.ts'
+import { findIdenticalRecords } from './find-copies.ts'
+import { findNewest, findMatchesUpToNow, type SearchSources } from './find-newest.ts'
 import { readCommits } from './read-commits.ts'
-import { isTruncated, mayHaveTransactions, readLogState } from './read-log-state.ts'
-import type { DeadLetterCopy, LogStart, LogState, RecordEvidence } from './record-evidence.ts'
+import { wasTruncatedAt, mayHaveTransactions, readLogState } from './read-log-state.ts'
+import type { DeadLetterCopy, LogStart, LogAtOffset, RecordEvidence } from './record-evidence.ts'
 import { findRejection } from './record-outcome.ts'
 import { selectTopicFindings } from './related-findings.ts'
 
 /** Where the evidence comes from. Only the client and the scan are required, so the CLI needs no running app. */
-interface EvidenceSources extends GroupSources, SearchSources {
+interface EvidenceSources extends GroupStateSources, SearchSources {
   readonly findDeadLetters?: (
     record: PartitionPosition & { readonly timestampMs: number },
     signal: AbortSignal,
@@ -67,7 +67,7 @@ export async function collectEvidence(request: Request, sources: EvidenceSources
   }
   const observed = await observe(null)
   const filter = record.kind === 'key' ? ({ kind: 'key', text: record.key } as const) : record.filter
-  const { rows, hints, ...search } = await findNewestMatches(request, sources, { filter, hitsMax: matchesMax })
+  const { rows, hints, ...search } = await findMatchesUpToNow(request, sources, { filter, hitsMax: matchesMax })
   // The search orders by timestamp, but within a partition the newest record is the one that was appended last.
   const row = rows.filter(it => it.partition === rows[0]?.partition).sort((one, other) => other.offset - one.offset)[0] ?? null
   const others = rows.filter(it => it !== row)
@@ -158,16 +158,17 @@ async function collectAt(
     readFindings(sources),
   ])
   // Without the requests, no history is reassuring, so there is nothing for a copy to correct.
-  const copies = row && sources.traffic && (await findCopies(request, sources, row).catch(noteFailure('the records nearby')))
+  const copies =
+    row && sources.traffic && (await findIdenticalRecords(request, sources, row).catch(noteFailure('the records nearby')))
   const observed = await observe(at)
   const isLost = (epoch: number) =>
-    isTruncated(client, at, epoch, options).catch(noteFailure('the leader epochs, which show whether a record was lost,'))
+    wasTruncatedAt(client, at, epoch, options).catch(noteFailure('the leader epochs, which show whether a record was lost,'))
   const lostEpochs = log === null ? [] : await findLostEpochs(client, { ...position, topic }, log, observed, isLost)
   const key = log?.content === 'compacted' && record.kind !== 'filter' ? record.key : undefined
   const newer =
     key === undefined
       ? undefined
-      : await findNewestMatches(request, sources, {
+      : await findMatchesUpToNow(request, sources, {
           filter: { kind: 'key', text: key },
           partitions: [partition],
           hitsMax: 1,
@@ -194,7 +195,7 @@ async function collectAt(
 async function findLostEpochs(
   client: KafkaClient,
   position: PartitionPosition & { readonly leaderEpoch: number | null },
-  log: LogState,
+  log: LogAtOffset,
   { brokers }: RecordEvidence['observed'],
   isLost: (epoch: number) => Promise<boolean | null>,
 ): Promise<number[]> {

@@ -8,7 +8,7 @@ import { readEarlierRecords } from './read-log-state.ts'
 import type { GroupState } from './record-evidence.ts'
 import { isSamePartition, listNamedRecords, selectGroupFindings } from './related-findings.ts'
 
-export interface GroupSources extends CommitSources {
+export interface GroupStateSources extends CommitSources {
   readonly diagnose?: (group: string) => Promise<GroupDiagnosis | null>
 }
 
@@ -25,7 +25,7 @@ const stallFindings = new Set(['member-stuck', 'record-not-accepted', 'record-co
 
 /** Selects the groups that have committed offsets in the topic, or whose members are known to consume it. Adds gaps to `notes`. */
 export async function listGroupStates(
-  sources: GroupSources,
+  sources: GroupStateSources,
   at: PartitionPosition,
   { commits, observed, findings }: KnownSoFar,
   notes: string[],

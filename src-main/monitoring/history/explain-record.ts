@@ -3,7 +3,7 @@ import { formatList } from '../../contract/text/lists.ts'
 import { formatCount, plural } from '../../contract/text/numbers.ts'
 import type { ConsumerHistory, HistoryBasis, HistoryHeadline, RecordHistory } from '../../contract/views/record-history.ts'
 import { joinSentences } from '../diagnosis/wording.ts'
-import { traceRecord } from './attribute-deliveries.ts'
+import { observeRecord } from './attribute-deliveries.ts'
 import { isConsumerOf, type JudgedGroup, judgeGroup, withFinding } from './group-outcome.ts'
 import { groupWordings, recordCauseWordings, recordWordings, type Wording } from './headline-wordings.ts'
 import { listOtherConsumers } from './other-consumers.ts'
@@ -19,12 +19,12 @@ const mostTroubledFirst = ({ history: one }: JudgedGroup, { history: other }: Ju
   (one.group < other.group ? -1 : 1)
 
 /** Draws every conclusion about a record, and nothing that the evidence does not decide. */
-export function explainRecord(given: RecordEvidence): RecordHistory {
+export function buildRecordHistory(given: RecordEvidence): RecordHistory {
   const { asOfMs, topic, position, matches } = given
   const fate = judgeRecord(given)
   const { outcome, leaderEpoch } = fate
   const evidence = { ...given, deadLetters: isInLog(outcome) ? given.deadLetters : [] }
-  const record = traceRecord(evidence, fate)
+  const record = observeRecord(evidence, fate)
   const hasConsumers = position !== null && outcome !== 'not-found'
   const judged = (hasConsumers ? evidence.groups : []).map(state => judgeGroup(record, state)).sort(mostTroubledFirst)
   const groups = judged.map(it => it.history)

@@ -9,7 +9,7 @@ const bytesMax = 1_000_000
 const hitsMax = 100
 
 /** Finds the records nearby that a consumer cannot tell from this one. To the user, they are the same record delivered again. */
-export async function findCopies(request: ParsedOf<'records.explain'>, sources: SearchSources, row: RecordRow) {
+export async function findIdenticalRecords(request: ParsedOf<'records.explain'>, sources: SearchSources, row: RecordRow) {
   const { partition, offset, key, timestampMs } = row
   if (row.transaction !== null) return []
   const distance = Math.max(1, Math.min(recordsMax, Math.floor(bytesMax / Math.max(1, row.sizeBytes))))

@@ -66,7 +66,7 @@ export async function findNewest(
  * A search ends at the offsets that the partitions had when it began. Meanwhile, compaction can replace the newest match by a
  * record after them, so a second search reads what has been appended since.
  */
-export async function findNewestMatches(request: Request, sources: SearchSources, search: Search): Promise<Matches> {
+export async function findMatchesUpToNow(request: Request, sources: SearchSources, search: Search): Promise<Matches> {
   const { topic } = request
   const { client, signal } = sources
   const options = { signal, timeoutMs }

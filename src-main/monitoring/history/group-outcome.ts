@@ -7,9 +7,9 @@ import { verdictOf } from '../diagnosis/finding.ts'
 import { identifyLibrary } from '../diagnosis/libraries.ts'
 import { resetToEarliest } from '../diagnosis/library-settings.ts'
 import { formatSeconds, formatTimes, joinSentences } from '../diagnosis/wording.ts'
-import { listConsumers, type TracedRecord } from './attribute-deliveries.ts'
+import { listConsumers, type ObservedRecord } from './attribute-deliveries.ts'
 import { byTime } from './delivery-events.ts'
-import { type GroupTrace, traceGroup } from './group-trace.ts'
+import { type GroupObservation, observeGroup } from './group-trace.ts'
 import { earliest, groupCauseWordings, groupWordings, interruptionWordings, type Wording } from './headline-wordings.ts'
 import { type Interruption, type InterruptionCause, interruptionCauses } from './interruptions.ts'
 import type { SentRecord } from './partition-traffic.ts'
@@ -27,17 +27,17 @@ export interface JudgedGroup {
 
 /** One group and the record. */
 interface GroupCase {
-  readonly record: TracedRecord
+  readonly record: ObservedRecord
   readonly state: GroupState
-  readonly trace: GroupTrace
+  readonly trace: GroupObservation
   /** True if the group's committed offset is past the record. */
   readonly isPast: boolean
 }
 
-export function judgeGroup(record: TracedRecord, state: GroupState): JudgedGroup {
+export function judgeGroup(record: ObservedRecord, state: GroupState): JudgedGroup {
   const { group, committedOffset = null } = state
   const { evidence, fate, offset } = record
-  const trace = traceGroup(record, state)
+  const trace = observeGroup(record, state)
   const groupCase = { record, state, trace, isPast: (committedOffset ?? -1) > offset && fate.outcome !== 'lost' }
   const deadLetters = evidence.deadLetters.filter(it => isConsumerOf(group, it.consumer))
   const outcome = deadLetters.length > 0 ? 'dead-lettered' : findOutcome(groupCase)
@@ -107,7 +107,7 @@ function estimateWaitMs({ record, state: { hasMembers, offsetsPerSecond, committ
   return Math.round(((record.offset + 1 - committedOffset) / offsetsPerSecond) * 1_000)
 }
 
-function findWorstInterruption({ interruptions }: GroupTrace): Interruption | undefined {
+function findWorstInterruption({ interruptions }: GroupObservation): Interruption | undefined {
   const rank = ({ cause }: Interruption) => interruptionCauses.indexOf(cause)
   return interruptions.toSorted((one, other) => rank(one) - rank(other))[0]
 }
@@ -261,7 +261,7 @@ function summarize(outcome: GroupOutcome, groupCase: GroupCase, etaMs: number | 
   }
 }
 
-const describeReceivers = ({ possibleReceivers }: GroupTrace): string =>
+const describeReceivers = ({ possibleReceivers }: GroupObservation): string =>
   `${formatList(possibleReceivers)} fetched it, possibly for this group.`
 
 function summarizeDelivery({ record, state, trace, isPast }: GroupCase): string {

@@ -4,14 +4,14 @@ import { findSpan, type Period, type Run } from '../../../broker-core/traffic/hi
 import { formatCount } from '../../contract/text/numbers.ts'
 import type { DeliveryCount, HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
-import { attributeDeliveries, type GroupDelivery, listConsumers, type TracedRecord } from './attribute-deliveries.ts'
+import { attributeDeliveries, type GroupDelivery, listConsumers, type ObservedRecord } from './attribute-deliveries.ts'
 import { describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
 import { findStopAfterCommit, isAfterExit, type Interruption, listInterruptions } from './interruptions.ts'
-import type { FetchConnection, Member, SentRecord } from './partition-traffic.ts'
+import type { FetchConnection, MemberAtBroker, SentRecord } from './partition-traffic.ts'
 import { byClient, createEvent, type GroupState } from './record-evidence.ts'
 
 /** What the requests and samples show of one group and the record. */
-export interface GroupTrace extends FetchPosition {
+export interface GroupObservation extends FetchPosition {
   readonly deliveries: DeliveryCount
   /** The responses that took the record to the group, even if their arrival is not confirmed. */
   readonly fetches: number
@@ -57,7 +57,7 @@ interface Crossing extends OffsetMove {
   readonly endOffset: number
 }
 
-export function traceGroup(record: TracedRecord, state: GroupState): GroupTrace {
+export function observeGroup(record: ObservedRecord, state: GroupState): GroupObservation {
   const { fate, offset, traffic } = record
   const { own, doubtful, covered } = attributeDeliveries(record, state)
   // After a truncation, commits refer to the record that has reused the offset.
@@ -102,13 +102,13 @@ export function traceGroup(record: TracedRecord, state: GroupState): GroupTrace 
 }
 
 /** Two services that share a group id each miss the records of the other. */
-function nameOneOfSeveral({ traffic }: TracedRecord, { member, time }: GroupDelivery): string | undefined {
-  const isOther = ({ groupId, memberId, firstMs, untilMs }: Member) =>
+function nameOneOfSeveral({ traffic }: ObservedRecord, { member, time }: GroupDelivery): string | undefined {
+  const isOther = ({ groupId, memberId, firstMs, untilMs }: MemberAtBroker) =>
     groupId === member?.groupId && memberId !== member.memberId && firstMs <= time.toMs && (untilMs ?? Infinity) > time.toMs
   return member !== null && traffic.members.some(isOther) ? clientName(member.client) : undefined
 }
 
-function listCrossings({ evidence, offset }: TracedRecord, moves: readonly Run<OffsetMove>[]): Crossing[] {
+function listCrossings({ evidence, offset }: ObservedRecord, moves: readonly Run<OffsetMove>[]): Crossing[] {
   // A proxy also remembers the commits at this offset from before a restore, or before the topic was recreated unnoticed.
   const producedMs = evidence.source === 'proxy' ? (evidence.row?.timestampMs ?? 0) : 0
   return moves.flatMap(run => {
@@ -151,7 +151,11 @@ function describeInterruption({ cause, text, atMs, delivery }: Interruption): Hi
   return [createEvent('interrupted', text, { ...byClient(delivery.fetcher.client), memberId: delivery.memberId, time })]
 }
 
-function isMovedByTool({ traffic, fate }: TracedRecord, { groupId, memberId, client }: OffsetMove, sent: readonly SentRecord[]) {
+function isMovedByTool(
+  { traffic, fate }: ObservedRecord,
+  { groupId, memberId, client }: OffsetMove,
+  sent: readonly SentRecord[],
+) {
   if (memberId !== '') return false
   if (isOurOwn(client)) return true
   // A consumer that assigns partitions itself also commits without being a member.
@@ -168,7 +172,7 @@ interface GroupMoves {
 }
 
 function traceOffsets(
-  { offset, fate, evidence }: TracedRecord,
+  { offset, fate, evidence }: ObservedRecord,
   state: GroupState,
   { moves, crossings, isTool, isUndelivered }: GroupMoves,
 ) {
@@ -208,7 +212,7 @@ function traceOffsets(
 }
 
 function findPosition(
-  record: TracedRecord,
+  record: ObservedRecord,
   groupId: string,
   moves: readonly Run<OffsetMove>[],
   mayBeDelivered: boolean,
@@ -235,7 +239,7 @@ function findPosition(
 const isDenied = ({ errorCode }: FetchConnection): boolean => errorName(errorCode) === 'TOPIC_AUTHORIZATION_FAILED'
 
 /** A group can be without an offset more than once: until its first commit, and after its offsets have expired or been deleted. */
-function findStart(record: TracedRecord, groupId: string, passedMs: number): FetchConnection | undefined {
+function findStart(record: ObservedRecord, groupId: string, passedMs: number): FetchConnection | undefined {
   const { offset, evidence } = record
   // Before `sinceMs`, the first fetch may have gone to a broker whose requests are missing.
   const sinceMs = evidence.observed.sinceMs ?? Infinity

@@ -5,8 +5,8 @@ import type { Departure, Eviction } from '../../../broker-core/traffic/members.t
 import { formatCount, formatDuration } from '../../contract/text/numbers.ts'
 import { isStreamsThreadClient, parseStreamsClientId } from '../applications/client-ids.ts'
 import { clientName } from '../diagnosis/libraries.ts'
-import { type GroupDelivery, listConsumers, type TracedRecord } from './attribute-deliveries.ts'
-import type { Member } from './partition-traffic.ts'
+import { type GroupDelivery, listConsumers, type ObservedRecord } from './attribute-deliveries.ts'
+import type { MemberAtBroker } from './partition-traffic.ts'
 import type { GroupState } from './record-evidence.ts'
 
 /** The most serious comes first. */
@@ -49,7 +49,7 @@ export interface Interruption {
 
 /** The time after a delivery, until the next one or until now. */
 interface DeliveryPeriod {
-  readonly record: TracedRecord
+  readonly record: ObservedRecord
   readonly group: string
   readonly findings: GroupState['findings']
   readonly committedOffset: number | null
@@ -72,7 +72,11 @@ const exitWithinMs = 1_000
 const closeWithinMs = 6_000
 
 /** Explains each repeated delivery and, unless the group has committed the record, what followed the last one. */
-export function listInterruptions(record: TracedRecord, state: GroupState, deliveries: readonly GroupDelivery[]): Interruption[] {
+export function listInterruptions(
+  record: ObservedRecord,
+  state: GroupState,
+  deliveries: readonly GroupDelivery[],
+): Interruption[] {
   const { group, findings, committedOffset = null } = state
   const isCommitted = (committedOffset ?? -1) > record.offset
   return deliveries.flatMap((delivery, index) => {
@@ -89,7 +93,7 @@ export function listInterruptions(record: TracedRecord, state: GroupState, deliv
 }
 
 /** Later commits are past the record, but only because a successor without a committed offset began after it. */
-function explainRestartAtEnd(record: TracedRecord, group: string, delivery: GroupDelivery): Explanation | undefined {
+function explainRestartAtEnd(record: ObservedRecord, group: string, delivery: GroupDelivery): Explanation | undefined {
   const { offset, traffic } = record
   const committedMs = traffic.moves.find(it => it.source.groupId === group && it.endOffset > offset)?.source.atMs ?? Infinity
   const successor = listConsumers(record, group).find(
@@ -176,7 +180,7 @@ const findDeparture = (period: DeliveryPeriod): Departure | undefined =>
   period.delivery.member?.departures.find(it => it.atMs >= period.delivery.time.fromMs)
 
 /** A member that exits also leaves without a reason, but then disconnects. */
-function confirmEviction({ disconnectedMs }: Member, { eviction, atMs }: Departure): Eviction | null {
+function confirmEviction({ disconnectedMs }: MemberAtBroker, { eviction, atMs }: Departure): Eviction | null {
   const hasExited = disconnectedMs !== null && disconnectedMs - atMs < exitWithinMs
   return eviction?.isInferred === true && hasExited ? null : eviction
 }
@@ -227,7 +231,8 @@ interface Exit {
 }
 
 /** Static members and Kafka Streams close without leaving their group. */
-const leavesOnClose = ({ instanceId, client }: Member): boolean => instanceId === null && !isStreamsThreadClient(client.clientId)
+const leavesOnClose = ({ instanceId, client }: MemberAtBroker): boolean =>
+  instanceId === null && !isStreamsThreadClient(client.clientId)
 
 function findExit(period: DeliveryPeriod): Exit | undefined {
   const { member, fetcher } = period.delivery
@@ -317,7 +322,7 @@ const explainRefetch: Rule = ({ record, delivery, next, name }) => {
  * An automatic commit can come before the application has finished with a record. Describes the stop of a consumer for which this record
  * was among the last that it committed.
  */
-export function findStopAfterCommit(record: TracedRecord, delivery: GroupDelivery): string | undefined {
+export function findStopAfterCommit(record: ObservedRecord, delivery: GroupDelivery): string | undefined {
   const { member, fetcher } = delivery
   if (member === null || !leavesOnClose(member)) return undefined
   const commits = record.traffic.moves.findLast(

@@ -5,14 +5,14 @@ import type { Author } from '../../../broker-core/traffic/history/authors.ts'
 import type { Ownership } from '../../../broker-core/traffic/members.ts'
 import type { ApplicationModel } from '../applications/application-model.ts'
 import { hasDefaultClientId } from '../applications/client-ids.ts'
-import type { FetchConnection, Lookup, Member, PartitionTraffic } from './partition-traffic.ts'
+import type { FetchConnection, Lookup, MemberAtBroker, PartitionTraffic } from './partition-traffic.ts'
 
 /** A moment at which a consumer of a group was about to fetch the partition. */
 interface ConsumerStart {
   readonly groupId: string
   readonly client: Author
   /** Null for a consumer that assigns partitions itself. */
-  readonly member: Member | null
+  readonly member: MemberAtBroker | null
   readonly atMs: number
   /** When it gave up the partition or started anew; Infinity if it has not. */
   readonly untilMs: number
@@ -43,7 +43,7 @@ export function matchConsumers(traffic: PartitionTraffic, nowMs: number): GroupC
 const byTime = (one: ConsumerStart, other: ConsumerStart): number => one.atMs - other.atMs
 
 /** A consumer keeps its connection to the coordinator when it rejoins under a new member id. */
-export const isSameProcess = (one: Member | Lookup, other: Member | Lookup): boolean =>
+export const isSameProcess = (one: MemberAtBroker | Lookup, other: MemberAtBroker | Lookup): boolean =>
   one.connectionId === other.connectionId && one.brokerRun === other.brokerRun && one.groupId === other.groupId
 
 export const isOpenAt = ({ connection, firstMs }: FetchConnection, atMs: number): boolean =>
@@ -66,7 +66,7 @@ function listMemberStarts({ members, lookups }: PartitionTraffic, nowMs: number)
 }
 
 /** Most libraries use the member's own connection. For the others, the first lookup after the assignment counts. */
-function findLookups(member: Member, { sinceMs, untilMs }: Ownership, lookups: readonly Lookup[]): readonly Lookup[] {
+function findLookups(member: MemberAtBroker, { sinceMs, untilMs }: Ownership, lookups: readonly Lookup[]): readonly Lookup[] {
   const alike = lookups.filter(it => it.atMs >= sinceMs && it.atMs <= untilMs && it.client.key === member.client.key)
   const own = alike.filter(it => isSameProcess(it, member))
   return own.length > 0 ? own : alike.filter(it => it.atMs - sinceMs <= firstFetchWithinMs).slice(0, 1)

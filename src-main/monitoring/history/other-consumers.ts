@@ -3,12 +3,12 @@ import { formatCount } from '../../contract/text/numbers.ts'
 import type { ConsumerHistory } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
 import { formatTimes } from '../diagnosis/wording.ts'
-import { listConsumers, mayBelong, type TracedRecord } from './attribute-deliveries.ts'
+import { listConsumers, mayBelong, type ObservedRecord } from './attribute-deliveries.ts'
 import { byTime, describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
 import type { FetchConnection, SentRecord } from './partition-traffic.ts'
 
 /** Lists the clients that fetched the partition for none of the listed groups. `covered` are the responses that those account for. */
-export function listOtherConsumers(record: TracedRecord, covered: ReadonlySet<SentRecord>): ConsumerHistory[] {
+export function listOtherConsumers(record: ObservedRecord, covered: ReadonlySet<SentRecord>): ConsumerHistory[] {
   const sent = record.traffic.sent.filter(it => !covered.has(it))
   const byClient = groupedBy(sent, it => it.fetcher.client.key)
   const late = groupedBy(
@@ -21,7 +21,7 @@ export function listOtherConsumers(record: TracedRecord, covered: ReadonlySet<Se
   ]
 }
 
-function listUngrouped(record: TracedRecord): FetchConnection[] {
+function listUngrouped(record: ObservedRecord): FetchConnection[] {
   const { groups } = record.evidence
   const grouped = new Set(groups.flatMap(({ group }) => listConsumers(record, group).flatMap(it => it.candidates)))
   const mayBeGrouped = (fetcher: FetchConnection) =>
@@ -30,12 +30,12 @@ function listUngrouped(record: TracedRecord): FetchConnection[] {
 }
 
 /** The restore consumer and the global consumer of Kafka Streams fetch outside their application's group. */
-function introduce({ traffic }: TracedRecord, { client }: FetchConnection): string {
+function introduce({ traffic }: ObservedRecord, { client }: FetchConnection): string {
   const application = traffic.applications.listGroups(client.key).find(it => it.evidence === 'sibling')?.groupId
   return `${clientName(client)}, ${application === undefined ? 'without a known group' : `a part of ${application}`},`
 }
 
-function describeReceiver(record: TracedRecord, sent: readonly SentRecord[]): ConsumerHistory[] {
+function describeReceiver(record: ObservedRecord, sent: readonly SentRecord[]): ConsumerHistory[] {
   const { fate } = record
   const fetcher = sent[0]?.fetcher
   if (fetcher === undefined) return []
@@ -59,7 +59,7 @@ function describeReceiver(record: TracedRecord, sent: readonly SentRecord[]): Co
 }
 
 /** The consumer has missed the record if its latest connection began after it. An earlier one may have ended before it was produced. */
-function describeLateStart(record: TracedRecord, fetchers: readonly FetchConnection[]): ConsumerHistory[] {
+function describeLateStart(record: ObservedRecord, fetchers: readonly FetchConnection[]): ConsumerHistory[] {
   const { fate, offset } = record
   const byStart = fetchers.toSorted((one, other) => one.firstMs - other.firstMs)
   const first = byStart[byStart.findLastIndex(it => it.firstOffset <= offset) + 1]

@@ -1,8 +1,8 @@
 import type { LastCommit } from '../../../broker-core/traffic/commits.ts'
-import type { Delivery, Fetcher } from '../../../broker-core/traffic/history/deliveries.ts'
+import type { Delivery, PartitionFetcher } from '../../../broker-core/traffic/history/deliveries.ts'
 import type { OffsetLookup, OffsetMove, RejectedCommit } from '../../../broker-core/traffic/history/offset-moves.ts'
 import { findSpan, type Period, type Run } from '../../../broker-core/traffic/history/offset-runs.ts'
-import type { Membership } from '../../../broker-core/traffic/members.ts'
+import type { ObservedMembership } from '../../../broker-core/traffic/members.ts'
 import { isLoopbackName } from '../../local-cluster/security/host-name.ts'
 import { ApplicationModel } from '../applications/application-model.ts'
 import { isOurOwn } from '../diagnosis/libraries.ts'
@@ -15,8 +15,8 @@ interface AtBroker {
   readonly brokerRun: number
 }
 
-export type FetchConnection = Fetcher & AtBroker
-export type Member = Membership & AtBroker
+export type FetchConnection = PartitionFetcher & AtBroker
+export type MemberAtBroker = ObservedMembership & AtBroker
 /** `offset` is -1 if the group had none. */
 export type Lookup = OffsetLookup & AtBroker & { readonly offset: number }
 
@@ -43,7 +43,7 @@ export interface PartitionTraffic {
   readonly moves: readonly Run<OffsetMove>[]
   readonly rejectedCommits: readonly Run<RejectedCommit>[]
   readonly lastCommits: readonly LastCommit[]
-  readonly members: readonly Member[]
+  readonly members: readonly MemberAtBroker[]
   readonly applications: ApplicationModel
 }
 
@@ -71,7 +71,7 @@ export function mergeTraffic(evidence: RecordEvidence, fate: RecordFate, offset:
 function listDeliveries(evidence: RecordEvidence, fate: RecordFate, offset: number): Pick<PartitionTraffic, 'fetchers' | 'sent'> {
   const { brokers } = evidence.observed
   const memberClients = new Set(brokers.flatMap(it => it.members.map(member => member.client.key)))
-  const fetchers = new Map<Fetcher, FetchConnection>()
+  const fetchers = new Map<PartitionFetcher, FetchConnection>()
   const sent: SentRecord[] = []
   for (const [brokerRun, { brokerId, deliveries }] of brokers.entries())
     for (const run of deliveries) {
@@ -117,13 +117,13 @@ function judgeDelivery(run: Run<Delivery>, record: RecordAtBroker): Omit<SentRec
 }
 
 /** A client that is busy with a record does not fetch again. On this computer, no network can lose what its open connection was sent. */
-const hasStayedConnected = ({ client, connection }: Fetcher, { toMs }: Period, nowMs: number): boolean =>
+const hasStayedConnected = ({ client, connection }: PartitionFetcher, { toMs }: Period, nowMs: number): boolean =>
   isLoopbackName(client.host) && (connection.closedMs ?? nowMs) - toMs >= readWithinMs
 
 function modelApplications({ fetchers, members, moves, lookups }: Omit<PartitionTraffic, 'applications'>): ApplicationModel {
   const commits = moves.flatMap(({ source }) => (source.memberId === null ? [] : { ...source, memberId: source.memberId }))
   const consumers = members.filter(it => it.topics?.length !== 0 || it.ownerships.length > 0)
-  const withKey = <Row extends Pick<Fetcher, 'client'>>(row: Row) => ({ ...row, client: row.client.key })
+  const withKey = <Row extends Pick<PartitionFetcher, 'client'>>(row: Row) => ({ ...row, client: row.client.key })
   return new ApplicationModel({
     clients: [...fetchers, ...members, ...commits].map(it => it.client),
     members: consumers.map(withKey),

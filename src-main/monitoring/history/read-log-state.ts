@@ -9,7 +9,7 @@ import { assert } from '../../../broker-core/kafka/base/assert.ts'
 import { offsetForLeaderEpoch } from '../../../broker-core/kafka/protocol/messages/23-offset-for-leader-epoch.ts'
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import type { PartitionPosition } from '../../contract/views/findings.ts'
-import type { EarlierRecords, LogState } from './record-evidence.ts'
+import type { EarlierRecords, LogAtOffset } from './record-evidence.ts'
 
 /** Brokers return the first batch in full, even if it is larger. */
 const bytesMax = 16_384
@@ -23,7 +23,7 @@ export async function readLogState(
   position: PartitionPosition,
   hasRecord: () => Promise<boolean | undefined>,
   options: RetryOptions,
-): Promise<LogState> {
+): Promise<LogAtOffset> {
   const state = await readOnce(client, position, hasRecord, options)
   // A new leader's high watermark lags at first. ListOffsets, unlike Fetch, waits until it has caught up (KIP-207).
   // The last stable offset need not reveal the lag, because an open transaction holds it back.
@@ -35,7 +35,7 @@ async function readOnce(
   position: PartitionPosition,
   hasRecord: () => Promise<boolean | undefined>,
   options: RetryOptions,
-): Promise<LogState> {
+): Promise<LogAtOffset> {
   const { topic, partition, offset } = position
   const readAtMs = client.env.clock.nowMs()
   const read = await readPartition(client, { ...position, ...options, isolation: 'read_uncommitted', bytesMax })
@@ -98,7 +98,12 @@ export async function mayBeCompacted(client: KafkaClient, name: string, options:
 }
 
 /** Whether the current log has no record of an earlier leader epoch at this offset (KIP-101). Throws if the leader does not tell. */
-export async function isTruncated(client: KafkaClient, position: PartitionPosition, leaderEpoch: number, options: RetryOptions) {
+export async function wasTruncatedAt(
+  client: KafkaClient,
+  position: PartitionPosition,
+  leaderEpoch: number,
+  options: RetryOptions,
+) {
   const { topic, partition, offset } = position
   const body = { replicaId: -1, topics: [{ topic, partitions: [{ partition, currentLeaderEpoch: -1, leaderEpoch }] }] }
   const response = await client.send(offsetForLeaderEpoch, body, { to: 'leader', topic, partition }, options)

@@ -14,7 +14,7 @@ export interface RecordEvidence extends Pick<RecordHistory, 'asOfMs' | 'topic' |
   /** `leaderEpoch` is the one that the caller gave. Null if nothing matches. */
   readonly position: RecordHistory['position']
   /** Null without a position, or if the partition could not be read. */
-  readonly log: LogState | null
+  readonly log: LogAtOffset | null
   /** False only if the partition is known to have no transactional producers, so that nothing can have held the record back. */
   readonly mayHaveTransactions: boolean
   /** The leader epochs that had a record at this offset which the log no longer has. */
@@ -50,7 +50,7 @@ export interface LogStart extends PartitionPosition {
   readonly timestampMs?: number
 }
 
-export interface LogState {
+export interface LogAtOffset {
   /** The log was read at this time or later. */
   readonly readAtMs: number
   readonly startOffset: number
@@ -79,7 +79,7 @@ export interface LogState {
 /** The records from a committed offset up to the explained one. Markers and compacted offsets are not records. */
 export type EarlierRecords = 'none' | 'aborted' | 'other'
 
-export interface Stall {
+export interface DiagnosedStall {
   /** The committed offset, or where the group keeps resuming. */
   readonly offset: number
   /** Since when the committed offset has not moved; null if it is unknown. */
@@ -98,7 +98,7 @@ export interface GroupState {
   /** An estimate of how fast the committed offset of this partition advances; null if it is unknown. */
   readonly offsetsPerSecond: number | null
   /** Set if the group's diagnosis says that it is stuck at the record or before it. */
-  readonly stall: Stall | null
+  readonly stall: DiagnosedStall | null
   /** The problems and risks that the doctor currently reports about the group, unless they are about other topics. */
   readonly findings: readonly Finding[]
   /** What the samples have shown of this partition. */

@@ -1,11 +1,11 @@
 import type { Append } from '../../../broker-core/traffic/history/authors.ts'
 import { findSpan, type Period } from '../../../broker-core/traffic/history/offset-runs.ts'
-import type { Rejection } from '../../../broker-core/traffic/history/rejections.ts'
+import type { RejectedBatch } from '../../../broker-core/traffic/history/rejections.ts'
 import { isFailedRead } from '../../contract/coverage.ts'
 import { formatCount } from '../../contract/text/numbers.ts'
 import type { HistoryEvent, RecordOutcome } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
-import { byClient, createEvent, type LogState, type RecordEvidence } from './record-evidence.ts'
+import { byClient, createEvent, type LogAtOffset, type RecordEvidence } from './record-evidence.ts'
 
 /** What has happened to the record itself. The outcomes of groups build on it. */
 export interface RecordFate {
@@ -57,7 +57,7 @@ export function judgeRecord(evidence: RecordEvidence): RecordFate {
   }
 }
 
-function findOutcome(log: LogState | null, offset: number, leaderEpoch: number | null): RecordOutcome {
+function findOutcome(log: LogAtOffset | null, offset: number, leaderEpoch: number | null): RecordOutcome {
   if (log === null || log.content === 'damaged' || log.content === 'missing') return 'unknown'
   if (log.content === 'outside') return offset < log.startOffset ? 'deleted' : 'not-found'
   if (log.leaderEpoch !== null && log.leaderEpoch !== leaderEpoch) return 'not-found'
@@ -162,7 +162,7 @@ function explainDeletion(evidence: RecordEvidence, offset: number, append: Timed
 export function findRejection(evidence: Pick<RecordEvidence, 'key' | 'row' | 'matches' | 'observed' | 'logStarts'>) {
   const { key, row, matches, observed, logStarts = [] } = evidence
   if (key === null || matches === null || matches.coverage.gaps.some(it => it.reason !== 'limit')) return undefined
-  const isNewer = (it: Rejection) =>
+  const isNewer = (it: RejectedBatch) =>
     (it.keys.get(key) ?? Number.NEGATIVE_INFINITY) > (row?.timestampMs ?? Number.NEGATIVE_INFINITY)
   const rejection = listRejections(observed).findLast(isNewer)
   if (rejection === undefined || rejection.partition === row?.partition) return rejection
@@ -173,11 +173,11 @@ export function findRejection(evidence: Pick<RecordEvidence, 'key' | 'row' | 'ma
   return isComplete ? rejection : undefined
 }
 
-const listRejections = ({ brokers }: RecordEvidence['observed']): Rejection[] =>
+const listRejections = ({ brokers }: RecordEvidence['observed']): RejectedBatch[] =>
   brokers.flatMap(it => it.rejections).sort((one, other) => one.atMs - other.atMs)
 
 function judgeMissing(evidence: RecordEvidence): RecordFate {
-  const describe = ({ client, error, atMs, partition }: Rejection, what: string) =>
+  const describe = ({ client, error, atMs, partition }: RejectedBatch, what: string) =>
     createEvent('rejected', `${evidence.topic}-${partition} rejected ${what} from ${clientName(client)} with ${error}.`, {
       ...byClient(client),
       time: { fromMs: atMs, toMs: atMs },

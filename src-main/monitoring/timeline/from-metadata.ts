@@ -2,9 +2,9 @@ import { plural } from '../../contract/text/numbers.ts'
 import { resourceTypes } from '../../../broker-core/kafka/model/config-values.ts'
 import type { MetadataImage } from '../../../broker-core/broker/controller/image.ts'
 import type { ConfigRecord, MetadataRecord } from '../../../broker-core/broker/controller/metadata-records.ts'
-import type { LoggedRecord } from '../../log-files/metadata/metadata-history.ts'
+import type { MetadataLogRecord } from '../../log-files/metadata/metadata-history.ts'
 import { isSecretName, resourceText, summarizeRecord } from '../../log-files/metadata/record-descriptions.ts'
-import { partitionReports, stateAfter, type ChangedPartition, type PartitionState } from './from-partition-change.ts'
+import { partitionReports, stateAfter, type ChangedPartition, type LoggedPartition } from './from-partition-change.ts'
 import { newEvent, type EventEnd, type ReportedEvent, type NewEvent, settingChange, settingText } from './reported-event.ts'
 
 /** The number of configs listed in the text about a new topic. */
@@ -12,7 +12,7 @@ const settingsShownMax = 4
 
 interface KnownTopic {
   readonly name: string
-  readonly partitions: PartitionState[]
+  readonly partitions: LoggedPartition[]
 }
 
 interface GrowingTopic {
@@ -48,7 +48,7 @@ export class MetadataReader {
     for (const [name, level] of start.features) this.#features.set(name, level)
   }
 
-  read(records: readonly LoggedRecord[]): (ReportedEvent | EventEnd)[] {
+  read(records: readonly MetadataLogRecord[]): (ReportedEvent | EventEnd)[] {
     const found = records.flatMap(({ atMs, record }) => [...this.#grown(atMs), ...this.#take(record, atMs)])
     return [...found, ...this.#grown(Number.POSITIVE_INFINITY)].sort((a, b) => timeOf(a) - timeOf(b))
   }

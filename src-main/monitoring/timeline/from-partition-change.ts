@@ -3,7 +3,7 @@ import { leaderUnchanged, type PartitionChangeRecord } from '../../../broker-cor
 import { newEvent, type ReportedEvent, type NewEvent } from './reported-event.ts'
 
 /** A partition as the metadata log describes it. */
-export interface PartitionState {
+export interface LoggedPartition {
   /** -1: none. */
   readonly leader: number
   /** The current leader or, if there is none, the last one. */
@@ -17,15 +17,15 @@ export interface ChangedPartition {
   readonly atMs: number
   readonly topic: string
   readonly partition: number
-  readonly before: PartitionState
-  readonly after: PartitionState
+  readonly before: LoggedPartition
+  readonly after: LoggedPartition
   /** The new leader may lack records (LEAD-03). */
   readonly isUnclean: boolean
   /** Why a broker cannot lead or follow; undefined if it can. */
   readonly absenceOf: (brokerId: number) => 'shutting down' | 'gone' | undefined
 }
 
-export function stateAfter(before: PartitionState, change: PartitionChangeRecord): PartitionState {
+export function stateAfter(before: LoggedPartition, change: PartitionChangeRecord): LoggedPartition {
   const leader = change.leader === leaderUnchanged ? before.leader : change.leader
   return {
     leader,

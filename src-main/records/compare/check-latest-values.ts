@@ -7,7 +7,7 @@ import type { PayloadPart } from '../reading/missing-schemas.ts'
 import { countOffsets } from '../search/record-selection.ts'
 import { LinkHash } from './link-hash.ts'
 import type { LinkedTopics } from './linked-topic.ts'
-import { takeOffsets, tryDecoding, visitRecords } from './sample-records.ts'
+import { takeOffsets, tryDecoding, rereadRecords } from './sample-records.ts'
 
 export interface LatestValuesOptions {
   readonly isSelected: (partition: number, offset: number) => boolean
@@ -38,7 +38,7 @@ export async function checkLatestValues(topics: LinkedTopics, options: LatestVal
   const ranges = countOffsets(all) <= offsetsMax ? all : takeOffsets(all, 'newest', offsetsMax)
   const identify = createIdentifier(topics)
   const keys = new Map<string | null, KeyState>()
-  const isFirstIntact = await visitRecords(first, ranges, (partition, record) => {
+  const isFirstIntact = await rereadRecords(first, ranges, (partition, record) => {
     const key = identify('first', 'key', record)
     if (key === null) return
     const state = keys.get(key) ?? { partition, offset: 0, values: [], isSpread: false }
@@ -48,7 +48,7 @@ export async function checkLatestValues(topics: LinkedTopics, options: LatestVal
     state.values.push(identify('first', 'value', record))
   })
   if (!isFirstIntact || keys.size === 0) return []
-  const isSecondIntact = await visitRecords(second, second.resolved.ranges, (partition, record) => {
+  const isSecondIntact = await rereadRecords(second, second.resolved.ranges, (partition, record) => {
     const state = keys.get(identify('second', 'key', record))
     if (state === undefined) return
     state.isSpread ||= (state.target?.partition ?? partition) !== partition

@@ -9,9 +9,9 @@ import { RecordFields } from '../search/record-fields.ts'
 import { countOffsets, type RecordSelection, resolveSelection } from '../search/record-selection.ts'
 import { findHints, suggestLink } from './comparison-hints.ts'
 import { concludeComparison } from './conclude-comparison.ts'
-import { judgeLinks, Tally } from './judge-links.ts'
+import { judgeLinks, ComparisonTally } from './judge-links.ts'
 import { LinkHash, toLinkText } from './link-hash.ts'
-import { LinkTable, Positions } from './link-table.ts'
+import { LinkTable, PositionEncoder } from './link-table.ts'
 import { findHorizonMs, type LinkedTopic, type LinkedTopics, type LinkListener, readLinks } from './linked-topic.ts'
 
 export type TopicSource = Pick<LinkedTopic, 'client' | 'decoding'>
@@ -44,8 +44,8 @@ export async function compareTopics(context: CompareContext): Promise<Comparison
   const { request, recordsMax = defaultRecordsMax } = context
   const topics = await resolveTopics(context, recordsMax)
   const [firstHorizonMs, secondHorizonMs] = await Promise.all([findHorizonMs(topics.first), findHorizonMs(topics.second)])
-  const first = new Positions(topics.first.resolved.ranges)
-  const second = new Positions(topics.second.resolved.ranges)
+  const first = new PositionEncoder(topics.first.resolved.ranges)
+  const second = new PositionEncoder(topics.second.resolved.ranges)
   const hash = new LinkHash()
   const read = createReader(context, topics, hash)
   const selected = topics.selected && (await markSelected(topics.selected, topics.first, read, hash))
@@ -60,7 +60,7 @@ export async function compareTopics(context: CompareContext): Promise<Comparison
     if (selected?.mayHaveLink() === false) return
     if (!table.add(hash, position, timestampMs, selected?.has(position) ?? true)) throw tooManyRecords(recordsMax)
   })
-  const tally = new Tally(request.listMax)
+  const tally = new ComparisonTally(request.listMax)
   const hasFirstGaps = whole.summary.coverage.gaps.length > 0
   const countsExtra = selected === undefined && !hasFirstGaps && !whole.hasHoles
   let isLinked = false
@@ -173,7 +173,7 @@ async function markSelected(selected: LinkedTopic, { resolved }: LinkedTopic, re
   const readable = new Set(resolved.ranges.map(({ partition }) => partition))
   if (selected.resolved.ranges.some(({ partition }) => !readable.has(partition)))
     throw refused(`${selected.selection.topic} ${resolved.unreadable}`)
-  const layout = new Positions(resolved.ranges)
+  const layout = new PositionEncoder(resolved.ranges)
   const positions = new Uint8Array(Math.floor(countOffsets(resolved.ranges) / 8) + 1)
   const links = new Uint8Array(2 ** 24)
   // A sample of all other links shows which records have been overtaken.
@@ -186,7 +186,7 @@ async function markSelected(selected: LinkedTopic, { resolved }: LinkedTopic, re
 }
 
 /** The table has only hashes, so the listed records are fetched again. */
-async function readListedRecords(listed: Tally['listed'], topics: Topics) {
+async function readListedRecords(listed: ComparisonTally['listed'], topics: Topics) {
   const records: ComparedRecord[] = []
   let oldestInFlightMs = Infinity
   for (const item of listed.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)) {

@@ -1,10 +1,10 @@
 import type { ComparedRecord, ComparisonKind } from '../../contract/views/comparison.ts'
-import { entryFlags, type LinkTable, type Positions } from './link-table.ts'
+import { entryFlags, type LinkTable, type PositionEncoder } from './link-table.ts'
 
 export interface LinkEvidence {
   readonly table: LinkTable
-  readonly first: Positions
-  readonly second: Positions
+  readonly first: PositionEncoder
+  readonly second: PositionEncoder
   /** Whether the counterpart of this record of the first topic may have been deleted, or be unreadable. */
   readonly mayLackTarget: (source: number) => boolean
   /** The same for a record of the second topic. */
@@ -14,7 +14,7 @@ export interface LinkEvidence {
 }
 
 /** Counts records by their kind, and keeps the first few. */
-export class Tally {
+export class ComparisonTally {
   readonly counts = { missing: 0, duplicated: 0, outOfOrder: 0, extra: 0, inFlight: 0, unverified: 0 }
   readonly listed: Omit<ComparedRecord, 'link'>[] = []
   readonly #listMax: number
@@ -24,7 +24,7 @@ export class Tally {
     this.#listMax = listMax
   }
 
-  add(kind: ComparisonKind, topic: Positions, position: number, link?: LinkState, count = 1): void {
+  add(kind: ComparisonKind, topic: PositionEncoder, position: number, link?: LinkState, count = 1): void {
     this.counts[kind] += count
     if (this.#listedCounts[kind]++ >= this.#listMax) return
     const occurrences = link === undefined ? null : { first: link.sources, second: link.targets }
@@ -35,7 +35,7 @@ export class Tally {
 type LinkState = ReturnType<typeof inspectLink>
 
 /** Counts the differences in `tally`. Returns the number of selected records whose counterpart is certain. */
-export function judgeLinks(evidence: LinkEvidence, tally: Tally): number {
+export function judgeLinks(evidence: LinkEvidence, tally: ComparisonTally): number {
   const { table } = evidence
   let paired = 0
   for (let head = 1; head <= table.count; head += 1) {
@@ -94,7 +94,7 @@ function inspectLink({ table, first, second, mayLackSource, mayLackTarget }: Lin
  * Kafka keeps the order only between records that share their partition in both topics. Returns, for each partition of the first
  * topic, the position before which its records have been overtaken in every partition that it feeds.
  */
-function judgeOrder({ table, first, second }: LinkEvidence, tally: Tally): readonly number[] {
+function judgeOrder({ table, first, second }: LinkEvidence, tally: ComparisonTally): readonly number[] {
   const overtaken: number[] = []
   const earliestTargets: Map<number, number>[] = []
   for (let entry = table.count; entry > 0; entry -= 1) {
@@ -116,7 +116,7 @@ function judgeOrder({ table, first, second }: LinkEvidence, tally: Tally): reado
 }
 
 /** Nobody can tell which records of a repeated link are absent, so the last ones are named. */
-function judgeShortfall(evidence: LinkEvidence, link: LinkState, overtaken: readonly number[], tally: Tally): void {
+function judgeShortfall(evidence: LinkEvidence, link: LinkState, overtaken: readonly number[], tally: ComparisonTally): void {
   const { table, first, isSettled } = evidence
   let notOvertaken = 0
   for (let entry = link.head; entry !== 0; entry = table.next[entry]!) {

@@ -2,7 +2,7 @@ import type { OffsetRange } from '../../contract/views/search.ts'
 import type { LinkHash } from './link-hash.ts'
 
 /** Numbers the offsets of all partitions consecutively from 1, so that the position of a record fits in 32 bits. */
-export class Positions {
+export class PositionEncoder {
   readonly #ranges: readonly OffsetRange[]
   readonly #starts: number[] = []
   /** By partition: what turns an offset into a position. */

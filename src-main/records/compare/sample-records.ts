@@ -7,7 +7,7 @@ import { createSearch } from '../search/record-selection.ts'
 import type { LinkedTopic } from './linked-topic.ts'
 
 /** Reads parts of a topic again, with the schemas of keys and values. Returns false if a record was unreadable. */
-export async function visitRecords(
+export async function rereadRecords(
   topic: LinkedTopic,
   ranges: readonly OffsetRange[],
   onRecord: (partition: number, record: LogRecord) => void,
@@ -45,7 +45,7 @@ export async function sampleRecords(topic: LinkedTopic): Promise<LogRecord[]> {
     bytesLeft -= bytes?.length ?? 0
     return bytes && new Uint8Array(bytes)
   }
-  await visitRecords(topic, [...oldest, ...newest], (_, record) => {
+  await rereadRecords(topic, [...oldest, ...newest], (_, record) => {
     if (bytesLeft <= 0) return
     const { offset, timestampMs, timestampType, transaction, control } = record
     const headers = record.headers.map(({ name, value }) => ({ name, value: copy(value) }))

@@ -6,7 +6,7 @@ import type { Decoding, Part } from '../../formats/decoders/decoding.ts'
 import { fieldAt, type PartSpans } from '../../formats/decoders/spans/field-spans.ts'
 import { badInput, notFound } from '../../base/failures.ts'
 import type { RecordDamage } from '../../formats/log-record.ts'
-import { readOneRecord, type OneRecord, type RecordPosition } from '../reading/one-record.ts'
+import { readOneRecord, type OneRecord, type RecordAddress } from '../reading/one-record.ts'
 import { markPoison } from './find-poison.ts'
 import { wholeFields } from './row-columns.ts'
 
@@ -27,7 +27,7 @@ export function createRecordDetails(): RecordDetails {
   const texts = new Map<string, string>()
   /** The field positions of the most recently requested key, value or header. */
   let located: { readonly key: string; readonly spans: PartSpans | string } | undefined
-  const read = async (client: KafkaClient, connection: string, position: RecordPosition, signal: AbortSignal) => {
+  const read = async (client: KafkaClient, connection: string, position: RecordAddress, signal: AbortSignal) => {
     const key = keyOf(connection, position)
     const known = cached.get(key)
     if (known !== undefined) return known
@@ -94,7 +94,7 @@ export function createRecordDetails(): RecordDetails {
 }
 
 /** Shows the raw bytes of damaged records, without any decoder. */
-function damagedDetail({ topic, partition }: RecordPosition, { record, batch }: OneRecord, damage: RecordDamage): RecordDetail {
+function damagedDetail({ topic, partition }: RecordAddress, { record, batch }: OneRecord, damage: RecordDamage): RecordDetail {
   const { offset, timestampMs, timestampType, value } = record
   const bytes: DecodedPart = {
     decoder: 'hex',
@@ -120,7 +120,7 @@ function pieceOf(text: string, from: number, length: number): string {
 
 const isHighSurrogate = (code: number): boolean => code >= 0xd800 && code <= 0xdbff
 
-const keyOf = (connection: string, { topic, partition, offset }: RecordPosition): string =>
+const keyOf = (connection: string, { topic, partition, offset }: RecordAddress): string =>
   `${connection} ${topic} ${partition} ${offset}`
 
 function addToCache(cached: Map<string, OneRecord>, key: string, found: OneRecord): void {

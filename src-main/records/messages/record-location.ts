@@ -5,7 +5,7 @@ import type { PartitionMetadata } from '../../../broker-core/client/metadata/clu
 import type { FilePosition, RecordCopy, RecordLocation } from '../../contract/views/storage.ts'
 import type { BatchPosition, PartitionFiles } from '../../log-files/partition-files.ts'
 import { notFound, reasonOf } from '../../base/failures.ts'
-import type { RecordPosition } from '../reading/one-record.ts'
+import type { RecordAddress } from '../reading/one-record.ts'
 import type { DamagedRecords } from '../../contract/views/records.ts'
 
 const responseTimeoutMs = 3_000
@@ -22,7 +22,7 @@ export interface LocationSources {
 /** Locates a record in each replica. For a remote cluster, only the log directories that its brokers report are known. */
 export async function locateRecord(
   client: KafkaClient,
-  position: RecordPosition,
+  position: RecordAddress,
   sources: LocationSources,
 ): Promise<RecordLocation> {
   const { files, signal } = sources
@@ -55,7 +55,7 @@ const noDirectories: Directories = { byBroker: new Map(), reason: elsewhere }
 
 async function reportedDirectories(
   client: KafkaClient,
-  { topic, partition }: RecordPosition,
+  { topic, partition }: RecordAddress,
   signal: AbortSignal,
 ): Promise<Directories> {
   try {

@@ -6,7 +6,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import { badInput } from '../../base/failures.ts'
 import { openTextFile, textLines } from '../../base/text-file.ts'
 import { type EncodedRecord, encodePart, type TypedPart, withEnvelopeHeaders } from './encode-record.ts'
-import { compileTemplate, type RecordContext, type Template } from './template.ts'
+import { compileTemplate, type TemplateContext, type Template } from './template.ts'
 import type { PartEncoders } from './part-encoders.ts'
 import { startGenerating } from './samples/generated-parts.ts'
 import type { ProduceProgress } from '../../contract/views/records.ts'
@@ -148,12 +148,12 @@ export function createRecordFactory(
   request: Pick<ProduceManyRequest, 'topic' | 'partition' | 'key' | 'value' | 'headers'> &
     Partial<Pick<ProduceManyRequest, 'generate' | 'seed'>>,
   encoders?: PartEncoders,
-): (context: RecordContext) => BytesToSend {
+): (context: TemplateContext) => BytesToSend {
   const compilePart = (name: 'key' | 'value') => {
     const typed = request[name]
     if (request.generate?.includes(name) !== true) return typedTemplate(typed, name, encoders)
     const generate = startGenerating({ name, typed, seed: request.seed ?? null }, encoders)
-    return ({ nowMs }: RecordContext) => encodePart(typed && { ...typed, text: generate(nowMs) }, name, encoders)
+    return ({ nowMs }: TemplateContext) => encodePart(typed && { ...typed, text: generate(nowMs) }, name, encoders)
   }
   const key = compilePart('key')
   const value = compilePart('value')
@@ -179,7 +179,7 @@ function typedTemplate(
   typed: TypedPart | null,
   where: string,
   encoders: PartEncoders | undefined,
-): (context: RecordContext) => Uint8Array | null {
+): (context: TemplateContext) => Uint8Array | null {
   if (typed === null) return () => null
   const template: Template = compileTemplate(typed.text, where)
   return context => encodePart({ ...typed, text: template(context) }, where, encoders)
@@ -200,7 +200,7 @@ const lingerMs = ({ ratePerSecond }: ProduceManyRequest): number => (ratePerSeco
 export interface SendJob {
   readonly request: ProduceManyRequest
   readonly producer: { send(record: BytesToSend): Promise<RecordMetadata> }
-  readonly make: (context: RecordContext) => BytesToSend
+  readonly make: (context: TemplateContext) => BytesToSend
   readonly check: WriteCheck
   readonly random: () => number
   readonly nowMs: () => number

@@ -3,7 +3,7 @@ import { pickOne, randomWholeNumber, type NextFraction } from '../../base/random
 import { placeholderPattern, placeholders } from '../../contract/placeholders.ts'
 
 /** The values that templates can use for one record. */
-export interface RecordContext {
+export interface TemplateContext {
   /** The number of the record in its run, starting at 0. */
   readonly index: number
   readonly nowMs: number
@@ -12,7 +12,7 @@ export interface RecordContext {
   readonly line: string
 }
 
-export type Template = (context: RecordContext) => string
+export type Template = (context: TemplateContext) => string
 
 /** The longest text that one placeholder may create. */
 const repeatsMax = 100_000

@@ -5,7 +5,7 @@ import { type AnswerBatch, type FetchedBatch, isDamaged } from '../../../broker-
 import type { FetchedChunk, RangeReading, ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
 import { batchLastOffset, readBatchHeader } from '../../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../../broker-core/kafka/records/batch-iterator.ts'
-import type { BatchSpan, CacheResult } from './scan-cache.ts'
+import type { CachedBatchSpan, CacheResult } from './scan-cache.ts'
 import { type RemoteCache, VerifiedLogs } from './verified-logs.ts'
 
 type FetchRanges = (reading: RangeReading) => Promise<void>
@@ -138,7 +138,7 @@ const limitRange = (range: ReadRange, to: number): ReadRange => ({
 })
 
 /** Moves the range forward by the spans, and returns their batches. */
-function advance(range: ReadRange, spans: readonly BatchSpan[]): FetchedChunk {
+function advance(range: ReadRange, spans: readonly CachedBatchSpan[]): FetchedChunk {
   const { partition, next: from, to } = range
   const batches: FetchedBatch[] = []
   for (const span of spans) {
@@ -156,7 +156,7 @@ const isFinal = (batch: AnswerBatch): batch is FetchedBatch =>
   !isDamaged(batch) && batch.outcome !== 'open' && batch.outcome !== 'unknown'
 
 /** Returns the batches before the first one that may look different when it is fetched again. */
-function toSpan({ from, batches }: FetchedChunk): BatchSpan | undefined {
+function toSpan({ from, batches }: FetchedChunk): CachedBatchSpan | undefined {
   const end = batches.findIndex(batch => !isFinal(batch))
   const final = batches.slice(0, end === -1 ? undefined : end).filter(isFinal)
   const last = final.at(-1)

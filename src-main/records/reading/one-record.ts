@@ -22,7 +22,7 @@ export interface OneRecord {
   readonly batch: BatchMetadata
 }
 
-export interface RecordPosition {
+export interface RecordAddress {
   readonly topic: string
   readonly partition: number
   readonly offset: number
@@ -32,7 +32,7 @@ export interface RecordPosition {
 const readBytes = 65_536
 
 /** Reads one record with its batch metadata. Throws NOT_FOUND if retention, compaction or deletion has removed it. */
-export async function readOneRecord(client: KafkaClient, position: RecordPosition, signal: AbortSignal): Promise<OneRecord> {
+export async function readOneRecord(client: KafkaClient, position: RecordAddress, signal: AbortSignal): Promise<OneRecord> {
   const { offset, partition } = position
   const response = await readPartition(client, { ...position, isolation: 'read_uncommitted', bytesMax: readBytes, signal })
   if (offset < response.startOffset || offset >= response.endOffset)
@@ -51,7 +51,7 @@ export async function readOneRecord(client: KafkaClient, position: RecordPositio
 }
 
 /** As `readOneRecord`, but throws REFUSED for a damaged record, whose content is not known. */
-export async function readIntactRecord(client: KafkaClient, position: RecordPosition, signal: AbortSignal): Promise<OneRecord> {
+export async function readIntactRecord(client: KafkaClient, position: RecordAddress, signal: AbortSignal): Promise<OneRecord> {
   const found = await readOneRecord(client, position, signal)
   const { damage } = found.record
   if (damage !== undefined)

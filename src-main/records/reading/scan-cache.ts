@@ -3,7 +3,7 @@ import { batchBaseOffset, batchHeaderBytes, batchLastOffset } from '../../../bro
 import { batchStarts } from '../../../broker-core/kafka/records/batch-iterator.ts'
 
 /** Adjacent intact batches whose transactions have ended. The log has no other records from `from` to `to` (exclusive). */
-export interface BatchSpan {
+export interface CachedBatchSpan {
   readonly from: number
   readonly to: number
   readonly bytes: Uint8Array
@@ -33,7 +33,7 @@ export interface CacheRead {
 
 /** Either spans that start at the requested offset, or the end of what must be fetched. Neither, if the response was full. */
 export interface CacheResult {
-  readonly spans: readonly BatchSpan[]
+  readonly spans: readonly CachedBatchSpan[]
   readonly missingTo?: number
 }
 
@@ -47,7 +47,7 @@ export interface CacheAccess {
   /** Frees the topic's batches, and caches none until its page is opened again. */
   disable(): void
   read(requests: readonly CacheRead[]): CacheResult[]
-  write(id: number, span: BatchSpan): void
+  write(id: number, span: CachedBatchSpan): void
 }
 
 export interface CacheLease {
@@ -63,7 +63,7 @@ export interface CacheOwner {
 }
 
 interface Entry {
-  span: BatchSpan
+  span: CachedBatchSpan
   readonly log: CachedLog
   readonly newest: NonNullable<OpenedLog['newest']>
   usedInRound: number
@@ -92,7 +92,7 @@ const readBytesMax = 4_194_304
 const protectedRounds = 3
 
 /** Includes the bookkeeping, which also limits the number of entries. */
-const sizeOf = ({ bytes, outcomes }: BatchSpan): number => bytes.length + outcomes.length * 8 + 1_024
+const sizeOf = ({ bytes, outcomes }: CachedBatchSpan): number => bytes.length + outcomes.length * 8 + 1_024
 
 /**
  * Keeps the batches that the scans of open pages have fetched. It lives in the main process, so that workers can share it and can be
@@ -190,7 +190,7 @@ export class ScanCache {
       let index = findEntry(entries, from)
       const cachedFrom = entries[index]?.span.from ?? to
       if (cachedFrom > from) return { spans: [], missingTo: Math.min(cachedFrom, to) }
-      const spans: BatchSpan[] = []
+      const spans: CachedBatchSpan[] = []
       const bytesEnd = Math.min(readBytesMax, totalBytes + partitionReadBytesMax)
       for (let next = from; next < to && totalBytes < bytesEnd; index += 1) {
         const entry = entries[index]
@@ -204,7 +204,7 @@ export class ScanCache {
     })
   }
 
-  #write(log: CachedLog | undefined, fetched: BatchSpan, admit: (bytes: number) => boolean): void {
+  #write(log: CachedLog | undefined, fetched: CachedBatchSpan, admit: (bytes: number) => boolean): void {
     if (log === undefined) return
     for (const { span, newestAt } of splitUncached(fetched, log.entries)) {
       if (!admit(sizeOf(span))) return
@@ -292,7 +292,7 @@ interface Piece {
 }
 
 /** Cuts the batches that are not cached yet into spans of a limited size. `newestAt` is the position of a span's last batch. */
-function splitUncached({ from, bytes, outcomes }: BatchSpan, entries: readonly Entry[]) {
+function splitUncached({ from, bytes, outcomes }: CachedBatchSpan, entries: readonly Entry[]) {
   const starts = [...batchStarts(bytes)]
   const pieces: Piece[] = []
   let next = Math.min(from, batchBaseOffset(bytes, 0))

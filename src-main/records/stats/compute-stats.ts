@@ -20,7 +20,7 @@ import {
 } from '../search/record-selection.ts'
 import { FieldSummary } from './field-summary.ts'
 import { createGroupReader } from './group-reader.ts'
-import { GroupSummary } from './group-summary.ts'
+import { StatsGroupSummary } from './group-summary.ts'
 import { LatestRecords } from './latest-records.ts'
 
 /** A report sorts samples of every group. Slow reports come less often, so that they take a small share of the time. */
@@ -44,7 +44,7 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
   const parts = fields.flatMap(listFieldParts)
   const search = createSearch(request, context, parts, fields)
   const { reader } = search.filter
-  const groups = by === undefined ? undefined : new GroupSummary(by, createGroupReader(field, by, reader))
+  const groups = by === undefined ? undefined : new StatsGroupSummary(by, createGroupReader(field, by, reader))
   const summary = new FieldSummary(createFieldReader(field, reader), groups, record => search.filter.lacksSchema(record))
   const selection = await resolveSelection(request.latest === true ? { ...request, newest: null } : request, context)
   const latest = request.latest === true ? new LatestRecords(countOffsets(selection.ranges)) : undefined

@@ -6,7 +6,7 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import { type CanonicalValue, type FieldReader, typeOf } from '../search/record-field.ts'
 import { DateRange } from './date-range.ts'
 import { DecimalSum } from './decimal-sum.ts'
-import type { GroupSummary } from './group-summary.ts'
+import type { StatsGroupSummary } from './group-summary.ts'
 import { NumberSummary, toAmount } from './number-summary.ts'
 import { TimeBuckets } from './time-buckets.ts'
 import { ValueCounts } from './value-counts.ts'
@@ -22,7 +22,7 @@ export class FieldSummary {
   readonly #read: FieldReader
   readonly #counts = new ValueCounts()
   readonly #overTime = new TimeBuckets()
-  readonly #groups: GroupSummary | undefined
+  readonly #groups: StatsGroupSummary | undefined
   readonly #lacksSchema: (record: LogRecord) => boolean
   readonly #dates = new DateRange()
   readonly #numericStrings = new DecimalSum()
@@ -36,7 +36,7 @@ export class FieldSummary {
   #withoutTime = 0
   #firstProblem: string | undefined
 
-  constructor(read: FieldReader, groups?: GroupSummary, lacksSchema: (record: LogRecord) => boolean = () => false) {
+  constructor(read: FieldReader, groups?: StatsGroupSummary, lacksSchema: (record: LogRecord) => boolean = () => false) {
     this.#read = read
     this.#groups = groups
     this.#lacksSchema = lacksSchema

@@ -29,7 +29,7 @@ interface Group {
 }
 
 /** The figures of a field for each value of another. Groups beyond the limit are left out, so that the others stay exact. */
-export class GroupSummary {
+export class StatsGroupSummary {
   readonly #by: string
   readonly #read: GroupReader
   readonly #limits: typeof defaultLimits

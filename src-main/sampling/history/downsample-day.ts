@@ -1,12 +1,12 @@
 import { findHighest, isContinuedBy, isKnown } from './lag-series.ts'
-import { MemorySegment, type Pause, type Segment } from './segment.ts'
+import { MemorySegment, type YieldPoint, type LagSegment } from './segment.ts'
 import { decodeSamples, type StoredSample } from './series-codec.ts'
 
 /** An old day keeps the highest of this many consecutive samples, and the partitions of as small a share. */
 const samplesPerPeak = 8
 
 /** Merges the hours of a day. Each series is downsampled on its own, and all stalls and restarts are kept. */
-export async function downsampleDay(hours: readonly Segment[], pause: Pause): Promise<MemorySegment> {
+export async function downsampleDay(hours: readonly LagSegment[], pause: YieldPoint): Promise<MemorySegment> {
   const day = new MemorySegment()
   const filters = new Map<string | null, PeakFilter>()
   const add = (group: string | null, samples: readonly StoredSample[]) => {

@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import { discardPath } from '../../base/file-operations.ts'
 import { messageOf } from '../../base/process-end.ts'
 import { downsampleDay } from './downsample-day.ts'
-import { createJournal, type Journal, replayJournal } from './journal.ts'
+import { createJournal, type LagJournal, replayJournal } from './journal.ts'
 import { formatLegacyName, importLegacyDay, parseLegacyName } from './legacy-days.ts'
-import type { MemorySegment, Pause, Segment } from './segment.ts'
+import type { MemorySegment, YieldPoint, LagSegment } from './segment.ts'
 import { openSegmentFile, writeSegmentFile } from './segment-file.ts'
 import { findCurrent, findDaysToDownsample, findExpiredDays, formatHour, formatName } from './segment-names.ts'
 import { parseName, parsePeriod, type SegmentName, toDay } from './segment-names.ts'
@@ -21,10 +21,10 @@ export interface HistoryOptions {
   readonly folder: string
   readonly reportProblem: (problem: string) => void
   /** Lets other tasks run if the current one has used up its time slice. */
-  readonly pause: Pause
+  readonly pause: YieldPoint
 }
 
-export interface ListedSegment extends Segment {
+export interface ListedSegment extends LagSegment {
   readonly startMs: number
   readonly endMs: number
   readonly isDownsampled: boolean
@@ -39,7 +39,7 @@ export class HistoryFolder {
   private readonly options: HistoryOptions
   private readonly path: string
   private readonly abort = new AbortController()
-  private current: (UnsavedSegment & Journal) | undefined
+  private current: (UnsavedSegment & LagJournal) | undefined
   private unsaved: readonly UnsavedSegment[] = []
   private lastNumber: number
   /** Reads wait until the journals of earlier runs and the files of earlier releases are converted. */
@@ -100,7 +100,7 @@ export class HistoryFolder {
     this.abort.abort()
   }
 
-  private readonly pause: Pause = async () => {
+  private readonly pause: YieldPoint = async () => {
     await this.options.pause()
     this.abort.signal.throwIfAborted()
   }
@@ -134,7 +134,7 @@ export class HistoryFolder {
       })
   }
 
-  private openFile(name: SegmentName): Segment {
+  private openFile(name: SegmentName): LagSegment {
     const path = this.locate(name)
     return openSegmentFile(path, () => {
       if (!this.damaged.has(path)) this.options.reportProblem(`${path} is damaged, so the lag history has a gap`)

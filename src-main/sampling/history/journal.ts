@@ -3,17 +3,17 @@ import { readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { Reader } from '../../../broker-core/kafka/base/bytes/reader.ts'
 import { decodeFrame, encodeFrame, frameHeaderBytes, readSeries, writeSeries } from './frames.ts'
-import { MemorySegment, type Pause, type Series } from './segment.ts'
+import { MemorySegment, type YieldPoint, type Series } from './segment.ts'
 import { type SeriesKind, seriesKinds } from './series-codec.ts'
 
 /** The segment that is being written. It is read from memory; its file, with one frame per poll, serves only the next start. */
-export interface Journal {
+export interface LagJournal {
   readonly segment: MemorySegment
   /** Writes what was added to the segment, and returns false if there was nothing. If it throws, the next poll's call catches up. */
   flush(): boolean
 }
 
-export function createJournal(path: string): Journal {
+export function createJournal(path: string): LagJournal {
   const appended: [SeriesKind, Series][] = []
   const unwritten: Uint8Array[] = []
   let writtenBytes = 0
@@ -49,7 +49,7 @@ function encodeEntries(entries: readonly (readonly [SeriesKind, Series])[]): Uin
 }
 
 /** Reads the journal of an earlier run, up to the first torn or damaged frame: later records may depend on that one. */
-export async function replayJournal(path: string, pause: Pause): Promise<MemorySegment> {
+export async function replayJournal(path: string, pause: YieldPoint): Promise<MemorySegment> {
   const bytes = await readFile(path)
   const segment = new MemorySegment()
   let position = 0

@@ -3,9 +3,9 @@ import { hourMs } from '../../contract/time-units.ts'
 import type { GroupLagLine, LagHistory, LagSample, Stall } from '../../contract/views/groups.ts'
 import type { TimelineLag } from '../../contract/views/timeline.ts'
 import type { ListedSegment } from './history-folder.ts'
-import { buildLine, downsample, isKnown, markGaps, type Period, sortByTime, type TimeRange } from './lag-series.ts'
+import { buildLine, downsample, isKnown, markGaps, type LagPeriod, sortByTime, type LagTimeRange } from './lag-series.ts'
 import { tabulatePartitions } from './partition-table.ts'
-import type { Pause } from './segment.ts'
+import type { YieldPoint } from './segment.ts'
 import { clusterKey, decodeRestarts, decodeSamples, decodeStalls, type StoredSample } from './series-codec.ts'
 import { createTopGroups } from './top-groups.ts'
 
@@ -14,21 +14,21 @@ const stallsMax = 1_000
 /** Segments this close to a period have the samples next to it. Every group is polled several times an hour. */
 const marginMs = hourMs
 
-export interface History {
+export interface LagSegments {
   readonly segments: readonly ListedSegment[]
-  readonly pause: Pause
+  readonly pause: YieldPoint
 }
 
-const selectSegments = ({ segments }: History, { fromMs, toMs }: TimeRange): ListedSegment[] =>
+const selectSegments = ({ segments }: LagSegments, { fromMs, toMs }: LagTimeRange): ListedSegment[] =>
   segments.filter(it => it.endMs + marginMs > fromMs && it.startMs - marginMs <= toMs)
 
-const isWithin = ({ fromMs, toMs }: TimeRange, atMs: number): boolean => atMs >= fromMs && atMs <= toMs
+const isWithin = ({ fromMs, toMs }: LagTimeRange, atMs: number): boolean => atMs >= fromMs && atMs <= toMs
 
 const toGapField = ({ gapSinceMs }: StoredSample): Pick<LagSample, 'gapSinceMs'> =>
   gapSinceMs === undefined ? {} : { gapSinceMs }
 
 /** A null group means the cluster's total. */
-export async function readTotals(history: History, group: string | null, period: Period): Promise<TimelineLag['samples']> {
+export async function readTotals(history: LagSegments, group: string | null, period: LagPeriod): Promise<TimelineLag['samples']> {
   const key = group ?? clusterKey
   const parts: StoredSample[][] = []
   for (const segment of selectSegments(history, period)) {
@@ -44,7 +44,7 @@ export async function readTotals(history: History, group: string | null, period:
   }))
 }
 
-export async function readGroupHistory(history: History, group: string, range: TimeRange): Promise<LagHistory> {
+export async function readGroupHistory(history: LagSegments, group: string, range: LagTimeRange): Promise<LagHistory> {
   const parts: StoredSample[][] = []
   const restartsAtMs: number[] = []
   let hasOldDays = false
@@ -90,7 +90,7 @@ function toLagSample(sample: StoredSample, lags: LagSample['lags'] | undefined, 
 }
 
 /** Ranks the groups first, reading each segment only down to the lowest peak that can still matter. Then reads the lines of the top. */
-export async function readLines(history: History, period: Period, groupsMax: number): Promise<readonly GroupLagLine[]> {
+export async function readLines(history: LagSegments, period: LagPeriod, groupsMax: number): Promise<readonly GroupLagLine[]> {
   const segments = selectSegments(history, period)
   const top = createTopGroups(groupsMax)
   // A segment within the period is ranked by its first few series, which raises the bar for those at the edges.
@@ -115,19 +115,19 @@ export async function readLines(history: History, period: Period, groupsMax: num
 }
 
 /** Also counts the sample after the period if the line leads to it: a rarely polled group may have none within. */
-function findPeak(samples: readonly StoredSample[], { fromMs, toMs }: TimeRange): number | undefined {
+function findPeak(samples: readonly StoredSample[], { fromMs, toMs }: LagTimeRange): number | undefined {
   const visible = samples.filter(it => it.atMs >= fromMs && (it.atMs <= toMs || (it.previousMs ?? it.atMs) < toMs))
   return visible.length === 0 ? undefined : visible.reduce((peak, it) => Math.max(peak, knownRecords(it.lag) ?? 0), 0)
 }
 
-export interface StallsRequest extends TimeRange {
+export interface StallsRequest extends LagTimeRange {
   /** Null for all groups. */
   readonly group: string | null
   /** The stalls that have not ended, and so are not stored yet. */
   readonly ongoing: readonly Stall[]
 }
 
-export async function readStalls(history: History, { group, ongoing, fromMs, toMs }: StallsRequest): Promise<Stall[]> {
+export async function readStalls(history: LagSegments, { group, ongoing, fromMs, toMs }: StallsRequest): Promise<Stall[]> {
   let newest: Stall[] = []
   let count = 0
   const trim = () => newest.sort((a, b) => a.untilMs - b.untilMs).slice(-stallsMax)

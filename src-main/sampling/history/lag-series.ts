@@ -3,12 +3,12 @@ import { type Lag, knownRecords, unknownLag } from '../../contract/lag.ts'
 import type { GroupLagLine } from '../../contract/views/groups.ts'
 import type { StoredSample } from './series-codec.ts'
 
-export interface TimeRange {
+export interface LagTimeRange {
   readonly fromMs: number
   readonly toMs: number
 }
 
-export interface Period extends TimeRange {
+export interface LagPeriod extends LagTimeRange {
   /** The maximum number of samples of each series. */
   readonly max: number
 }
@@ -90,7 +90,7 @@ function keepWithGaps<T extends Sample>(sorted: readonly T[], kept: ReadonlySet<
 }
 
 /** Includes the nearest sample on either side of the period, so that the line reaches both edges. A gap becomes a null. */
-export function buildLine(group: string, sorted: readonly Sample[], { fromMs, toMs, max }: Period): GroupLagLine {
+export function buildLine(group: string, sorted: readonly Sample[], { fromMs, toMs, max }: LagPeriod): GroupLagLine {
   const before = sorted.findLast(it => it.atMs < fromMs)
   const inside = sorted.filter(it => it.atMs >= fromMs && it.atMs <= toMs)
   const after = sorted.find(it => it.atMs > toMs)

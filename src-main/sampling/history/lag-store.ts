@@ -6,24 +6,24 @@ import type { TimelineLag } from '../../contract/views/timeline.ts'
 import type { GroupLagTracker } from '../group-lag.ts'
 import { createStallTracker } from '../stall-tracker.ts'
 import { HistoryFolder, type HistoryOptions } from './history-folder.ts'
-import { type History, readGroupHistory, readLines, readStalls, readTotals } from './lag-queries.ts'
+import { type LagSegments, readGroupHistory, readLines, readStalls, readTotals } from './lag-queries.ts'
 import { createLagRecorder } from './lag-recorder.ts'
-import { buildLine, type Period, sortByTime, type TimeRange } from './lag-series.ts'
+import { buildLine, type LagPeriod, sortByTime, type LagTimeRange } from './lag-series.ts'
 import { createTopGroups } from './top-groups.ts'
 
 /** The lag history of one connection. It keeps the total of every group at any size, and thins only the partitions. */
 export interface LagStore {
   /** Called after each poll, with the groups that it has sampled and those that no longer exist. */
   add(atMs: number, groups: ReadonlyMap<string, GroupLagTracker>, total: Lag, removed: readonly string[]): void
-  read(group: string, range: TimeRange): Promise<LagHistory>
+  read(group: string, range: LagTimeRange): Promise<LagHistory>
   /** The lag of one group or of all groups. */
-  total(group: string | null, period: Period): Promise<TimelineLag['samples']>
+  total(group: string | null, period: LagPeriod): Promise<TimelineLag['samples']>
   /** The lines of the groups with the highest lag in the period. */
-  lines(period: Period): Promise<readonly GroupLagLine[]>
+  lines(period: LagPeriod): Promise<readonly GroupLagLine[]>
   /** The same for the live history, which only the trackers have. */
   liveLines(max: number, findTracker: (group: string) => Pick<GroupLagTracker, 'listTotals'> | undefined): readonly GroupLagLine[]
   /** The stalls of one group or of all groups that overlap the range, in the order of their end. */
-  stalls(group: string | null, range: TimeRange): Promise<Stall[]>
+  stalls(group: string | null, range: LagTimeRange): Promise<Stall[]>
   /** The partitions in which a group currently has lag and is not advancing, by `keyOf`. */
   currentWaits(group: string): ReadonlyMap<string, Stall>
   /** Resolves when the background work that is due has finished. */
@@ -35,7 +35,7 @@ export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly 
   const folder = new HistoryFolder(options)
   const recorder = createLagRecorder()
   const stallTracker = createStallTracker()
-  const query = <T>(run: (history: History) => Promise<T>) => folder.read(segments => run({ segments, pause: options.pause }))
+  const query = <T>(run: (history: LagSegments) => Promise<T>) => folder.read(segments => run({ segments, pause: options.pause }))
   const startMs = nowMs()
   folder.write(startMs, segment => segment.addRestart(startMs))
   return {

@@ -9,7 +9,7 @@ import { z } from 'zod'
 import { type Lag, isCaughtUp, sumLags, toLag, unknownLag } from '../../contract/lag.ts'
 import { tryParseJson } from '../../contract/text/try-parse-json.ts'
 import { storedEveryMs } from './lag-recorder.ts'
-import { MemorySegment, type Pause } from './segment.ts'
+import { MemorySegment, type YieldPoint } from './segment.ts'
 import { formatHour, parsePeriod, toDay } from './segment-names.ts'
 import { encodePartitionLags, encodePartitionList, type StoredSample } from './series-codec.ts'
 
@@ -57,7 +57,7 @@ function* parseLines(bytes: Buffer): Generator<Line, void> {
 }
 
 /** Leaves the file as it is, so that the earlier release can still use it. */
-export async function importLegacyDay(folder: string, day: string, pause: Pause): Promise<MemorySegment> {
+export async function importLegacyDay(folder: string, day: string, pause: YieldPoint): Promise<MemorySegment> {
   const { endMs } = parsePeriod(day)
   const lines: Line[] = []
   for (const line of parseLines(await readFile(join(folder, formatLegacyName(day))))) {
@@ -75,7 +75,7 @@ export async function importLegacyDay(folder: string, day: string, pause: Pause)
 }
 
 /** If the app ran past midnight, the first poll of the next day shows which zeros lasted until then. */
-async function readFirstPoll(folder: string, day: string, pause: Pause): Promise<Line[]> {
+async function readFirstPoll(folder: string, day: string, pause: YieldPoint): Promise<Line[]> {
   const samples: Extract<Line, { t: number }>[] = []
   for (const line of parseLines(await readFile(join(folder, formatLegacyName(day))).catch(() => Buffer.alloc(0)))) {
     if ('start' in line || ('t' in line && line.t !== (samples[0] ?? line).t)) break

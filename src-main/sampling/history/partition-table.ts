@@ -2,12 +2,12 @@ import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { isCaughtUp } from '../../contract/lag.ts'
 import { selectPartitions } from '../../contract/lag-partitions.ts'
 import { keyOf } from '../probe.ts'
-import type { Pause } from './segment.ts'
+import type { YieldPoint } from './segment.ts'
 import { decodePartitionLags, decodePartitionList, type StoredSample } from './series-codec.ts'
 
 type Row = readonly (number | null)[]
 
-export interface PartitionTable {
+export interface LagPartitionTable {
   readonly partitions: readonly TopicPartition[]
   readonly omittedPartitions: number
   /** For each sample, the lags in the order of `partitions`; undefined if only its total was stored. */
@@ -21,7 +21,7 @@ interface NumberedLags {
 }
 
 /** Decodes the partitions of the samples, whose lists may differ, into one table of limited size. */
-export async function tabulatePartitions(samples: readonly StoredSample[], pause: Pause): Promise<PartitionTable> {
+export async function tabulatePartitions(samples: readonly StoredSample[], pause: YieldPoint): Promise<LagPartitionTable> {
   const numbering = createNumbering(pause)
   const decoded: (NumberedLags | undefined)[] = []
   const peaks: number[] = []
@@ -63,7 +63,7 @@ function toRow({ ids, lags }: NumberedLags, columns: Int32Array, unknown: Row): 
 }
 
 /** Numbers partitions in the order of their first appearance. A list is decoded only if it differs from the previous one. */
-function createNumbering(pause: Pause): { readonly all: TopicPartition[]; number(list: Uint8Array): Promise<Int32Array> } {
+function createNumbering(pause: YieldPoint): { readonly all: TopicPartition[]; number(list: Uint8Array): Promise<Int32Array> } {
   const all: TopicPartition[] = []
   const idsByTopic = new Map<string, number[]>()
   let last: { readonly list: Uint8Array; readonly ids: Int32Array } | undefined

@@ -8,7 +8,7 @@ import { xxh32 } from '../../../broker-core/kafka/base/bytes/hashes.ts'
 import { Reader } from '../../../broker-core/kafka/base/bytes/reader.ts'
 import { discardPath, renamePath, temporaryPathFor } from '../../base/file-operations.ts'
 import { decodeFrame, encodeFrame, frameHeaderBytes, readSeries, writeSeries } from './frames.ts'
-import type { Pause, Segment, Series } from './segment.ts'
+import type { YieldPoint, LagSegment, Series } from './segment.ts'
 import { type SeriesKind, seriesKinds } from './series-codec.ts'
 
 const sectionBytes = 24
@@ -20,7 +20,7 @@ const chunkBytes = 65_536
 const hashKey = (key: string): number => xxh32(Buffer.from(key))
 
 /** Writes atomically and durably, because the files from which the segment was made are deleted next. */
-export async function writeSegmentFile(path: string, segment: Segment, pause: Pause): Promise<void> {
+export async function writeSegmentFile(path: string, segment: LagSegment, pause: YieldPoint): Promise<void> {
   const temporary = temporaryPathFor(path)
   const file = await open(temporary, 'wx', 0o600)
   try {
@@ -38,7 +38,7 @@ export async function writeSegmentFile(path: string, segment: Segment, pause: Pa
   }
 }
 
-async function writeSections(file: FileHandle, segment: Segment, pause: Pause): Promise<void> {
+async function writeSections(file: FileHandle, segment: LagSegment, pause: YieldPoint): Promise<void> {
   const sections: number[] = []
   const chunk: Uint8Array[] = [new Uint8Array(headerBytes)]
   let position = headerBytes
@@ -78,7 +78,7 @@ interface Section {
 }
 
 /** Reads a segment file on demand. Damaged parts are reported and skipped, and so appear as gaps. */
-export function openSegmentFile(path: string, onDamage: () => void): Segment {
+export function openSegmentFile(path: string, onDamage: () => void): LagSegment {
   const verify = (bytes: Uint8Array, position = 0): Uint8Array | undefined => {
     const payload = decodeFrame(bytes, position)
     if (payload === undefined) onDamage()

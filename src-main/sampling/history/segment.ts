@@ -4,7 +4,7 @@ import { clusterKey, encodePartitionRecord, encodeRestart, encodeSample, encodeS
 import type { EncodedPartitions, SeriesKind, StoredSample } from './series-codec.ts'
 
 /** Awaited often during long work. It lets other tasks run, and throws if the work is no longer wanted. */
-export type Pause = () => Promise<void>
+export type YieldPoint = () => Promise<void>
 
 export interface Ranked {
   /** The name of a group, or `clusterKey`. */
@@ -21,7 +21,7 @@ export interface Series extends Ranked {
 export const compareRanks = (a: Ranked, b: Ranked): number => b.peak - a.peak || (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)
 
 /** The history of an hour or a day, in memory or in a file. */
-export interface Segment {
+export interface LagSegment {
   /** Returns the records of those keys that have any, without reading other series. */
   find(kind: SeriesKind, keys: readonly string[]): Promise<ReadonlyMap<string, Uint8Array>>
   /** Yields all series of a kind in the order of `compareRanks`, so that a search for the highest can stop early. */
@@ -43,7 +43,7 @@ interface GrowingSeries extends Ranked {
 const seriesOverheadBytes = 300
 
 /** A segment that is still being written, or that could not be saved yet. */
-export class MemorySegment implements Segment {
+export class MemorySegment implements LagSegment {
   /** The approximate memory use. */
   sizeBytes = 0
   private readonly series = new Map(seriesKinds.map(kind => [kind, new Map<string, GrowingSeries>()]))

@@ -14,7 +14,7 @@ import { hexOf } from '../../base/hex.ts'
 import type { CompactionForecast, GroupLoss, RemovedRecord, RemovedRecords } from '../../contract/views/forecast.ts'
 import type { EstimatedPass } from './compaction-estimate.ts'
 import { groupLosses } from './deletion.ts'
-import type { GroupOffset } from './stored-replica.ts'
+import type { ForecastGroupOffset } from './stored-replica.ts'
 
 const examplesMax = 100
 const exampleKeyBytes = 64
@@ -25,7 +25,7 @@ interface CountOptions {
   readonly firstDirtyOffset: number
   /** The time from which tombstones may be removed if this is the first pass that reaches them. */
   readonly newHorizonMs: number
-  readonly readers: readonly GroupOffset[]
+  readonly readers: readonly ForecastGroupOffset[]
   /** The running estimate, which this count keeps up to date. */
   readonly pass: EstimatedPass
 }
@@ -144,7 +144,7 @@ interface Removed {
 }
 
 /** Counts, for each group, the removed records that it has not consumed. Offsets must be added in ascending order. */
-function unreadLosses(readers: readonly GroupOffset[]) {
+function unreadLosses(readers: readonly ForecastGroupOffset[]) {
   const sorted = readers.toSorted((a, b) => a.offset - b.offset)
   /** Index n counts the removed records that the n groups with the lowest offsets have not consumed. */
   const counts = Array.from({ length: sorted.length + 1 }, () => 0)

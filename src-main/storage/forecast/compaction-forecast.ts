@@ -16,7 +16,7 @@ import type { CompactionForecast, CompactionForecastItem } from '../../contract/
 import { refused, notFound } from '../../base/failures.ts'
 import { CompactionCount } from './compaction-count.ts'
 import { EstimatedPass } from './compaction-estimate.ts'
-import type { GroupOffset, LiveOffsets } from './stored-replica.ts'
+import type { ForecastGroupOffset, LiveOffsets } from './stored-replica.ts'
 import { getInt32, getInt64 } from '../../../broker-core/kafka/base/bytes/big-endian.ts'
 import { DirectoryFiles } from '../../../broker-core/broker/storage/directory-files.ts'
 import type { SegmentContext } from '../../../broker-core/broker/storage/log-context.ts'
@@ -70,7 +70,7 @@ export interface CompactionRequest {
   readonly rollFirst: boolean
   /** The memory of the cleaner for keys: log.cleaner.dedupe.buffer.size. */
   readonly mapBytesMax: number
-  readonly readers: readonly GroupOffset[]
+  readonly readers: readonly ForecastGroupOffset[]
   /** Null reads as much as the result needs. */
   readonly readBytesMax: number | null
 }

@@ -6,7 +6,7 @@ import {
   type RetentionVerdict,
 } from '../../../broker-core/broker/storage/retention.ts'
 import type { DeletionForecast, GroupLoss, SegmentForecast } from '../../contract/views/forecast.ts'
-import { dueAfter, type GroupOffset, type ReplicaLog } from './stored-replica.ts'
+import { dueAfter, type ForecastGroupOffset, type ReplicaLog } from './stored-replica.ts'
 
 const groupsMax = 1_000
 
@@ -50,7 +50,11 @@ const limitsOf = ({ logStartOffset, highWatermark }: ReplicaLog, config: LogConf
 /** Predicts what the next retention check deletes, and which groups have not consumed it. Inspects only as many segments as necessary. */
 export function forecastDeletion(
   log: ReplicaLog,
-  { config, readers, nowMs }: { readonly config: LogConfig; readonly readers: readonly GroupOffset[]; readonly nowMs: number },
+  {
+    config,
+    readers,
+    nowMs,
+  }: { readonly config: LogConfig; readonly readers: readonly ForecastGroupOffset[]; readonly nowMs: number },
 ): DeletionForecast {
   const { segments, logStartOffset } = log
   const deleted = segments.slice(0, countToDelete(segments, limitsOf(log, config, nowMs)))
@@ -65,7 +69,7 @@ export function forecastDeletion(
 }
 
 /** The records that each group would miss if the log start offset advanced to `logStart`. */
-export const unreadBefore = (logStart: number, logStartNow: number, readers: readonly GroupOffset[]): GroupLoss[] =>
+export const unreadBefore = (logStart: number, logStartNow: number, readers: readonly ForecastGroupOffset[]): GroupLoss[] =>
   groupLosses(readers.map(({ group, offset }) => ({ group, unreadRecords: logStart - Math.max(offset, logStartNow) })))
 
 /** Adds up the losses of each group, highest first. */

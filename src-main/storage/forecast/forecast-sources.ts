@@ -4,7 +4,7 @@ import { metadataTopic } from '../../../broker-core/broker/consensus/ports.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { ReplicaFiles } from '../../records/messages/record-location.ts'
 import { findLocalReplica, type LocalReplica } from '../segments/partition-storage.ts'
-import type { GroupOffset, SegmentTimes, LiveOffsets } from './stored-replica.ts'
+import type { ForecastGroupOffset, SegmentTimes, LiveOffsets } from './stored-replica.ts'
 import { assumedSettings, fetchTopicSettings, type TopicSettings } from './topic-settings.ts'
 import { describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 
@@ -105,14 +105,14 @@ export async function fetchLiveOffsets(
 }
 
 /** A directory that was opened without a broker has no known groups. */
-export const noGroupOffsets: ReadonlyMap<number, readonly GroupOffset[]> = new Map()
+export const noGroupOffsets: ReadonlyMap<number, readonly ForecastGroupOffset[]> = new Map()
 
 /** The committed offsets of a topic, by partition. */
 export async function groupOffsetsByPartition(
   { groups }: ForecastSources,
   topic: string,
-): Promise<ReadonlyMap<number, readonly GroupOffset[]>> {
-  const readers = new Map<number, GroupOffset[]>()
+): Promise<ReadonlyMap<number, readonly ForecastGroupOffset[]>> {
+  const readers = new Map<number, ForecastGroupOffset[]>()
   for (const { group, committed } of await groups(topic)) {
     for (const { topic: read, partition, offset } of committed) {
       if (read !== topic) continue

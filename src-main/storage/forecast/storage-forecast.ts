@@ -17,7 +17,14 @@ import {
   loadTopicSettings,
   type ForecastSources,
 } from './forecast-sources.ts'
-import { type GroupOffset, type ReplicaLog, dueAfter, type ReplicaSegment, readTimes, storedReplica } from './stored-replica.ts'
+import {
+  type ForecastGroupOffset,
+  type ReplicaLog,
+  dueAfter,
+  type ReplicaSegment,
+  readTimes,
+  storedReplica,
+} from './stored-replica.ts'
 import { logConfigOf, shownSettings, applyProposedChange, type TopicSettings } from './topic-settings.ts'
 import type { LogConfig } from '../../../broker-core/broker/storage/log-config.ts'
 import { rollAgeMs } from '../../../broker-core/broker/storage/segment-roll.ts'
@@ -29,7 +36,7 @@ const readersMax = 1_000
 interface ForecastInputs {
   readonly config: LogConfig
   /** The groups that consume this partition. */
-  readonly readers: readonly GroupOffset[]
+  readonly readers: readonly ForecastGroupOffset[]
   readonly nowMs: number
 }
 
@@ -164,7 +171,7 @@ export async function forecastStorage(request: ParsedOf<'storage.forecast'>, sou
 const withoutFiles = { brokerId: null, now: null, tried: null, checks: { retentionMs: null, cleanerMs: null } }
 
 interface ForecastState {
-  readonly readers: readonly GroupOffset[]
+  readonly readers: readonly ForecastGroupOffset[]
   readonly nowMs: number
   readonly signal: AbortSignal
 }

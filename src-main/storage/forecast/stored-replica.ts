@@ -32,7 +32,7 @@ export interface ReplicaSegment extends SegmentSummary {
 }
 
 /** A group's committed offset in a partition. */
-export interface GroupOffset {
+export interface ForecastGroupOffset {
   readonly group: string
   readonly offset: number
 }

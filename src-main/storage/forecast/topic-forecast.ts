@@ -8,7 +8,7 @@ import { listStoredFiles } from '../segments/stored-segments.ts'
 import { fetchTopicDetail } from '../../admin/topics/topic-detail.ts'
 import { forecastDeletion, groupLosses, unreadBefore } from './deletion.ts'
 import { groupOffsetsByPartition, loadTopicSettings, type ForecastSources } from './forecast-sources.ts'
-import { type GroupOffset, type ReplicaLog, storedReplica } from './stored-replica.ts'
+import { type ForecastGroupOffset, type ReplicaLog, storedReplica } from './stored-replica.ts'
 import { logConfigOf, applyProposedChange } from './topic-settings.ts'
 
 type PartitionDeletion = Pick<DeletionForecast, 'records' | 'bytes' | 'groups'> & Pick<TopicDeletion, 'laterRecords'>
@@ -42,7 +42,7 @@ export async function forecastTopic(
 interface Topic {
   readonly name: string
   readonly partitions: readonly PartitionView[]
-  readonly readers: ReadonlyMap<number, readonly GroupOffset[]>
+  readonly readers: ReadonlyMap<number, readonly ForecastGroupOffset[]>
   readonly hasBroker: boolean
 }
 

@@ -19,7 +19,7 @@ export const damagedReason = 'the source has damaged bytes in their place'
 const rejectedHint = 'Change that setting of the target, or skip such records.'
 
 /** Transforms the records of a copy, and counts those that are skipped. The preview and the copy share it, so they always agree. */
-export async function checkRecords(
+export async function checkCopiedRecords(
   { change, request, target: { client } }: CopyContext,
   { target, codec }: { readonly target: CopyTarget; readonly codec: CompressionName },
   records: readonly SourceRecord[],

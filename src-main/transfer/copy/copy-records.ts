@@ -16,7 +16,7 @@ import { readRounds, type Round } from './copy-source.ts'
 import { type CopyTarget, createTarget, limitOf } from './copy-target.ts'
 import type { CopyContext } from './copy-context.ts'
 import { type CopyCheck, checkCopy } from './preview-copy.ts'
-import { checkRecords } from './check-records.ts'
+import { checkCopiedRecords } from './check-records.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
 import { assertNotRolledBack, marksOfWritten } from '../log-marks.ts'
 import { fullCoverage, toCoverage } from '../../contract/coverage.ts'
@@ -163,7 +163,7 @@ class RunningCopy {
     const before = withLastRead(this.#position as CopyPosition, round)
     const arrived = new Set(before.arrived.map(it => it.join(' ')))
     const fresh = round.records.filter(it => arrived.size === 0 || !arrived.has(`${it.partition} ${it.record.offset}`))
-    const { kept, leftOut, refusal } = await checkRecords(this.#context, { target, codec: check.codec }, fresh)
+    const { kept, leftOut, refusal } = await checkCopiedRecords(this.#context, { target, codec: check.codec }, fresh)
     if (refusal !== undefined) throw refusal
     const records = kept.map(it => it.record)
     await check.writeCheck.admit(records)

@@ -9,7 +9,7 @@ import { sumLeftOut } from './copy-position.ts'
 import { resolveCopyRanges, readRounds } from './copy-source.ts'
 import { codecOf, type CopyTarget, findTarget, hasPolicy, limitOf, usesLogAppendTime } from './copy-target.ts'
 import type { CopyContext, CopyRanges, SourceRecord } from './copy-context.ts'
-import { type CheckedRecords, checkRecords } from './check-records.ts'
+import { type CheckedRecords, checkCopiedRecords } from './check-records.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
 import { type Coverage, fullCoverage, listGaps, toSentence } from '../../contract/coverage.ts'
 import { type CopyWriteCheck, openCopyWriteCheck } from './copy-write-check.ts'
@@ -70,7 +70,7 @@ export async function checkCopy(context: CopyContext, readsAll: boolean): Promis
   }
   const { filterNotes } = await readRounds(context, from, async ({ records, ranges }) => {
     if (records.length > 0) codec ??= codecOf(records[0]?.record)
-    const checked = await checkRecords(context, { target, codec: codec ?? 'none' }, records)
+    const checked = await checkCopiedRecords(context, { target, codec: codec ?? 'none' }, records)
     if (checked.refusal !== undefined && counts.refused === 0) problems.push(checked.refusal)
     counts.add(checked, ranges.length === 0)
     if (!hasSchemaProblem) await writeCheck.admit(checked.kept.map(it => it.record)).catch(noteSchemaProblem)

@@ -10,7 +10,7 @@ import { recordsOfBatch } from '../../records/reading/batch-records.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import { type RecordSelection, type ResolvedSelection, resolveSelection } from '../../records/search/record-selection.ts'
 
-export interface TopicReader {
+export interface DeadLetterReader {
   readonly client: KafkaClient
   readonly topic: string
   readonly signal: AbortSignal
@@ -32,7 +32,7 @@ export function* recordsIn({ env }: KafkaClient, batches: readonly AnswerBatch[]
 }
 
 /** Resolves a selection of committed records in all partitions. `newest` counts offsets, so that nothing is read twice. */
-export const selectCommitted = (source: TopicReader, selection: Partial<RecordSelection> = {}): Promise<ResolvedSelection> =>
+export const selectCommitted = (source: DeadLetterReader, selection: Partial<RecordSelection> = {}): Promise<ResolvedSelection> =>
   resolveSelection(
     {
       topic: source.topic,
@@ -63,7 +63,7 @@ export const inGroups =
 
 /** Pairs each position with its record, or with undefined if that is gone or damaged. Nearby positions share a fetch. */
 async function* recordsAt<P extends PartitionOffset>(
-  source: TopicReader,
+  source: DeadLetterReader,
   positions: readonly P[],
 ): AsyncGenerator<readonly [P, LogRecord | undefined]> {
   const { client, topic, signal } = source
@@ -102,7 +102,7 @@ export function deadLetterId({ env }: KafkaClient, partition: number, record: Lo
 }
 
 /** Fetches the dead-letter records that still exist, in offset order within each partition. */
-export async function* fetchDeadLetters(source: TopicReader, ids: readonly string[]): AsyncGenerator<FoundDeadLetter> {
+export async function* fetchDeadLetters(source: DeadLetterReader, ids: readonly string[]): AsyncGenerator<FoundDeadLetter> {
   const positions = [...new Set(ids)].map(id => {
     const [partition = 0, offset = 0] = id.split(':').map(Number)
     return { id, partition, offset }
@@ -142,7 +142,7 @@ function isOriginal(found: LogRecord, deadLetter: FoundDeadLetter): boolean {
 
 /** Pairs dead-letter records that come from the same topic with their originals, or with undefined if the original is gone. */
 export async function* withOriginals(
-  { client, signal }: Omit<TopicReader, 'topic'>,
+  { client, signal }: Omit<DeadLetterReader, 'topic'>,
   letters: readonly FoundDeadLetter[],
 ): AsyncGenerator<readonly [FoundDeadLetter, LogRecord | undefined]> {
   const topic = letters[0]?.origin.topic ?? null

@@ -27,7 +27,7 @@ import {
   withOriginals,
   inGroups,
   selectCommitted,
-  type TopicReader,
+  type DeadLetterReader,
   recordsIn,
 } from './dead-letter-records.ts'
 import { countOffsets, readRange } from '../../records/search/record-selection.ts'
@@ -38,7 +38,7 @@ import { CountingFilter } from '../../records/search/counting-filter.ts'
 const probeLimits = { partitions: 3, offsets: 10, bytesMax: 16_384 }
 
 /** Checks whether a topic contains dead-letter records. It runs whenever a topic is opened, so it reads very little. */
-export async function probeDeadLetters(source: TopicReader): Promise<OutputOf<'deadLetters.probe'>> {
+export async function probeDeadLetters(source: DeadLetterReader): Promise<OutputOf<'deadLetters.probe'>> {
   const { client, topic, signal } = source
   const filled = (await selectCommitted(source)).ranges.filter(it => it.fromOffset < it.toOffset)
   for (const { partition, fromOffset, toOffset } of filled.slice(0, probeLimits.partitions)) {
@@ -55,7 +55,7 @@ export async function probeDeadLetters(source: TopicReader): Promise<OutputOf<'d
   return filled.length === 0 ? 'empty' : 'others'
 }
 
-export interface DeadLetterRead extends TopicReader {
+export interface DeadLetterRead extends DeadLetterReader {
   readonly before: ParsedOf<'deadLetters.read'>['before']
   readonly filter?: ParsedOf<'deadLetters.read'>['filter']
   readonly decoding: Decoding
@@ -192,7 +192,7 @@ class DeadLetterCollector {
 const messageCharsMax = 2_000
 const traceCharsMax = 200_000
 
-export async function describeDeadLetter(source: TopicReader, id: string): Promise<DeadLetterDetail> {
+export async function describeDeadLetter(source: DeadLetterReader, id: string): Promise<DeadLetterDetail> {
   for await (const deadLetter of fetchDeadLetters(source, [id])) {
     const original = await originalState(source, deadLetter)
     const isThere = original === 'same' || original === 'there'
@@ -214,7 +214,7 @@ const truncateTrace = (trace: string): string =>
     ? trace
     : `${trace.slice(0, traceCharsMax / 2)}\n\t... ${trace.length - traceCharsMax} characters omitted\n\t${trace.slice(-traceCharsMax / 2)}`
 
-async function originalState(source: TopicReader, deadLetter: FoundDeadLetter): Promise<DeadLetterDetail['original']> {
+async function originalState(source: DeadLetterReader, deadLetter: FoundDeadLetter): Promise<DeadLetterDetail['original']> {
   const { topic, partition, offset } = deadLetter.origin
   if (topic === null || partition === null || offset === null || isSystemTopic(topic)) return 'unknown'
   try {

@@ -6,7 +6,7 @@ import { dropOldest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import { reasonOf, refused } from '../../base/failures.ts'
 import { discardPathSync, replaceFileSync, retryWhileLockedSync } from '../../base/file-operations.ts'
 import type { ReplayedRecords, ReplayState } from '../../contract/views/dead-letters.ts'
-import type { TopicReader } from './dead-letter-records.ts'
+import type { DeadLetterReader } from './dead-letter-records.ts'
 
 const format = 1
 
@@ -25,7 +25,7 @@ type Entry = Omit<z.output<typeof line>, 'version'>
 const defaultLimits = { letters: 200_000, fileBytes: 25_000_000, topics: 100 }
 
 /** Returns the path of a topic's journal. A recreated topic has a new id, and so starts with an empty journal. */
-export async function journalPath(folder: string, { client, topic, signal }: TopicReader): Promise<string> {
+export async function journalPath(folder: string, { client, topic, signal }: DeadLetterReader): Promise<string> {
   const { topicId } = await client.topic(topic, { signal })
   const name = createHash('sha256').update(JSON.stringify([client.cluster().clusterId, topicId, topic]))
   return join(folder, `${name.digest('hex').slice(0, 32)}.jsonl`)

@@ -13,7 +13,7 @@ import {
   fetchDeadLetters,
   needsOriginal,
   withOriginals,
-  type TopicReader,
+  type DeadLetterReader,
   inGroups,
   selectCommitted,
 } from './dead-letter-records.ts'
@@ -26,7 +26,7 @@ import type { WriteWarning } from '../../contract/views/records.ts'
 import { checkedRecordsMax, summarizeWarnings, WriteCheck } from '../../records/produce/write-check/write-check.ts'
 
 export interface ReplaySelection
-  extends TopicReader,
+  extends DeadLetterReader,
     Pick<ParsedOf<'deadLetters.plan'>, 'letters' | 'to' | 'again' | 'encode' | 'edited'> {
   readonly journal: ReplayJournal
   readonly writeSide: Omit<WriteTarget, 'topic'>
@@ -210,7 +210,7 @@ interface TargetSearch {
 }
 
 /** Searches the newest records of a target topic for replays from the topic `from`, including those by other users. */
-async function searchTarget(target: TopicReader, from: string, sinceMs: number): Promise<TargetSearch> {
+async function searchTarget(target: DeadLetterReader, from: string, sinceMs: number): Promise<TargetSearch> {
   const found = new Map<string, number>()
   try {
     const start = { kind: 'time', timestampMs: Math.max(0, sinceMs - clockSkewMarginMs) } as const

@@ -10,7 +10,7 @@ import {
   type ImportedRecord,
   type TimesOfFile,
 } from '../imported-record.ts'
-import { isMillisecondsName, type RecordFields } from './known-fields.ts'
+import { isMillisecondsName, type ImportedFields } from './known-fields.ts'
 
 /** Detects changes that a spreadsheet has made to a table. */
 export class SpreadsheetTraces {
@@ -94,7 +94,7 @@ export interface CsvTable {
   readonly layout: TableLayout
   /** A unique name for each column. */
   readonly names: readonly string[]
-  readonly fields: RecordFields
+  readonly fields: ImportedFields
   readonly times: TimesOfFile
   readonly keepApostrophes: boolean
   /** The types of the columns, used when the whole row is the value. */

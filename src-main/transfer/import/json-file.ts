@@ -19,7 +19,7 @@ import {
   findHeaderFields,
   dropUnusedFields,
   type KeepOptions,
-  type RecordFields,
+  type ImportedFields,
   isBase64Name,
   isMillisecondsName,
 } from './known-fields.ts'
@@ -90,11 +90,11 @@ function namesIn(text: string): string[] {
 }
 
 interface DetectedFields {
-  readonly fields: RecordFields
+  readonly fields: ImportedFields
   readonly unclear: string | null
 }
 
-const wholeValue: RecordFields = { key: null, value: 'whole', headers: null, partition: null, timestamp: null }
+const wholeValue: ImportedFields = { key: null, value: 'whole', headers: null, partition: null, timestamp: null }
 
 function detectFields(sample: readonly SampleValue[], names: readonly string[]): DetectedFields {
   const found = findFields(names)
@@ -127,7 +127,12 @@ function rejectUnknownFields(names: Iterable<string>, known: Set<string>): void 
  * Turns a JSON value of a file into a record. Values keep their exact text, so that no digit of a number is lost. Throws for JSON that does not
  * fit the fields; `checkParts` may throw as well.
  */
-function jsonRecord(text: string, fields: RecordFields, times: TimesOfFile, checkParts: (parts: Parts) => void): ImportedRecord {
+function jsonRecord(
+  text: string,
+  fields: ImportedFields,
+  times: TimesOfFile,
+  checkParts: (parts: Parts) => void,
+): ImportedRecord {
   if (fields.value === 'whole') return wholeRecord(text, fields, times)
   const parts = splitObject(text)
   checkParts(parts)
@@ -136,13 +141,13 @@ function jsonRecord(text: string, fields: RecordFields, times: TimesOfFile, chec
 }
 
 /** An envelope applies only if its part is taken from the field that it was exported to. */
-function readEnvelopes(parts: Parts, fields: RecordFields): Pick<ImportedRecord, 'envelopes'> | undefined {
+function readEnvelopes(parts: Parts, fields: ImportedFields): Pick<ImportedRecord, 'envelopes'> | undefined {
   const key = fields.key === 'key' ? parts.get('keyEnvelope') : undefined
   const value = typeof fields.value === 'object' && fields.value.field === 'value' ? parts.get('valueEnvelope') : undefined
   return key === undefined && value === undefined ? undefined : { envelopes: { key, value } }
 }
 
-function wholeRecord(text: string, fields: RecordFields, times: TimesOfFile): ImportedRecord {
+function wholeRecord(text: string, fields: ImportedFields, times: TimesOfFile): ImportedRecord {
   const isObjectText = text.startsWith('{')
   if (!isObjectText) JSON.parse(text)
   const parts = isObjectText ? splitObject(text) : new Map<string, string>()
@@ -159,7 +164,7 @@ function splitObject(text: string): Parts {
 
 const splitArray = (text: string): string[] => [...splitChildren(text).values()]
 
-function recordWithoutValue(parts: Parts, fields: RecordFields, times: TimesOfFile): Omit<ImportedRecord, 'value'> {
+function recordWithoutValue(parts: Parts, fields: ImportedFields, times: TimesOfFile): Omit<ImportedRecord, 'value'> {
   const plain = (name: string | null) => plainText(name === null ? undefined : parts.get(name))
   const headers = fields.headers === null ? undefined : parts.get(fields.headers)
   return {
@@ -170,7 +175,7 @@ function recordWithoutValue(parts: Parts, fields: RecordFields, times: TimesOfFi
   }
 }
 
-function valueOf(parts: Parts, { value }: RecordFields): Uint8Array | null {
+function valueOf(parts: Parts, { value }: ImportedFields): Uint8Array | null {
   if (typeof value === 'string') return null
   if (!parts.has(value.field)) throw new Error(`“${value.field}” is missing. For a tombstone, write "${value.field}":null`)
   return partBytes(parts, value.field)
@@ -215,7 +220,7 @@ function bytesOf(text: string | undefined): Uint8Array | null {
 /** How the values of headers are written. */
 type HeaderStyle = 'plain' | 'base64' | 'redpanda'
 
-function headerStyle(parts: Parts, { value }: RecordFields): HeaderStyle {
+function headerStyle(parts: Parts, { value }: ImportedFields): HeaderStyle {
   if (parts.has('partitionID')) return 'redpanda'
   return typeof value === 'object' && isBase64Name(value.field) ? 'base64' : 'plain'
 }

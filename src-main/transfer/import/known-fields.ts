@@ -1,6 +1,6 @@
 import type { ImportParseOptions } from '../../contract/views/transfer.ts'
 
-export type RecordFields = NonNullable<ImportParseOptions['fields']>
+export type ImportedFields = NonNullable<ImportParseOptions['fields']>
 type Part = 'key' | 'value' | 'headers' | 'partition' | 'timestamp'
 
 /** Names for the parts of a record in files of kcat, Redpanda Console, kafbat UI, AKHQ and spreadsheets. The first match is used. */
@@ -48,7 +48,7 @@ const ignoredNames: ReadonlySet<string> = new Set([
 const normalizeName = (name: string): string => name.toLowerCase().replaceAll(/[^\p{L}\p{N}]/gu, '')
 
 export interface FoundFields {
-  readonly fields: RecordFields
+  readonly fields: ImportedFields
   /** The names that match no part of a record. */
   readonly unknown: readonly string[]
   /** True if the value's name could also be a field inside a value. */
@@ -103,7 +103,7 @@ export interface KeepOptions {
 }
 
 /** Removes fields that the import does not use, so that errors in them do not matter. */
-export const dropUnusedFields = (fields: RecordFields, { keepPartition, keepTimestamp }: KeepOptions): RecordFields => ({
+export const dropUnusedFields = (fields: ImportedFields, { keepPartition, keepTimestamp }: KeepOptions): ImportedFields => ({
   ...fields,
   partition: keepPartition ? fields.partition : null,
   timestamp: keepTimestamp ? fields.timestamp : null,

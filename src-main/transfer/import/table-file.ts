@@ -6,7 +6,7 @@ import { badInput } from '../../base/failures.ts'
 import type { TextFile } from '../../base/text-file.ts'
 import { ColumnKinds, columnNames, createRowConverter, type CsvTable, SpreadsheetTraces } from './csv-record.ts'
 import type { ImportedRecord } from '../imported-record.ts'
-import { countKnown, findFields, dropUnusedFields, type KeepOptions, type RecordFields } from './known-fields.ts'
+import { countKnown, findFields, dropUnusedFields, type KeepOptions, type ImportedFields } from './known-fields.ts'
 import { OffsetOrderCheck } from './offset-order.ts'
 import type { ReadRecord, RecordFile } from './record-file.ts'
 import { formatQuotedList } from '../../contract/text/lists.ts'
@@ -94,7 +94,7 @@ function looksLikeNames({ head }: TableLayout): boolean {
 }
 
 interface DetectedFields {
-  readonly fields: RecordFields
+  readonly fields: ImportedFields
   readonly unclear: string | null
   readonly unused: readonly string[]
 }

@@ -23,7 +23,7 @@ interface AsciiOutcome {
   readonly to: number
 }
 
-export type Outcome = DecodedOutcome | AsciiOutcome
+export type MaskingOutcome = DecodedOutcome | AsciiOutcome
 
 /** A value that was masked in the current record. */
 export interface MaskedValue {
@@ -65,18 +65,18 @@ const spellingsOf = (text: string): string[] => [
   ]),
 ]
 
-const isMasked = (it: Outcome): boolean => (it.before === undefined ? it.node.isMasked : it.after !== undefined)
+const isMasked = (it: MaskingOutcome): boolean => (it.before === undefined ? it.node.isMasked : it.after !== undefined)
 
-const textOf = (it: Outcome): string => it.before ?? it.bytes.toString('latin1', it.from, it.to)
+const textOf = (it: MaskingOutcome): string => it.before ?? it.bytes.toString('latin1', it.from, it.to)
 
-const keptTextOf = (it: Outcome): string =>
+const keptTextOf = (it: MaskingOutcome): string =>
   it.type === 'hex' ? Buffer.from(it.before, 'hex').toString() : it.type === 'number' ? textOf(it) : withDecoded(textOf(it))
 
 const hasEscapes = (text: string): boolean => /[%+\\]/.test(text)
 
 /** Returns the masked values that may occur in what the record keeps. It errs towards more. */
 export function findCopies(
-  outcomes: readonly Outcome[],
+  outcomes: readonly MaskingOutcome[],
   getPseudonym: (node: FieldNode, text: string, type: LeafType) => string,
 ): readonly MaskedValue[] {
   const candidates = findCandidates(outcomes)
@@ -96,8 +96,8 @@ export function findCopies(
 const keptTrigrams = new Trigrams()
 
 /** Rules out most values without decoding them: a copy would have the same sequences of three bytes. */
-function findCandidates(outcomes: readonly Outcome[]): Outcome[] {
-  const candidates: Outcome[] = []
+function findCandidates(outcomes: readonly MaskingOutcome[]): MaskingOutcome[] {
+  const candidates: MaskingOutcome[] = []
   let keepsAny = false
   let isEscaped = false
   keptTrigrams.clear()

@@ -1,7 +1,7 @@
 import type { Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { PseudonymKind } from '../../contract/views/masking.ts'
 import { normalizeName, type FieldNode } from './field-node.ts'
-import type { FieldStats } from './field-stats.ts'
+import type { SurveyedFieldStats } from './field-stats.ts'
 import { hasBirthName, hasIdName, hasTimeName, kindOfField, rangeOfField, signOfName } from './private-fields.ts'
 import type { Domain } from './pseudonyms/pseudonyms.ts'
 import type { TopicSurvey } from './survey.ts'
@@ -13,7 +13,7 @@ import type { TopicSurvey } from './survey.ts'
 
 const isInKey = ({ path }: FieldNode): boolean => /^key(?:$|[.[])/.test(path)
 const isIdentifier = (node: FieldNode): boolean => isInKey(node) || node.isEntryKey || hasIdName(node.path)
-const isCommonplace = ({ commonplace, values }: FieldStats): boolean => commonplace > values / 2
+const isCommonplace = ({ commonplace, values }: SurveyedFieldStats): boolean => commonplace > values / 2
 const lastName = ({ path }: FieldNode): string => normalizeName(path.replace(/\.\$\w+$/, '').replace(/^.*\./, ''))
 
 /** The domain of a field that is not joined. A row of Debezium has the same domains before and after a change. */
@@ -190,7 +190,11 @@ function compareFields(all: readonly FieldNode[]): { joined: Pair[]; doubtful: P
 }
 
 /** `share` is the part of the smaller sample that is also in the larger one. */
-function measureOverlap(left: FieldStats, right: FieldStats, probesMax: number): { shared: number; share: number } {
+function measureOverlap(
+  left: SurveyedFieldStats,
+  right: SurveyedFieldStats,
+  probesMax: number,
+): { shared: number; share: number } {
   const small = left.distinct.count <= right.distinct.count ? left : right
   const large = small === left ? right : left
   let probes = 0
@@ -204,7 +208,7 @@ function measureOverlap(left: FieldStats, right: FieldStats, probesMax: number):
 }
 
 /** Whether far more numbers are shared than the density of the denser field explains. */
-function isBeyondChance(left: FieldStats, right: FieldStats, shared: number, share: number): boolean {
+function isBeyondChance(left: SurveyedFieldStats, right: SurveyedFieldStats, shared: number, share: number): boolean {
   const density = Math.max(...[left, right].map(it => it.distinct.count / (it.highest - it.lowest + 1)))
   return share > 2 * density && shared * Math.log(share / density) > 14
 }

@@ -1,6 +1,6 @@
 import { everyMember, tryParsePath } from '../../contract/text/field-path.ts'
 import type { PseudonymKind } from '../../contract/views/masking.ts'
-import { FieldStats } from './field-stats.ts'
+import { SurveyedFieldStats } from './field-stats.ts'
 import { isClearlyData, signOfName } from './private-fields.ts'
 import { detach, type Domain, type DomainPseudonyms, type LeafType } from './pseudonyms/pseudonyms.ts'
 import type { Splices } from './splices.ts'
@@ -158,7 +158,7 @@ export interface FieldTally {
   masked: number
   kept: number
   /** Judges the kept values. */
-  readonly stats: FieldStats
+  readonly stats: SurveyedFieldStats
   /** Set if every value of the field gets the pseudonym of its domain. */
   readonly pseudonyms: DomainPseudonyms | undefined
 }
@@ -175,7 +175,7 @@ export class FieldNode {
   /** Whether a rule masks a field inside of this one. */
   readonly leadsOn: boolean
   readonly members = new Map<string, FieldNode>()
-  readonly stats = new FieldStats()
+  readonly stats = new SurveyedFieldStats()
   isMasked: boolean
   /** The name of a member, and its JSON. */
   name = ''

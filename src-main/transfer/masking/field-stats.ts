@@ -74,7 +74,7 @@ const examplesMax = 3
 const exampleChars = 200
 
 /** What the passes over a topic have seen at one position. */
-export class FieldStats {
+export class SurveyedFieldStats {
   /** The number of non-empty JSON objects here, and the most members that one of them had. */
   objects = 0
   membersMax = 0
@@ -167,7 +167,7 @@ export class FieldStats {
   }
 
   /** Adds the counts of another position, which turned out to be an entry of the same map. */
-  merge(other: FieldStats): void {
+  merge(other: SurveyedFieldStats): void {
     const sums = [
       'objects',
       'occurrences',

@@ -9,7 +9,7 @@ import { sampleNewestByPartition } from '../../records/reading/newest-records.ts
 import { lookUpOffsets } from '../../records/reading/offset-lookups.ts'
 import { Masker, ruleName } from './masker.ts'
 import { appliesTo, copyRecord, SampleBudget, TopicSurvey } from './survey.ts'
-import type { PartitionRecord } from './topic-parts.ts'
+import type { SurveyedRecord } from './topic-parts.ts'
 
 export interface MaskSource {
   readonly client: KafkaClient
@@ -24,7 +24,7 @@ export interface ChosenTopic {
 }
 
 /** Passes records of a topic to `see`, one chunk at a time. */
-export type TopicScan = (topic: string, see: (records: readonly PartitionRecord[]) => Promise<void>) => Promise<void>
+export type TopicScan = (topic: string, see: (records: readonly SurveyedRecord[]) => Promise<void>) => Promise<void>
 
 const newestMax = 200
 const rangesMax = 4
@@ -41,10 +41,7 @@ const startsIn = (ranges: NonNullable<ChosenTopic['ranges']>) =>
     )
 
 /** Reads the newest records of a topic, newest first, and then some from its `ranges`. */
-export async function sampleTopic(
-  { client, signal }: MaskSource,
-  { name, ranges = [] }: ChosenTopic,
-): Promise<PartitionRecord[]> {
+export async function sampleTopic({ client, signal }: MaskSource, { name, ranges = [] }: ChosenTopic): Promise<SurveyedRecord[]> {
   const { taken, missing } = await sampleNewestByPartition(client, name, { count: newestMax, signal })
   const sample = taken.map(({ partition, record }) => copyRecord({ ...record, partition }))
   const source = kafkaSource(client, name, 'read-uncommitted')
@@ -67,7 +64,7 @@ async function sampleWholeTopic(
   { client, signal }: MaskSource,
   topic: string,
   partitionCount: number,
-): Promise<PartitionRecord[]> {
+): Promise<SurveyedRecord[]> {
   const partitions = Array.from({ length: partitionCount }, (_, partition) => partition)
   const lookUp = (at: 'earliest' | 'latest') =>
     lookUpOffsets({ client, signal }, { topic, isolation: 'read-uncommitted' }, partitions, at)
@@ -77,7 +74,7 @@ async function sampleWholeTopic(
     .filter(it => it.size > 0)
     .slice(0, sampleStops)
   const source = kafkaSource(client, topic, 'read-uncommitted')
-  const sample: PartitionRecord[] = []
+  const sample: SurveyedRecord[] = []
   for (const { partition, from, size } of ranges) {
     const step = Math.ceil(size / Math.floor(sampleStops / ranges.length))
     for (let offset = from; offset < from + size; offset += step) {

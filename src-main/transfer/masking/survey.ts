@@ -15,7 +15,7 @@ import { decideNames } from './json-names.ts'
 import { mayHoldPrivate, mayRepeatValue } from './private-fields.ts'
 import { detach, type LeafType } from './pseudonyms/pseudonyms.ts'
 import { EnumColumns, SafeFields } from './safe-fields.ts'
-import { orUnmaskable, ReasonCounts, TopicParts, type PartitionRecord } from './topic-parts.ts'
+import { orUnmaskable, ReasonCounts, TopicParts, type SurveyedRecord } from './topic-parts.ts'
 
 /** In this many records of a topic, all fields are examined and compared with each other. */
 const detailedRecordsMax = 1_000
@@ -60,7 +60,7 @@ export class TopicSurvey implements FieldVisitor {
   readonly matchedRules = new Set<MaskRule | KeepRule>()
   readonly unread = new ReasonCounts()
   /** Some records with keys, without their values. */
-  readonly keys: PartitionRecord[] = []
+  readonly keys: SurveyedRecord[] = []
   /** For pairs of fields, the number of records in which they had the same value. */
   readonly equalCounts = new Map<FieldNode, Map<FieldNode, number>>()
   /** Set if safe values are kept or suggested. */
@@ -95,7 +95,7 @@ export class TopicSurvey implements FieldVisitor {
   }
 
   /** The schemas of the records must have been loaded with `parts.decoding.prepare`. */
-  add(records: readonly PartitionRecord[]): void {
+  add(records: readonly SurveyedRecord[]): void {
     if (this.keys.length < keysMax) this.parts.learnKeys(records)
     this.parts.learnValues(records)
     this.tree.visit(this, root => {
@@ -129,7 +129,7 @@ export class TopicSurvey implements FieldVisitor {
   }
 
   /** Counts the names and the safe values in other records of the topic. Call it after the last `add`. */
-  addSample(records: readonly PartitionRecord[]): void {
+  addSample(records: readonly SurveyedRecord[]): void {
     this.tree.isSampling = true
     const leaf = (node: FieldNode, text: string) => void this.safe?.count(node, text, this.tree.surveyedRecords)
     const choice = (node: FieldNode, text: string) => {
@@ -143,7 +143,7 @@ export class TopicSurvey implements FieldVisitor {
   }
 
   /** A part that cannot be decoded must not hide the fields of the others. */
-  #walk(record: PartitionRecord, root: FieldNode): Unmaskable | undefined {
+  #walk(record: SurveyedRecord, root: FieldNode): Unmaskable | undefined {
     this.tree.surveyedRecords += 1
     const key = orUnmaskable(() => this.parts.key(record, root))
     const value = orUnmaskable(() => this.parts.value(record, root))
@@ -209,7 +209,7 @@ export class TopicSurvey implements FieldVisitor {
 const copyOf = (bytes: Uint8Array | null) => bytes && new Uint8Array(bytes)
 
 /** Views would keep whole fetch responses in memory. */
-export const copyRecord = ({ partition, offset, timestampMs = -1, key, value, headers }: PartitionRecord): PartitionRecord => ({
+export const copyRecord = ({ partition, offset, timestampMs = -1, key, value, headers }: SurveyedRecord): SurveyedRecord => ({
   partition,
   offset,
   timestampMs,

@@ -11,11 +11,11 @@ import {
   replaceCopies,
   type DecodedOutcome,
   type MaskedValue,
-  type Outcome,
+  type MaskingOutcome,
 } from './copies.ts'
 import type { Domains } from './domains.ts'
 import { Unmaskable, type AsciiType, type Constraint, type FieldNode, type FieldTally, type FieldVisitor } from './field-node.ts'
-import { FieldStats } from './field-stats.ts'
+import { SurveyedFieldStats } from './field-stats.ts'
 import { keyHashes, type KeyHash } from './key-placements.ts'
 import { hasBirthName, hasTimeName, mayHoldPrivate, signOfName, signOfValue } from './private-fields.ts'
 import { createPlaceholder } from './placeholders.ts'
@@ -52,7 +52,7 @@ export class TopicMasker implements FieldVisitor {
   readonly #hashes: readonly KeyHash[]
   /** Set for a preview, which shows the values that stay too. */
   describesFields = false
-  #outcomes: Outcome[] = []
+  #outcomes: MaskingOutcome[] = []
   /** Set while a record is walked a second time, because its kept fields contain these masked values. */
   #copies: readonly MaskedValue[] = []
   #removedFields = 0
@@ -348,7 +348,7 @@ export class TopicMasker implements FieldVisitor {
   #createTally(node: FieldNode): FieldTally {
     const isAlwaysMasked = node.isMasked && node.path !== 'value' && this.#safe?.mayKeep(node) !== true
     const pseudonyms = isAlwaysMasked ? this.#pseudonyms.of(this.#domains.of(node)) : undefined
-    return { masked: 0, kept: 0, stats: new FieldStats(), pseudonyms }
+    return { masked: 0, kept: 0, stats: new SurveyedFieldStats(), pseudonyms }
   }
 
   /** Whether the key hashed to its partition, and no longer does. */

@@ -32,7 +32,7 @@ import { maskFloat, Splices } from './splices.ts'
 
 export type RecordParts = Pick<LogRecord, 'key' | 'value' | 'headers'> & { readonly timestampMs?: number }
 
-export interface PartitionRecord extends RecordParts {
+export interface SurveyedRecord extends RecordParts {
   readonly partition: number
   readonly offset: number
 }

@@ -3,7 +3,7 @@ import { batchBaseOffset } from '../../../broker-core/kafka/records/batch-header
 import { openRecords } from '../../../broker-core/kafka/records/record-reader.ts'
 import { Unmaskable } from '../masking/field-node.ts'
 import type { TopicMasker } from '../masking/topic-masker.ts'
-import type { PartitionRecord } from '../masking/topic-parts.ts'
+import type { SurveyedRecord } from '../masking/topic-parts.ts'
 import { openMasker, type MaskSource, type MaskRequest } from '../masking/open-masker.ts'
 import { countRecords } from './read-topic.ts'
 import { headersOf, rewriteBatch } from './rewrite-batch.ts'
@@ -54,8 +54,8 @@ async function maskBatch(batch: Uint8Array, partition: number, masker: TopicMask
   )
 }
 
-function readRecords(batch: Uint8Array, partition: number, codecs: BatchCodecs): PartitionRecord[] {
-  const records: PartitionRecord[] = []
+function readRecords(batch: Uint8Array, partition: number, codecs: BatchCodecs): SurveyedRecord[] {
+  const records: SurveyedRecord[] = []
   if (countRecords(batch) === 0) return records
   const cursor = openRecords(toBuffer(batch), 0, codecs.compression)
   const baseOffset = batchBaseOffset(batch, 0)

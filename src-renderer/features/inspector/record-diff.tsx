@@ -84,7 +84,7 @@ const languageOf = (detail: RecordDetail, part: ComparedPart): string =>
 const isCut = (detail: RecordDetail, part: ComparedPart): boolean => part !== 'headers' && detail[part]?.truncated === true
 
 /** Shows two records side by side once two are marked. */
-export function CompareDialog() {
+export function RecordDiffDialog() {
   const { records } = useComparePair()
   const [left, right] = records
   if (left === undefined || right === undefined) return null

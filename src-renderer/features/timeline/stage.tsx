@@ -17,7 +17,7 @@ import { useAxisCanvas, useWithView } from '../../timeline/use-axis-canvas.ts'
 import { classes } from '../../widgets/classes.ts'
 import { formatTime } from '../../widgets/time.ts'
 import { Swatch, TrackLabel } from './kind-label.tsx'
-import { lagAt, type LagPoints, type Lag } from './lag-points.ts'
+import { lagAt, type LagPoints, type TimelineLag } from './lag-points.ts'
 import { endPx, isOnlyTrack, layoutStage, type StageLayout, type Track } from './stage-layout.ts'
 import { paintBackground, paintLag, paintPeriod, paintSelected } from './stage-paint.ts'
 import { texts } from './texts.ts'
@@ -26,7 +26,7 @@ import styles from './timeline.module.css'
 export interface StageProps {
   readonly view: AxisView
   readonly tracks: readonly Track[]
-  readonly lag: Lag
+  readonly lag: TimelineLag
   /** The time of the first recorded event. */
   readonly oldestMs: number | null
   /** In time order. */

@@ -1,5 +1,5 @@
 import type { CSSProperties } from 'react'
-import type { TopicRates, TopicReader, TopicSummary } from '../../../src-main/contract/views/topics.ts'
+import type { TopicRates, GroupLagOnTopic, TopicSummary } from '../../../src-main/contract/views/topics.ts'
 import { Sparkline } from '../../charts/sparkline.tsx'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { classes } from '../../widgets/classes.ts'
@@ -91,7 +91,7 @@ const lagColumn = (connection: string): Column<TopicRow> => ({
     ),
 })
 
-const ConsumerLink = ({ connection, group, total }: TopicReader & { readonly connection: string }) => (
+const ConsumerLink = ({ connection, group, total }: GroupLagOnTopic & { readonly connection: string }) => (
   <span className={styles.reader}>
     <span className="cut">
       <PageLink route={{ kind: 'group', connection, group }}>{group === '' ? texts.consumers.noId : group}</PageLink>
@@ -105,7 +105,7 @@ const ConsumerLink = ({ connection, group, total }: TopicReader & { readonly con
 )
 
 /** Sorts by name, so that the links don't swap places whenever one group's lag overtakes the other's. */
-const namedOf = (readers: readonly TopicReader[]) => readers.slice(0, namedMax).sort((a, b) => (a.group < b.group ? -1 : 1))
+const namedOf = (readers: readonly GroupLagOnTopic[]) => readers.slice(0, namedMax).sort((a, b) => (a.group < b.group ? -1 : 1))
 
 const consumersColumn = ({ connection, mayBeLimited, clients, sampledAtMs }: ColumnOptions): Column<TopicRow> => ({
   id: 'readers',

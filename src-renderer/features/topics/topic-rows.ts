@@ -1,4 +1,4 @@
-import type { TopicLag, TopicReader, TopicSummary } from '../../../src-main/contract/views/topics.ts'
+import type { TopicLag, GroupLagOnTopic, TopicSummary } from '../../../src-main/contract/views/topics.ts'
 import { formatLag } from '../../../src-main/contract/lag.ts'
 
 /** A topic with its consumer groups. */
@@ -7,7 +7,7 @@ export interface TopicRow {
   /** Null while unknown. */
   readonly groupCount: number | null
   /** The groups with the highest lag, highest first. */
-  readonly readers: readonly TopicReader[]
+  readonly readers: readonly GroupLagOnTopic[]
 }
 
 export interface KnownLags {
@@ -32,7 +32,7 @@ export function buildTopicRows(topics: readonly TopicSummary[], lags: KnownLags 
     })
 }
 
-const areSame = (a: readonly TopicReader[], b: readonly TopicReader[]): boolean =>
+const areSame = (a: readonly GroupLagOnTopic[], b: readonly GroupLagOnTopic[]): boolean =>
   a === b ||
   (a.length === b.length &&
     a.every(

@@ -35,7 +35,7 @@ const refreshMsPerGroup = 10
 const headlineCharsMax = 80
 
 /** Loads the history of an offset, and keeps it current. */
-export function OffsetHistory({ connection, target }: { readonly connection: string; readonly target: HistoryTarget }) {
+export function RecordHistoryLoader({ connection, target }: { readonly connection: string; readonly target: HistoryTarget }) {
   const { topic, ...position } = target
   const [refreshMs, setRefreshMs] = useState<number>()
   const state = useCall(

@@ -5,7 +5,7 @@ import type { RouteOf } from '../../navigation/pages.ts'
 import { openRecordHistory } from '../../navigation/record-history.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { SearchSelect } from '../../widgets/search-select.tsx'
-import { HistoryView, OffsetHistory } from './history-view.tsx'
+import { HistoryView, RecordHistoryLoader } from './history-view.tsx'
 import { Button } from '../../widgets/button.tsx'
 import { Bar, Page, Scroll, Title } from '../../widgets/layout.tsx'
 import { Select } from '../../widgets/select.tsx'
@@ -133,7 +133,7 @@ export function TracePage(route: TraceRoute) {
         <Outcome connection={connection} run={run} request={request} onChange={change => submit({ ...request, ...change })} />
       ) : (
         <Scroll>
-          <OffsetHistory key={JSON.stringify(record)} connection={connection} target={record} />
+          <RecordHistoryLoader key={JSON.stringify(record)} connection={connection} target={record} />
         </Scroll>
       )}
     </Page>
@@ -257,7 +257,7 @@ function StepList(props: {
           ))}
         </ol>
       </div>
-      {target && <OffsetHistory key={selected.key} connection={connection} target={target} />}
+      {target && <RecordHistoryLoader key={selected.key} connection={connection} target={target} />}
     </>
   )
 }

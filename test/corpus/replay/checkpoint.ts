@@ -7,7 +7,7 @@ import { newDecoding } from '../../../src-main/formats/decoders/decoding.ts'
 import type { ClusterHost } from '../../../src-main/local-cluster/cluster-host.ts'
 import type { ConnectionFindings } from '../../../src-main/monitoring/diagnosis/collectors/connection-findings.ts'
 import { collectEvidence } from '../../../src-main/monitoring/history/collect-evidence.ts'
-import { explainRecord } from '../../../src-main/monitoring/history/explain-record.ts'
+import { buildRecordHistory } from '../../../src-main/monitoring/history/explain-record.ts'
 import { scan } from '../../../src-main/records/search/scan-loop.ts'
 import { fetchAllTopics } from '../../../src-main/sampling/all-topics.ts'
 import type { ClusterSampler } from '../../../src-main/sampling/cluster-sampler.ts'
@@ -56,7 +56,7 @@ async function readHistory({ topic, partition, offset }: PartitionPosition, app:
     listFindings: async () => (await findings.now()).findings,
     findDeadLetters: async (origin, signal) => findDeadLetters(client, await fetchAllTopics(client, { signal }), origin, signal),
   })
-  return explainRecord(evidence)
+  return buildRecordHistory(evidence)
 }
 
 export async function explainRecords(positions: readonly PartitionPosition[], app: ReplayedApp): Promise<ExplainedRecord[]> {

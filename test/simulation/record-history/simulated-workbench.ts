@@ -9,7 +9,7 @@ import type { BrokerHandle } from '../../../src-main/local-cluster/broker-runner
 import type { BrokersTraffic } from '../../../src-main/local-cluster/host-traffic.ts'
 import { GroupFindings } from '../../../src-main/monitoring/diagnosis/collectors/group-findings.ts'
 import { collectEvidence } from '../../../src-main/monitoring/history/collect-evidence.ts'
-import { explainRecord } from '../../../src-main/monitoring/history/explain-record.ts'
+import { buildRecordHistory } from '../../../src-main/monitoring/history/explain-record.ts'
 import { scan } from '../../../src-main/records/search/scan-loop.ts'
 import { startSampler } from '../../../src-main/sampling/cluster-sampler.ts'
 import { createDenialCache } from '../../../src-main/sampling/denial-cache.ts'
@@ -90,6 +90,6 @@ export function startWorkbench(apps: Applications, cluster: SimCluster, traffic:
       scan: (request, stop) => emitted(stop, (emit, runSignal) => scan({ client, decoding, request, signal: runSignal, emit })),
       diagnose: group => findings.of(group, () => Promise.resolve()),
     })
-    return explainRecord(evidence)
+    return buildRecordHistory(evidence)
   }
 }

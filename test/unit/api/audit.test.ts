@@ -8,7 +8,7 @@ import type { AuditEntry } from '../../../src-main/contract/views/app.ts'
 import { openAuditLog } from '../../../src-main/connections/audit-log.ts'
 import { bridgeTo } from '../../../src-main/base/calls/handlers.ts'
 import { auditHandler, isAudited } from '../../../src-main/api/audit-handler.ts'
-import { type AnyHandler, createDispatcher, type Write } from '../../../src-main/base/calls/dispatcher.ts'
+import { type AnyHandler, createDispatcher, type WriteOperation } from '../../../src-main/base/calls/dispatcher.ts'
 
 let folder = ''
 beforeEach(() => {
@@ -88,7 +88,7 @@ describe('calls that change another cluster', () => {
   const recorded: Omit<AuditEntry, 'id'>[] = []
   const log = { add: (one: Omit<AuditEntry, 'id'>) => void recorded.push(one) }
   const audited = (handlers: object) => {
-    const guardWrite = async (write: Write) => (handler: AnyHandler) =>
+    const guardWrite = async (write: WriteOperation) => (handler: AnyHandler) =>
       isAudited(write)
         ? auditHandler(handler, write, { log, nowMs: () => 7, connectionName: 'Prod', beginOperation: () => () => undefined })
         : handler

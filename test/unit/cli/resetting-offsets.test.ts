@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { newOffset } from '../../../src-main/cli/kafka/groups/groups-reset.ts'
-import { readResetRows, parseDurationMs, parseResetTimestamp } from '../../../src-main/cli/kafka/groups/reset-target.ts'
+import { readResetRows, parseDurationOption, parseResetTimestamp } from '../../../src-main/cli/kafka/groups/reset-target.ts'
 
 const range = { topic: 'orders', partition: 0, startOffset: 10, endOffset: 20 }
 
@@ -33,10 +33,10 @@ describe('the new offsets of a group', () => {
     ['p1dt0.5s', 86_400_500],
     ['-PT1M', -60_000],
     ['PT-5S', -5_000],
-  ])('the duration %s', (text, expected) => expect(parseDurationMs(text)).toBe(expected))
+  ])('the duration %s', (text, expected) => expect(parseDurationOption(text)).toBe(expected))
 
   it.each(['forever', 'P', '1D', 'PT'])('rejects the duration %s', text =>
-    expect(() => parseDurationMs(text)).toThrow('not a valid duration'),
+    expect(() => parseDurationOption(text)).toThrow('not a valid duration'),
   )
 
   it.each([

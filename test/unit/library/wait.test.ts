@@ -2,10 +2,10 @@ import { getEventListeners } from 'node:events'
 import { describe, expect, it } from 'vitest'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { FailureError } from '../../../src-main/contract/failure.ts'
-import { type Check, waitUntil } from '../../../src-main/library/test-cluster/wait.ts'
+import { type WaitCheck, waitUntil } from '../../../src-main/library/test-cluster/wait.ts'
 import { createFinding, FakeCluster, readTimeout } from './fake-cluster.ts'
 
-type Checker = (signal: AbortSignal) => Promise<Check<string>>
+type Checker = (signal: AbortSignal) => Promise<WaitCheck<string>>
 
 const wait = (cluster: FakeCluster, timeoutMs: number, check: Checker): Promise<string> =>
   cluster.run(context =>

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { changesSince, type ClusterState } from '../../../src-main/local-cluster/snapshots/changes-since.ts'
+import { changesSince, type SnapshotContent } from '../../../src-main/local-cluster/snapshots/changes-since.ts'
 
-const empty: ClusterState = { topics: new Map(), settings: new Map(), groups: new Map(), schemaChanges: 0 }
-const withOrders = (start: number, end: number, id = 'one'): ClusterState => ({
+const empty: SnapshotContent = { topics: new Map(), settings: new Map(), groups: new Map(), schemaChanges: 0 }
+const withOrders = (start: number, end: number, id = 'one'): SnapshotContent => ({
   ...empty,
   topics: new Map([[id, { name: 'orders', ranges: [{ start, end }], settings: new Map() }]]),
 })
-const withGroups = (groups: Record<string, string>): ClusterState => ({ ...empty, groups: new Map(Object.entries(groups)) })
+const withGroups = (groups: Record<string, string>): SnapshotContent => ({ ...empty, groups: new Map(Object.entries(groups)) })
 
 it.each([
   ['appended', withOrders(0, 10), withOrders(0, 15), { records: 5, removedRecords: 0 }],

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { NetworkError } from '../../../broker-core/kafka/env/network.ts'
 import { pauseAfter, startSampler } from '../../../src-main/sampling/cluster-sampler.ts'
-import type { GroupListing, Probe } from '../../../src-main/sampling/probe.ts'
+import type { ProbedGroup, Probe } from '../../../src-main/sampling/probe.ts'
 import type { RateSample } from '../../../src-main/contract/views/cluster.ts'
 import { formatLag, toLag, unknownLag } from '../../../src-main/contract/lag.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
@@ -14,7 +14,7 @@ import { ManualTime } from '../../helpers/manual-time.ts'
 const orders = describeTopic('orders', [1])
 const cluster = describeCluster([orders])
 
-const groupOf = (group: string, coordinatorId: number): GroupListing => ({
+const groupOf = (group: string, coordinatorId: number): ProbedGroup => ({
   group,
   state: 'Empty',
   type: 'classic',

@@ -5,7 +5,12 @@ import type { WatchList } from './watch-list.ts'
  * Lets a request wait. Resolves when `isOver` holds or `timeoutMs` have passed. There is no polling: the condition is checked now and at
  * every notification of the lists, so it must be cheap.
  */
-export function waitFor(isOver: () => boolean, lists: readonly WatchList[], timeoutMs: number, timers: Timers): Promise<void> {
+export function waitForPartitions(
+  isOver: () => boolean,
+  lists: readonly WatchList[],
+  timeoutMs: number,
+  timers: Timers,
+): Promise<void> {
   if (timeoutMs <= 0 || isOver()) return Promise.resolve()
   return new Promise(resolve => {
     let isDone = false

@@ -3,7 +3,7 @@ import { isInternalTopic } from '../../../kafka/model/internal-topics.ts'
 import { errorCode, errorMessage, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { Records, RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { produce } from '../../../kafka/protocol/messages/00-produce.ts'
-import { waitFor } from '../../replication/delayed/wait-for.ts'
+import { waitForPartitions } from '../../replication/delayed/wait-for.ts'
 import type { Partition } from '../../replication/partition.ts'
 import { noRefusals, type ProduceRefusals, transactionAdmissions } from '../produce-admission.ts'
 import type { TransactionGate } from '../transaction-gate.ts'
@@ -141,7 +141,7 @@ function whenReplicated(deps: ProduceDeps, timeoutMs: number, written: readonly 
     return firstWaiting === written.length
   }
   const lists = written.map(one => one.replica.watermarkMoved)
-  return waitFor(isOver, lists, timeoutMs, deps.timers)
+  return waitForPartitions(isOver, lists, timeoutMs, deps.timers)
 }
 
 function standing(one: Written | undefined): 'waiting' | KafkaErrorName {

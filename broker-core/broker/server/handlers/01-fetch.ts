@@ -2,7 +2,7 @@ import type { Clock, Timers } from '../../../kafka/env/clock.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { fetch } from '../../../kafka/protocol/messages/01-fetch.ts'
-import { waitFor } from '../../replication/delayed/wait-for.ts'
+import { waitForPartitions } from '../../replication/delayed/wait-for.ts'
 import type { WatchList } from '../../replication/delayed/watch-list.ts'
 import type { Partition } from '../../replication/partition.ts'
 import type { CatchUpLimit } from '../../replication/ports.ts'
@@ -60,7 +60,7 @@ export function fetchHandler(deps: FetchDeps): Handler<typeof fetch> {
     reader.isFirstRead = false
     const hasEnough = () =>
       hasAnything(deps, reader, turn) && (minBytes <= 1 || readAll(deps, reader, turn, minBytes, maxBytes).isOver)
-    return waitFor(hasEnough, listsToWatch(deps, reader, turn), request.maxWaitMs, deps.timers).then(() =>
+    return waitForPartitions(hasEnough, listsToWatch(deps, reader, turn), request.maxWaitMs, deps.timers).then(() =>
       answer(deps, context, reader, turn, readAll(deps, reader, turn, minBytes, maxBytes)),
     )
   })

@@ -3,7 +3,7 @@ import { isInternalTopic } from '../../../kafka/model/internal-topics.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../../kafka/protocol/api.ts'
 import { deleteRecords } from '../../../kafka/protocol/messages/21-delete-records.ts'
-import { waitFor } from '../../replication/delayed/wait-for.ts'
+import { waitForPartitions } from '../../replication/delayed/wait-for.ts'
 import type { Partition } from '../../replication/partition.ts'
 import { handler, type Handler } from '../handler.ts'
 import { findReplica, type PartitionDirectory } from '../partition-access.ts'
@@ -47,7 +47,7 @@ export function deleteRecordsHandler(deps: DeleteRecordsDeps): Handler<typeof de
     if (waiting.length === 0) return answer()
     const isOver = () => waiting.every(one => standing(one) !== 'REQUEST_TIMED_OUT')
     const lists = waiting.map(one => one.replica.lowWatermarkMoved)
-    return waitFor(isOver, lists, request.timeoutMs, deps.timers).then(answer)
+    return waitForPartitions(isOver, lists, request.timeoutMs, deps.timers).then(answer)
   })
 }
 

@@ -1,7 +1,7 @@
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf } from '../../../kafka/protocol/api.ts'
 import type { shareFetch } from '../../../kafka/protocol/messages/78-share-fetch.ts'
-import { waitFor } from '../../replication/delayed/wait-for.ts'
+import { waitForPartitions } from '../../replication/delayed/wait-for.ts'
 import type { Acquisition } from '../../share/acquisition.ts'
 import type { Deliveries } from '../../share/deliveries.ts'
 import type { SharePartition } from '../../share/share-partition.ts'
@@ -102,7 +102,7 @@ export class ShareFetching {
     const hasLoaded = () => wasLoading && !shares.some(({ isLoading }) => isLoading)
     const hasNews = () => this.#session.isEnded || hasLoaded() || shares.some(({ isClosed }) => isClosed) || this.#hasEnough()
     const lists = [this.#session.ended, ...shares.flatMap(({ changed, replica }) => [changed, replica.watermarkMoved])]
-    return waitFor(hasNews, lists, Math.ceil(timeoutMs), this.#deps.timers)
+    return waitForPartitions(hasNews, lists, Math.ceil(timeoutMs), this.#deps.timers)
   }
 
   /** Leadership and permissions may end while a fetch waits. */

@@ -1,13 +1,13 @@
 import { hasProcessGroups } from '../../../base/child-processes.ts'
 import { type Expectation, type PlannedFault, type Scenario, signalledFaults } from '../scenario.ts'
-import { type Baseline, findSteadyFeeds, inputSize } from './baseline.ts'
+import { type ScenarioBaseline, findSteadyFeeds, inputSize } from './baseline.ts'
 import { commandPart } from './run-result.ts'
 
 /** A share group redelivers a record whose response was lost only when its lock expires, after 30 s. */
 const shareTimeoutMs = 40_000
 
 /** Returns why a fault cannot hit the application. */
-function findObstacle({ fault, application, trigger }: PlannedFault, baseline: Baseline): string | undefined {
+function findObstacle({ fault, application, trigger }: PlannedFault, baseline: ScenarioBaseline): string | undefined {
   const { input, output, group, commits, usesTransactions, result } = baseline
   const event = trigger?.event ?? ''
   const needsOutput = event.endsWith('produce') || fault?.api === 'Produce' || (fault?.topic ?? input) !== input
@@ -26,7 +26,7 @@ function findObstacle({ fault, application, trigger }: PlannedFault, baseline: B
 
 function adaptExpectation(
   expectation: Expectation,
-  { input, output, group, commits, isLinked, result }: Baseline,
+  { input, output, group, commits, isLinked, result }: ScenarioBaseline,
 ): Expectation[] {
   const { kind } = expectation
   // The members of a share group process and acknowledge records in any order.
@@ -41,7 +41,7 @@ function adaptExpectation(
 }
 
 /** Fits a scenario to the application that the baseline has shown. Returns the reason if it does not apply to that application. */
-export function adaptScenario(scenario: Scenario, baseline: Baseline): Scenario | string {
+export function adaptScenario(scenario: Scenario, baseline: ScenarioBaseline): Scenario | string {
   const { input, output, group, result, settleMs } = baseline
   const obstacles = scenario.faults.map(it => findObstacle(it, baseline))
   // The first fault is what a scenario is about.

@@ -10,7 +10,7 @@ import { commandPart, isStreamsTopic } from './run-result.ts'
 export const inputSize = 400
 
 /** What fault-free runs have shown about an application. */
-export interface Baseline {
+export interface ScenarioBaseline {
   /** Undefined for an application that only produces. */
   readonly input: string | undefined
   /** The output topic at which faults are aimed. */
@@ -118,7 +118,11 @@ function observe(scenario: Scenario, { evidence, lines }: BaselineRun) {
 }
 
 /** Returns the baseline, or why there is none. Returns undefined if it takes a second run to tell. */
-export function findBaseline(scenario: Scenario, first: BaselineRun, second?: BaselineRun): Baseline | string | undefined {
+export function findBaseline(
+  scenario: Scenario,
+  first: BaselineRun,
+  second?: BaselineRun,
+): ScenarioBaseline | string | undefined {
   const { isOneToOne, copiesToOutput, isEndless, traits } = observe(scenario, first)
   const before = traits.input === undefined ? [] : ((second ?? first).lines?.before ?? [])
   const stale = findStaleLines(before, first.lines?.after ?? [])

@@ -1,6 +1,6 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount } from '../../../contract/text/numbers.ts'
-import type { RecordFields } from '../record-fields.ts'
+import type { ScenarioFields } from '../record-fields.ts'
 import { inWords } from '../scenario.ts'
 import { normalizeNumbers } from './normalize-numbers.ts'
 import { commandPart, type ResultEntry } from './run-result.ts'
@@ -58,7 +58,7 @@ function splitFields(first: Entries, second: Entries): Pick<ExpectedPart, 'field
   return { fields, ignored: all.filter(it => !fields.includes(it)) }
 }
 
-function findLink(first: Entries, second: Entries, inputs: readonly RecordFields[]): ExpectedPart['link'] {
+function findLink(first: Entries, second: Entries, inputs: readonly ScenarioFields[]): ExpectedPart['link'] {
   if (first.length < linkedEntriesMin || first.length !== second.length) return undefined
   const outputs = [...(first[0]?.fields.keys() ?? [])].filter(
     field => countDistinct(first.map(it => it.fields.get(field))) === first.length && haveSameContent(first, second, [field]),
@@ -102,7 +102,7 @@ function expectAggregate(first: Entries, second: Entries, isLinked: boolean): Om
 }
 
 /** A key that comes from a single input record has nothing to aggregate. A few keys may equal those of the input by chance. */
-function hasOneInputPerKey(entries: Entries, inputs: readonly RecordFields[]): boolean {
+function hasOneInputPerKey(entries: Entries, inputs: readonly ScenarioFields[]): boolean {
   const keys = new Set(inputs.map(it => it.get('key')))
   return keys.size === inputs.length && keepLast(entries).length > keys.size / 2 && entries.every(it => keys.has(it.key))
 }
@@ -112,7 +112,7 @@ export function expectPart(
   name: string,
   first: Entries,
   second: Entries,
-  inputs: readonly RecordFields[],
+  inputs: readonly ScenarioFields[],
 ): ExpectedPart | string {
   const link = findLink(first, second, inputs)
   const isLinked = link !== undefined || hasOneInputPerKey(first, inputs)

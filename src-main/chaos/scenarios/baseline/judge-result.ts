@@ -3,7 +3,7 @@ import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import { formatCount, plural } from '../../../contract/text/numbers.ts'
 import { type ExpectationOf, inWords } from '../scenario.ts'
 import { explainAttempts, explainInputs } from '../verdicts/explain.ts'
-import type { ClientEvent, History } from '../verdicts/history.ts'
+import type { ClientEvent, RunEvidence } from '../verdicts/history.ts'
 import { likelyBugs } from '../verdicts/likely-bugs.ts'
 import {
   describePosition,
@@ -14,7 +14,7 @@ import {
   keepCommitted,
   passed,
   recordsIn,
-  type Verdict,
+  type ScenarioVerdict,
   waiting,
 } from '../verdicts/verdict.ts'
 import { comparePart, type Difference, type ExpectedPart, findChangedFields } from './compare-results.ts'
@@ -26,7 +26,7 @@ const quietMs = { committed: 2_000, usual: 10_000, beforeFirstCommit: 35_000 }
 const producerLimitMs = 30_000
 const baselineLimitMs = 600_000
 
-export const isOnlyProducing = ({ fetched, assignments, produced }: History): boolean =>
+export const isOnlyProducing = ({ fetched, assignments, produced }: RunEvidence): boolean =>
   fetched.length + assignments.length === 0 && produced.some(it => it.isApplication === 1)
 
 /** Returns when the events had reached the end of every partition of the input. */
@@ -57,7 +57,7 @@ const findCommittedMs = (input: string | undefined, evidence: Evidence): number 
   findTimeAtEnd(evidence.history.commits, it => it.offset, input, evidence)
 
 /** A fault-free run passes once the application has finished its input. */
-export function judgeBaseline({ input }: ExpectationOf<'baseline'>, evidence: Evidence): Verdict {
+export function judgeBaseline({ input }: ExpectationOf<'baseline'>, evidence: Evidence): ScenarioVerdict {
   const { history, result, nowMs, endMs, isApplicationGone } = evidence
   const idleMs = nowMs - Math.max(endMs, result?.changedMs ?? 0, history.fetched.at(-1)?.atMs ?? 0)
   const finished =
@@ -93,7 +93,7 @@ function fail(
   entries: readonly ResultEntry[],
   input: string | undefined,
   evidence: Evidence,
-): Verdict {
+): ScenarioVerdict {
   const { name, link, isAggregate } = part
   const changed = findChangedFields(part, entries, evidence.result?.parts.get(name) ?? [])
   const isTooHigh = problem === 'duplicated' && changed.length > 0
@@ -134,7 +134,7 @@ function explainUnlinked(
   problem: 'missing' | 'duplicated',
   entries: readonly ResultEntry[],
   evidence: Evidence,
-): Partial<Verdict> {
+): Partial<ScenarioVerdict> {
   const lastAttempts = new Map(evidence.history.produced.map(it => [it.checksum, it]))
   const attempts = entries.flatMap(it => lastAttempts.get(it.located?.record.checksum ?? -1) ?? [])
   const wasRestarted = evidence.disruptions.some(it => it.planned?.application !== undefined)
@@ -149,7 +149,7 @@ function judgeDifference(
   difference: Difference,
   { isOnce, input }: ExpectationOf<'result'>,
   evidence: Evidence,
-): Verdict | undefined {
+): ScenarioVerdict | undefined {
   const { missing, duplicated, unclear, unexpected } = difference
   const count = ({ length }: readonly unknown[]) =>
     `${formatCount(length)} of ${plural(part.entries.length, unitOf(part))} in ${part.name} ${isOrAre(length)}`
@@ -177,7 +177,7 @@ function judgePart(
   difference: Difference,
   expectation: ExpectationOf<'result'>,
   evidence: Evidence,
-): Verdict | undefined {
+): ScenarioVerdict | undefined {
   const verdict = judgeDifference(part, difference, expectation, evidence)
   if (part.events === undefined) return verdict
   const asEvents = { ...part, entries: part.events, isAggregate: false }
@@ -207,7 +207,7 @@ function judgePart(
 /** A result must be seen twice before it passes, unless it never stops changing. */
 const confirmMs = { min: 500, max: 5_000 }
 
-export function judgeResult(expectation: ExpectationOf<'result'>, evidence: Evidence): Verdict {
+export function judgeResult(expectation: ExpectationOf<'result'>, evidence: Evidence): ScenarioVerdict {
   const { result, nowMs, endMs } = evidence
   if (result?.failure !== undefined) return { ...inconclusive(result.failure), awaited: 1 }
   const compared = expectation.parts.map(part => ({ part, difference: comparePart(part, result?.parts.get(part.name) ?? []) }))

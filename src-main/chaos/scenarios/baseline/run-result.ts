@@ -1,13 +1,13 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import type { Log } from '../read-logs.ts'
-import { addPart, type RecordFields } from '../record-fields.ts'
+import type { TopicLog } from '../read-logs.ts'
+import { addPart, type ScenarioFields } from '../record-fields.ts'
 import { type LocatedRecord, recordsIn } from '../verdicts/verdict.ts'
 
 /** A record of an output topic, or a line of the result command. */
 export interface ResultEntry {
   /** For a line, its first column if it has several. */
   readonly key: string | undefined
-  readonly fields: RecordFields
+  readonly fields: ScenarioFields
   /** The fields that are strings in JSON. */
   readonly strings?: ReadonlySet<string>
   /** Undefined for a line. */
@@ -43,14 +43,14 @@ export function parseLine(line: string): ResultEntry {
   return { key: fields.size > 1 ? [...fields.values()][0] : '', fields, strings: findStrings(all, ['line']) }
 }
 
-function findStrings(fields: RecordFields, parts: readonly string[]): Set<string> {
+function findStrings(fields: ScenarioFields, parts: readonly string[]): Set<string> {
   const strings = new Set<string>()
   for (const part of parts) addPart(new Map(), part, fields.get(part), strings)
   return strings
 }
 
 /** Removes the text of a key or value that has fields of its own. */
-function keepLeaves(fields: RecordFields): RecordFields {
+function keepLeaves(fields: ScenarioFields): ScenarioFields {
   const parents = new Set([...fields.keys()].map(name => /^(key|value|line)[.[]/.exec(name)?.[1]))
   return new Map([...fields].filter(([name]) => !parents.has(name)))
 }
@@ -58,7 +58,7 @@ function keepLeaves(fields: RecordFields): RecordFields {
 export const isStreamsTopic = (topic: string): boolean => /-(changelog|repartition)$/.test(topic)
 
 /** Headers describe a delivery rather than its content, so only `linkedField` is kept of them. */
-export function collectOutputs(logs: readonly Log[], linkedField: string | undefined): RunResult {
+export function collectOutputs(logs: readonly TopicLog[], linkedField: string | undefined): RunResult {
   const outputs = recordsIn(logs, 'visible').filter(it => !isStreamsTopic(it.log.topic))
   const toEntry = (located: LocatedRecord): ResultEntry => {
     const content = [...(located.record.fields ?? [])].filter(([name]) => !name.startsWith('headers') || name === linkedField)

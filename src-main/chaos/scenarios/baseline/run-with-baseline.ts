@@ -5,7 +5,7 @@ import { type Scenario, titleOf } from '../scenario.ts'
 import { planFaults } from '../timeline.ts'
 import { inconclusive } from '../verdicts/verdict.ts'
 import { adaptScenario } from './adapt-scenario.ts'
-import { type Baseline, type BaselineRun, findBaseline, findSteadyFeeds, inputSize, planBaseline } from './baseline.ts'
+import { type ScenarioBaseline, type BaselineRun, findBaseline, findSteadyFeeds, inputSize, planBaseline } from './baseline.ts'
 
 export interface RenamableScenario extends NamedScenario {
   /** Returns the same scenario with another name for payments. */
@@ -65,7 +65,7 @@ async function runBeforeBaseline(named: NamedScenario, options: Options): Promis
 }
 
 /** Runs the application without faults, once or twice. Returns a report if that gives no baseline. */
-async function runBaseline({ name, scenario }: NamedScenario, options: Options): Promise<Baseline | Report> {
+async function runBaseline({ name, scenario }: NamedScenario, options: Options): Promise<ScenarioBaseline | Report> {
   const feeds = findSteadyFeeds(scenario)
   if (feeds.length > 1) throw new Error('a scenario with a baseline or --result can have only one feed with a rate')
   // A scenario that only tests the order of repeated keys compares no result, so it gets the same baseline as in `all`.

@@ -1,7 +1,13 @@
 import { spawn } from 'node:child_process'
-import { collectOutput, CommandFailure, hasProcessGroups, killProcessGroup, startGuard } from '../../../base/child-processes.ts'
+import {
+  collectOutput,
+  ChildProcessFailure,
+  hasProcessGroups,
+  killProcessGroup,
+  startGuard,
+} from '../../../base/child-processes.ts'
 import { plural } from '../../../contract/text/numbers.ts'
-import type { Baseline } from './baseline.ts'
+import type { ScenarioBaseline } from './baseline.ts'
 import { commandPart, type ObservedResult, parseLine, splitLines } from './run-result.ts'
 
 export interface CommandOptions {
@@ -9,7 +15,7 @@ export interface CommandOptions {
   readonly commands: { readonly reset: string | undefined; readonly result: string | undefined }
   readonly variables: Readonly<Record<string, string>>
   readonly startTimeoutMs: number
-  readonly baseline?: Baseline
+  readonly baseline?: ScenarioBaseline
   write(line: string): void
 }
 
@@ -26,13 +32,13 @@ export class UserCommands {
 
   async reset(signal: AbortSignal): Promise<void> {
     const outcome = await this.#run('reset', signal)
-    if (outcome instanceof CommandFailure) throw new Error(this.#report(outcome))
+    if (outcome instanceof ChildProcessFailure) throw new Error(this.#report(outcome))
   }
 
   /** The command may fail here, since the application may not have created its tables yet. */
   async checkEmpty(signal: AbortSignal): Promise<void> {
     const outcome = await this.#run('result', signal)
-    if (outcome instanceof CommandFailure) return
+    if (outcome instanceof ChildProcessFailure) return
     this.lines.before = outcome
     if (outcome.length > Math.max(1, this.#options.baseline?.linesBefore ?? Number.POSITIVE_INFINITY))
       throw new Error(
@@ -42,19 +48,20 @@ export class UserCommands {
 
   async readResult(signal: AbortSignal): Promise<Omit<ObservedResult, 'changedMs'>> {
     const outcome = await this.#run('result', signal)
-    if (outcome instanceof CommandFailure) return { parts: new Map(), failure: `${this.#report(outcome).replace('the', 'The')}.` }
+    if (outcome instanceof ChildProcessFailure)
+      return { parts: new Map(), failure: `${this.#report(outcome).replace('the', 'The')}.` }
     this.lines.after = outcome
     return { parts: new Map([[commandPart, outcome.map(parseLine)]]) }
   }
 
-  #report({ message, summary }: CommandFailure): string {
+  #report({ message, summary }: ChildProcessFailure): string {
     if (message !== this.#lastError) this.#options.write(message)
     this.#lastError = message
     return summary
   }
 
   /** Returns the lines, or the failure of a command that exited. Throws if it hangs or prints too much, which another try won't fix. */
-  async #run(name: 'reset' | 'result', signal: AbortSignal): Promise<string[] | CommandFailure> {
+  async #run(name: 'reset' | 'result', signal: AbortSignal): Promise<string[] | ChildProcessFailure> {
     const { commands, variables, startTimeoutMs } = this.#options
     const command = commands[name]
     if (command === undefined) return []
@@ -68,7 +75,7 @@ export class UserCommands {
     try {
       return splitLines((await collectOutput(child, `the --${name} command`, startTimeoutMs)).stdout)
     } catch (error) {
-      if (!(error instanceof CommandFailure)) throw error
+      if (!(error instanceof ChildProcessFailure)) throw error
       if (error.wasKilled) throw new Error(this.#report(error), { cause: error })
       return error
     } finally {

@@ -2,7 +2,7 @@ import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, producerIdOf, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import { plural } from '../../../contract/text/numbers.ts'
 import { adviceFor } from '../../../monitoring/diagnosis/error-table.ts'
-import type { Log, LoggedRecord } from '../read-logs.ts'
+import type { TopicLog, LoggedRecord } from '../read-logs.ts'
 import { type ClientEvent, findAssignment, partitionKey } from './history.ts'
 import { type LikelyBug, likelyBugs as bugs, listCandidates } from './likely-bugs.ts'
 import type { LinkedInput } from './link-records.ts'
@@ -25,11 +25,11 @@ export interface Trace {
 }
 
 /** Returns the record that is now at the offset of a produced one. */
-export const findStored = (event: ClientEvent, logs: readonly Log[]): LoggedRecord | undefined =>
+export const findStored = (event: ClientEvent, logs: readonly TopicLog[]): LoggedRecord | undefined =>
   logs.find(it => partitionKey(it) === partitionKey(event))?.records.find(it => it.offset === event.offset)
 
 /** Finds an error that outlasted the faults, and that the application never recovered from. The advice is the doctor's. */
-export function findRejection(evidence: Evidence): LikelyBug | undefined {
+export function findRunRejection(evidence: Evidence): LikelyBug | undefined {
   const { produced, commitRequests } = evidence.history
   const calmMs = lastFaultEndMs(evidence)
   const requests = [...produced, ...commitRequests].filter(it => it.isApplication === 1 && it.code !== unanswered)
@@ -70,7 +70,7 @@ function tracePoison({ disruptions, history }: Evidence) {
 export function diagnoseStall(evidence: Evidence): LikelyBug {
   const poison = tracePoison(evidence)
   const guess = poison.delivery !== undefined && poison.commit === undefined ? bugs.poison : bugs.stalled
-  return findRejection(evidence) ?? findAbandonedTransaction(evidence) ?? guess
+  return findRunRejection(evidence) ?? findAbandonedTransaction(evidence) ?? guess
 }
 
 /** For a record that was committed, although no output for it reached a broker. */

@@ -2,7 +2,7 @@ import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { Explanation } from '../../../contract/views/scenarios.ts'
-import { diagnoseInput, diagnoseStall, findRejection, findStored, type InputProblem, type Trace } from './diagnose.ts'
+import { diagnoseInput, diagnoseStall, findRunRejection, findStored, type InputProblem, type Trace } from './diagnose.ts'
 import { type ClientEvent, findAssignment, isCommitted } from './history.ts'
 import { likelyBugs } from './likely-bugs.ts'
 import type { LinkedInput } from './link-records.ts'
@@ -149,7 +149,7 @@ export function explainAttempts(
     dropped: first?.acks === 0 ? 'weakAcks' : 'ignoredError',
     duplicated: first !== undefined && attemptsOf(first).some(it => it.code !== 0) ? 'noIdempotence' : 'redelivery',
   } as const
-  const rejection = problem === 'dropped' ? findRejection(evidence) : undefined
+  const rejection = problem === 'dropped' ? findRunRejection(evidence) : undefined
   return { records, ...(rejection ?? likelyBugs[bugs[problem]]) }
 }
 

@@ -15,7 +15,7 @@ import {
   passed,
   recordsIn,
   timedOut,
-  type Verdict,
+  type ScenarioVerdict,
 } from './verdict.ts'
 
 // The expectations that compare what applications sent with what the logs contain.
@@ -28,7 +28,7 @@ function groupByContent(records: readonly LocatedRecord[], { logs }: Evidence): 
   return groupedBy(records, ({ log, record }) => `${hashes.get(log)} ${record.checksum}`)
 }
 
-export function judgeLost(evidence: Evidence): Verdict {
+export function judgeLost(evidence: Evidence): ScenarioVerdict {
   const sent = sentIn(evidence)
   const logs = new Map(
     evidence.logs.map(log => [partitionKey(log), { log, at: new Map(log.records.map(it => [it.offset, it])) }]),
@@ -112,7 +112,7 @@ function describeFailure([first]: readonly ClientEvent[]): string {
     : `the first rejected with ${errorName(first.code)}`
 }
 
-export function judgeDropped(evidence: Evidence): Verdict {
+export function judgeDropped(evidence: Evidence): ScenarioVerdict {
   const gaps = checkGaps(evidence.logs)
   if (gaps !== undefined) return gaps
   const { all, dropped, ambiguous } = findUnconfirmed(sentIn(evidence), evidence)
@@ -133,7 +133,7 @@ export function judgeDropped(evidence: Evidence): Verdict {
   )
 }
 
-export function judgeDuplicated(evidence: Evidence): Verdict {
+export function judgeDuplicated(evidence: Evidence): ScenarioVerdict {
   const sent = sentIn(evidence)
   const attempts = new Map(sent.map(it => [contentOfEvent(it), it]))
   const own = [...groupByContent(recordsIn(evidence.logs, 'visible'), evidence)].filter(([content]) => attempts.has(content))

@@ -6,7 +6,16 @@ import { formatCount, plural } from '../../../contract/text/numbers.ts'
 import type { ExpectationOf } from '../scenario.ts'
 import { explainLag } from './explain.ts'
 import { type ClientEvent, partitionKey } from './history.ts'
-import { type Evidence, firstFaultMs, inconclusive, lastFaultEndMs, passed, timedOut, type Verdict, waiting } from './verdict.ts'
+import {
+  type Evidence,
+  firstFaultMs,
+  inconclusive,
+  lastFaultEndMs,
+  passed,
+  timedOut,
+  type ScenarioVerdict,
+  waiting,
+} from './verdict.ts'
 
 /** Until a group's commit interval is known, allow for twice that of Kafka Streams. */
 export const slowCommitMs = 60_000
@@ -38,7 +47,7 @@ function findTransactionWait(requests: readonly ClientEvent[], calmMs: number): 
  * The lag has to stay below its limit until the end, because a stuck group has no lag yet right after a poison record. Lag is measured by
  * committed offsets, so the deadline is extended by one commit interval.
  */
-export function judgeGroup({ group, under, withinMs }: ExpectationOf<'group'>, evidence: Evidence): Verdict {
+export function judgeGroupRecovery({ group, under, withinMs }: ExpectationOf<'group'>, evidence: Evidence): ScenarioVerdict {
   const { endMs, nowMs, isApplicationGone } = evidence
   const calmMs = lastFaultEndMs(evidence)
   const lags = evidence.lags.get(group) ?? []
@@ -71,7 +80,10 @@ export function judgeGroup({ group, under, withinMs }: ExpectationOf<'group'>, e
 }
 
 /** Based on acknowledgements, since a partition can have a leader and enough replicas in the metadata and still accept nothing. */
-export function judgeWritable({ withinMs, topics }: Omit<ExpectationOf<'writable'>, 'kind'>, evidence: Evidence): Verdict {
+export function judgeWritable(
+  { withinMs, topics }: Omit<ExpectationOf<'writable'>, 'kind'>,
+  evidence: Evidence,
+): ScenarioVerdict {
   const attempts = evidence.history.produced.filter(it => it.acks !== 0)
   const byPartition = groupedBy(attempts, partitionKey)
   const pauses = evidence.logs.flatMap(log => {

@@ -1,22 +1,30 @@
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { judgeBaseline, judgeResult } from '../baseline/judge-result.ts'
-import type { Log } from '../read-logs.ts'
+import type { TopicLog } from '../read-logs.ts'
 import type { Expectation, Scenario } from '../scenario.ts'
 import { judgeFlow } from './judge-flow.ts'
 import { judgeDropped, judgeDuplicated, judgeLost } from './judge-producers.ts'
-import { judgeGroup, judgeWritable } from './judge-recovery.ts'
+import { judgeGroupRecovery, judgeWritable } from './judge-recovery.ts'
 import { linkRecords } from './link-records.ts'
-import { checkGaps, type Evidence, inconclusive, limitToTopics, type LocatedRecord, type Verdict, waiting } from './verdict.ts'
+import {
+  checkGaps,
+  type Evidence,
+  inconclusive,
+  limitToTopics,
+  type LocatedRecord,
+  type ScenarioVerdict,
+  waiting,
+} from './verdict.ts'
 import { requireWork } from './work.ts'
 
 export interface Inputs extends Pick<Scenario, 'link' | 'format'> {
   /** Read after the logs of the evidence, so that they contain the input of every output there. */
-  readonly logs: readonly Log[]
+  readonly logs: readonly TopicLog[]
   /** The offsets of poison records, by `partitionName`. */
   readonly poison: ReadonlyMap<string, readonly number[]>
 }
 
-export const judge = (expectation: Expectation, evidence: Evidence, inputs: Inputs): Verdict =>
+export const judge = (expectation: Expectation, evidence: Evidence, inputs: Inputs): ScenarioVerdict =>
   requireWork(findVerdict(expectation, evidence, inputs), expectation, evidence)
 
 /** The timeout restarts while missing records keep arriving, up to this multiple of its length. */
@@ -31,7 +39,7 @@ interface Wait {
 }
 
 /** A verdict that more records could change is final only once they have stopped arriving. Slowness alone is no failure. */
-export function applyTimeout(verdict: Verdict, { waitedMs, idleMs, timeoutMs }: Wait): Verdict {
+export function applyTimeout(verdict: ScenarioVerdict, { waitedMs, idleMs, timeoutMs }: Wait): ScenarioVerdict {
   if (verdict.awaited === undefined || idleMs >= timeoutMs) return verdict
   if (waitedMs < timeoutRoundsMax * timeoutMs) return waiting(verdict.evidence)
   return inconclusive(
@@ -41,10 +49,10 @@ export function applyTimeout(verdict: Verdict, { waitedMs, idleMs, timeoutMs }: 
 
 const producerJudges = { lost: judgeLost, dropped: judgeDropped, duplicated: judgeDuplicated }
 
-function findVerdict(it: Expectation, evidence: Evidence, { logs, link, format, poison }: Inputs): Verdict {
+function findVerdict(it: Expectation, evidence: Evidence, { logs, link, format, poison }: Inputs): ScenarioVerdict {
   if (it.kind === 'baseline') return judgeBaseline(it, evidence)
   if (it.kind === 'result') return judgeResult(it, evidence)
-  if (it.kind === 'group') return judgeGroup(it, evidence)
+  if (it.kind === 'group') return judgeGroupRecovery(it, evidence)
   if (it.kind === 'writable') return judgeWritable(it, limitToTopics(it.topics, evidence))
   if (!('from' in it)) return producerJudges[it.kind](limitToTopics(it.topics, evidence))
   const gaps = checkGaps(logs, it.from) ?? checkGaps(evidence.logs, it.to)

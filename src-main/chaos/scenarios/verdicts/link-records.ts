@@ -1,8 +1,8 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatPath, type PathStep } from '../../../contract/text/field-path.ts'
-import type { Link } from '../link-field.ts'
-import type { Log } from '../read-logs.ts'
-import { type History, partitionKey } from './history.ts'
+import type { ScenarioLink } from '../link-field.ts'
+import type { TopicLog } from '../read-logs.ts'
+import { type RunEvidence, partitionKey } from './history.ts'
 import { type LocatedRecord, recordsIn } from './verdict.ts'
 
 export interface LinkedInput extends LocatedRecord {
@@ -21,7 +21,7 @@ export interface LinkedRecords {
   readonly areIdsUnique: boolean
 }
 
-const keyLink: Link = { input: ['key'], output: ['key'] }
+const keyLink: ScenarioLink = { input: ['key'], output: ['key'] }
 
 /** Returns the id of a record, or undefined if it has none. */
 function idReader(path: readonly PathStep[]): (located: LocatedRecord) => string | number | undefined {
@@ -31,7 +31,7 @@ function idReader(path: readonly PathStep[]): (located: LocatedRecord) => string
 }
 
 /** A copy that a `duplicate` fault or a lost response left in the log is not a new input, and only originals were acknowledged. */
-function withoutCopies(records: readonly LocatedRecord[], { produced }: History): LocatedRecord[] {
+function withoutCopies(records: readonly LocatedRecord[], { produced }: RunEvidence): LocatedRecord[] {
   const originals = groupedBy(produced, it => `${partitionKey(it)} ${it.checksum}`)
   const keys = new Map([...new Set(records.map(it => it.log))].map(log => [log, partitionKey(log)]))
   const copies = [...groupedBy(records, ({ log, record }) => `${keys.get(log)} ${record.checksum}`)].flatMap(
@@ -70,11 +70,11 @@ function detectLink(
 interface Sources {
   readonly from: string
   readonly to: string
-  readonly link: Link | undefined
+  readonly link: ScenarioLink | undefined
   /** Read after `outputLogs`, so that they contain the input of every output. */
-  readonly inputLogs: readonly Log[]
-  readonly outputLogs: readonly Log[]
-  readonly history: History
+  readonly inputLogs: readonly TopicLog[]
+  readonly outputLogs: readonly TopicLog[]
+  readonly history: RunEvidence
   /** The positions of poison records, which need no output. */
   readonly isPoison: (located: LocatedRecord) => boolean
 }

@@ -1,6 +1,6 @@
 import { cpus, loadavg } from 'node:os'
 import { formatSeconds } from '../../../monitoring/diagnosis/wording.ts'
-import { inconclusive, type Verdict } from './verdict.ts'
+import { inconclusive, type ScenarioVerdict } from './verdict.ts'
 
 export interface LoadSample {
   readonly atMs: number
@@ -37,7 +37,7 @@ export class OverloadDetector {
   }
 
   /** After an overload, a failure that a lack of time can explain is inconclusive. Every other failure stands. */
-  review({ mayBeTimeout, ...verdict }: Verdict): Verdict {
+  review({ mayBeTimeout, ...verdict }: ScenarioVerdict): ScenarioVerdict {
     const isStalled = this.#stalledMs >= stalledMaxMs
     if (verdict.state !== 'missed' || mayBeTimeout !== true || (!isStalled && this.#peakLoad < loadPerCoreMax)) return verdict
     const sign = isStalled

@@ -2,11 +2,11 @@ import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ExpectationView } from '../../../contract/views/scenarios.ts'
 import type { ObservedResult } from '../baseline/run-result.ts'
-import type { Log, LoggedRecord, Offsets } from '../read-logs.ts'
+import type { TopicLog, LoggedRecord, Offsets } from '../read-logs.ts'
 import type { PlannedFault } from '../scenario.ts'
-import { type History, partitionKey } from './history.ts'
+import { type RunEvidence, partitionKey } from './history.ts'
 
-export interface GroupLag {
+export interface ScenarioLag {
   readonly atMs: number
   readonly lag: number
 }
@@ -31,9 +31,9 @@ export interface Disruption {
 
 /** What is known once the timeline has ended. Times are epoch milliseconds. */
 export interface Evidence {
-  readonly history: History
+  readonly history: RunEvidence
   /** Read after the history. */
-  readonly logs: readonly Log[]
+  readonly logs: readonly TopicLog[]
   /** The end offsets when the timeline ended. Applications may keep producing, and later records need not have arrived anywhere. */
   readonly ends: Offsets
   readonly disruptions: readonly Disruption[]
@@ -41,7 +41,7 @@ export interface Evidence {
   readonly endMs: number
   readonly nowMs: number
   /** Every successful lag measurement by group, oldest first. */
-  readonly lags: ReadonlyMap<string, readonly GroupLag[]>
+  readonly lags: ReadonlyMap<string, readonly ScenarioLag[]>
   /** The names of topics, groups and members by their hash. */
   readonly names: ReadonlyMap<number, string>
   /** True if the scenario started the application, and none of its instances is left. */
@@ -62,44 +62,44 @@ export function limitToTopics(topics: readonly string[] | undefined, evidence: E
   return { ...evidence, history, logs: evidence.logs.filter(it => topics.includes(it.topic)) }
 }
 
-export interface Verdict extends Omit<ExpectationView, 'title'> {
+export interface ScenarioVerdict extends Omit<ExpectationView, 'title'> {
   /** Set while waiting may change the verdict: how many records are still to come. */
   readonly awaited?: number
   /** Set for a failure that a correct application can also have, if it gets too little CPU time. */
   readonly mayBeTimeout?: boolean
 }
 
-export const passed = (evidence: string): Verdict => ({ state: 'met', evidence })
-export const failed = (evidence: string): Verdict => ({ state: 'missed', evidence })
-export const timedOut = (evidence: string): Verdict => ({ ...failed(evidence), mayBeTimeout: true })
-export const inconclusive = (evidence: string): Verdict => ({ state: 'unknown', evidence })
-export const waiting = (evidence: string): Verdict => ({ state: 'waiting', evidence })
+export const passed = (evidence: string): ScenarioVerdict => ({ state: 'met', evidence })
+export const failed = (evidence: string): ScenarioVerdict => ({ state: 'missed', evidence })
+export const timedOut = (evidence: string): ScenarioVerdict => ({ ...failed(evidence), mayBeTimeout: true })
+export const inconclusive = (evidence: string): ScenarioVerdict => ({ state: 'unknown', evidence })
+export const waiting = (evidence: string): ScenarioVerdict => ({ state: 'waiting', evidence })
 
 export interface LocatedRecord {
-  readonly log: Log
+  readonly log: TopicLog
   readonly record: LoggedRecord
 }
 
-export const recordsIn = (logs: readonly Log[], state: LoggedRecord['state'], topic?: string): LocatedRecord[] =>
+export const recordsIn = (logs: readonly TopicLog[], state: LoggedRecord['state'], topic?: string): LocatedRecord[] =>
   logs
     .filter(log => log.topic === (topic ?? log.topic))
     .flatMap(log => log.records.filter(it => it.state === state).map(record => ({ log, record })))
 
 /** A record that was committed is not delivered again. If its output is missing, the loss is proven. */
-export function keepCommitted<Input extends LocatedRecord>(inputs: readonly Input[], { commits }: History): Input[] {
+export function keepCommitted<Input extends LocatedRecord>(inputs: readonly Input[], { commits }: RunEvidence): Input[] {
   const committed = new Map(commits.map(it => [partitionKey(it), it.offset]))
   return inputs.filter(({ log, record }) => record.offset < (committed.get(partitionKey(log)) ?? 0))
 }
 
 /** Identifies a record by partition and offset, since a report must not reveal its content. */
-export const describePosition = ({ topic, partition }: Log, offset: number): string =>
+export const describePosition = ({ topic, partition }: TopicLog, offset: number): string =>
   `${partitionName(topic, partition)} at offset ${offset}`
 
 export const isOrAre = (count: number): string => (count === 1 ? 'is' : 'are')
 
 /** Only retention and compaction leave gaps. */
-export function checkGaps(logs: readonly Log[], topic?: string): Verdict | undefined {
-  const hasGaps = ({ records, from, end }: Log) => records.filter(({ offset }) => offset < end).length < end - from
+export function checkGaps(logs: readonly TopicLog[], topic?: string): ScenarioVerdict | undefined {
+  const hasGaps = ({ records, from, end }: TopicLog) => records.filter(({ offset }) => offset < end).length < end - from
   const log = logs.find(it => it.topic === (topic ?? it.topic) && hasGaps(it))
   return log && inconclusive(`Records of ${log.topic} were deleted or compacted before they could be compared.`)
 }

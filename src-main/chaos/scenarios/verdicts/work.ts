@@ -1,8 +1,8 @@
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { WorkView } from '../../../contract/views/scenarios.ts'
 import { type Expectation, inWords } from '../scenario.ts'
-import { type ClientEvent, type History, isCommitted } from './history.ts'
-import { type Disruption, type Evidence, inconclusive, type Verdict } from './verdict.ts'
+import { type ClientEvent, type RunEvidence, isCommitted } from './history.ts'
+import { type Disruption, type Evidence, inconclusive, type ScenarioVerdict } from './verdict.ts'
 
 /** What an application must be seen doing for an expectation to say anything about it. */
 export interface Work {
@@ -19,7 +19,7 @@ function toWork(phrase: string, events: readonly { readonly atMs: number; readon
 }
 
 /** The scenario's own feed, rejected records and transactions that are aborted or still open are not work. */
-export function findWork(expectation: Expectation, { produced, fetched, commits, assignments }: History): Work {
+export function findWork(expectation: Expectation, { produced, fetched, commits, assignments }: RunEvidence): Work {
   // A filter or an aggregate may have no output for a long time, and a sink has none. Their result shows what they did with the records.
   if ('input' in expectation && expectation.input !== undefined && (expectation.kind === 'result' || fetched.length > 0)) {
     const topic = nameHash(expectation.input)
@@ -54,7 +54,7 @@ export function findWork(expectation: Expectation, { produced, fetched, commits,
 }
 
 /** Adds the counts of work to a verdict, and turns a pass into an inconclusive result if any of them is zero or a fault missed. */
-export function requireWork(verdict: Verdict, expectation: Expectation, evidence: Evidence): Verdict {
+export function requireWork(verdict: ScenarioVerdict, expectation: Expectation, evidence: Evidence): ScenarioVerdict {
   const { history, disruptions } = evidence
   const done = findWork(expectation, history)
   const work = disruptions.map(

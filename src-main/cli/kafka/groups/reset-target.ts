@@ -86,7 +86,7 @@ const readers: {
 } = {
   'to-offset': offset => ({ kind: 'offset', offset }),
   'shift-by': by => ({ kind: 'shift', by }),
-  'by-duration': (value, nowMs) => ({ kind: 'time', timestampMs: nowMs - parseDurationMs(value) }),
+  'by-duration': (value, nowMs) => ({ kind: 'time', timestampMs: nowMs - parseDurationOption(value) }),
   'to-datetime': value => ({ kind: 'time', timestampMs: parseResetTimestamp(value) }),
   'to-earliest': () => ({ kind: 'earliest' }),
   'to-latest': () => ({ kind: 'latest' }),
@@ -117,7 +117,7 @@ export function parseResetTimestamp(value: string): number {
 }
 
 /** Parses a duration such as `P1DT2H30M`, like Java. It may be negative. */
-export function parseDurationMs(value: string): number {
+export function parseDurationOption(value: string): number {
   const ms = parseIsoDurationMs(value)
   if (ms === undefined) throw new CommandFailure(`${value} is not a valid duration: expected a value like P1DT2H30M`)
   return ms

@@ -4,7 +4,7 @@ import { partitionName, type TopicPartition } from '../../../../broker-core/kafk
 import { type Lag, sumLags, toLag, unknownLag } from '../../../contract/lag.ts'
 import { type FailedGroup, type GroupOffset, lookUpOffsets, readGroupOffsets } from '../../kafka/groups/read-groups.ts'
 
-export interface PartitionLag extends GroupOffset {
+export interface PrintedLag extends GroupOffset {
   readonly removed: number
   /** True if the partition may have records, but its lag is unknown, for example because nothing is committed. */
   readonly isUnknown: boolean
@@ -12,7 +12,7 @@ export interface PartitionLag extends GroupOffset {
 
 interface GroupLags {
   readonly groupId: string
-  readonly lags: readonly PartitionLag[]
+  readonly lags: readonly PrintedLag[]
 }
 
 /** A partition without a leader would otherwise delay the result for a minute. */
@@ -49,7 +49,7 @@ export async function fetchLagsOfGroups(
   })
 }
 
-export async function fetchLags(client: KafkaClient, group: GroupDescription): Promise<readonly PartitionLag[]> {
+export async function fetchLags(client: KafkaClient, group: GroupDescription): Promise<readonly PrintedLag[]> {
   const [result] = await fetchLagsOfGroups(client, [group])
   if (result !== undefined && 'error' in result) throw result.error
   return result?.lags ?? []
@@ -64,7 +64,7 @@ function listOtherPartitions(client: KafkaClient, listed: readonly TopicPartitio
     .filter(it => !names.has(nameOf(it)))
 }
 
-function toPartitionLag(offset: GroupOffset, start: number | undefined): PartitionLag {
+function toPartitionLag(offset: GroupOffset, start: number | undefined): PrintedLag {
   const { lag, committed, end } = offset
   if (lag === 0) return { ...offset, removed: 0, isUnknown: false }
   if (lag === null || committed === null) return { ...offset, removed: 0, isUnknown: end !== start }
@@ -74,7 +74,7 @@ function toPartitionLag(offset: GroupOffset, start: number | undefined): Partiti
   return { ...offset, lag: Math.max(0, lag - removed), removed, isUnknown: false }
 }
 
-export const sumPartitionLags = (lags: readonly PartitionLag[]): Lag =>
+export const sumPartitionLags = (lags: readonly PrintedLag[]): Lag =>
   sumLags(lags.map(it => (it.isUnknown ? unknownLag : toLag(it.lag ?? 0))))
 
 const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)

@@ -7,7 +7,7 @@ import { row, widthOf } from '../../shell/columns.ts'
 import { command } from '../../shell/command.ts'
 import { listConsumerGroups } from '../../kafka/groups/consumer-groups.ts'
 import { describeGroups } from '../../kafka/groups/read-groups.ts'
-import { fetchLagsOfGroups, type PartitionLag, sumPartitionLags } from './fetch-lags.ts'
+import { fetchLagsOfGroups, type PrintedLag, sumPartitionLags } from './fetch-lags.ts'
 import { GroupDiagnoses, formatVerdict } from './group-diagnoses.ts'
 import { flag, texts, typedInteger } from '../../shell/options.ts'
 import type { GroupDiagnosis, Verdict } from '../../../contract/views/findings.ts'
@@ -84,7 +84,7 @@ interface TopicLag {
 }
 
 /** The lag per topic. */
-function lagOf(group: string, offsets: readonly PartitionLag[]): readonly TopicLag[] {
+function lagOf(group: string, offsets: readonly PrintedLag[]): readonly TopicLag[] {
   return groupByTopic(offsets).map(([topic, some]) => {
     const removed = some.reduce((total, it) => total + it.removed, 0)
     const unknownPartitions = some.filter(it => it.isUnknown).length

@@ -16,7 +16,7 @@ import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { OutputClosed } from '../../shell/io.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
-import { createProgressPrinter, formatPercent } from '../../shell/progress.ts'
+import { createProgressPrinter, formatProgressPercent } from '../../shell/progress.ts'
 import { commandDecoders, schemaOptions } from './command-decoding.ts'
 import { usesRunningApp } from './read-stats.ts'
 import { parseSelection, parseTopics, selectDecoding, selectionOptions } from './selection-options.ts'
@@ -63,7 +63,7 @@ export const compare = command({
     const source = usesApp ? { app: await runningCluster(context) } : await openTopics(context, topic, toTopic)
     const printer = createProgressPrinter(context)
     const result = await readComparison(input, source, io.signal, share =>
-      printer.report(() => `${formatPercent(share)} compared`),
+      printer.report(() => `${formatProgressPercent(share)} compared`),
     )
     const lines = given.json ? [JSON.stringify(result)] : formatComparison(result, given.content)
     // A closed pipe would otherwise turn any result into the exit status 0.

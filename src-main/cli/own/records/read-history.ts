@@ -7,7 +7,7 @@ import type { Downstream } from '../../../contract/views/downstream.ts'
 import type { RecordHistory } from '../../../contract/views/record-history.ts'
 import type { Decoding } from '../../../formats/decoders/decoding.ts'
 import { collectEvidence } from '../../../monitoring/history/collect-evidence.ts'
-import { explainRecord } from '../../../monitoring/history/explain-record.ts'
+import { buildRecordHistory } from '../../../monitoring/history/explain-record.ts'
 import { scan } from '../../../records/search/scan-loop.ts'
 import { findDeadLetters } from '../../../transfer/dead-letters/find-dead-letters.ts'
 import type { RunningCluster } from '../../connection/running-cluster.ts'
@@ -57,7 +57,7 @@ export async function readHistory(request: HistoryRequest, source: HistorySource
     scan: (input, stop) => emitted(stop, (emit, runSignal) => scan({ ...source, request: input, signal: runSignal, emit })),
     findDeadLetters: async (record, stop) => findDeadLetters(client, await client.refresh(null, { signal: stop }), record, stop),
   })
-  return explainRecord(evidence)
+  return buildRecordHistory(evidence)
 }
 
 /** Only the running app knows which topics a group produces to. */

@@ -16,7 +16,7 @@ import { withoutControls } from '../../../contract/text/shell-text.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
-import { createProgressPrinter, formatPercent } from '../../shell/progress.ts'
+import { createProgressPrinter, formatProgressPercent } from '../../shell/progress.ts'
 import { namedRegistry } from '../../connection/command-registry.ts'
 import { commandDecoders, describeHint, schemaOptions } from './command-decoding.ts'
 import { readStatsUntilInterrupted, usesRunningApp } from './read-stats.ts'
@@ -46,7 +46,7 @@ export const stats = command({
     const source = await openSource(context, topic)
     const printer = createProgressPrinter(context)
     const { formatHint, ...result } = await readStatsUntilInterrupted(request, source, io.signal, ({ progress, recordsRead }) =>
-      printer.report(() => `${formatPercent(progress)}: ${plural(recordsRead, 'record')} read`),
+      printer.report(() => `${formatProgressPercent(progress)}: ${plural(recordsRead, 'record')} read`),
     )
     const lines = given.json ? [JSON.stringify(result)] : formatStats(result)
     await io.write(lines.map(line => `${withoutControls(line)}\n`).join(''))

@@ -12,7 +12,7 @@ import { announceSafeValues, readMaskingOptions, readMaskingSecret, suggestKeepS
 import { withoutControls } from '../../../contract/text/shell-text.ts'
 import { command } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
-import { createProgressPrinter, formatPercent } from '../../shell/progress.ts'
+import { createProgressPrinter, formatProgressPercent } from '../../shell/progress.ts'
 import { parseLocalNames, sliceOptions, parseSliceRequest, type SliceCommand } from './slice-options.ts'
 import { commandDecoders } from '../records/command-decoding.ts'
 import { selectDecoding } from '../records/selection-options.ts'
@@ -84,7 +84,7 @@ function progressPrinter(context: SliceCommand): (progress: SliceProgress) => vo
   const printer = createProgressPrinter(context)
   return ({ phase, fraction, records, bytes }) => {
     if (phase === 'reading')
-      printer.report(() => `${formatPercent(fraction ?? 0)}: ${plural(records, 'record')}, ${formatBytes(bytes)} read`)
+      printer.report(() => `${formatProgressPercent(fraction ?? 0)}: ${plural(records, 'record')}, ${formatBytes(bytes)} read`)
   }
 }
 

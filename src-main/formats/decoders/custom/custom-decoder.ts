@@ -12,7 +12,7 @@ import { openAvroFile } from './avro-file.ts'
 import {
   type DecoderThread,
   startDecoderThread,
-  type CallContext,
+  type DecoderCallContext,
   type ThreadResponse,
   type ThreadRequest,
 } from './decoder-thread.ts'
@@ -30,11 +30,11 @@ export interface CustomResult {
 export interface CustomDecoder {
   readonly fileName: string
   load(): { readonly canEncode: boolean }
-  decode(bytes: Uint8Array, context: CallContext): CustomResult
+  decode(bytes: Uint8Array, context: DecoderCallContext): CustomResult
   /** Only for an Avro schema, whose `encode` returns the bytes without their envelope. */
   envelope?(bytes: Uint8Array): Envelope | undefined
   /** `schema` chooses among the types of an Avro file. */
-  encode(json: string, context: CallContext, schema?: string): Uint8Array
+  encode(json: string, context: DecoderCallContext, schema?: string): Uint8Array
   close(): void
 }
 

@@ -3,7 +3,7 @@ import type * as Fs from 'node:fs'
 import type * as Vm from 'node:vm'
 
 /** What `decode` and `encode` get as their second argument. */
-export interface CallContext {
+export interface DecoderCallContext {
   readonly topic: string
   readonly part: 'key' | 'value' | 'header'
   /** Only for `decode`. */
@@ -14,8 +14,8 @@ export interface CallContext {
 
 export type ThreadRequest =
   | { readonly kind: 'load'; readonly url: string }
-  | { readonly kind: 'decode'; readonly bytes: Uint8Array; readonly context: CallContext }
-  | { readonly kind: 'encode'; readonly value: unknown; readonly context: CallContext }
+  | { readonly kind: 'decode'; readonly bytes: Uint8Array; readonly context: DecoderCallContext }
+  | { readonly kind: 'encode'; readonly value: unknown; readonly context: DecoderCallContext }
 
 export type ThreadResponse =
   | { readonly kind: 'loaded'; readonly canEncode: boolean }
@@ -37,8 +37,8 @@ interface ThreadEnvironment extends ThreadData {
 
 interface Exports {
   readonly default?: Exports
-  readonly decode?: (bytes: Buffer, context: CallContext) => unknown
-  readonly encode?: (value: unknown, context: CallContext) => unknown
+  readonly decode?: (bytes: Buffer, context: DecoderCallContext) => unknown
+  readonly encode?: (value: unknown, context: DecoderCallContext) => unknown
 }
 
 /**

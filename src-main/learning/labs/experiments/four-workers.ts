@@ -12,7 +12,7 @@ import {
   startShareMember,
   reportDelivery,
 } from './share-group.ts'
-import type { AcquiredRecord, ShareMember } from './share-group.ts'
+import type { AcquiredRecord, LabShareMember } from './share-group.ts'
 
 const names = ['Ada', 'Ben', 'Cleo', 'Dan'] as const
 const consumerNames = ['Eva', 'Finn', 'Gus', 'Hana'] as const
@@ -66,14 +66,14 @@ export const fourWorkers = experiment({
     stage.report({ actor: 'Broker', text: '4 members and 1 consumer get the partition' })
 
     const producer = stage.producer({ 'linger.ms': 1_000 })
-    const held: { readonly worker: ShareMember; readonly job: AcquiredRecord }[] = []
+    const held: { readonly worker: LabShareMember; readonly job: AcquiredRecord }[] = []
     const taken = (): Deliveries => held.map(({ worker, job }) => ({ name: worker.name, offset: job.offset }))
     const picture = async (): Promise<Picture> => [
       ...(await shareGroupPicture(stage)),
       rowOf('Members', taken()),
       rowOf('Consumers', consumed()),
     ]
-    const pollMember = async (worker: ShareMember) => {
+    const pollMember = async (worker: LabShareMember) => {
       const jobs = await worker.poll()
       held.push(...jobs.map(job => ({ worker, job })))
       if (jobs.length > 0) await reportDelivery(stage, worker, jobs, picture)

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { waitFor } from '../../../base/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { isSettled, joinGroup, type Member } from './members.ts'
+import { isSettled, joinGroup, type LabMember } from './members.ts'
 
 const topic = 'orders'
 const arrivals = 24
@@ -90,7 +90,7 @@ interface Order {
 }
 
 interface Worker {
-  readonly member: Member
+  readonly member: LabMember
   readonly done: readonly string[]
   /** Whether the worker is idle although one of these orders is waiting for it. */
   isFetching(arrived: readonly Order[]): boolean

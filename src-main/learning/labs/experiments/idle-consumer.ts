@@ -1,6 +1,6 @@
 import { waitFor } from '../../../base/wait-for.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { isSettled, joinGroup, membersPicture, type Member } from './members.ts'
+import { isSettled, joinGroup, membersPicture, type LabMember } from './members.ts'
 
 const topic = 'orders'
 const names = ['Ada', 'Ben', 'Cleo', 'Dan'] as const
@@ -45,7 +45,7 @@ export const idleConsumer = experiment({
     { partitions, leaves }: { readonly partitions: number; readonly leaves: boolean },
   ): Promise<readonly Share[]> {
     await stage.admin.createTopics([{ name: topic, numPartitions: partitions, replicationFactor: 1 }])
-    let members: readonly Member[] = []
+    let members: readonly LabMember[] = []
     const settle = async (text: string) => {
       await waitFor(stage, 'the partition assignment', () => isSettled(members, partitions) || undefined)
       stage.report({ actor: 'Group', text, picture: membersPicture(members) })

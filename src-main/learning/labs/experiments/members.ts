@@ -4,7 +4,7 @@ import type { Picture } from '../../../contract/views/labs.ts'
 import type { Stage } from './experiment.ts'
 
 /** A consumer in a group that keeps polling until it leaves. */
-export interface Member {
+export interface LabMember {
   readonly name: string
   readonly consumer: Consumer<string, string>
   /** Numbers of the partitions assigned to it. */
@@ -22,7 +22,7 @@ export function joinGroup(
   topic: string,
   properties: Partial<ConsumerProperties<string, string>> = {},
   process: (records: readonly ConsumerRecord<string, string>[]) => Promise<void> | void = () => undefined,
-): Member {
+): LabMember {
   const texts = { 'key.deserializer': deserializers.string, 'value.deserializer': deserializers.string }
   const who = { 'group.id': 'lab', 'client.id': name }
   const consumer = stage.consumer<string, string>({ ...who, ...texts, ...quickGroup, ...properties })
@@ -57,7 +57,7 @@ export function joinGroup(
 }
 
 /** Whether all members are in the same generation and every partition is assigned. */
-export function isSettled(members: readonly Member[], partitionCount: number): boolean {
+export function isSettled(members: readonly LabMember[], partitionCount: number): boolean {
   const given = members.flatMap(member => member.partitions())
   const [first] = members
   return (
@@ -68,7 +68,7 @@ export function isSettled(members: readonly Member[], partitionCount: number): b
   )
 }
 
-export const membersPicture = (members: readonly Member[]): Picture =>
+export const membersPicture = (members: readonly LabMember[]): Picture =>
   members.map(member => ({
     label: member.name,
     tiles: member.partitions().map(partition => ({ text: `P${partition}`, colour: partition })),

@@ -35,7 +35,7 @@ export interface AcquiredRecord {
 }
 
 /** A member of the share group. It only fetches during `poll`. */
-export interface ShareMember {
+export interface LabShareMember {
   readonly name: string
   /** Empty if nothing arrives within a short timeout. */
   poll(): Promise<readonly AcquiredRecord[]>
@@ -44,7 +44,7 @@ export interface ShareMember {
 }
 
 /** With `recordsMax`, the member never gets more than that many records at a time. Otherwise it gets whole batches. */
-export function startShareMember({ bootstrap, atEnd, signal }: Stage, name: string, recordsMax?: number): ShareMember {
+export function startShareMember({ bootstrap, atEnd, signal }: Stage, name: string, recordsMax?: number): LabShareMember {
   signal.throwIfAborted()
   const { env, kill } = killableEnv(nodeEnv({ logger: { write: () => undefined } }))
   atEnd(async () => kill())
@@ -83,7 +83,7 @@ export async function waitForMembers(stage: Stage, count: number): Promise<void>
   })
 }
 
-export const nextRecord = (stage: Stage, worker: ShareMember): Promise<AcquiredRecord> =>
+export const nextRecord = (stage: Stage, worker: LabShareMember): Promise<AcquiredRecord> =>
   waitFor(stage, `an order for ${worker.name}`, async () => (await worker.poll())[0])
 
 /** The state of the share partition at its leader. */
@@ -119,7 +119,7 @@ function tileStateOf(
 /** Reports that a member has received these records. */
 export function reportDelivery(
   stage: Stage,
-  { name }: ShareMember,
+  { name }: LabShareMember,
   jobs: readonly AcquiredRecord[],
   picture = shareGroupPicture,
 ): Promise<void> {
@@ -136,7 +136,7 @@ export function reportDelivery(
 /** Accepts a record and reports the step. Resolves with the error code if the broker rejects the acknowledgement. */
 export async function accept(
   stage: Stage,
-  { name }: ShareMember,
+  { name }: LabShareMember,
   job: AcquiredRecord,
   picture = shareGroupPicture,
 ): Promise<string | null> {

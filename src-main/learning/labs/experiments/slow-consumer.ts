@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { waitFor } from '../../../base/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { joinGroup, membersPicture, type Member } from './members.ts'
+import { joinGroup, membersPicture, type LabMember } from './members.ts'
 import { errorCodeOf } from './on-brokers.ts'
 
 const topic = 'orders'
@@ -50,14 +50,14 @@ export const slowConsumer = experiment({
   async run(stage: Stage, { limitMs }: { readonly limitMs: number }): Promise<readonly Work[]> {
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 1 }])
     const finished: Work[] = []
-    let members: readonly Member[] = []
+    let members: readonly LabMember[] = []
     const picture = (): Picture => {
       const isGone = members[1]?.partitions().length === 1
       return membersPicture(members).map(row =>
         row.label === 'Ada' && isGone ? { ...row, tiles: row.tiles.map(tile => ({ ...tile, ...notKnown })) } : row,
       )
     }
-    const join = (name: string, work: () => Promise<void>): Member => {
+    const join = (name: string, work: () => Promise<void>): LabMember => {
       const properties = { 'max.poll.interval.ms': limitMs, 'max.poll.records': 1, 'enable.auto.commit': false }
       const member = joinGroup(stage, name, topic, properties, async records => {
         for (const { value } of records) {

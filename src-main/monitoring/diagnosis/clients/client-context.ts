@@ -7,7 +7,7 @@ import { plural } from '../../../contract/text/numbers.ts'
 import { modelApplications } from '../../applications/application-model.ts'
 import type { Basis, Draft, DraftContent } from '../finding.ts'
 import { clientName, identifyLibrary } from '../libraries.ts'
-import type { Settings } from '../library-settings.ts'
+import type { LibrarySettings } from '../library-settings.ts'
 import type { OddRecords } from '../records/odd-records.ts'
 import { distinct } from '../wording.ts'
 
@@ -94,7 +94,7 @@ export function groupByApplication<Row extends { readonly client: string }>(
 
 export type ClientDraft = Omit<DraftContent, 'about' | 'clients' | 'lines'> &
   Basis & {
-    readonly settings?: Settings
+    readonly settings?: LibrarySettings
     /** The clients that should change, if not all. */
     readonly toChange?: readonly ObservedClient[]
   }

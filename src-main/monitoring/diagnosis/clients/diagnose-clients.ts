@@ -1,6 +1,6 @@
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
-import type { Coverage, Finding } from '../../../contract/views/findings.ts'
+import type { DiagnosisScope, Finding } from '../../../contract/views/findings.ts'
 import { type Draft, levelOf, toFindings } from '../finding.ts'
 import { isOurOwn } from '../libraries.ts'
 import { noOddRecords } from '../records/odd-records.ts'
@@ -92,7 +92,7 @@ export const doctorFindings = (
 ): Finding[] =>
   toFindings([...checkClients(createClientContext(activity, { topics, seesAllClients, oddRecords }))].flat(), activity.asOfMs)
 
-export function coverageOf(all: ClientActivity): Coverage {
+export function summarizeScope(all: ClientActivity): DiagnosisScope {
   const { clients, members, commits } = restrictTo(all, listApplications(all))
   return {
     clients: clients.length,

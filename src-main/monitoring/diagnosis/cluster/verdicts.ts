@@ -127,7 +127,7 @@ type TopicGroup = Pick<GroupStatus, 'group' | 'state' | 'lag' | 'lagMs'> & Parti
 const recordsOf = ({ lag }: TopicGroup): number => knownRecords(lag) ?? 0
 
 /** What is known about a topic besides its replicas. */
-export interface TopicUse {
+export interface TopicActivity {
   readonly topic: TopicState
   /** The groups with offsets in it, and their lag there. Null while unknown. */
   readonly consumers: readonly TopicGroup[] | null
@@ -139,7 +139,7 @@ export interface TopicUse {
 }
 
 /** The findings about a topic and its groups, worded as in the cluster's diagnosis. */
-export function diagnoseTopic(cluster: ClusterState, use: TopicUse, others: OtherFindings): Diagnosis {
+export function diagnoseTopic(cluster: ClusterState, use: TopicActivity, others: OtherFindings): Diagnosis {
   const outage = detectOutage(cluster)
   if (outage !== undefined) return diagnosisOf(cluster, [outage], [])
   if (!isRunning(cluster)) return { ...diagnosisOf(cluster, [], []), verdict: transitionVerdict(cluster) }
@@ -156,7 +156,7 @@ export function diagnoseTopic(cluster: ClusterState, use: TopicUse, others: Othe
 }
 
 function healthyTopicVerdict(
-  { isEmpty, mayBeLimited, hasUncheckedGroups, consumers, topic }: TopicUse,
+  { isEmpty, mayBeLimited, hasUncheckedGroups, consumers, topic }: TopicActivity,
   hints: readonly Draft[],
 ): Verdict | null {
   if (isEmpty) return plainVerdict('muted', 'Nothing has been produced yet.')

@@ -14,7 +14,7 @@ import type { RecordSources } from './record-inspector.ts'
 import { rejectionWindowMs } from '../cluster/access.ts'
 import type { ClusterState, GroupStatus, TopicState } from '../cluster/cluster-state.ts'
 import { judgeLatestSample } from '../groups/lag-trend.ts'
-import type { TopicUse } from '../cluster/verdicts.ts'
+import type { TopicActivity } from '../cluster/verdicts.ts'
 import type { ClusterHost } from '../../../local-cluster/cluster-host.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import { oncePer } from '../../../base/once.ts'
@@ -113,7 +113,7 @@ export class ClusterStateCollector {
     }
   }
 
-  async use(topic: TopicState, { groups }: ClusterState): Promise<TopicUse> {
+  async use(topic: TopicState, { groups }: ClusterState): Promise<TopicActivity> {
     const { client, sampler } = this.#sources.monitor
     return {
       topic,

@@ -1,11 +1,11 @@
 import type { Scope } from '../../../../broker-core/traffic/tally.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { isShareGroup } from '../../../contract/text/member-name.ts'
-import type { Coverage, Diagnosis, Finding, GroupDiagnosis } from '../../../contract/views/findings.ts'
+import type { DiagnosisScope, Diagnosis, Finding, GroupDiagnosis } from '../../../contract/views/findings.ts'
 import type { ClusterState } from '../cluster/cluster-state.ts'
 import { diagnoseCluster, diagnoseTopic, type OtherFindings } from '../cluster/verdicts.ts'
 import type { ClientContext, TopicShape } from '../clients/client-context.ts'
-import { checkClients, coverageOf, createClientContext } from '../clients/diagnose-clients.ts'
+import { checkClients, summarizeScope, createClientContext } from '../clients/diagnose-clients.ts'
 import { findExits } from '../clients/consumer-exits.ts'
 import { listJoins } from '../clients/joined-topics.ts'
 import { findLoops } from '../clients/redeliveries.ts'
@@ -143,9 +143,9 @@ export class ConnectionFindings {
   }
 
   /** Null if the clients of this connection cannot be observed. */
-  async coverage(): Promise<Coverage | null> {
+  async coverage(): Promise<DiagnosisScope | null> {
     const activity = await (this.#sources.host?.traffic ?? this.#proxyTraffic())?.activity('all')
-    return activity === undefined ? null : coverageOf(activity)
+    return activity === undefined ? null : summarizeScope(activity)
   }
 
   async #evaluate(scope: Scope): Promise<Evaluation> {

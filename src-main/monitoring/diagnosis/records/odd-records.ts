@@ -27,7 +27,7 @@ export interface Stop extends PartitionPosition {
   }
 }
 
-export interface RegistryState {
+export interface KnownSchemas {
   readonly subjects: ReadonlySet<string>
   readonly hasServedIds: boolean
   /** The schemas that applications have requested in vain, named as in `Format`. */
@@ -60,7 +60,7 @@ interface Oddity extends Pick<OddRecord, 'what' | 'fix' | 'unknownSchema'> {
 const sameFormatFix = 'Find the producer of this record, and give it the same serializer as the consumer expects.'
 
 /** Finds the first record from the stop on that differs from what the consumer has already got past. `records` surround the stop. */
-export function findOddRecord(stop: Stop, records: readonly RecordFormats[], registry: RegistryState): OddRecord | undefined {
+export function findOddRecord(stop: Stop, records: readonly RecordFormats[], registry: KnownSchemas): OddRecord | undefined {
   const { topic, partition, offset, exit } = stop
   const from = exit?.commit === 'automatic' ? offset - 1 : offset
   const passed = records.filter(it => it.offset < from)
@@ -107,7 +107,7 @@ function checkSchema(
   topic: string,
   part: 'key' | 'value',
   record: RecordFormats,
-  { subjects }: RegistryState,
+  { subjects }: KnownSchemas,
 ): Oddity | undefined {
   const format = record[part]
   const hasSubject = subjects.has(`${topic}-${part}`)
@@ -146,7 +146,7 @@ function checkFormat({ kind }: Format, usual: Format['kind'] | undefined): Oddit
 }
 
 /** An Avro deserializer has to fetch the writer's schema. Those for Protobuf and JSON can do without. */
-function checkNeverResolved(value: Format, { hasServedIds }: RegistryState): Oddity | undefined {
+function checkNeverResolved(value: Format, { hasServedIds }: KnownSchemas): Oddity | undefined {
   if (value.kind !== 'framed' || value.state !== 'avro' || hasServedIds) return undefined
   const detail = `: its value names ${value.schema}, and no application has fetched a schema by its id`
   const fix = "Consume it with the registry's Avro deserializer, and check the registry's URL. Five bytes precede the Avro data."

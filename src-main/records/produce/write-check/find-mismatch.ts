@@ -7,15 +7,15 @@ import { hasEnvelopeHeader } from '../../../formats/decoders/schemas/framings.ts
 import { createJsonCheck } from '../../../formats/decoders/schemas/json-validator.ts'
 import { toPoison } from '../../../formats/decoders/topic-format/poison-check.ts'
 import { isDominant } from '../../../formats/decoders/topic-format/usual-format.ts'
-import { describePart, type PartFormat, type RecordBytes } from './part-format.ts'
-import type { TopicSubject } from './subject-lookup.ts'
+import { describePart, type PartFormat, type WrittenBytes } from './part-format.ts'
+import type { SubjectOfPart } from './subject-lookup.ts'
 import type { PartUsage } from './topic-usage.ts'
 
 /** What is known about the keys or the values of a topic, and how to read those that are about to be written. */
 export interface MismatchContext {
   readonly part: 'key' | 'value'
   readonly usage: PartUsage
-  readonly subject: TopicSubject
+  readonly subject: SubjectOfPart
   readonly decoding: Decoding
   /** The records are a copy, whose schemas will be registered for the target. */
   readonly isRenumbered: boolean
@@ -27,7 +27,7 @@ export interface MismatchContext {
  * Says why a key or value does not fit the topic, completing "the value…". Undefined if it fits. JSON, text and schema ids are judged as in
  * the list of records. The other checks cover what the list does not mark.
  */
-export function findMismatch(record: RecordBytes, context: MismatchContext): string | undefined {
+export function findMismatch(record: WrittenBytes, context: MismatchContext): string | undefined {
   const { part, usage, decoding } = context
   const bytes = record[part]
   const format = describePart(decoding, part, record)
@@ -68,7 +68,7 @@ function conflicts(format: PartFormat, sampled: PartFormat): boolean {
   return isFramed || format.class === 'json' || (format.kind === 'text' && sampled.decoder !== 'hex')
 }
 
-function findSubjectMismatch(format: PartFormat, record: RecordBytes, context: MismatchContext): string | undefined {
+function findSubjectMismatch(format: PartFormat, record: WrittenBytes, context: MismatchContext): string | undefined {
   const { part, usage, subject } = context
   const { name, latest } = subject
   if (latest === undefined) return undefined
@@ -106,7 +106,7 @@ function findForeignSubject(
 /** Avro allows any string, but consumers that convert the logical type fail. */
 function findUuidMismatch(
   bytes: Uint8Array,
-  record: RecordBytes,
+  record: WrittenBytes,
   { part, decoding, source }: MismatchContext,
 ): string | undefined {
   try {

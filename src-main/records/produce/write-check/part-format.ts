@@ -4,7 +4,7 @@ import type { Decoding } from '../../../formats/decoders/decoding.ts'
 import type { PartClass } from '../../../formats/decoders/topic-format/usual-format.ts'
 import type { LogRecord } from '../../../formats/log-record.ts'
 
-export type RecordBytes = Pick<LogRecord, 'key' | 'value' | 'headers'>
+export type WrittenBytes = Pick<LogRecord, 'key' | 'value' | 'headers'>
 
 /** Adds to the class of a key or value what is needed to write another one like it: its envelope, or its binary format. */
 export interface PartFormat {
@@ -24,7 +24,7 @@ export interface PartFormat {
 const textFormats = /^(?:json|xml|text|utf-|windows-|iso-)/
 
 /** The record must have been prepared. Undefined for null and empty parts, which fit every format. */
-export function describePart(decoding: Decoding, part: 'key' | 'value', record: RecordBytes): PartFormat | undefined {
+export function describePart(decoding: Decoding, part: 'key' | 'value', record: WrittenBytes): PartFormat | undefined {
   const bytes = record[part]
   if (bytes === null || bytes.length === 0) return undefined
   const { decoder, envelope, failure, misfit } = decoding.whole(part, bytes, record)

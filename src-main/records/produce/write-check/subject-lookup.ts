@@ -6,7 +6,7 @@ import { registryClient } from '../../../connections/registry/client.ts'
 import { schemaReader, type VersionedSchema } from '../../../connections/registry/schema-reader.ts'
 
 /** The subject that is named after a topic. It has neither a schema nor a problem if the registry says that it does not exist. */
-export interface TopicSubject {
+export interface SubjectOfPart {
   readonly name: string
   readonly latest?: VersionedSchema
   /** Why it could not be read, such as an outage or a missing permission. */
@@ -22,7 +22,7 @@ class SubjectLookup {
   #isProbing = false
 
   /** Never rejects. */
-  async read(registry: HttpAddress, name: string): Promise<TopicSubject> {
+  async read(registry: HttpAddress, name: string): Promise<SubjectOfPart> {
     try {
       const latest = await schemaReader(registryClient(registry)).version(name, 'latest', AbortSignal.timeout(timeoutMs))
       this.#outage = undefined

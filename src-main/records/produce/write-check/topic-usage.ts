@@ -17,13 +17,13 @@ import { readSpringFraming } from '../../../formats/decoders/schemas/spring-head
 import { createTopicFormat } from '../../../formats/decoders/topic-format/topic-format.ts'
 import { isDominant, type UsualFormat } from '../../../formats/decoders/topic-format/usual-format.ts'
 import { UsualFormatCache } from '../../../formats/decoders/topic-format/usual-format-cache.ts'
-import { describePart, findMostFrequent, type PartFormat, type RecordBytes } from './part-format.ts'
-import { getSubjectLookup, type TopicSubject } from './subject-lookup.ts'
+import { describePart, findMostFrequent, type PartFormat, type WrittenBytes } from './part-format.ts'
+import { getSubjectLookup, type SubjectOfPart } from './subject-lookup.ts'
 import { establishingRecordsMin, readWriteSample } from './write-sample.ts'
 
 type Part = 'key' | 'value'
 /** Runs of records from several positions in the topic, oldest first. */
-type Windows = readonly (readonly RecordBytes[])[]
+type Windows = readonly (readonly WrittenBytes[])[]
 
 /** A topic that is about to be written to. */
 export interface WriteTarget {
@@ -92,7 +92,7 @@ export class TopicUsage {
     return { topic: this.target.topic, schemas: this.schemas.schemas }
   }
 
-  findSubject(part: Part): Promise<TopicSubject> {
+  findSubject(part: Part): Promise<SubjectOfPart> {
     return this.#subjects[part]()
   }
 
@@ -108,7 +108,7 @@ export class TopicUsage {
   /** How the recent keys or values that are not null seem to name their schemas. Sends no request to the registry. */
   async listRecentFramings(part: Part): Promise<{ readonly framings: readonly Framing[]; readonly usesRegistry: boolean }> {
     const recent = await this.#listRecent(part)
-    const framings = recent.flatMap(record => findFraming(this.origin, part, record) ?? [])
+    const framings = recent.flatMap(record => findUsedFraming(this.origin, part, record) ?? [])
     // Other binary data may start like a schema id, but a header is certain.
     return { framings, usesRegistry: framings.some(it => it.isInHeaders) || framings.length > recent.length / 2 }
   }
@@ -171,7 +171,7 @@ export class TopicUsage {
   }
 
   /** The newest records in which the part is not null, and at least those of the last window. */
-  async #listRecent(part: Part): Promise<readonly RecordBytes[]> {
+  async #listRecent(part: Part): Promise<readonly WrittenBytes[]> {
     const windows = (await this.#readSample()).map(window => window.filter(record => record[part] !== null))
     return windows.flat().slice(-Math.max(recentRecords, windows.at(-1)?.length ?? 0))
   }
@@ -188,7 +188,7 @@ export class TopicUsage {
   }
 
   /** A write to a plain topic does not wait for a registry that is known to be down. */
-  async #readSubject(part: Part): Promise<TopicSubject> {
+  async #readSubject(part: Part): Promise<SubjectOfPart> {
     const { client, registry, topic } = this.target
     const name = `${topic}-${part}`
     if (registry === null) return { name }
@@ -201,7 +201,7 @@ export class TopicUsage {
   }
 }
 
-export function findFraming({ topic, schemas }: RecordOrigin, part: Part, record: RecordBytes): Framing | undefined {
+export function findUsedFraming({ topic, schemas }: RecordOrigin, part: Part, record: WrittenBytes): Framing | undefined {
   const { [part]: bytes, headers } = record
   if (bytes === null) return undefined
   return readSpringFraming(part, headers) ?? readFraming(part, bytes, headers, topic, schemas?.hasGlobalIds === true)

@@ -8,10 +8,10 @@ import { isSchema, type RegisteredSchema } from '../../../formats/decoders/schem
 import type { EncodedRecord } from '../encode-record.ts'
 import { type EncoderSources, loadRequestEncoders, type PartEncoders } from '../part-encoders.ts'
 import { findMismatch, type MismatchContext } from './find-mismatch.ts'
-import type { RecordBytes } from './part-format.ts'
+import type { WrittenBytes } from './part-format.ts'
 import { readEncodable, type TextRecord, TopicEncoder } from './topic-encoder.ts'
 import { type PartRules, readRules } from './topic-rules.ts'
-import { findFraming, type RecordOrigin, TopicUsage, type WriteTarget } from './topic-usage.ts'
+import { findUsedFraming, type RecordOrigin, TopicUsage, type WriteTarget } from './topic-usage.ts'
 
 /** The format of this many records of a bulk write is compared with the topic's. Rules apply to all. */
 export const checkedRecordsMax = 200
@@ -119,7 +119,7 @@ export class WriteCheck {
   }
 
   async #warnOfMismatch(
-    records: readonly RecordBytes[],
+    records: readonly WrittenBytes[],
     context: MismatchContext,
     locate: ((index: number) => string) | undefined,
   ): Promise<WriteWarning | undefined> {
@@ -136,7 +136,7 @@ export class WriteCheck {
   }
 
   /** One warning stands for both parts, because they have the same cause. A plain topic gets none. */
-  async #warnOfUnreadSubject(records: readonly RecordBytes[]): Promise<WriteWarning | undefined> {
+  async #warnOfUnreadSubject(records: readonly WrittenBytes[]): Promise<WriteWarning | undefined> {
     for (const part of ['value', 'key'] as const) {
       const { name, problem } = await this.#usage.findSubject(part)
       if (problem === undefined || records.every(record => record[part] === null)) continue
@@ -165,14 +165,14 @@ export class WriteCheck {
   }
 }
 
-export const toBytes = ({ key, value, headers }: EncodedRecord): RecordBytes => ({
+export const toBytes = ({ key, value, headers }: EncodedRecord): WrittenBytes => ({
   key,
   value,
   headers: headers.map(header => ({ name: header.key, value: header.value })),
 })
 
 /** For records that were read from a topic. */
-export const toEncodedRecord = ({ key, value, headers }: RecordBytes): EncodedRecord => ({
+export const toEncodedRecord = ({ key, value, headers }: WrittenBytes): EncodedRecord => ({
   key,
   value,
   headers: headers.map(header => ({ key: header.name, value: header.value })),
@@ -187,8 +187,8 @@ export function summarizeWarnings(warnings: readonly WriteWarning[]): { warnings
 const isPlainText = (part: Part, record: EncodedRecord): boolean =>
   readEncodable(record[part]) !== undefined && !hasEnvelopeHeader(part, toBytes(record).headers)
 
-async function findSchema(origin: RecordOrigin, part: Part, record: RecordBytes): Promise<RegisteredSchema | undefined> {
-  const key = findFraming(origin, part, record)?.schema
+async function findSchema(origin: RecordOrigin, part: Part, record: WrittenBytes): Promise<RegisteredSchema | undefined> {
+  const key = findUsedFraming(origin, part, record)?.schema
   if (key === undefined) return undefined
   await origin.schemas?.load([key])
   const found = origin.schemas?.get(key)

@@ -14,7 +14,7 @@ import type { SliceContents } from '../../../contract/slice-contents.ts'
 import { PieceCollector } from './piece-collector.ts'
 import { plainBatches } from './plain-batches.ts'
 import type { SliceWriter } from './slice.ts'
-import { contentsBytesMax, contentsPath, formatContents, mayUnpackTo, type Piece, piecesMax } from './table-of-contents.ts'
+import { contentsBytesMax, contentsPath, formatContents, mayUnpackTo, type BundlePiece, piecesMax } from './table-of-contents.ts'
 import { writingTo } from '../../../base/file-errors.ts'
 import { discardPath, renamePath } from '../../../base/file-operations.ts'
 
@@ -40,7 +40,7 @@ class BundleWriter implements SliceWriter {
   readonly #codecs = { compression: nodeCompression, crc32c }
   readonly #zip = new ZipFile()
   readonly #collector = new PieceCollector((...piece) => this.#store(...piece))
-  readonly #pieces: Piece[] = []
+  readonly #pieces: BundlePiece[] = []
   /** The topics so far, by their name in lower case. */
   readonly #spellings = new Map<string, string[]>()
   readonly #sizes = { stored: 0, unpacked: 0 }

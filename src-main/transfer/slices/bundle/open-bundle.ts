@@ -13,7 +13,7 @@ import {
   contentsPath,
   findInconsistency,
   mayUnpackTo,
-  type Piece,
+  type BundlePiece,
   piecesByPartition,
   type TableOfContents,
   tableOfContents,
@@ -66,9 +66,9 @@ function checkFormat(path: string, format: unknown): void {
 }
 
 /** A generous upper bound for zstd's overhead on incompressible data. */
-const storedBytesMax = ({ bytes }: Piece): number => 1.01 * bytes + 1_024
+const storedBytesMax = ({ bytes }: BundlePiece): number => 1.01 * bytes + 1_024
 
-function checkPieces(archive: Archive, pieces: readonly Piece[]): void {
+function checkPieces(archive: Archive, pieces: readonly BundlePiece[]): void {
   if (!mayUnpackTo(archive.fileBytes, bytesOf(pieces))) throw tooLarge(archive, bytesOf(pieces))
   for (const piece of pieces) {
     const entry = archive.entries.get(piece.path)
@@ -80,7 +80,7 @@ function checkPieces(archive: Archive, pieces: readonly Piece[]): void {
 /** On Node 20, the limit counts every block of zstd as 128 KiB, but mixed data is split into blocks of as little as 8 KiB. */
 const slackBytes = 134_217_728
 
-async function readPiece(archive: Archive, piece: Piece): Promise<Uint8Array> {
+async function readPiece(archive: Archive, piece: BundlePiece): Promise<Uint8Array> {
   const stored = await readEntry(archive.zip, archive.entries.get(piece.path) as Entry)
   const bytes = nodeCompression.decompress(piece.path.endsWith('.zst') ? 'zstd' : 'none', stored, piece.bytes + slackBytes)
   if (bytes.length !== piece.bytes)

@@ -6,7 +6,7 @@ import {
   bytesOf,
   contentsPath,
   formatContents,
-  type Piece,
+  type BundlePiece,
   piecesByPartition,
   type TableOfContents,
 } from './table-of-contents.ts'
@@ -21,7 +21,7 @@ const recordsPath = 'records'
 
 /** `abandon` removes the folder. */
 export function createStagingWriter(folder: string): SliceWriter {
-  const pieces: Piece[] = []
+  const pieces: BundlePiece[] = []
   const inFolder = (write: () => Promise<void>) =>
     writingTo(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }).then(write))
   const append = (bytes: Uint8Array) => inFolder(() => retryWhileLocked(() => appendFile(join(folder, recordsPath), bytes)))

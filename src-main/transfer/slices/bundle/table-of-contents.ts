@@ -22,11 +22,11 @@ const piece = z.object({
 /** The schema of `contents.json`. Each partition's pieces are listed in offset order. */
 export const tableOfContents = sliceContents.extend({ pieces: z.array(piece).max(piecesMax) })
 
-export type Piece = z.output<typeof piece>
+export type BundlePiece = z.output<typeof piece>
 export type TableOfContents = z.output<typeof tableOfContents>
 
 /** Formats the table as indented JSON, with only one line per piece and partition, since there may be thousands. */
-export function formatContents(contents: SliceContents, pieces: readonly Piece[]): string {
+export function formatContents(contents: SliceContents, pieces: readonly BundlePiece[]): string {
   const text = JSON.stringify({ format: bundleFormat, ...contents, pieces }, null, 2)
   // JSON strings contain no raw line breaks, so this can't match inside a schema or a name.
   return `${text.replace(/\{\n +"(?:from|path|topic)":.*\n(?: +".*\n)+ +\}/g, row => row.replace(/\n +/g, ' '))}\n`
@@ -39,10 +39,12 @@ export const unpackedBytesAlwaysAllowed = 67_108_864
 export const mayUnpackTo = (fileBytes: number, unpackedBytes: number): boolean =>
   unpackedBytes <= Math.max(unpackedBytesAlwaysAllowed, ratioMax * fileBytes)
 
-export const bytesOf = (pieces: readonly Piece[]): number => pieces.reduce((sum, it) => sum + it.bytes, 0)
+export const bytesOf = (pieces: readonly BundlePiece[]): number => pieces.reduce((sum, it) => sum + it.bytes, 0)
 
 /** Indexes pieces by partition. */
-export function piecesByPartition<T extends Piece>(pieces: readonly T[]): (topic: string, partition: number) => readonly T[] {
+export function piecesByPartition<T extends BundlePiece>(
+  pieces: readonly T[],
+): (topic: string, partition: number) => readonly T[] {
   const found = groupedBy(pieces, it => `${it.topic}/${it.partition}`)
   return (topic, partition) => found.get(`${topic}/${partition}`) ?? []
 }
@@ -53,6 +55,6 @@ export function findInconsistency({ pieces, topics }: TableOfContents): string |
   if (partitionCounts.size < topics.length) return 'it names a topic twice'
   if (topics.some(topic => topic.partitions.some(it => it.to < it.from))) return 'a partition ends before it begins'
   if (new Set(pieces.map(it => it.path)).size < pieces.length) return 'it names a piece twice'
-  const isStray = (it: Piece) => it.partition >= (partitionCounts.get(it.topic) ?? 0)
+  const isStray = (it: BundlePiece) => it.partition >= (partitionCounts.get(it.topic) ?? 0)
   return pieces.some(isStray) ? 'it has records of a partition that it does not list' : undefined
 }

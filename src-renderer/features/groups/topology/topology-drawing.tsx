@@ -9,7 +9,7 @@ import { shortenRepartitionTopic, shortenStoreName } from './short-names.ts'
 import { texts } from './texts.ts'
 import { buildGraph, type GraphNode } from './topology-graph.ts'
 import { layoutTopology, sizeColumns, type ColumnBounds, type Slot } from './topology-layout.ts'
-import { describeTopic, listLooseBoxes, type TopicState, type Trouble } from './topology-state.ts'
+import { describeTopic, listLooseBoxes, type TopologyTopicState, type Trouble } from './topology-state.ts'
 import styles from './topology.module.css'
 
 interface DrawingProps {
@@ -17,7 +17,7 @@ interface DrawingProps {
   readonly group: string
   readonly topology: StreamsTopology
   readonly drawn: readonly Subtopology[]
-  readonly topics: ReadonlyMap<string, TopicState>
+  readonly topics: ReadonlyMap<string, TopologyTopicState>
   readonly trouble: Trouble | undefined
   /** The subtopology to scroll to. */
   readonly center: string | undefined

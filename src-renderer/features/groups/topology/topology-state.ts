@@ -6,7 +6,7 @@ import { partitionName } from '../../../common/topics/partition-name.ts'
 import { texts } from './texts.ts'
 import { compareIds, toStoreNode, toTopicNode, type GraphNode } from './topology-graph.ts'
 
-export interface TopicState extends TopologyTopic {
+export interface TopologyTopicState extends TopologyTopic {
   /** Undefined for a topic that the application does not consume. */
   readonly lag: Lag | undefined
 }
@@ -14,7 +14,7 @@ export interface TopicState extends TopologyTopic {
 export function indexTopics(
   { topics, subtopologies }: StreamsTopology,
   all: readonly GroupPartition[],
-): ReadonlyMap<string, TopicState> {
+): ReadonlyMap<string, TopologyTopicState> {
   const partitions = groupedBy(all, it => it.topic)
   const consumed = new Set(subtopologies.flatMap(it => it.sources))
   const sumLag = (topic: string) => sumLags(partitions.get(topic)?.map(toPartitionLag) ?? [])
@@ -22,7 +22,7 @@ export function indexTopics(
 }
 
 /** Returns the second line of a box. Without tasks, an input shows its partition count, which can be what keeps a join from starting. */
-export function describeTopic(topology: StreamsTopology, state: TopicState | undefined, store?: StateStore): string {
+export function describeTopic(topology: StreamsTopology, state: TopologyTopicState | undefined, store?: StateStore): string {
   if (state === undefined) return texts.rate(null)
   const rate = state.isMissing ? texts.notFound : texts.rate(state.perSecond)
   const candidates = topology.unattributed?.find(it => it.topic === state.name)?.candidates

@@ -11,7 +11,7 @@ import type { Forecasts, Pass, PassResult } from './use-forecasts.ts'
 const words = texts.comparison
 
 /** Compares what the next retention check and a compaction pass would remove under the current and the what-if settings. */
-export function Comparison({ forecasts }: { readonly forecasts: Forecasts }) {
+export function ForecastComparison({ forecasts }: { readonly forecasts: Forecasts }) {
   const { now, tried, pass, triedPass, counting } = forecasts
   if (now === null) return null
   const columns: ComparedForecast[] = [

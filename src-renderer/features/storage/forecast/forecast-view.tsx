@@ -8,7 +8,7 @@ import { formatBytes, formatCount, formatDuration } from '../../../../src-main/c
 import { Section, Shelf } from '../../../widgets/layout.tsx'
 import { Loaded } from '../../../widgets/states.tsx'
 import type { Replica } from '../use-batches.ts'
-import { Comparison } from './comparison.tsx'
+import { ForecastComparison } from './comparison.tsx'
 import styles from './forecast.module.css'
 import { computeGaugeShares, describeNextPass } from './compaction-outlook.ts'
 import { Lanes } from './lanes.tsx'
@@ -75,7 +75,7 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
                     <StepsList forecast={tried ?? now} asOfMs={asOfMs} checks={checks} />
                     <RemovedRecords pass={tried === null ? pass.result : triedPass.result} />
                   </div>
-                  <Comparison forecasts={forecasts} />
+                  <ForecastComparison forecasts={forecasts} />
                   <WhatIf
                     typed={typed}
                     read={read}

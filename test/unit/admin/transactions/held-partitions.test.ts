@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { longestTransactionMs } from '../../../../broker-core/client/admin/hanging-transactions.ts'
 import { firstOpen, describeHolder } from '../../../../src-main/admin/transactions/open-transactions.ts'
-import { ProducerActivity } from '../../../../src-main/admin/transactions/producer-activity.ts'
+import { ProducerActivityTracker } from '../../../../src-main/admin/transactions/producer-activity.ts'
 
 const ends = { topic: 'orders', partition: 1, lastStableOffset: 10, endOffset: 25 }
 const nowMs = () => 10_000_000
@@ -67,7 +67,7 @@ it.each([
   ['past', 60_000],
   ['future', -60_000],
 ])('a producer with event times in the %s is active only while its sequence advances', (_, ageMs) => {
-  const activity = new ProducerActivity()
+  const activity = new ProducerActivityTracker()
   const poll = (seconds: number, lastSequence: number) =>
     activity.observe(ends, { ...producer(7, 10, ageMs), lastSequence }, nowMs() + seconds * 1_000)
   expect(poll(0, 1).isIdle).toBe(false)

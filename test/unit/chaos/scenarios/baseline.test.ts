@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
 import { emptyEntry, entryKinds, nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import { adaptScenario } from '../../../../src-main/chaos/scenarios/baseline/adapt-scenario.ts'
-import { type Baseline, type BaselineRun, findBaseline } from '../../../../src-main/chaos/scenarios/baseline/baseline.ts'
+import { type ScenarioBaseline, type BaselineRun, findBaseline } from '../../../../src-main/chaos/scenarios/baseline/baseline.ts'
 import { judgeResult } from '../../../../src-main/chaos/scenarios/baseline/judge-result.ts'
 import { commandPart, parseLine } from '../../../../src-main/chaos/scenarios/baseline/run-result.ts'
 import { UserCommands } from '../../../../src-main/chaos/scenarios/baseline/user-commands.ts'
 import { readScenario } from '../../../../src-main/chaos/scenarios/read-scenario.ts'
 import type { ExpectationOf, Guarantee, Scenario } from '../../../../src-main/chaos/scenarios/scenario.ts'
 import { shippedScenarios } from '../../../../src-main/chaos/scenarios/shipped.ts'
-import { readHistory } from '../../../../src-main/chaos/scenarios/verdicts/history.ts'
+import { readRunEvidence } from '../../../../src-main/chaos/scenarios/verdicts/history.ts'
 
 const shipped = (name: string, guarantee?: Guarantee) =>
   readScenario(shippedScenarios.get(name) ?? '', name, guarantee).scenario as Scenario
@@ -18,7 +18,7 @@ const split = (text: string) => text.split(' ').filter(it => it !== '')
 /** A run of a sink that has consumed and committed its input. */
 function runSink(after: string, before = ''): BaselineRun {
   const entry = { ...emptyEntry, topic: nameHash('orders'), partition: 0, code: 0, atMs: 1 }
-  const history = readHistory(
+  const history = readRunEvidence(
     [
       { ...entry, kind: entryKinds.fetch, offset: 0, count: 3 },
       { ...entry, kind: entryKinds.commit, offset: 3 },
@@ -42,7 +42,7 @@ it.each([
   expect(findBaseline(crash, first, second)).toContain(reason)
 })
 
-const sink = findBaseline(crash, runSink('id 1 2 3', 'id'), runSink('id 3 2 1', 'id')) as Baseline
+const sink = findBaseline(crash, runSink('id 1 2 3', 'id'), runSink('id 3 2 1', 'id')) as ScenarioBaseline
 
 it.each([
   ['id 1 2 3', 'met', 'met'],
@@ -61,7 +61,7 @@ it('does not say that a sink produces', () => {
   expect((adaptScenario(crash, sink) as Scenario).about).toMatch(/in the group billing\.$/)
 })
 
-const filter: Baseline = { ...sink, output: 'payments', group: 'consumer', isLinked: true }
+const filter: ScenarioBaseline = { ...sink, output: 'payments', group: 'consumer', isLinked: true }
 const kinds = {
   sink,
   filter,
@@ -69,7 +69,7 @@ const kinds = {
   'share group': { ...filter, result: 'copier', group: 'share' },
   producer: { ...filter, input: undefined, group: undefined, commits: false, isLinked: false },
   'endless producer': { ...filter, input: undefined, group: undefined, commits: false, result: 'endless' },
-} satisfies Record<string, Baseline>
+} satisfies Record<string, ScenarioBaseline>
 
 it.each([
   ['copier', 'rolling-restart', 'at-least-once', 'lost committed-early keys group'],

@@ -9,16 +9,16 @@ import {
   unanswered,
 } from '../../../../broker-core/traffic/journal/journal.ts'
 import { parseLink } from '../../../../src-main/chaos/scenarios/link-field.ts'
-import type { Log } from '../../../../src-main/chaos/scenarios/read-logs.ts'
+import type { TopicLog } from '../../../../src-main/chaos/scenarios/read-logs.ts'
 import type { Expectation } from '../../../../src-main/chaos/scenarios/scenario.ts'
-import { readHistory } from '../../../../src-main/chaos/scenarios/verdicts/history.ts'
+import { readRunEvidence } from '../../../../src-main/chaos/scenarios/verdicts/history.ts'
 import { type Inputs, judge } from '../../../../src-main/chaos/scenarios/verdicts/judge.ts'
 import { likelyBugs, listCandidates } from '../../../../src-main/chaos/scenarios/verdicts/likely-bugs.ts'
 import { OverloadDetector } from '../../../../src-main/chaos/scenarios/verdicts/overload.ts'
-import type { Disruption, Evidence, Verdict } from '../../../../src-main/chaos/scenarios/verdicts/verdict.ts'
+import type { Disruption, Evidence, ScenarioVerdict } from '../../../../src-main/chaos/scenarios/verdicts/verdict.ts'
 
 /** Each letter is a record: a capital one is aborted, and a dot was removed by compaction. With `field`, all share one key. */
-function log(topic: string, letters: string, field?: string): Log {
+function log(topic: string, letters: string, field?: string): TopicLog {
   const records = letters.split('').flatMap((letter, offset) => {
     const checksum = letter.toLowerCase().charCodeAt(0)
     const state = letter === letter.toLowerCase() ? ('visible' as const) : ('aborted' as const)
@@ -74,15 +74,20 @@ const fault: Disruption = {
 const planned = { atMs: 0, untilMs: 0, trigger: undefined }
 
 interface Run extends Partial<Evidence>, Partial<Pick<Inputs, 'link' | 'format'>> {
-  readonly input?: string | Log
+  readonly input?: string | TopicLog
 }
 
 /** One fault lasts from second 10 to 20. */
-function run(expectation: Expectation, output: string | Log, entries: readonly JournalEntry[], more: Run = {}): Verdict {
+function run(
+  expectation: Expectation,
+  output: string | TopicLog,
+  entries: readonly JournalEntry[],
+  more: Run = {},
+): ScenarioVerdict {
   const { input = 'ab', link, format = 1 } = more
   const logs = [typeof input === 'string' ? log('in', input) : input, typeof output === 'string' ? log('out', output) : output]
   const evidence: Evidence = {
-    history: readHistory(entries, new Map()),
+    history: readRunEvidence(entries, new Map()),
     logs,
     ends: new Map([['in-0', 2]]),
     disruptions: [fault],
@@ -97,7 +102,7 @@ function run(expectation: Expectation, output: string | Log, entries: readonly J
   return judge(expectation, evidence, { logs, link, format, poison: new Map() })
 }
 
-const told = ({ state, evidence }: Verdict): string => `${state}: ${evidence}`
+const told = ({ state, evidence }: ScenarioVerdict): string => `${state}: ${evidence}`
 const never = (kind: 'lost' | 'dropped' | 'duplicated'): Expectation => ({ kind, topics: ['out'] })
 const flow = { from: 'in', to: 'out' }
 const keys = (isOnce: boolean): Expectation => ({ kind: 'keys', ...flow, isOnce })
@@ -297,7 +302,7 @@ describe('the likely bug behind a missing record', () => {
   const poisoned: Run = { disruptions: [{ ...fault, poison: { topic: 'in', offset: 2 } }] }
   const joins = (member: number, second: number) => entry(second, { kind: entryKinds.assignment, topic: nameHash('in'), member })
   const { earlyCommit, noFlush, skipped, ...bugs } = likelyBugs
-  const withState = (state: 'open' | 'aborted'): Log => {
+  const withState = (state: 'open' | 'aborted'): TopicLog => {
     const out = log('out', 'ab')
     return { ...out, records: out.records.map(it => (it.offset === 1 ? { ...it, state } : it)) }
   }

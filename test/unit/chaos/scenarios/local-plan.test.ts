@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import {
   doubtsAbout,
   planOf,
-  type ClusterState,
+  type ScenarioClusterState,
   takenByShop,
   type Shop,
   shopObstacle,
@@ -15,9 +15,9 @@ import { shippedScenarios } from '../../../../src-main/chaos/scenarios/shipped.t
 const shipped = (name: string) => readScenario(shippedScenarios.get(name) ?? '').scenario as Scenario
 const shop: Shop = { state: 'running', isReading: true, ordersPerSecond: 20, topics: ['orders'], groups: ['billing'] }
 const beside: Shop = { ...shop, topics: ['shop-orders', 'shop-payments'], groups: ['shop-billing'] }
-const empty: ClusterState = { properties: new Map(), topics: new Map() }
+const empty: ScenarioClusterState = { properties: new Map(), topics: new Map() }
 
-function withPayments(replicas: readonly number[], inSync: string): ClusterState {
+function withPayments(replicas: readonly number[], inSync: string): ScenarioClusterState {
   const payments = { replicas: [replicas], configs: new Map([['min.insync.replicas', inSync]]) }
   return { properties: new Map(Object.entries(shipped('slow-follower').properties)), topics: new Map([['payments', payments]]) }
 }

@@ -1,24 +1,24 @@
 import { expect, it } from 'vitest'
 import { emptyEntry, entryKinds, nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import { adaptScenario } from '../../../../src-main/chaos/scenarios/baseline/adapt-scenario.ts'
-import { type Baseline, type BaselineRun, findBaseline } from '../../../../src-main/chaos/scenarios/baseline/baseline.ts'
+import { type ScenarioBaseline, type BaselineRun, findBaseline } from '../../../../src-main/chaos/scenarios/baseline/baseline.ts'
 import { judgeResult } from '../../../../src-main/chaos/scenarios/baseline/judge-result.ts'
 import { collectOutputs } from '../../../../src-main/chaos/scenarios/baseline/run-result.ts'
 import { type RenamableScenario, runWithBaseline } from '../../../../src-main/chaos/scenarios/baseline/run-with-baseline.ts'
-import type { Log } from '../../../../src-main/chaos/scenarios/read-logs.ts'
+import type { TopicLog } from '../../../../src-main/chaos/scenarios/read-logs.ts'
 import { readScenario } from '../../../../src-main/chaos/scenarios/read-scenario.ts'
 import type { Report } from '../../../../src-main/chaos/scenarios/report.ts'
 import type { NamedScenario } from '../../../../src-main/chaos/scenarios/run-suite.ts'
 import type { ExpectationOf, Scenario } from '../../../../src-main/chaos/scenarios/scenario.ts'
 import { shippedScenarios } from '../../../../src-main/chaos/scenarios/shipped.ts'
-import { readHistory } from '../../../../src-main/chaos/scenarios/verdicts/history.ts'
+import { readRunEvidence } from '../../../../src-main/chaos/scenarios/verdicts/history.ts'
 import { likelyBugs } from '../../../../src-main/chaos/scenarios/verdicts/likely-bugs.ts'
-import type { Verdict } from '../../../../src-main/chaos/scenarios/verdicts/verdict.ts'
+import type { ScenarioVerdict } from '../../../../src-main/chaos/scenarios/verdicts/verdict.ts'
 
 const crash = readScenario(shippedScenarios.get('crash-after-commit') ?? '', 'crash').scenario as Scenario
 
 /** Records are written as "a=1 b=2", with letters as keys. */
-function log(topic: string, text: string): Log {
+function log(topic: string, text: string): TopicLog {
   const records = (text.match(/\S+/g) ?? []).map((word, offset) => {
     const [key = '', value = ''] = word.split('=')
     const fields = new Map(Object.entries({ key, value }))
@@ -43,7 +43,7 @@ function run(payments: string, { input = 'a=x a=y a=z', audit = '', fetched = 3,
   ]
   const outputs = [log('payments', payments), log('audit', audit)]
   const evidence = {
-    history: readHistory(entries, new Map()),
+    history: readRunEvidence(entries, new Map()),
     logs: [log('orders', input), ...outputs],
     result: { parts: collectOutputs(outputs, undefined), changedMs: 0 },
     ends: new Map(),
@@ -58,8 +58,8 @@ function run(payments: string, { input = 'a=x a=y a=z', audit = '', fetched = 3,
   return { evidence, lines: undefined }
 }
 
-function judge(first: BaselineRun, second: BaselineRun, { evidence }: BaselineRun, isOnce = false): Verdict {
-  const { expectations } = adaptScenario(crash, findBaseline(crash, first, second) as Baseline) as Scenario
+function judge(first: BaselineRun, second: BaselineRun, { evidence }: BaselineRun, isOnce = false): ScenarioVerdict {
+  const { expectations } = adaptScenario(crash, findBaseline(crash, first, second) as ScenarioBaseline) as Scenario
   return judgeResult({ ...(expectations.at(-1) as ExpectationOf<'result'>), isOnce }, evidence)
 }
 
@@ -110,7 +110,10 @@ it('names the field and the bug if a linked output has other content', () => {
 })
 
 it('names a missing flush if a restarted producer never sent a record', () => {
-  const { expectations } = adaptScenario(crash, findBaseline(crash, run('a=x b=y'), run('a=x b=y')) as Baseline) as Scenario
+  const { expectations } = adaptScenario(
+    crash,
+    findBaseline(crash, run('a=x b=y'), run('a=x b=y')) as ScenarioBaseline,
+  ) as Scenario
   const expectation = { ...(expectations.at(-1) as ExpectationOf<'result'>), input: undefined }
   const { explanation } = judgeResult(expectation, { ...run('a=x').evidence, disruptions: [restart] })
   expect(explanation).toMatchObject(likelyBugs.exitWithoutFlush)
@@ -136,7 +139,7 @@ it.each([
   ['two output topics', run(unique.input, { ...unique, audit: 'a=x' }), run('', unique)],
   ['repeated keys', run('a=x a=y a=z'), run('')],
 ])('a copier with %s that remembers its input gets new records', (_, first, second) => {
-  expect(adaptScenario(crash, findBaseline(crash, first, second) as Baseline)).toMatchObject({ usedRecords: 400 })
+  expect(adaptScenario(crash, findBaseline(crash, first, second) as ScenarioBaseline)).toMatchObject({ usedRecords: 400 })
 })
 
 it('says when the two runs without faults had different partitions', () => {

@@ -5,12 +5,12 @@ import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.
 import { createGap, fullCoverage } from '../../../../src-main/contract/coverage.ts'
 import type { GroupOutcome, RecordOutcome } from '../../../../src-main/contract/views/record-history.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
-import type { EarlierRecords, LogState } from '../../../../src-main/monitoring/history/record-evidence.ts'
+import type { EarlierRecords, LogAtOffset } from '../../../../src-main/monitoring/history/record-evidence.ts'
 import { PlayedConsumer } from '../../../helpers/played-consumer.ts'
 import { steadyEnv } from '../../../helpers/steady-env.ts'
 import { at, type Given, offset, type Play, setUp } from './history-stage.ts'
 
-const gone = (content: LogState['content'], startOffset = 0) => ({ log: { content, startOffset, leaderEpoch: null } })
+const gone = (content: LogAtOffset['content'], startOffset = 0) => ({ log: { content, startOffset, leaderEpoch: null } })
 const deleted = gone('outside', 8)
 const waiting = { group: { committedOffset: 1 } }
 const remote = { source: 'samples', observed: { brokers: [], sinceMs: null, knowsAllMembers: false } } as const

@@ -3,7 +3,7 @@ import { searchCalls } from '../../../../src-main/contract/calls/search.ts'
 import { fullCoverage } from '../../../../src-main/contract/coverage.ts'
 import { noExplanation } from '../../../../src-main/contract/query/explanation.ts'
 import type { ScanItem } from '../../../../src-main/contract/views/search.ts'
-import { findNewestMatches, type SearchSources } from '../../../../src-main/monitoring/history/find-newest.ts'
+import { findMatchesUpToNow, type SearchSources } from '../../../../src-main/monitoring/history/find-newest.ts'
 import { scriptedCluster } from '../../client/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
@@ -32,6 +32,6 @@ it.each([
   const client = cluster.client()
   onTestFinished(() => client.close())
   const sources = { client, signal: new AbortController().signal, nowMs: () => 0, scan: createScan(offsets) }
-  const found = await findNewestMatches(request, sources, { filter: { kind: 'key', text: 'k' }, hitsMax: 2 })
+  const found = await findMatchesUpToNow(request, sources, { filter: { kind: 'key', text: 'k' }, hitsMax: 2 })
   expect([found.rows.map(it => it.offset), found.hasMore]).toEqual([expected, hasMore])
 })

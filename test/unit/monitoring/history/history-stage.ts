@@ -3,8 +3,8 @@ import { errorCode, type KafkaErrorName } from '../../../../broker-core/kafka/mo
 import { produce } from '../../../../broker-core/kafka/protocol/messages/00-produce.ts'
 import { deleteRecords } from '../../../../broker-core/kafka/protocol/messages/21-delete-records.ts'
 import { stampOffsetAndEpoch } from '../../../../broker-core/kafka/records/batch-header.ts'
-import { explainRecord } from '../../../../src-main/monitoring/history/explain-record.ts'
-import type { GroupState, LogState, RecordEvidence } from '../../../../src-main/monitoring/history/record-evidence.ts'
+import { buildRecordHistory } from '../../../../src-main/monitoring/history/explain-record.ts'
+import type { GroupState, LogAtOffset, RecordEvidence } from '../../../../src-main/monitoring/history/record-evidence.ts'
 import { batch, PlayedConsumer } from '../../../helpers/played-consumer.ts'
 import { playedTraffic } from '../../../helpers/played-traffic.ts'
 
@@ -35,7 +35,7 @@ export function at(baseOffset: number, count: number, leaderEpoch = 0, bytes = b
 }
 
 export interface Given extends Partial<Omit<RecordEvidence, 'log'>> {
-  readonly log?: Partial<LogState>
+  readonly log?: Partial<LogAtOffset>
   readonly group?: Partial<GroupState>
 }
 
@@ -67,7 +67,7 @@ export function setUp() {
     const position = given.position === undefined ? { partition: 0, offset, leaderEpoch: null } : given.position
     const history = played.traffic.history({ topic: 'orders', topicId: topic.topicId, position })
     const ends = { startOffset: 0, lastStableOffset: 10, highWatermark: 10 }
-    return explainRecord({
+    return buildRecordHistory({
       ...usual,
       asOfMs: played.nowMs(),
       position,

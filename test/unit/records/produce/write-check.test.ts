@@ -3,7 +3,7 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { registrySchemas } from '../../../../src-main/connections/registry/registry-schemas.ts'
 import { encodeRecord, type TypedPart } from '../../../../src-main/records/produce/encode-record.ts'
-import type { RecordBytes } from '../../../../src-main/records/produce/write-check/part-format.ts'
+import type { WrittenBytes } from '../../../../src-main/records/produce/write-check/part-format.ts'
 import { toEncodedRecord, WriteCheck } from '../../../../src-main/records/produce/write-check/write-check.ts'
 import { writingTools } from '../../../../src-main/cli/mcp/mcp-writing.ts'
 import type { ToolContext } from '../../../../src-main/cli/mcp/mcp-tool.ts'
@@ -16,7 +16,7 @@ import { startFakeRegistry } from '../../../helpers/serializers/fake-registries.
 import { order, readRecording, rows } from '../../../helpers/serializers/table.ts'
 
 const toAddress = (url: string) => ({ url, username: null, password: null })
-const openCheck = (url: string, recent: readonly RecordBytes[], topic = 't', client = {} as KafkaClient) =>
+const openCheck = (url: string, recent: readonly WrittenBytes[], topic = 't', client = {} as KafkaClient) =>
   WriteCheck.open({ client, topic, registry: toAddress(url), readSample: () => Promise.resolve([recent]) })
 const withValue = (value: string | Uint8Array | null) => ({
   key: null,

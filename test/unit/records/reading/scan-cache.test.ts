@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { batchBaseOffset } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../../../broker-core/kafka/records/batch-iterator.ts'
-import { type BatchSpan, type CacheLease, ScanCache } from '../../../../src-main/records/reading/scan-cache.ts'
+import { type CachedBatchSpan, type CacheLease, ScanCache } from '../../../../src-main/records/reading/scan-cache.ts'
 
 const owner = { callerId: 'window', connection: 'prod', topic: 'orders' }
 const version = { partition: 0, topicId: 'id', leaderEpoch: 1 }
@@ -9,7 +9,7 @@ const batchBytes = 10_000
 const tenBatches = 115_000
 
 /** One batch for each offset. The cache reads only their offsets and lengths. */
-function createSpan(from: number, to = from + 1): BatchSpan {
+function createSpan(from: number, to = from + 1): CachedBatchSpan {
   const bytes = Buffer.alloc((to - from) * batchBytes)
   for (let index = 0; index < to - from; index += 1) {
     bytes.writeBigInt64BE(BigInt(from + index), index * batchBytes)

@@ -15,7 +15,7 @@ import { computeStats } from '../../../../src-main/records/stats/compute-stats.t
 import { FieldSummary } from '../../../../src-main/records/stats/field-summary.ts'
 import { RecordFields } from '../../../../src-main/records/search/record-fields.ts'
 import { createGroupReader } from '../../../../src-main/records/stats/group-reader.ts'
-import { GroupSummary } from '../../../../src-main/records/stats/group-summary.ts'
+import { StatsGroupSummary } from '../../../../src-main/records/stats/group-summary.ts'
 import { LatestRecords } from '../../../../src-main/records/stats/latest-records.ts'
 import { NumberSummary } from '../../../../src-main/records/stats/number-summary.ts'
 import { ValueCounts } from '../../../../src-main/records/stats/value-counts.ts'
@@ -189,8 +189,13 @@ describe('the statistics of a field', () => {
   })
 })
 
-function group(field: string, by: string, values: readonly unknown[], limits?: ConstructorParameters<typeof GroupSummary>[2]) {
-  const groups = new GroupSummary(by, createGroupReader(field, by, new RecordFields(decoding)), limits)
+function group(
+  field: string,
+  by: string,
+  values: readonly unknown[],
+  limits?: ConstructorParameters<typeof StatsGroupSummary>[2],
+) {
+  const groups = new StatsGroupSummary(by, createGroupReader(field, by, new RecordFields(decoding)), limits)
   const summary = new FieldSummary(createFieldReader(field, new RecordFields(decoding)), groups)
   for (const value of values) summary.add(0, recordOf(JSON.stringify(value)))
   return { ...groups.summarize(1_000, true), gaps: summary.gaps().map(gap => gap.message) }

@@ -6,7 +6,7 @@ import { Unmaskable } from '../../../../src-main/transfer/masking/field-node.ts'
 import { Masker } from '../../../../src-main/transfer/masking/masker.ts'
 import { SampleBudget, TopicSurvey } from '../../../../src-main/transfer/masking/survey.ts'
 import type { TopicMasker } from '../../../../src-main/transfer/masking/topic-masker.ts'
-import type { PartitionRecord, RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
+import type { SurveyedRecord, RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
 
 export const secret = 'a secret of the tests'
 
@@ -30,7 +30,7 @@ export const javaHash = (key: Uint8Array): number => murmur2(key) & 0x7fffffff
 export interface SampledTopic {
   readonly name: string
   readonly partitionCount: number
-  readonly sample: readonly PartitionRecord[]
+  readonly sample: readonly SurveyedRecord[]
 }
 
 export const topicOf = (

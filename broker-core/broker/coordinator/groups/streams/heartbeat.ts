@@ -18,7 +18,7 @@ import {
   type StreamsMemberMetadata,
   type TaskOffsets,
 } from './streams-group.ts'
-import { advance, refreshEpoch, updateTarget } from './target.ts'
+import { advanceStreamsMember, refreshStreamsEpoch, updateStreamsTarget } from './target.ts'
 import { keyTasks, type TaskLists } from './tasks.ts'
 import { type ResolvedTopology, sortSubtopologies, type Topology } from './topology.ts'
 
@@ -95,11 +95,11 @@ function stay(
   const before = draft.group.members.get(memberId)
   const hasChangedMember = updateMember(draft, command)
   takeOffsets(draft, command, topology)
-  const resolved = refreshEpoch(draft, { topology, hasChangedMember }, nowMs, context)
+  const resolved = refreshStreamsEpoch(draft, { topology, hasChangedMember }, nowMs, context)
   const invalid = checkTasks(resolved, reported)
   if (invalid !== undefined) return invalid
-  const delayedBy = updateTarget(draft, resolved, nowMs, context)
-  advance(draft, memberId, reported)
+  const delayedBy = updateStreamsTarget(draft, resolved, nowMs, context)
+  advanceStreamsMember(draft, memberId, reported)
   const timeoutMs = streamsSetting(context, groupId, 'session.timeout.ms')
   if (before === undefined) draft.sessionTimer(memberId, timeoutMs)
   else draft.renewSession(memberId, timeoutMs)

@@ -24,7 +24,7 @@ function listAssignmentConfigs(context: ConsumerContext, groupId: string): { key
 }
 
 /** STR-05: resolves the topology again if its topics have changed, and starts a new epoch if the assignment may have to change. */
-export function refreshEpoch(
+export function refreshStreamsEpoch(
   draft: StreamsDraft,
   { topology, hasChangedMember }: { readonly topology: Topology; readonly hasChangedMember: boolean },
   nowMs: number,
@@ -49,7 +49,7 @@ export function refreshEpoch(
 }
 
 /** STR-06, STR-07: computes the target for the group's epoch. If that has to wait, returns the setting that delays it. */
-export function updateTarget(
+export function updateStreamsTarget(
   draft: StreamsDraft,
   resolved: ResolvedTopology,
   nowMs: number,
@@ -75,7 +75,7 @@ export function updateTarget(
 }
 
 /** STR-07: the member's next step towards its target, after it reported its tasks (null: it did not). */
-export function advance(draft: StreamsDraft, memberId: string, reported: readonly TopicIdPartitions[] | null): void {
+export function advanceStreamsMember(draft: StreamsDraft, memberId: string, reported: readonly TopicIdPartitions[] | null): void {
   const { group } = draft
   const member = draft.member(memberId)
   const next = reconcile({

@@ -1,9 +1,13 @@
 import { expect, it } from 'vitest'
 import type { ClusterState } from '../../../../../src-main/monitoring/diagnosis/cluster/cluster-state.ts'
-import { diagnoseCluster, diagnoseTopic, type TopicUse } from '../../../../../src-main/monitoring/diagnosis/cluster/verdicts.ts'
+import {
+  diagnoseCluster,
+  diagnoseTopic,
+  type TopicActivity,
+} from '../../../../../src-main/monitoring/diagnosis/cluster/verdicts.ts'
 import { cluster, found, group, local, nothingElse, topic, withoutThree } from './situations.ts'
 
-const use = (more: Partial<TopicUse>): TopicUse => ({
+const use = (more: Partial<TopicActivity>): TopicActivity => ({
   topic: topic('orders'),
   consumers: [],
   isEmpty: false,
@@ -12,7 +16,7 @@ const use = (more: Partial<TopicUse>): TopicUse => ({
 })
 const inSync = 'All replicas of 1 partition are in sync.'
 
-it.each<[string, Partial<TopicUse>, Partial<ClusterState>, string | null]>([
+it.each<[string, Partial<TopicActivity>, Partial<ClusterState>, string | null]>([
   ['a fresh topic', { isEmpty: true, consumers: null }, {}, 'Nothing has been produced yet.'],
   ['a paused sampler', { consumers: null }, {}, null],
   ['no readers', {}, {}, 'No group consumes this topic. A consumer without a group may still consume it.'],
