@@ -64,7 +64,7 @@ const define = { brokerbenchVersion: JSON.stringify(packageJson.version) }
 const cachedBundles = {
   name: 'cached-bundles',
   async closeBundle() {
-    await buildBundle('src-main/local-cluster/broker-worker.ts', 'broker', { start: /broker-worker\.ts$/ })
+    await buildBundle('src-main/local-cluster/brokers/broker-worker.ts', 'broker', { start: /broker-worker\.ts$/ })
     await buildBundle('src-main/api/workers/serve-worker.ts', 'worker', { start: /serve-worker\.ts$/ })
     await buildBundle(
       'src-main/programs/commands-code.ts',
@@ -81,7 +81,7 @@ const cachedBundles = {
       app: /(open-desktop|run-window|local-registry|calls.dispatcher|contract.contract|api.workbench|(app|local)-handlers)\.ts$/,
       overview: /handlers.(cluster|group|finding|monitoring|learning)-handlers\.ts$/,
     })
-    await buildCommonJs('src-main/local-cluster/broker-worker-start.ts', 'broker-worker.cjs')
+    await buildCommonJs('src-main/local-cluster/brokers/broker-worker-start.ts', 'broker-worker.cjs')
     await buildCommonJs('src-main/programs/cluster-thread.ts', 'cluster-thread.cjs')
   },
 }

@@ -6,7 +6,7 @@ import type { Transport } from '../contract/calls/common.ts'
 import type { ApiContext, ApiOptions, Workbench } from './workbench.ts'
 import type { CallName } from '../contract/contract.ts'
 import { removeLocalHistory } from '../local-cluster/local-history.ts'
-import { PollingLeases } from '../sampling/polling-leases.ts'
+import { PollingLeases } from '../sampling/polling/polling-leases.ts'
 import { nodeClock } from '../../broker-core/kafka/env/node/clock.ts'
 import { nodeTimers } from '../../broker-core/kafka/env/node/timers.ts'
 

@@ -1,11 +1,11 @@
 import type { ParsedOf, CallName, StreamName } from '../contract/contract.ts'
 import type { Failure } from '../contract/failure.ts'
-import { plural } from '../contract/text/numbers.ts'
+import { plural } from '../shared/text/numbers.ts'
 import type { AuditEntry } from '../contract/views/app.ts'
 import { toFailure } from '../base/failures.ts'
 import type { AuditLog } from '../connections/audit-log.ts'
 import type { AnyHandler, WriteOperation } from '../base/calls/dispatcher.ts'
-import { formatList } from '../contract/text/lists.ts'
+import { formatList } from '../shared/text/lists.ts'
 
 interface AuditOptions {
   readonly log: Pick<AuditLog, 'add'>

@@ -27,13 +27,13 @@ import { connectionTunnels, type ConnectionTunnels } from '../connections/tunnel
 import { openClusters } from '../connections/clusters.ts'
 import { createConnectionMonitors, type ConnectionMonitors } from '../sampling/connection-monitor.ts'
 import { rebalanceLeadersAfterStart } from '../admin/brokers/preferred-leaders.ts'
-import { openLagStore } from '../sampling/history/lag-store.ts'
-import { createYielder } from '../base/async.ts'
-import { metadataDirectory } from '../storage/directories/known-directories.ts'
+import { openLagStore } from '../sampling/lag-history/lag-store.ts'
+import { createYielder } from '../base/scheduling/async.ts'
+import { metadataDirectory } from '../storage-inspection/directories/known-directories.ts'
 import { createTimelines, type Timelines } from '../monitoring/timeline/timelines.ts'
 import type { ClusterReplaced } from '../base/cluster-replaced.ts'
-import type { PollingLeases } from '../sampling/polling-leases.ts'
-import type { Time } from '../base/time.ts'
+import type { PollingLeases } from '../sampling/polling/polling-leases.ts'
+import type { Time } from '../base/scheduling/time.ts'
 
 export interface ApiOptions {
   /** The local cluster. Undefined if the app has opened another cluster or a log directory instead. */

@@ -1,8 +1,8 @@
-import { deferred } from '../base/async.ts'
-import { openOnFirstFreePort } from '../base/listen-on-loopback.ts'
-import { type Watched, watched } from '../base/watch.ts'
+import { deferred } from '../base/scheduling/async.ts'
+import { openOnFirstFreePort } from '../base/process/listen-on-loopback.ts'
+import { type Watched, watched } from '../base/scheduling/watch.ts'
 import type { LocalClusterView } from '../contract/views/local-cluster.ts'
-import { messageOf } from '../base/process-end.ts'
+import { messageOf } from '../base/process/process-end.ts'
 import { openSchemaRegistry, type RegistryOptions, type SchemaRegistry } from '../schema-registry/schema-registry.ts'
 
 /** The schema registry beside the local cluster. */

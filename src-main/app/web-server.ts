@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import type { WebServer } from '../api/web/web-server.ts'
-import { describePortError, openOnFirstFreePort } from '../base/listen-on-loopback.ts'
-import { messageOf, printError } from '../base/process-end.ts'
+import { describePortError, openOnFirstFreePort } from '../base/process/listen-on-loopback.ts'
+import { messageOf, printError } from '../base/process/process-end.ts'
 import type { RunningApp } from './running-app.ts'
 
 /** The default port of the browser workbench. If it is in use or reserved, any free port is chosen. */

@@ -1,6 +1,6 @@
 import { noticesMax } from '../contract/limits.ts'
 import type { Notice } from '../contract/views/app.ts'
-import { feed, type Feed } from './watch.ts'
+import { feed, type Feed } from './scheduling/watch.ts'
 
 export interface Notices extends Pick<Feed<Notice>, 'items' | 'read'> {
   add(level: Notice['level'], title: string, detail: string, connection?: string, cause?: Notice['cause']): void

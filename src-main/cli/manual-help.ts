@@ -1,4 +1,4 @@
-import { openManual } from '../base/open-manual.ts'
+import { openManual } from '../base/process/open-manual.ts'
 import { formatAppHelp } from './help.ts'
 
 /**

@@ -2,10 +2,10 @@ import { appendFileSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { auditMax } from '../contract/limits.ts'
-import { tryParseJson } from '../contract/text/try-parse-json.ts'
+import { tryParseJson } from '../shared/json/try-parse-json.ts'
 import type { AuditEntry } from '../contract/views/app.ts'
-import { feed } from '../base/watch.ts'
-import { replaceFileSync, retryWhileLockedSync } from '../base/file-operations.ts'
+import { feed } from '../base/scheduling/watch.ts'
+import { replaceFileSync, retryWhileLockedSync } from '../base/files/file-operations.ts'
 
 const entry = z.object({
   atMs: z.number(),

@@ -1,6 +1,6 @@
 import { readOnlyError, type Write, type WriteError, type WriteGuard } from '../../broker-core/client/write-guard.ts'
 import { setNewest } from '../../broker-core/kafka/base/newest-entries.ts'
-import { formatCount } from '../contract/text/numbers.ts'
+import { formatCount } from '../shared/text/numbers.ts'
 import type { ConnectionView } from '../contract/views/app.ts'
 import type { AuditLog } from './audit-log.ts'
 

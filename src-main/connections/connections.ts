@@ -13,7 +13,7 @@ import type { OpenTarget } from './open-target.ts'
 import { storedSecretsView, mergeSecrets, noSecrets, readSecrets, writeSecrets } from './connection-secrets.ts'
 import type { ConnectionSecrets, SecretsPatch } from './connection-secrets.ts'
 import { notFound, refused } from '../base/failures.ts'
-import { watched, type Watched } from '../base/watch.ts'
+import { watched, type Watched } from '../base/scheduling/watch.ts'
 
 export const localConnection = 'local'
 /** The id of the connection that the command line opened. */

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { parseFileUrl } from '../../broker-core/kafka/env/node/file-url.ts'
+import { parseFileUrl } from '../../broker-core/kafka/env/node/disk/file-url.ts'
 
 /** The target of `brokerbench open`. */
 export type OpenTarget =

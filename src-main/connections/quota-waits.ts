@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { watched, type Watched } from '../base/watch.ts'
+import { watched, type Watched } from '../base/scheduling/watch.ts'
 import type { QuotaWait } from '../contract/views/cluster.ts'
 
 /** A throttled client is usually throttled again by its next request. The notice stays in between. */

@@ -9,7 +9,7 @@ import { reachableEndpoint } from '../../broker-core/kafka/env/address-mapping.t
 import { NetworkError, type Endpoint, type NetworkErrorKind, type TlsOptions } from '../../broker-core/kafka/env/network.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { metadata } from '../../broker-core/kafka/protocol/messages/03-metadata.ts'
-import { closeQuietly } from '../base/async.ts'
+import { closeQuietly } from '../base/scheduling/async.ts'
 import { badInput, causesOf } from '../base/failures.ts'
 import type { ConnectionTestStep } from '../contract/views/app.ts'
 import type { TunnelSuggestion } from '../contract/views/tunnels.ts'

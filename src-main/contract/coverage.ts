@@ -1,5 +1,5 @@
-import { formatList } from './text/lists.ts'
-import { plural } from './text/numbers.ts'
+import { formatList } from '../shared/text/lists.ts'
+import { plural } from '../shared/text/numbers.ts'
 
 /** What a result leaves out, and why. Every result that is read from a topic has one. Without gaps, the result is complete. */
 export interface Coverage {

@@ -1,4 +1,4 @@
-import { dayMs, hourMs, minuteMs } from './time-units.ts'
+import { dayMs, hourMs, minuteMs } from '../shared/time/time-units.ts'
 
 /** What the UI and the main process both need to know about a decoder. */
 interface DecoderInfo {

@@ -1,4 +1,4 @@
-import { formatCount, formatCountShort, plural } from './text/numbers.ts'
+import { formatCount, formatCountShort, plural } from '../shared/text/numbers.ts'
 
 /** A number of unconsumed records. It is a lower bound if the lag of some partitions or groups could not be determined. */
 export type Lag = { readonly kind: 'exact' | 'at-least'; readonly records: number } | { readonly kind: 'unknown' }

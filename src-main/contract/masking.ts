@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { tryParsePath } from './text/field-path.ts'
+import { tryParsePath } from '../shared/fields/field-path.ts'
 import { topicName } from './calls/common.ts'
 import { pseudonymKinds, timeChoices, unmaskableChoices } from './views/masking.ts'
 

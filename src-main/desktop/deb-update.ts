@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { messageOf } from '../base/process-end.ts'
+import { messageOf } from '../base/process/process-end.ts'
 
 type Run = (command: readonly string[]) => unknown
 

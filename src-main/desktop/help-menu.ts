@@ -3,8 +3,8 @@ import { mkdirSync, writeFileSync, existsSync, readdirSync, readFileSync } from 
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
-import { listCommandSwitches } from '../base/installation.ts'
-import { shellQuoted } from '../contract/text/shell-text.ts'
+import { listCommandSwitches } from '../base/process/installation.ts'
+import { shellQuoted } from '../shared/text/shell-text.ts'
 
 /** Returns the licence of the app in the folder `root`, followed by those of its bundled packages and dependencies. */
 export function licenceText(root: string): string {

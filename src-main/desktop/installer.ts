@@ -5,7 +5,7 @@ import { BrowserWindow, app, autoUpdater as squirrel, net, session } from 'elect
 import type { AppUpdater, BaseUpdater } from 'electron-updater'
 import { installDeb, type DebCommands } from './deb-update.ts'
 import { parseReleaseVersion, type Installer, type ExitStep } from './updates.ts'
-import { ownImage, startProgram } from '../base/installation.ts'
+import { ownImage, startProgram } from '../base/process/installation.ts'
 
 const timeoutMs = 10_000
 

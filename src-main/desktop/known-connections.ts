@@ -1,4 +1,4 @@
-import { deferred } from '../base/async.ts'
+import { deferred } from '../base/scheduling/async.ts'
 import type { ConnectionView } from '../contract/views/app.ts'
 import { openedConnection } from '../connections/connections.ts'
 import { parseOpenTarget } from '../connections/open-target.ts'

@@ -1,5 +1,5 @@
 import { BrowserWindow, shell, type Input, type WebContents } from 'electron'
-import { messageOf, printError } from '../base/process-end.ts'
+import { messageOf, printError } from '../base/process/process-end.ts'
 import { isManualPage, manualAddress } from './page.ts'
 
 let manual: BrowserWindow | undefined

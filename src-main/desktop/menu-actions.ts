@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { localConnection } from '../connections/connections.ts'
 import { openDirectoryFiles } from '../log-files/opened-directory.ts'
 import type { RunningApp } from '../app/running-app.ts'
-import { messageOf } from '../base/process-end.ts'
+import { messageOf } from '../base/process/process-end.ts'
 import type { KnownConnections } from './known-connections.ts'
 import type { MainWindow } from './main-window.ts'
 import { showManual } from './manual-window.ts'
@@ -13,7 +13,7 @@ import { escapeMenuLabel, menuTemplate, type MenuActions, toClusterMenuState } f
 import type { DesktopStateStore } from './desktop-state.ts'
 import { connectionHash } from './shown-connection.ts'
 import { installCommand, newIssueUrl, licenceText } from './help-menu.ts'
-import { ownImage, ownProgram, startProgram } from '../base/installation.ts'
+import { ownImage, ownProgram, startProgram } from '../base/process/installation.ts'
 import type { Updates } from './updates.ts'
 
 export interface MenuParts {

@@ -2,7 +2,7 @@ import { protocol, MessageChannelMain, ipcMain, type MessagePortMain, type WebFr
 import { pageHeaders, readStaticFile } from '../api/web/static-files.ts'
 import { valueOf } from '../contract/encoded-json.ts'
 import { portGreeting, type Port, type ToWindow } from '../contract/messages.ts'
-import { manualFolder, manualIndex } from '../contract/text/manual-links.ts'
+import { manualFolder, manualIndex } from '../shared/wording/manual-links.ts'
 
 /** Sends one message port to our own page each time it loads. Other pages and frames get none. */
 export function providePorts(onPort: (port: Port<unknown, ToWindow>) => void): void {

@@ -3,11 +3,11 @@ import { pathToFileURL } from 'node:url'
 import { createReadStream } from 'node:fs'
 import { Socket } from 'node:net'
 import { Readable } from 'node:stream'
-import { versionOf } from '../base/installation.ts'
+import { versionOf } from '../base/process/installation.ts'
 import type { LaunchRequest } from './launch-request.ts'
 import { formatRequestedHelp } from '../cli/help.ts'
 import { openRequestedManual } from '../cli/manual-help.ts'
-import { messageOf, printError } from '../base/process-end.ts'
+import { messageOf, printError } from '../base/process/process-end.ts'
 
 /**
  * On Windows, Electron provides `process.stdin` as an already ended stream that cannot be replaced, so `console-producer` and `mcp` would

@@ -1,5 +1,5 @@
 import { app, type BrowserWindow, dialog, Menu, Tray, nativeImage } from 'electron'
-import type { PackageInfo } from '../base/installation.ts'
+import type { PackageInfo } from '../base/process/installation.ts'
 import type { RunningApp } from '../app/running-app.ts'
 import { localConnection } from '../connections/connections.ts'
 import { handleSecondInstance } from './second-instance.ts'
@@ -13,7 +13,7 @@ import type { WindowRequest } from './launch-request.ts'
 import type { WindowAssets } from './window.ts'
 import { newestVersion, systemInstaller } from './installer.ts'
 import { newUpdates, type ExitStep, type Updates } from './updates.ts'
-import type { AppLog } from '../base/app-log.ts'
+import type { AppLog } from '../base/process/app-log.ts'
 import { bridgeTo } from '../base/calls/handlers.ts'
 
 interface TrayActions {

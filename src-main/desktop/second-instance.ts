@@ -1,4 +1,4 @@
-import { messageOf } from '../base/process-end.ts'
+import { messageOf } from '../base/process/process-end.ts'
 import type { RunningApp } from '../app/running-app.ts'
 import type { KnownConnections } from './known-connections.ts'
 import type { MainWindow } from './main-window.ts'

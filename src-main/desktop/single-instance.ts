@@ -5,7 +5,7 @@ import { mkdirSync, statSync } from 'node:fs'
 import { tmpdir, userInfo } from 'node:os'
 import { dataDirectoryOf } from '../app/data-directory.ts'
 import type { AppOptions } from '../app/running-app.ts'
-import { ownProgram } from '../base/installation.ts'
+import { ownProgram } from '../base/process/installation.ts'
 import { isClusterLink, type WindowRequest } from './launch-request.ts'
 
 /** The request that a second instance sends to the running one. */

@@ -1,5 +1,5 @@
 import type { Notices } from '../base/notices.ts'
-import { messageOf } from '../base/process-end.ts'
+import { messageOf } from '../base/process/process-end.ts'
 import type { DesktopStateStore } from './desktop-state.ts'
 
 /** At most one request per day. */

@@ -1,5 +1,5 @@
 import { BrowserWindow, app, nativeTheme, screen, session } from 'electron'
-import { printError, messageOf } from '../base/process-end.ts'
+import { printError, messageOf } from '../base/process/process-end.ts'
 import { closeManualIfAlone, isManualWindow, showManual } from './manual-window.ts'
 import { isManualPage, isOwnPage, pageOfWindow } from './page.ts'
 import type { DesktopStateStore } from './desktop-state.ts'

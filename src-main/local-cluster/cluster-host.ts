@@ -1,18 +1,18 @@
 import { FailureError } from '../contract/failure.ts'
 import type { LocalClusterView } from '../contract/views/local-cluster.ts'
-import { watched, type Watched } from '../base/watch.ts'
+import { watched, type Watched } from '../base/scheduling/watch.ts'
 import { clusterMembers, type ClusterMembers, type MembersOptions } from './cluster-members.ts'
 import { bootstrapOf, securedBootstrapOf, type ClusterShape } from './cluster-shape.ts'
 import { type HostSecurity, hostSecurity, type SecurityActions } from './security/host-security.ts'
 import type { InjectedFaults, CreateFaultInjector } from './fault-injector.ts'
 import { hostEvents, type HostEvents } from './host-events.ts'
 import { type HostTraffic, hostTraffic } from './host-traffic.ts'
-import { hasEnded, type LocalBroker } from './local-broker.ts'
-import { brokerReplacement, type HostParts, replacementGate, type ReplacementHost } from './broker-replacement.ts'
+import { hasEnded, type LocalBroker } from './brokers/local-broker.ts'
+import { brokerReplacement, type HostParts, replacementGate, type ReplacementHost } from './brokers/broker-replacement.ts'
 import type { ClusterReplaced } from '../base/cluster-replaced.ts'
 import { type HostSnapshots, hostSnapshots } from './snapshots/host-snapshots.ts'
 import type { SnapshotStore } from './snapshots/snapshot-store.ts'
-import { startBarrier } from './start-barrier.ts'
+import { startBarrier } from './brokers/start-barrier.ts'
 
 /** A broker that makes no progress in shutting down for this long is killed, so that the whole app ends within 5 s. */
 const stopWithinMs = 3_500

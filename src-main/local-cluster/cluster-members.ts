@@ -4,11 +4,11 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createRunId, hostedNodesProperty } from '../../broker-core/broker/peers/hosted-nodes.ts'
 import { uuidFromRandom } from '../../broker-core/kafka/base/bytes/uuid.ts'
-import { removePath } from '../base/file-operations.ts'
+import { removePath } from '../base/files/file-operations.ts'
 import type { LocalBrokerView } from '../contract/views/local-cluster.ts'
 import { FailureError } from '../contract/failure.ts'
-import type { RestartEnv } from './broker-restart.ts'
-import type { BrokerEvent, RunBroker } from './broker-runner.ts'
+import type { RestartEnv } from './brokers/broker-restart.ts'
+import type { BrokerEvent, RunBroker } from './brokers/broker-runner.ts'
 import {
   brokersMax,
   describeHostedNodes,
@@ -21,7 +21,7 @@ import {
   brokerDirectory,
 } from './cluster-shape.ts'
 import type { ClusterSecurity, SecurityRequest } from './security/cluster-security.ts'
-import { localBroker, type LocalBroker } from './local-broker.ts'
+import { localBroker, type LocalBroker } from './brokers/local-broker.ts'
 
 export interface MembersOptions {
   readonly shape: ClusterShape

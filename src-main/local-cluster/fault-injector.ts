@@ -1,5 +1,5 @@
 import type { Faults } from '../../broker-core/traffic/faults/fault-list.ts'
-import type { RunBroker } from './broker-runner.ts'
+import type { RunBroker } from './brokers/broker-runner.ts'
 import type { ClusterMembers } from './cluster-members.ts'
 import type { HostEvents } from './host-events.ts'
 import type { HostTraffic } from './host-traffic.ts'

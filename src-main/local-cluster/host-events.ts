@@ -1,7 +1,7 @@
 import { clientSoftware } from '../../broker-core/kafka/wire/client-software.ts'
 import type { LocalBrokerView, LocalClusterView } from '../contract/views/local-cluster.ts'
-import { feed, type Feed } from '../base/watch.ts'
-import type { BrokerEvent } from './broker-runner.ts'
+import { feed, type Feed } from '../base/scheduling/watch.ts'
+import type { BrokerEvent } from './brokers/broker-runner.ts'
 
 const eventsMax = 5_000
 /** These events are not kept: thousands can come at once, and the metadata log records the same changes. */

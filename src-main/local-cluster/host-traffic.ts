@@ -2,12 +2,16 @@ import { setImmediate } from 'node:timers/promises'
 import type { InFlightQuestion, PartitionInFlight } from '../../broker-core/kafka/model/records-in-flight.ts'
 import { recentMs, type Scope } from '../../broker-core/traffic/tally.ts'
 import { mergeActivity, type ClientActivity } from '../../broker-core/traffic/client-activity.ts'
-import { type HistoryQuery, selectHistory, type TrafficHistory } from '../../broker-core/traffic/history/history-tracker.ts'
+import {
+  type HistoryQuery,
+  selectHistory,
+  type TrafficHistory,
+} from '../../broker-core/traffic/record-history/history-tracker.ts'
 import { RegistryErrorTracker } from '../../broker-core/traffic/registry-errors.ts'
 import type { TrafficResult, TrafficQuery, TrafficQueries } from '../../broker-core/traffic/traffic.ts'
 import { nodeTimers } from '../../broker-core/kafka/env/node/timers.ts'
-import { resultWithin } from '../base/time.ts'
-import type { BrokerHandle, RunBroker } from './broker-runner.ts'
+import { resultWithin } from '../base/scheduling/time.ts'
+import type { BrokerHandle, RunBroker } from './brokers/broker-runner.ts'
 
 type BrokerHistory = TrafficHistory & { readonly brokerId: number }
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { removePathSync } from '../base/file-operations.ts'
+import { removePathSync } from '../base/files/file-operations.ts'
 
 /** Deletes the timeline and the lag history, whose offsets mean nothing after a restore or a reset. */
 export function removeLocalHistory(dataDirectory: string, reportProblem: (problem: string) => void): void {

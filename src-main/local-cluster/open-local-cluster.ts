@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { formatDirectories, parseInitialControllers } from '../../broker-core/broker/cluster/format-directories.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
-import { removePath } from '../base/file-operations.ts'
+import { removePath } from '../base/files/file-operations.ts'
 import { FailureError } from '../contract/failure.ts'
 import { brokerFiles } from './cluster-members.ts'
-import { nodeRestartEnv } from './broker-restart.ts'
-import type { BrokerEvent, RunBroker } from './broker-runner.ts'
+import { nodeRestartEnv } from './brokers/broker-restart.ts'
+import type { BrokerEvent, RunBroker } from './brokers/broker-runner.ts'
 import type { CreateFaultInjector } from './fault-injector.ts'
 import { clusterHost, type ClusterHost } from './cluster-host.ts'
 import {
@@ -28,9 +28,9 @@ import {
   type DataDirectory,
   type Lock,
   newIdentity,
-} from './data-directory.ts'
-import { firstFormat, fitFirstFormat, formatForNewLevels, hasSecuredFormat } from './directory-format.ts'
-import { repairBrokerDirectory } from './repair-broker-directory.ts'
+} from './data/data-directory.ts'
+import { firstFormat, fitFirstFormat, formatForNewLevels, hasSecuredFormat } from './data/directory-format.ts'
+import { repairBrokerDirectory } from './data/repair-broker-directory.ts'
 import { serverPropertiesProblem, withStartableProperties } from './server-properties.ts'
 import { secureDirectory, type SecuringParts } from './security/secure-directory.ts'
 import { createUsers } from './security/cluster-users.ts'

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { createSocket, type Socket } from 'node:dgram'
 import { connect, createServer } from 'node:net'
-import { isFreeOnIpv6, loopback } from '../../broker-core/kafka/env/node/listen.ts'
+import { isFreeOnIpv6, loopback } from '../../broker-core/kafka/env/node/network/listen.ts'
 
 export const defaultPort = 9092
 /**

@@ -13,8 +13,8 @@ import {
 } from '../../broker-core/kafka/records/batch-header.ts'
 import { checkedBytesMax, hasValidChecksumAt, findNextValidBatch, type OpenFile } from './find-valid-batch.ts'
 import { oldMessagesAt, type OldMessages } from './old-messages.ts'
-import { crc32c } from '../../broker-core/kafka/env/node/checksum.ts'
-import { nodeCompression } from '../../broker-core/kafka/env/node/compression.ts'
+import { crc32c } from '../../broker-core/kafka/env/node/codecs/checksum.ts'
+import { nodeCompression } from '../../broker-core/kafka/env/node/codecs/compression.ts'
 import { batchEnd } from '../../broker-core/kafka/records/batch-iterator.ts'
 import { convertOldMessages } from '../../broker-core/kafka/records/old-messages.ts'
 

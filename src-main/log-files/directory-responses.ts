@@ -17,7 +17,7 @@ import { describeTransactionsHandler } from '../../broker-core/broker/server/han
 import { listTransactionsHandler } from '../../broker-core/broker/server/handlers/66-list-transactions.ts'
 import { consumerGroupDescribeHandler } from '../../broker-core/broker/server/handlers/69-consumer-group-describe.ts'
 import { streamsGroupDescribeHandler } from '../../broker-core/broker/server/handlers/89-streams-group-describe.ts'
-import { createYielder } from '../base/async.ts'
+import { createYielder } from '../base/scheduling/async.ts'
 import { directoryEndpoint, type OpenedDirectory } from './opened-directory.ts'
 import type { PartitionFiles } from './partition-files.ts'
 import { storedGroups, storedTopicNames, storedTransactions } from './stored-coordinators.ts'

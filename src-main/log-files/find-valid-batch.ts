@@ -1,6 +1,6 @@
 import { readSync } from 'node:fs'
 import { getUint32 } from '../../broker-core/kafka/base/bytes/big-endian.ts'
-import { crc32c } from '../../broker-core/kafka/env/node/checksum.ts'
+import { crc32c } from '../../broker-core/kafka/env/node/codecs/checksum.ts'
 import {
   batchBaseOffset,
   batchHeaderBytes,

@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync, statSync, type Dirent } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { parsePartitionDirectoryName, parseSegmentFileName } from '../../broker-core/kafka/model/file-names.ts'
-import { parseMetaProperties, partitionMetadataName } from '../../broker-core/broker/storage/meta-properties.ts'
+import { parseMetaProperties, partitionMetadataName } from '../../broker-core/broker/storage/directory/meta-properties.ts'
 
 /** A log directory. */
 export interface LogRoot {

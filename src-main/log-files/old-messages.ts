@@ -1,7 +1,7 @@
 import { readSync } from 'node:fs'
 import type { CompressionName } from '../../broker-core/kafka/env/codec.ts'
 import { getUint32 } from '../../broker-core/kafka/base/bytes/big-endian.ts'
-import { crc32 } from '../../broker-core/kafka/env/node/checksum.ts'
+import { crc32 } from '../../broker-core/kafka/env/node/codecs/checksum.ts'
 import { oldMessageHeader } from '../../broker-core/kafka/records/old-messages.ts'
 
 /** The size limit of a span, since a segment may have millions of such messages. */

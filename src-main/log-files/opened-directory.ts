@@ -4,7 +4,7 @@ import {
   parseMetaProperties,
   parsePartitionMetadata,
   partitionMetadataName,
-} from '../../broker-core/broker/storage/meta-properties.ts'
+} from '../../broker-core/broker/storage/directory/meta-properties.ts'
 import { groupedBy } from '../../broker-core/kafka/base/grouped-by.ts'
 import { parsePartitionDirectoryName } from '../../broker-core/kafka/model/file-names.ts'
 import { LogDirectoryError, emptyReason, foldersIn, isPartition, namesIn, findLogRoots, readTextIfPresent } from './log-roots.ts'

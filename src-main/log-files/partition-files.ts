@@ -1,6 +1,6 @@
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs'
 import { batchLastOffset, batchMaxTimestamp } from '../../broker-core/kafka/records/batch-header.ts'
-import { decodeTransactionIndex } from '../../broker-core/broker/storage/transaction-index.ts'
+import { decodeTransactionIndex } from '../../broker-core/broker/storage/segments/transaction-index.ts'
 import {
   batchSpans,
   fileSizeOf,

@@ -19,7 +19,7 @@ import type { DirectoryTopic, OpenedDirectory } from './opened-directory.ts'
 import { factsIn } from '../../broker-core/broker/coordinator/runtime/fact-reader.ts'
 import type { Machine } from '../../broker-core/broker/coordinator/runtime/machine.ts'
 import { CorruptRecords } from '../../broker-core/kafka/records/record-reader.ts'
-import { createYielder } from '../base/async.ts'
+import { createYielder } from '../base/scheduling/async.ts'
 import type { PartitionFiles } from './partition-files.ts'
 
 export interface StoredParts {

@@ -1,4 +1,4 @@
-import { runBundle } from '../base/compiled-code.ts'
+import { runBundle } from '../base/process/compiled-code.ts'
 import type * as Code from './test-cluster-code.ts'
 
 // The thread that runs the cluster of `startCluster`, so that the calling program keeps its event loop to itself.

@@ -5,11 +5,11 @@ import { pathToFileURL } from 'node:url'
 import { setFlagsFromString } from 'node:v8'
 import { setEnvironmentData } from 'node:worker_threads'
 import { Menu, app } from 'electron'
-import { runBundle } from '../base/compiled-code.ts'
-import { raiseHeapFloor } from '../base/heap-floor.ts'
+import { runBundle } from '../base/process/compiled-code.ts'
+import { raiseHeapFloor } from '../base/process/heap-floor.ts'
 import type * as Desktop from '../desktop/desktop-app.ts'
 import { findHiddenSwitches, isStartedByLink, parseLaunchRequest, type LaunchRequest } from '../desktop/launch-request.ts'
-import { printError, messageOf } from '../base/process-end.ts'
+import { printError, messageOf } from '../base/process/process-end.ts'
 
 /**
  * The entry point of the desktop app. Electron looks for a display once this module has loaded, so a command without a window is awaited

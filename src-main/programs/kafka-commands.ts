@@ -12,6 +12,6 @@ process.exit(io.interruptedStatus() ?? status)
 /** `browse` and `stats` load all decoders and an HTTP client, which takes half as long with V8's code cache. */
 async function loadCode(): Promise<typeof Code> {
   if (words[0] !== 'browse' && words[0] !== 'stats') return await import('./commands-code.ts')
-  const { runBundle } = await import('../base/compiled-code.ts')
+  const { runBundle } = await import('../base/process/compiled-code.ts')
   return runBundle(import.meta.dirname, 'scan-code.cjs') as typeof Code
 }

@@ -1,4 +1,4 @@
-import { runBundle } from '../base/compiled-code.ts'
+import { runBundle } from '../base/process/compiled-code.ts'
 import type * as Code from './test-cluster-code.ts'
 
 // `brokerbench serve`. Test suites start it again and again, so a test cluster loads nothing else, not even the parser of the options.

@@ -3,8 +3,8 @@ import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import type { RateSample } from '../contract/views/cluster.ts'
 import type { TopicRates } from '../contract/views/topics.ts'
 import { RateWindow } from './rate-window.ts'
-import { TopicOffsets } from './topic-offsets.ts'
-import { TopicRateLines } from './topic-rate-lines.ts'
+import { TopicOffsets } from './topics/topic-offsets.ts'
+import { TopicRateLines } from './topics/topic-rate-lines.ts'
 
 /** The end offsets of some topics, from one request to each of their leaders. */
 export interface EndsResponse {

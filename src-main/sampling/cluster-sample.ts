@@ -2,9 +2,9 @@ import { type ClusterMetadata, noMetadata } from '../../broker-core/client/metad
 import type { Failure } from '../contract/failure.ts'
 import { isConsumerProtocol, type Lag, sumLags, unknownLag } from '../contract/lag.ts'
 import type { RateSample, SamplingProgress } from '../contract/views/cluster.ts'
-import type { GroupTotals } from './group-lag.ts'
-import type { SampledGroup } from './probe.ts'
-import type { TrackedGroup } from './tracked-groups.ts'
+import type { GroupTotals } from './groups/group-lag.ts'
+import type { SampledGroup } from './polling/probe.ts'
+import type { TrackedGroup } from './groups/tracked-groups.ts'
 
 export type ConsumeRates = Required<Pick<RateSample, 'recordsOutPerSecond' | 'recordsReadPerSecond'>>
 

@@ -1,7 +1,7 @@
 import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import { liveHistoryMs } from '../contract/limits.ts'
 import type { LagSample } from '../contract/views/groups.ts'
-import { findPartitionIndex } from './partition-rows.ts'
+import { findPartitionIndex } from './groups/partition-rows.ts'
 
 /** A group that is rarely sampled keeps this many totals, however old, so that it still has a trend. */
 const totalsMin = 8

@@ -1,4 +1,4 @@
-import { isObject } from '../contract/is-object.ts'
+import { isObject } from '../shared/json/is-object.ts'
 import { type Problem, problemsMax } from '../formats/compatibility/problem.ts'
 import { settingsFor } from './find.ts'
 import type { ParsedSchema, ParsedVersions } from './schema-request.ts'

@@ -1,4 +1,4 @@
-import { isObject } from '../contract/is-object.ts'
+import { isObject } from '../shared/json/is-object.ts'
 import { registryCodes, RegistryError } from './registry-error.ts'
 
 const nameCharactersMax = 256

@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { ClientNetwork } from '../../broker-core/client/node/network-property.ts'
 import type { Listener } from '../../broker-core/kafka/env/network.ts'
 import type { RegistryErrorTracker } from '../../broker-core/traffic/registry-errors.ts'
-import { listenOnLoopback } from '../base/listen-on-loopback.ts'
+import { listenOnLoopback } from '../base/process/listen-on-loopback.ts'
 import { createBasicAuth, type RegistryUsers, checkOrigin, hasBody, readBody, registryType, targetOf } from './http/request.ts'
 import { MultiStatus } from './http/router.ts'
 import type { RegistryService } from './http/registry-routes.ts'

@@ -1,7 +1,7 @@
 import { dirname, parse } from 'node:path'
 import { z } from 'zod'
 import { refused } from '../base/failures.ts'
-import { watched, type Watched } from '../base/watch.ts'
+import { watched, type Watched } from '../base/scheduling/watch.ts'
 import type { CustomDecoderFile } from '../contract/views/app.ts'
 import { readJsonFile, writeJsonFile } from './json-file.ts'
 import { sharedValue } from './shared-value.ts'

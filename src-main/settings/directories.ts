@@ -1,7 +1,7 @@
 import { posix, win32, join } from 'node:path'
 import { randomUUID } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
-import { discardPath } from '../base/file-operations.ts'
+import { discardPath } from '../base/files/file-operations.ts'
 
 const rootOf = (dataDirectory: string): string => join(dataDirectory, 'staging')
 

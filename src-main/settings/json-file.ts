@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { z } from 'zod'
-import { renamePathSync, replaceFile, replaceFileSync, retryWhileLockedSync } from '../base/file-operations.ts'
+import { renamePathSync, replaceFile, replaceFileSync, retryWhileLockedSync } from '../base/files/file-operations.ts'
 
 /**
  * Reads a small JSON file and validates it. If the content is invalid, the file is renamed to `<name>.bad`, `onProblem` is

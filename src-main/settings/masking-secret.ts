@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto'
 import { existsSync, linkSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { badInput } from '../base/failures.ts'
-import { discardPathSync, FileLockedError, renamePathSync, temporaryPathFor } from '../base/file-operations.ts'
-import { decodeText } from '../contract/text/decode-text.ts'
+import { discardPathSync, FileLockedError, renamePathSync, temporaryPathFor } from '../base/files/file-operations.ts'
+import { decodeText } from '../shared/text/decode-text.ts'
 
 export const maskingSecretFile = (dataDirectory: string): string => join(dataDirectory, 'masking-secret')
 

@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from 'node:util'
 import { type Document, isMap, isScalar, isSeq, type Node, visit, type YAMLMap, YAMLSeq } from 'yaml'
 import { badInput, refused } from '../base/failures.ts'
-import { messageOf } from '../base/process-end.ts'
-import { parseYaml } from '../base/yaml-document.ts'
-import { FieldError, Fields } from '../base/yaml-fields.ts'
+import { messageOf } from '../base/process/process-end.ts'
+import { parseYaml } from '../base/yaml/yaml-document.ts'
+import { FieldError, Fields } from '../base/yaml/yaml-fields.ts'
 import { topicName } from '../contract/calls/common.ts'
 import { partEncodings, produceOne } from '../contract/calls/records.ts'
 import type { SavedEntries, SavedRecord, SavedSearch, SavedView, SavedWarning } from '../contract/calls/saved.ts'
 import { savedNameCharsMax } from '../contract/limits.ts'
-import { isOnlyQuery, searchToView } from '../contract/saved-view.ts'
+import { isOnlyQuery, searchToView } from '../shared/fields/saved-view.ts'
 import { formatView, readView } from './saved-view-format.ts'
 
 /** A file gets a later format only when it needs it, so that earlier releases can share the others. */

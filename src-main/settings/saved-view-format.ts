@@ -1,12 +1,12 @@
 import type { z } from 'zod'
-import { FieldError, type Fields } from '../base/yaml-fields.ts'
+import { FieldError, type Fields } from '../base/yaml/yaml-fields.ts'
 import { topicName } from '../contract/calls/common.ts'
 import { decoder } from '../contract/calls/records.ts'
 import { savedView, type SavedView } from '../contract/calls/saved.ts'
 import { viewOrder, type ViewOrder } from '../contract/calls/view-layout.ts'
-import { resolveViewRange } from '../contract/saved-view.ts'
-import { columnsMax } from '../contract/text/column-path.ts'
-import { builtInColumnNames, findColumnSource } from '../contract/text/view-columns.ts'
+import { resolveViewRange } from '../shared/fields/saved-view.ts'
+import { columnsMax } from '../shared/fields/column-path.ts'
+import { builtInColumnNames, findColumnSource } from '../shared/fields/view-columns.ts'
 
 /** Converts between a view and its entry in the saved file, where every scalar is text. */
 

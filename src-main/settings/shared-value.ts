@@ -1,11 +1,11 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
+import { lockFile } from '../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import type { CancelTimer, Timers } from '../../broker-core/kafka/env/clock.ts'
 import { nodeTimers } from '../../broker-core/kafka/env/node/timers.ts'
-import { isDiskFull } from '../base/file-errors.ts'
-import { FileLockedError, sleepSync } from '../base/file-operations.ts'
-import { inBackground } from '../base/time.ts'
+import { isDiskFull } from '../base/files/file-errors.ts'
+import { FileLockedError, sleepSync } from '../base/files/file-operations.ts'
+import { inBackground } from '../base/scheduling/time.ts'
 
 /** A value in a file that several processes may change, such as the settings. */
 export interface SharedValue<T> {

@@ -1,7 +1,7 @@
 import { describeProducers } from '../../broker-core/client/admin/transactions.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { reasonOf, refused } from '../base/failures.ts'
-import { mapConcurrently } from '../base/async.ts'
+import { mapConcurrently } from '../base/scheduling/async.ts'
 import type { ImportPosition } from '../contract/views/transfer.ts'
 import { type ClusterId, clusterName } from '../../broker-core/kafka/wire/cluster-pin.ts'
 

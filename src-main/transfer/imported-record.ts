@@ -1,5 +1,5 @@
-import { parseTime } from '../contract/text/parse-time.ts'
-import type { DateOrder } from '../contract/text/parse-date.ts'
+import { parseTime } from '../shared/time/parse-time.ts'
+import type { DateOrder } from '../shared/time/parse-date.ts'
 
 /** A record to produce, read from a file or from another topic. */
 export interface ImportedRecord {

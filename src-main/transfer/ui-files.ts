@@ -3,7 +3,7 @@ import { join, sep } from 'node:path'
 import type { ParsedOf } from '../contract/contract.ts'
 import type { BytesChunk } from '../contract/views/records.ts'
 import { badInput, refused } from '../base/failures.ts'
-import { discardPath, retryWhileLocked } from '../base/file-operations.ts'
+import { discardPath, retryWhileLocked } from '../base/files/file-operations.ts'
 
 const bytesMax = 1_073_741_824
 

@@ -1,6 +1,6 @@
 import { useEffect } from 'react'
 import { activateTab, closeTab, useTabs, useActiveRoute } from '../navigation/tabs.ts'
-import { runScreenKey, useScreenKeys } from '../widgets/keys.ts'
+import { runScreenKey, useScreenKeys } from '../widgets/input/keys.ts'
 import { openShortcutHelp, setPaletteOpen, useOverlays } from './overlays.ts'
 import { texts } from './texts.ts'
 import { useConnection } from '../common/cluster/connections.ts'

@@ -1,6 +1,6 @@
 import { Fragment } from 'react'
-import { Dialog } from '../widgets/dialog.tsx'
-import { useScreenShortcuts, type ScreenKey } from '../widgets/keys.ts'
+import { Dialog } from '../widgets/dialogs/dialog.tsx'
+import { useScreenShortcuts, type ScreenKey } from '../widgets/input/keys.ts'
 import { setHelpOpen, useOverlays } from './overlays.ts'
 import styles from './app.module.css'
 import { texts } from './texts.ts'

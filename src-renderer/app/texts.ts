@@ -1,4 +1,4 @@
-import { formatCount, nounAfter, plural } from '../../src-main/contract/text/numbers.ts'
+import { formatCount, nounAfter, plural } from '../../src-main/shared/text/numbers.ts'
 
 /** Every text of the shell: bars, tree, palette, and the frame of a topic. */
 export const texts = {

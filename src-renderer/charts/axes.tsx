@@ -1,7 +1,7 @@
 import type { PlotBox, TimeRange, ChartMark } from './series.ts'
 import { tickText, ticksThatFit, timeTicks, valueTicks, type ValueUnit } from './ticks.ts'
 import { useTimeZone } from '../preferences/use-appearance.ts'
-import { useWidth } from '../widgets/use-width.ts'
+import { useWidth } from '../widgets/layout/use-width.ts'
 import styles from './charts.module.css'
 
 const tickSpacePx = 95

@@ -1,4 +1,4 @@
-import { prefersReducedMotion } from '../widgets/reduced-motion.ts'
+import { prefersReducedMotion } from '../widgets/layout/reduced-motion.ts'
 import { rangeBetween, type AxisRange } from './axis-range.ts'
 
 /** The browser APIs that the animation depends on, so that tests can replace them. */

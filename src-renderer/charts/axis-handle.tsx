@@ -1,5 +1,5 @@
 import type { KeyboardEvent, PointerEvent } from 'react'
-import { followDrag } from '../widgets/follow-drag.ts'
+import { followDrag } from '../widgets/input/follow-drag.ts'
 import styles from './charts.module.css'
 
 interface AxisHandleProps {

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import { create } from 'zustand'
-import { dayMs, hourMs, minuteMs } from '../../src-main/contract/time-units.ts'
+import { dayMs, hourMs, minuteMs } from '../../src-main/shared/time/time-units.ts'
 import { useRemembered } from '../preferences/use-remembered.ts'
 import type { TimeRange } from './series.ts'
 

@@ -1,6 +1,6 @@
-import { dayMs, hourMs, minuteMs } from '../../src-main/contract/time-units.ts'
-import { formatCount, formatCountShort } from '../../src-main/contract/text/numbers.ts'
-import { formatTime, timeFields, zoneOffsetMs } from '../widgets/time.ts'
+import { dayMs, hourMs, minuteMs } from '../../src-main/shared/time/time-units.ts'
+import { formatCount, formatCountShort } from '../../src-main/shared/text/numbers.ts'
+import { formatTime, timeFields, zoneOffsetMs } from '../widgets/display/time.ts'
 import type { TimeRange } from './series.ts'
 
 const secondMs = 1_000

@@ -16,10 +16,10 @@ import { TimeTicks, ValueTicks, MarkRow } from './axes.tsx'
 import { chartRows, lowerBoundKey, valueKey, type ChartRow } from './chart-rows.ts'
 import { greatestValue, type ChartMark, type ChartSeries, type TimeRange, type PlotBox } from './series.ts'
 import { valueTicks, type ValueUnit } from './ticks.ts'
-import { useWidth } from '../widgets/use-width.ts'
+import { useWidth } from '../widgets/layout/use-width.ts'
 import styles from './charts.module.css'
-import { unknownText } from '../../src-main/contract/text/numbers.ts'
-import { formatTime } from '../widgets/time.ts'
+import { unknownText } from '../../src-main/shared/text/numbers.ts'
+import { formatTime } from '../widgets/display/time.ts'
 
 export interface TimeChartProps {
   /** Accessible name: `Lag by partition`. */

@@ -1,9 +1,9 @@
 import { type ReactNode, useState } from 'react'
 import { savedNameCharsMax } from '../../src-main/contract/limits.ts'
-import { Button } from '../widgets/button.tsx'
-import { Dialog } from '../widgets/dialog.tsx'
-import { TextField } from '../widgets/fields.tsx'
-import { FailureText } from '../widgets/states.tsx'
+import { Button } from '../widgets/controls/button.tsx'
+import { Dialog } from '../widgets/dialogs/dialog.tsx'
+import { TextField } from '../widgets/controls/fields.tsx'
+import { FailureText } from '../widgets/display/states.tsx'
 import { useAction } from '../widgets/use-action.ts'
 import { texts } from './texts.ts'
 

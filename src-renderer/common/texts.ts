@@ -1,4 +1,4 @@
-import { formatBytes } from '../../src-main/contract/text/numbers.ts'
+import { formatBytes } from '../../src-main/shared/text/numbers.ts'
 
 /** Texts that several features share: titles of pages, and descriptions of property values. */
 export const texts = {

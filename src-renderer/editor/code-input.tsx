@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'react'
 import { useLatestValue } from '../bridge/use-latest-value.ts'
 import { classes } from '../widgets/classes.ts'
-import { TextArea } from '../widgets/fields.tsx'
+import { TextArea } from '../widgets/controls/fields.tsx'
 import styles from './editor.module.css'
 import { monacoLanguage, useMonaco, type CodeEditor, type Monaco, useEditor } from './monaco.ts'
 

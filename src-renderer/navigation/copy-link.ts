@@ -1,6 +1,6 @@
 import { isDesktop } from '../bridge/port.ts'
 import { texts } from '../common/texts.ts'
-import { copyText } from '../widgets/clipboard.ts'
+import { copyText } from '../widgets/input/clipboard.ts'
 import type { Route } from './pages.ts'
 import { routeToHash } from './route.ts'
 

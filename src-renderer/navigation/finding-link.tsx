@@ -1,6 +1,6 @@
 import { ChevronRight } from 'lucide-react'
 import type { Subject } from '../../src-main/contract/views/findings.ts'
-import { Button } from '../widgets/button.tsx'
+import { Button } from '../widgets/controls/button.tsx'
 import { PageLink } from './page-link.tsx'
 import type { Route } from './pages.ts'
 import { pageTitle } from './route.ts'

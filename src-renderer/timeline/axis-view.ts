@@ -1,5 +1,5 @@
 import { createStore, type StoreApi } from 'zustand/vanilla'
-import { dayMs } from '../../src-main/contract/time-units.ts'
+import { dayMs } from '../../src-main/shared/time/time-units.ts'
 import { AxisGlide, type Frames } from '../charts/axis-glide.ts'
 import { pannedTime, axisRangeOf, spanOf, timesOf, withinLimits, zoomedTime } from '../charts/time-view.ts'
 import type { TimeRange } from '../charts/series.ts'

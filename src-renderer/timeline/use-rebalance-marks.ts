@@ -1,5 +1,5 @@
 import { useMemo } from 'react'
-import { hourMs } from '../../src-main/contract/time-units.ts'
+import { hourMs } from '../../src-main/shared/time/time-units.ts'
 import type { ChartMark, TimeRange } from '../charts/series.ts'
 import { useTimelineEvents } from './use-timeline-events.ts'
 

@@ -1,4 +1,4 @@
-import { formatCount } from '../../src-main/contract/text/numbers.ts'
+import { formatCount } from '../../src-main/shared/text/numbers.ts'
 
 /** `Topics` becomes `topics`, and `ACLs` stays. */
 const inSentence = (name: string): string => (/^[A-Z]{2}/.test(name) ? name : name.toLowerCase())

@@ -3,9 +3,9 @@ import * as fc from 'fast-check'
 import { compressFrameSync } from 'lz4-napi'
 import { describe, expect, it } from 'vitest'
 import { type Compression, CompressionError, type CompressionName } from '../../broker-core/kafka/env/codec.ts'
-import { createCompression, nodeCompression } from '../../broker-core/kafka/env/node/compression.ts'
-import { fallbackCodecs, fastestCodecs } from '../../broker-core/kafka/env/node/native-codecs.ts'
-import { packagedZstd } from '../../broker-core/kafka/env/node/zstd.ts'
+import { createCompression, nodeCompression } from '../../broker-core/kafka/env/node/codecs/compression.ts'
+import { fallbackCodecs, fastestCodecs } from '../../broker-core/kafka/env/node/codecs/native-codecs.ts'
+import { packagedZstd } from '../../broker-core/kafka/env/node/codecs/zstd.ts'
 
 const native = createCompression(fastestCodecs, packagedZstd())
 const fallback = createCompression(fallbackCodecs, packagedZstd(fallbackCodecs.zstd))

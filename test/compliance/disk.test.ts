@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { Disk, DiskFile } from '../../broker-core/kafka/env/disk.ts'
 import { faultyDisk } from '../helpers/faulty/disk.ts'
-import { nodeDisk } from '../../broker-core/kafka/env/node/disk.ts'
+import { nodeDisk } from '../../broker-core/kafka/env/node/disk/disk.ts'
 import { SimulatedDisk } from '../simulation/sim-disk.ts'
 import { seededRandom } from '../simulation/sim-random.ts'
 

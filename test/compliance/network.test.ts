@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { nodeNetwork } from '../../broker-core/kafka/env/node/network.ts'
+import { nodeNetwork } from '../../broker-core/kafka/env/node/network/network.ts'
 import type { Network, NetworkError, Socket } from '../../broker-core/kafka/env/network.ts'
 import { createSimWorld } from '../simulation/sim-env.ts'
 import { noDisk } from './no-disk.ts'

@@ -3,7 +3,7 @@ import { useState } from 'react'
 import { expect, it } from 'vitest'
 import { ActiveTab } from '../../src-renderer/bridge/active.ts'
 import { useTopicNames } from '../../src-renderer/bridge/use-topics.ts'
-import { useNow } from '../../src-renderer/widgets/states.tsx'
+import { useNow } from '../../src-renderer/widgets/display/states.tsx'
 import { renderComponent } from './harness/render.tsx'
 import { listTopics } from './harness/topics.ts'
 

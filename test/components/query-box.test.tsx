@@ -3,8 +3,8 @@ import { useState } from 'react'
 import { expect, it, vi } from 'vitest'
 import { QueryBox } from '../../src-renderer/common/query-box/query-box.tsx'
 import { emptyDraft } from '../../src-renderer/common/query-box/query-draft.ts'
-import { Button } from '../../src-renderer/widgets/button.tsx'
-import { Dialog } from '../../src-renderer/widgets/dialog.tsx'
+import { Button } from '../../src-renderer/widgets/controls/button.tsx'
+import { Dialog } from '../../src-renderer/widgets/dialogs/dialog.tsx'
 import { renderComponent } from './harness/render.tsx'
 
 function QueryDialog({ onSubmit }: { readonly onSubmit: (query: string) => void }) {

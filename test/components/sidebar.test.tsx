@@ -1,6 +1,6 @@
 import { screen } from '@testing-library/react'
 import { expect, it } from 'vitest'
-import { SideTree } from '../../src-renderer/app/sidebar-tree.tsx'
+import { SideTree } from '../../src-renderer/app/sidebar/sidebar-tree.tsx'
 import { listGroups } from './harness/groups.ts'
 import { renderComponent } from './harness/render.tsx'
 import { listTopics } from './harness/topics.ts'

@@ -1,7 +1,7 @@
 import { screen, waitFor } from '@testing-library/react'
 import { expect, it } from 'vitest'
 import { configDefinitions } from '../../src-main/admin/topics/topic-config.ts'
-import { TopicsPage } from '../../src-renderer/features/topics/topics-page.tsx'
+import { TopicsPage } from '../../src-renderer/features/topics/list/topics-page.tsx'
 import { expectAccessible } from './harness/accessibility.ts'
 import { failWith, neverRespond, type Responses } from './harness/fake-bridge.ts'
 import { renderComponent } from './harness/render.tsx'

@@ -1,6 +1,6 @@
 import { screen } from '@testing-library/react'
 import { expect, it } from 'vitest'
-import { ConnectionDialog } from '../../src-renderer/features/connections/connection-dialog.tsx'
+import { ConnectionDialog } from '../../src-renderer/features/connections/dialog/connection-dialog.tsx'
 import { expectAccessible } from './harness/accessibility.ts'
 import { renderComponent } from './harness/render.tsx'
 

@@ -21,7 +21,7 @@ import { formatPathCommand, shimsOf } from '../../src-main/cli/own/install-shims
 import { jaasFileIn } from '../../src-main/cli/shell/java-compat.ts'
 import { parseOpenTarget } from '../../src-main/connections/open-target.ts'
 import { localPathOf } from '../../src-main/connections/pasted/local-file.ts'
-import { parseJavaProperties } from '../../src-main/contract/java-properties.ts'
+import { parseJavaProperties } from '../../src-main/shared/text/java-properties.ts'
 import { nodeProperties } from '../../src-main/local-cluster/cluster-shape.ts'
 import { javaLines } from '../../src-main/local-cluster/security/client-files.ts'
 import { listImportJournals, removeAbandonedStaging } from '../../src-main/settings/directories.ts'

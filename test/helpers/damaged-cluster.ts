@@ -4,8 +4,8 @@ import { expect, onTestFinished } from 'vitest'
 import { batchLastOffset } from '../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
 import { encodeBatch } from '../../broker-core/kafka/records/batch-writer.ts'
-import { nodeCompression } from '../../broker-core/kafka/env/node/compression.ts'
-import { crc32c } from '../../broker-core/kafka/env/node/checksum.ts'
+import { nodeCompression } from '../../broker-core/kafka/env/node/codecs/compression.ts'
+import { crc32c } from '../../broker-core/kafka/env/node/codecs/checksum.ts'
 import type { LostRecordsView } from '../../src-main/contract/views/local-cluster.ts'
 import {
   type Conversation,

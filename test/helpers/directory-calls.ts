@@ -9,7 +9,7 @@ import type { CallContext } from '../../src-main/base/calls/handlers.ts'
 import { openedConnection } from '../../src-main/connections/connections.ts'
 import { metadataHandlers, type StorageHandlers, storageHandlers } from '../../src-main/api/handlers/file-handlers.ts'
 import { replicaFiles } from '../../src-main/records/messages/replica-files.ts'
-import { metadataDirectory } from '../../src-main/storage/directories/known-directories.ts'
+import { metadataDirectory } from '../../src-main/storage-inspection/directories/known-directories.ts'
 
 type FileCall = Extract<CallName, keyof StorageHandlers | `metadata.${string}`>
 

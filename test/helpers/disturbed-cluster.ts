@@ -1,7 +1,7 @@
 import { expect, onTestFinished } from 'vitest'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
-import { closeQuietly } from '../../src-main/base/async.ts'
+import { closeQuietly } from '../../src-main/base/scheduling/async.ts'
 import { toFailure } from '../../src-main/base/failures.ts'
 import type { InputOf, ItemOf, StreamName } from '../../src-main/contract/contract.ts'
 import { freePortRun } from './free-ports.ts'

@@ -1,6 +1,6 @@
 import type { ClusterMetadata, TopicMetadata } from '../../broker-core/client/metadata/cluster-metadata.ts'
 import { noMetadata } from '../../broker-core/client/metadata/cluster-metadata.ts'
-import type { OffsetProbe, Probe } from '../../src-main/sampling/probe.ts'
+import type { OffsetProbe, Probe } from '../../src-main/sampling/polling/probe.ts'
 
 /** A topic whose partitions have these leaders. */
 export const describeTopic = (name: string, leaderIds: readonly number[], isInternal = false): TopicMetadata => ({

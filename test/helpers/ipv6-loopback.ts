@@ -1,7 +1,7 @@
 import { createServer } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import type { TestContext } from 'vitest'
-import { bindServer } from '../../broker-core/kafka/env/node/listen.ts'
+import { bindServer } from '../../broker-core/kafka/env/node/network/listen.ts'
 import { freePorts } from './free-ports.ts'
 
 export function requireIpv6(context: TestContext): void {

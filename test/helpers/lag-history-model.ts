@@ -1,8 +1,8 @@
 import { expect } from 'vitest'
 import { knownRecords, type Lag, sumLags, toLag } from '../../src-main/contract/lag.ts'
-import { dayMs, hourMs, minuteMs } from '../../src-main/contract/time-units.ts'
+import { dayMs, hourMs, minuteMs } from '../../src-main/shared/time/time-units.ts'
 import type { LagHistory } from '../../src-main/contract/views/groups.ts'
-import type { GroupLagTracker } from '../../src-main/sampling/group-lag.ts'
+import type { GroupLagTracker } from '../../src-main/sampling/groups/group-lag.ts'
 import { seededRandom } from '../simulation/sim-random.ts'
 import { createHistoryFolder, fakeTracker, nameOfPartition, type PartitionLags, type TestStore } from './lag-history.ts'
 

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { type Lag, sumLags, toLag } from '../../src-main/contract/lag.ts'
-import type { GroupLagTracker } from '../../src-main/sampling/group-lag.ts'
-import { type LagStore, openLagStore } from '../../src-main/sampling/history/lag-store.ts'
+import type { GroupLagTracker } from '../../src-main/sampling/groups/group-lag.ts'
+import { type LagStore, openLagStore } from '../../src-main/sampling/lag-history/lag-store.ts'
 
 export type PartitionLags = readonly (number | null)[]
 

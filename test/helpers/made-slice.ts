@@ -1,5 +1,5 @@
-import { crc32c } from '../../broker-core/kafka/env/node/checksum.ts'
-import { nodeCompression } from '../../broker-core/kafka/env/node/compression.ts'
+import { crc32c } from '../../broker-core/kafka/env/node/codecs/checksum.ts'
+import { nodeCompression } from '../../broker-core/kafka/env/node/codecs/compression.ts'
 import { type BatchToWrite, encodeBatch } from '../../broker-core/kafka/records/batch-writer.ts'
 import type { SliceContents, SlicedTopic } from '../../src-main/contract/slice-contents.ts'
 import { createBundleWriter } from '../../src-main/transfer/slices/bundle/bundle-writer.ts'

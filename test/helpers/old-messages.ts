@@ -1,5 +1,5 @@
-import { crc32 } from '../../broker-core/kafka/env/node/checksum.ts'
-import { nodeCompression } from '../../broker-core/kafka/env/node/compression.ts'
+import { crc32 } from '../../broker-core/kafka/env/node/codecs/checksum.ts'
+import { nodeCompression } from '../../broker-core/kafka/env/node/codecs/compression.ts'
 import type { CompressionName } from '../../broker-core/kafka/env/codec.ts'
 
 /** A message as Kafka wrote it before 0.11, built from the description of the formats (DISK-05). */

@@ -1,11 +1,11 @@
-import { nodeCompression } from '../../broker-core/kafka/env/node/compression.ts'
+import { nodeCompression } from '../../broker-core/kafka/env/node/codecs/compression.ts'
 import type { Api, RequestOf, ResponseOf } from '../../broker-core/kafka/protocol/api.ts'
 import { decodeRequest, encodeRequest, encodeResponse } from '../../broker-core/kafka/protocol/frames.ts'
 import { apiVersions } from '../../broker-core/kafka/protocol/messages/18-api-versions.ts'
 import type { ConnectionEnd } from '../../broker-core/kafka/wire/inbound-connection.ts'
 import type { Peer } from '../../broker-core/traffic/exchange.ts'
 import type { Fault } from '../../broker-core/traffic/faults/fault.ts'
-import type { TopicLookup } from '../../broker-core/traffic/history/offset-runs.ts'
+import type { TopicLookup } from '../../broker-core/traffic/record-history/offset-runs.ts'
 import { Traffic } from '../../broker-core/traffic/traffic.ts'
 
 export interface PlayedConnection {

@@ -1,6 +1,6 @@
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { encodeBatch } from '../../broker-core/kafka/records/batch-writer.ts'
-import { openLogDirectory } from '../../broker-core/broker/storage/log-directory.ts'
+import { openLogDirectory } from '../../broker-core/broker/storage/directory/log-directory.ts'
 
 /** Appends in a process of its own until it is killed. After each append it prints `<partition> <log end> <bytes>`. */
 const path = process.argv[2]!

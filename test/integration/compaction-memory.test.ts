@@ -10,7 +10,7 @@ import { encodeBatch } from '../../broker-core/kafka/records/batch-writer.ts'
 import { recordsOf } from '../../broker-core/kafka/records/record-reader.ts'
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
 import type { Log } from '../../broker-core/broker/storage/log.ts'
-import { openLogDirectory } from '../../broker-core/broker/storage/log-directory.ts'
+import { openLogDirectory } from '../../broker-core/broker/storage/directory/log-directory.ts'
 
 setFlagsFromString('--expose-gc')
 const collectGarbage = runInNewContext('gc') as () => void

@@ -1,7 +1,7 @@
 import { cpSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { bindServer, loopback } from '../../broker-core/kafka/env/node/listen.ts'
+import { bindServer, loopback } from '../../broker-core/kafka/env/node/network/listen.ts'
 import { listPorts, membersOf } from '../../src-main/local-cluster/cluster-shape.ts'
 import { conversation, createTopic } from '../helpers/broker-conversation.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'

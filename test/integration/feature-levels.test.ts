@@ -10,7 +10,7 @@ import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { errorName } from '../../broker-core/kafka/model/kafka-errors.ts'
 import { updateFeatures } from '../../broker-core/kafka/protocol/messages/57-update-features.ts'
-import { brokersInThreads, brokerThreadEntry } from '../../src-main/local-cluster/broker-thread.ts'
+import { brokersInThreads, brokerThreadEntry } from '../../src-main/local-cluster/brokers/broker-thread.ts'
 import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
 import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
 

@@ -5,7 +5,7 @@ import { produce } from '../../broker-core/kafka/protocol/messages/00-produce.ts
 import { fetch } from '../../broker-core/kafka/protocol/messages/01-fetch.ts'
 import { encodeRequest } from '../../broker-core/kafka/protocol/frames.ts'
 import { encodeBatch } from '../../broker-core/kafka/records/batch-writer.ts'
-import { mapConcurrently } from '../../src-main/base/async.ts'
+import { mapConcurrently } from '../../src-main/base/scheduling/async.ts'
 import type { Cluster } from '../../src-main/library/test-cluster/index.ts'
 import { clusterOfLibrary } from '../helpers/built-library.ts'
 import { steadyEnv } from '../helpers/steady-env.ts'

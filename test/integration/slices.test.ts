@@ -22,7 +22,7 @@ import { observe, unpackRecording } from '../helpers/recorded-directories.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
 import { steadyEnv } from '../helpers/steady-env.ts'
 import { type LocalWorkbench, openLocalWorkbench, openWorkbenchOn } from '../helpers/workbench-in-process.ts'
-import { writingTo } from '../../src-main/base/file-errors.ts'
+import { writingTo } from '../../src-main/base/files/file-errors.ts'
 
 const folder = newDataFolder()
 const overrides = Object.fromEntries(

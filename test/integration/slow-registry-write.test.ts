@@ -1,8 +1,8 @@
 import { createServer } from 'node:http'
 import { expect, it, onTestFinished } from 'vitest'
 import { allowWrites } from '../../broker-core/client/write-guard.ts'
-import { deferred } from '../../src-main/base/async.ts'
-import { bindServer } from '../../broker-core/kafka/env/node/listen.ts'
+import { deferred } from '../../src-main/base/scheduling/async.ts'
+import { bindServer } from '../../broker-core/kafka/env/node/network/listen.ts'
 import { registryClient } from '../../src-main/connections/registry/client.ts'
 
 it('waits longer for a write to a schema registry than for a read', async () => {

@@ -9,7 +9,7 @@ import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { batchCrcIsValid, batchLastOffset } from '../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
 import { recordsOf } from '../../broker-core/kafka/records/record-reader.ts'
-import { openLogDirectory } from '../../broker-core/broker/storage/log-directory.ts'
+import { openLogDirectory } from '../../broker-core/broker/storage/directory/log-directory.ts'
 import type { PartitionLog } from '../../broker-core/broker/storage/partition-log.ts'
 
 const projectFolder = join(import.meta.dirname, '../..')

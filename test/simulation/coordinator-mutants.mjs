@@ -144,7 +144,7 @@ export const coordinatorMutants = [
     name: 'the last stable offset is where the latest of the open transactions begins',
     seed: 6,
     why: 'a transaction reads what was written while it was open, its own records too: a write-read cycle (TXN-30, TXN-35)',
-    file: 'broker-core/broker/storage/producer-state.ts',
+    file: 'broker-core/broker/storage/producers/producer-state.ts',
     find: `      first = offset
       break`,
     put: `      first = offset`,
@@ -154,7 +154,7 @@ export const coordinatorMutants = [
   {
     name: 'the last stable offset ignores markers that are not replicated yet',
     why: 'a transaction is served as ended, but its marker can be lost with the leader (TXN-30)',
-    file: 'broker-core/broker/storage/producer-state.ts',
+    file: 'broker-core/broker/storage/producers/producer-state.ts',
     find: `    this.#unreplicated.push(transaction)`,
     put: `    void transaction`,
     workload: 'ledger',

@@ -1,4 +1,4 @@
-import { crc32c } from '../../broker-core/kafka/env/node/checksum.ts'
+import { crc32c } from '../../broker-core/kafka/env/node/codecs/checksum.ts'
 import type { CancelTimer, Clock, Timers } from '../../broker-core/kafka/env/clock.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { formatDirectories, parseInitialControllers } from '../../broker-core/broker/cluster/format-directories.ts'
 import { type BrokerConfig, brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker, type RunningBroker } from '../../broker-core/broker/cluster/broker.ts'
-import { parseMetaProperties } from '../../broker-core/broker/storage/meta-properties.ts'
+import { parseMetaProperties } from '../../broker-core/broker/storage/directory/meta-properties.ts'
 import type { Env } from '../../broker-core/kafka/env/env.ts'
 import type { LogLevel } from '../../broker-core/kafka/env/logger.ts'
 import type { FileRules } from './file-rules.ts'

@@ -1,11 +1,11 @@
 import type { Disk } from '../../broker-core/kafka/env/disk.ts'
 import type { Env } from '../../broker-core/kafka/env/env.ts'
 import type { Logger } from '../../broker-core/kafka/env/logger.ts'
-import { crc32c } from '../../broker-core/kafka/env/node/checksum.ts'
-import { nodeCompression } from '../../broker-core/kafka/env/node/compression.ts'
+import { crc32c } from '../../broker-core/kafka/env/node/codecs/checksum.ts'
+import { nodeCompression } from '../../broker-core/kafka/env/node/codecs/compression.ts'
 import { nodeKeyStores } from '../../broker-core/kafka/env/node/certificates/key-store.ts'
-import { nodeDigest } from '../../broker-core/kafka/env/node/digest.ts'
-import { nodeTokenKeys } from '../../broker-core/kafka/env/node/token-keys.ts'
+import { nodeDigest } from '../../broker-core/kafka/env/node/security/digest.ts'
+import { nodeTokenKeys } from '../../broker-core/kafka/env/node/security/token-keys.ts'
 import {
   createSimProcess,
   createSimTime,

@@ -5,7 +5,7 @@ import { projectFolder } from './source-files.ts'
 /** Each folder with the folders that it may import, in the order of the table in the architecture page. */
 export type ImportTable = ReadonlyMap<string, readonly string[]>
 
-const sharedInMain = ['kafka', 'client', 'traffic', 'contract', 'base', 'settings', 'formats']
+const sharedInMain = ['kafka', 'client', 'traffic', 'contract', 'shared', 'base', 'settings', 'formats']
 
 /** Reads the table between the two markers of this name. Throws if a row names a folder that no earlier row has. */
 export function readImportTable(marker: 'imports' | 'layers'): ImportTable {
@@ -35,8 +35,8 @@ function expandBraces(pattern: string): readonly string[] {
 
 /** Returns what a folder may import without naming it in its row. */
 function findImpliedNames(folder: string): readonly string[] {
-  if (folder.startsWith('src-renderer/')) return ['contract']
-  const isSelfContained = folder === 'src-main/contract' || folder === 'src-main/setup'
+  if (folder.startsWith('src-renderer/')) return ['contract', 'shared']
+  const isSelfContained = folder === 'src-main/{contract,shared}' || folder === 'src-main/setup'
   return folder.startsWith('src-main/') && !isSelfContained ? sharedInMain : []
 }
 

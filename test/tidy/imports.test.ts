@@ -60,7 +60,7 @@ describe('imports', () => {
   it('only one file loads the native codecs, so that each has a fallback', () => {
     const loadsCodec = /'(@node-rs\/crc32|lz4-napi|@toondepauw\/node-zstd)'|(from |import\(|require\(|load\()'snappy'/
     const loaders = sourceFiles(['broker-core', 'src-main']).filter(file => loadsCodec.test(file.text))
-    expect(loaders.map(file => file.path)).toEqual(['broker-core/kafka/env/node/native-codecs.ts'])
+    expect(loaders.map(file => file.path)).toEqual(['broker-core/kafka/env/node/codecs/native-codecs.ts'])
   })
 
   it('only src-main/desktop imports electron', () => {
@@ -79,10 +79,10 @@ describe('imports', () => {
     expect(creators.map(file => file.path.replace('src-main/', '')).sort()).toEqual([...guarded, ...readers].sort())
   })
 
-  it('src-main/contract imports nothing of the project', () => {
-    const outside = sourceFiles(['src-main/contract']).flatMap(file =>
+  it('the contract and the shared parsers import nothing else of the project', () => {
+    const outside = sourceFiles(['src-main/contract', 'src-main/shared']).flatMap(file =>
       importsOf(file)
-        .filter(target => target !== 'zod' && !target.startsWith('src-main/contract/'))
+        .filter(target => target !== 'zod' && !isSharedWithWindow(target))
         .map(target => `${file.path} -> ${target}`),
     )
     expect(outside).toEqual([])
@@ -116,4 +116,5 @@ describe('imports', () => {
 const isProduct = (target: string) => product.some(folder => target.startsWith(`${folder}/`))
 const isForNode = (path: string) => nodeFolders.some(folder => path.startsWith(folder))
 const isNodeModule = (target: string) => target.startsWith('node:') || builtinModules.includes(target)
-const isMainProcess = (target: string) => target.startsWith('src-main/') && !target.startsWith('src-main/contract/')
+const isSharedWithWindow = (target: string) => /^src-main\/(contract|shared)\//.test(target)
+const isMainProcess = (target: string) => target.startsWith('src-main/') && !isSharedWithWindow(target)

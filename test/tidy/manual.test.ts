@@ -6,9 +6,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import manifest from '../../package.json' with { type: 'json' }
 import { buildManual } from '../../packaging/manual/build-manual.mjs'
 import { readStaticFile } from '../../src-main/api/web/static-files.ts'
-import { openManual } from '../../src-main/base/open-manual.ts'
-import { findingIds } from '../../src-main/contract/text/finding-ids.ts'
-import { failureLinks, formatFailureCommand, linkToFinding } from '../../src-main/contract/text/manual-links.ts'
+import { openManual } from '../../src-main/base/process/open-manual.ts'
+import { findingIds } from '../../src-main/contract/finding-ids.ts'
+import { failureLinks, formatFailureCommand, linkToFinding } from '../../src-main/shared/wording/manual-links.ts'
 import { projectFolder } from './source-files.ts'
 
 let out: string

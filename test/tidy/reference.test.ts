@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { findingIds } from '../../src-main/contract/text/finding-ids.ts'
+import { findingIds } from '../../src-main/contract/finding-ids.ts'
 import { projectFolder } from './source-files.ts'
 
 const readText = (path: string) => readFileSync(join(projectFolder, path), 'utf8')

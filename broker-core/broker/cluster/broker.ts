@@ -9,9 +9,9 @@ import type { RequestFaults } from '../../traffic/faults/request-faults.ts'
 import { Traffic, type TrafficQueries } from '../../traffic/traffic.ts'
 import { BrokerLoggers } from '../server/broker-loggers.ts'
 import { type BrokerLayers, brokerValue, effectiveTopicConfig } from '../server/config-layers.ts'
-import type { RecoveryProgress, StopFiles } from '../storage/log-directory-port.ts'
+import type { RecoveryProgress, StopFiles } from '../storage/directory/log-directory-port.ts'
 import type { StorageFailure } from '../storage/partition-log.ts'
-import type { MaintenanceResult, MaintenanceTask } from '../storage/requested-maintenance.ts'
+import type { MaintenanceResult, MaintenanceTask } from '../storage/directory/requested-maintenance.ts'
 import { configNumber, type BrokerConfig } from '../config/broker-config.ts'
 import { brokerFailure } from './broker-failure.ts'
 import { nodeClientId } from './client-hold.ts'
@@ -37,7 +37,7 @@ import { topicDefaults } from './static-defaults.ts'
 import { topicCreation } from './topic-creation.ts'
 import type { BeforeLevels } from '../server/handlers/57-update-features.ts'
 
-export type { RecoveryProgress, StopFiles } from '../storage/log-directory-port.ts'
+export type { RecoveryProgress, StopFiles } from '../storage/directory/log-directory-port.ts'
 
 export type { ClusterSettings, ContinuedOffset, PlacedBatches, SettingsResult }
 

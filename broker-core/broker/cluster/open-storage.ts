@@ -6,9 +6,9 @@ import {
   type LogDirectory,
   type LogDirectoryOptions,
   type MaintenanceIntervals,
-} from '../storage/log-directory-port.ts'
-import { openLogDirectory } from '../storage/log-directory.ts'
-import { type MetaProperties, parseMetaProperties } from '../storage/meta-properties.ts'
+} from '../storage/directory/log-directory-port.ts'
+import { openLogDirectory } from '../storage/directory/log-directory.ts'
+import { type MetaProperties, parseMetaProperties } from '../storage/directory/meta-properties.ts'
 import { StorageFailure } from '../storage/partition-log.ts'
 import { configBoolean, ConfigError, configNumber, type BrokerConfig } from '../config/broker-config.ts'
 import { LogDirectories, type LogDirectoriesOptions } from '../replicas/log-directories.ts'

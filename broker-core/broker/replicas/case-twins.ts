@@ -2,8 +2,8 @@ import type { Logger } from '../../kafka/env/logger.ts'
 import { partitionDirectoryName } from '../../kafka/model/file-names.ts'
 import type { MetadataImage, PartitionImage, TopicImage } from '../controller/image.ts'
 import { findCaseTwins } from '../controller/topic-names.ts'
-import type { PartitionIdentity } from '../storage/future-logs.ts'
-import type { LogDirectory } from '../storage/log-directory-port.ts'
+import type { PartitionIdentity } from '../storage/directory/future-logs.ts'
+import type { LogDirectory } from '../storage/directory/log-directory-port.ts'
 import type { LogDirectories } from './log-directories.ts'
 
 interface CaseTwinsOptions {

@@ -4,7 +4,7 @@ import type { LogEndReport } from '../controller/log-end-reports.ts'
 import { noLeader } from '../controller/metadata-records.ts'
 import { needsUncleanRecovery } from '../controller/partition-change.ts'
 import type { Partition } from '../replication/partition.ts'
-import { describeRanges, isGap, type MissingRange } from '../storage/missing-ranges.ts'
+import { describeRanges, isGap, type MissingRange } from '../storage/recovery/missing-ranges.ts'
 
 interface ReplicaRecoveryOptions {
   readonly nodeId: number

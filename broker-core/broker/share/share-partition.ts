@@ -4,7 +4,7 @@ import type { SharePartitionId } from '../coordinator/share-state/store.ts'
 import { WatchList } from '../replication/delayed/watch-list.ts'
 import type { Partition } from '../replication/partition.ts'
 import { Deliveries, type SharePorts } from './deliveries.ts'
-import { ShareActivityLog } from './history.ts'
+import { ShareActivityLog } from './activity-log.ts'
 import { Ledger } from './ledger.ts'
 import { ShareLog } from './share-log.ts'
 

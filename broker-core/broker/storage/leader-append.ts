@@ -20,10 +20,10 @@ import {
   validateClientBatch,
 } from '../../kafka/records/batch-validation.ts'
 import type { LogConfig } from './log-config.ts'
-import type { StorageEnv } from './log-directory-port.ts'
-import { transactionMarkerIn } from './log-producers.ts'
+import type { StorageEnv } from './directory/log-directory-port.ts'
+import { transactionMarkerIn } from './producers/log-producers.ts'
 import type { LeaderAppend } from './partition-log.ts'
-import { judgeSequence, type ProducerStates, type RememberedBatch } from './producer-state.ts'
+import { judgeSequence, type ProducerStates, type RememberedBatch } from './producers/producer-state.ts'
 
 type LeaderVerdict =
   | { readonly kind: 'append'; readonly bytes: Uint8Array; readonly logAppendTimeMs: number }

@@ -1,8 +1,8 @@
 import type { TopicPartition } from '../../kafka/model/ids.ts'
-import type { DirectoryFiles } from './directory-files.ts'
-import type { LogEndJournal } from './log-end-journal.ts'
-import type { StorageEnv } from './log-directory-port.ts'
-import type { MissingRecords } from './missing-records.ts'
+import type { DirectoryFiles } from './directory/directory-files.ts'
+import type { LogEndJournal } from './recovery/log-end-journal.ts'
+import type { StorageEnv } from './directory/log-directory-port.ts'
+import type { MissingRecords } from './recovery/missing-records.ts'
 import type { TailBudget } from './tail-cache.ts'
 
 /** What a log needs from its directory. */

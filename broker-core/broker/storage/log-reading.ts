@@ -13,8 +13,8 @@ import {
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 import { CorruptRecords, openRecords } from '../../kafka/records/record-reader.ts'
 import type { ReadQuery, ReadResult, TimedOffset } from './partition-log.ts'
-import type { SegmentList } from './segment-list.ts'
-import type { Segment } from './segment.ts'
+import type { SegmentList } from './segments/segment-list.ts'
+import type { Segment } from './segments/segment.ts'
 
 export const emptyRead = (fromOffset: number): ReadResult => ({
   chunks: [],

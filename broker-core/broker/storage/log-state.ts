@@ -1,13 +1,13 @@
 import { assert } from '../../kafka/base/assert.ts'
-import { CopyWatch } from './copy-watch.ts'
+import { CopyWatch } from './directory/copy-watch.ts'
 import { Durability } from './durability.ts'
 import type { EpochCache } from './epoch-cache.ts'
 import { parseLogConfig, type LogConfig } from './log-config.ts'
 import type { LogContext } from './log-context.ts'
 import type { LogConfigInput } from './partition-log.ts'
-import type { ProducerSnapshots } from './producer-snapshots.ts'
-import type { ProducerStates } from './producer-state.ts'
-import type { SegmentList } from './segment-list.ts'
+import type { ProducerSnapshots } from './producers/producer-snapshots.ts'
+import type { ProducerStates } from './producers/producer-state.ts'
+import type { SegmentList } from './segments/segment-list.ts'
 import { TailCache } from './tail-cache.ts'
 
 /** A log after loading or creation. */

@@ -8,11 +8,11 @@ import {
 } from '../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 import { CorruptRecords } from '../../kafka/records/record-varint.ts'
-import { noteProducerOf } from './log-producers.ts'
+import { noteProducerOf } from './producers/log-producers.ts'
 import type { LogState } from './log-state.ts'
-import { startSegment } from './segment-files.ts'
-import { mustRoll } from './segment-roll.ts'
-import { offsetRangeMax } from './segment.ts'
+import { startSegment } from './segments/segment-files.ts'
+import { mustRoll } from './segments/segment-roll.ts'
+import { offsetRangeMax } from './segments/segment.ts'
 
 /**
  * Writes stamped batches at once, except for a new segment, and keeps no view on them. A follower has few readers, so it does not

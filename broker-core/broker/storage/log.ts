@@ -1,13 +1,13 @@
 import { batchBaseOffset, batchLeaderEpoch } from '../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 import type { BatchRules } from '../../kafka/records/batch-validation.ts'
-import type { CopyWatch } from './copy-watch.ts'
+import type { CopyWatch } from './directory/copy-watch.ts'
 import type { EpochCache } from './epoch-cache.ts'
 import { batchRulesOf, judgeLeaderAppend, stampBatches } from './leader-append.ts'
 import { parseLogConfig, type LogConfig } from './log-config.ts'
 import type { LogContext } from './log-context.ts'
 import { emptyRead, findOffsetForTime, findOffsetOfMaxTimestamp, readSegments } from './log-reading.ts'
-import { applyRetention, replaceSegments, truncateAndKeep, truncateFullyAndStartAt, truncateTo } from './log-removal.ts'
+import { applyRetention, replaceSegments, truncateAndKeep, truncateFullyAndStartAt, truncateTo } from './directory/log-removal.ts'
 import {
   advanceHighWatermark,
   advanceLogStartOffset,
@@ -17,7 +17,7 @@ import {
   type LogState,
 } from './log-state.ts'
 import { appendBatches, roll, validFromLeader } from './log-writing.ts'
-import { isGap, type MissingRange } from './missing-ranges.ts'
+import { isGap, type MissingRange } from './recovery/missing-ranges.ts'
 import type {
   AbortedRange,
   AppendResult,
@@ -29,10 +29,10 @@ import type {
   ReadResult,
   TimedOffset,
 } from './partition-log.ts'
-import type { ProducerStates } from './producer-state.ts'
-import type { SegmentList } from './segment-list.ts'
-import type { Segment } from './segment.ts'
-import { abortedOverlapping } from './transaction-index.ts'
+import type { ProducerStates } from './producers/producer-state.ts'
+import type { SegmentList } from './segments/segment-list.ts'
+import type { Segment } from './segments/segment.ts'
+import { abortedOverlapping } from './segments/transaction-index.ts'
 
 /** One partition's log (PartitionLog). It coordinates segments, indexes, epochs, producers and the tail in memory. */
 export class Log implements PartitionLog {

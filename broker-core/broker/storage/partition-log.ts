@@ -1,5 +1,5 @@
 import type { BatchRejection } from '../../kafka/records/batch-validation.ts'
-import type { MissingRange } from './missing-ranges.ts'
+import type { MissingRange } from './recovery/missing-ranges.ts'
 
 /**
  * One partition's records as other layers use them. All calls are synchronous on the broker's own thread; `storage/log.ts`

@@ -1,5 +1,5 @@
 import type { Log } from './log.ts'
-import type { StorageEnv } from './log-directory-port.ts'
+import type { StorageEnv } from './directory/log-directory-port.ts'
 
 /** Applies retention to one log, and reports what that deleted. Returns the deleted bytes. */
 export function deleteExpired(log: Log, { clock, logger }: Pick<StorageEnv, 'clock' | 'logger'>): number {

@@ -1,4 +1,4 @@
-import type { StorageEnv } from './log-directory-port.ts'
+import type { StorageEnv } from './directory/log-directory-port.ts'
 import type { Pause } from './compaction/compaction-run.ts'
 
 /** How long maintenance may use the broker's thread at a time. */

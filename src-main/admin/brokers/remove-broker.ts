@@ -1,7 +1,7 @@
 import { describeCluster, unregisterBroker } from '../../../broker-core/client/admin/cluster.ts'
 import { alterReassignments, listReassignments } from '../../../broker-core/client/admin/reassignments.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { pauseUnlessAborted } from '../../base/time.ts'
+import { pauseUnlessAborted } from '../../base/scheduling/time.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
@@ -13,7 +13,7 @@ import type { ReplicationThrottles } from '../topics/replication-throttles.ts'
 import type { MovingPartition } from '../topics/throttled-replicas.ts'
 import { planDrain } from './drain-plan.ts'
 import type { PartitionMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
-import { formatList } from '../../contract/text/lists.ts'
+import { formatList } from '../../shared/text/lists.ts'
 
 type PartitionOfTopic = PartitionMetadata & { readonly topic: string }
 

@@ -4,7 +4,7 @@ import { metadataFeature } from '../../../broker-core/broker/controller/feature-
 import { metadataVersions } from '../../../broker-core/broker/controller/metadata-version.ts'
 import type { ClusterFeatures, FeatureLevel, FeatureView } from '../../contract/views/cluster.ts'
 import { reasonOf } from '../../base/failures.ts'
-import { mapConcurrently } from '../../base/async.ts'
+import { mapConcurrently } from '../../base/scheduling/async.ts'
 
 const brokersAtOnce = 16
 

@@ -6,10 +6,10 @@ import type { ConnectionView } from '../../contract/views/app.ts'
 import type { BrokerView, ClusterHealth, ClusterOverview, QuorumView } from '../../contract/views/cluster.ts'
 import { reasonOf } from '../../base/failures.ts'
 import { isUnsupported } from '../../../broker-core/client/unsupported-api.ts'
-import type { TopicDetailsCache } from '../../sampling/topic-details-cache.ts'
-import { fetchAllTopics } from '../../sampling/all-topics.ts'
-import { countReplicas, noReplicas, type ReplicaCounts } from '../../sampling/replica-counts.ts'
-import type { SampledLogDirectory, Topics } from '../../sampling/topic-details.ts'
+import type { TopicDetailsCache } from '../../sampling/topics/topic-details-cache.ts'
+import { fetchAllTopics } from '../../sampling/topics/all-topics.ts'
+import { countReplicas, noReplicas, type ReplicaCounts } from '../../sampling/topics/replica-counts.ts'
+import type { SampledLogDirectory, Topics } from '../../sampling/topics/topic-details.ts'
 
 const cacheMaxAgeMs = 5_000
 

@@ -1,5 +1,5 @@
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
-import type { GroupLag } from '../../sampling/group-lag.ts'
+import type { GroupLag } from '../../sampling/groups/group-lag.ts'
 import type { OffsetHistory } from '../../sampling/offset-history.ts'
 
 export interface SampledAges {

@@ -6,12 +6,12 @@ import { alterShareOffsets, deleteShareOffsets } from '../../../broker-core/clie
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { brokerFailure, notFound, refused } from '../../base/failures.ts'
-import { mapConcurrently } from '../../base/async.ts'
+import { mapConcurrently } from '../../base/scheduling/async.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { DeletedOffsets, ResetPlan, ResetResult, ResetRow } from '../../contract/views/resets.ts'
 import { nextRecordTime } from '../../records/reading/next-record-time.ts'
-import { fetchShareOffsets } from '../../sampling/kafka-probe.ts'
-import { keyOf } from '../../sampling/probe.ts'
+import { fetchShareOffsets } from '../../sampling/polling/kafka-probe.ts'
+import { keyOf } from '../../sampling/polling/probe.ts'
 import { fetchResetPartitions, planResetRows } from './reset-plan.ts'
 
 /** The number of rows whose target record is read to show its time. Further rows have no time. */

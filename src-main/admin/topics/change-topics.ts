@@ -10,7 +10,7 @@ import type { ClientErrorCode, ErrorContext } from '../../../broker-core/client/
 import { missingPermission } from '../../base/missing-permission.ts'
 import { describeCluster } from '../../../broker-core/client/admin/cluster.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
-import { fetchAllTopics } from '../../sampling/all-topics.ts'
+import { fetchAllTopics } from '../../sampling/topics/all-topics.ts'
 import { balanceReplicas, type BrokerForPlan } from './reassignment-plan.ts'
 
 /** Suggests how to place the replicas of a new topic on the running brokers. Kafka reports its own choice only after creation. */

@@ -1,5 +1,5 @@
 import type { TopicLag, GroupLagOnTopic } from '../../contract/views/topics.ts'
-import type { GroupLag } from '../../sampling/group-lag.ts'
+import type { GroupLag } from '../../sampling/groups/group-lag.ts'
 import { type ConsumersSample, toTopicReader } from './topic-consumers.ts'
 
 const topConsumersMax = 3

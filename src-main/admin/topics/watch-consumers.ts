@@ -1,5 +1,5 @@
-import { pauseUnlessAborted, type Time } from '../../base/time.ts'
-import { createTimeSlicer } from '../../base/time-slicer.ts'
+import { pauseUnlessAborted, type Time } from '../../base/scheduling/time.ts'
+import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
 import type { ConsumerRow, ListChanges, TopicLagsPart } from '../../contract/views/topics.ts'
 import type { ClusterSampler } from '../../sampling/cluster-sampler.ts'
 import { describeMissingGroups, listConsumerRows, selectConsumers } from './topic-consumers.ts'

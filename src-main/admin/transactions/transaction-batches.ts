@@ -5,7 +5,7 @@ import { readPartition } from '../../../broker-core/client/reading/read-partitio
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { TransactionBatch, TransactionBatches } from '../../contract/views/transactions.ts'
-import { mapConcurrently } from '../../base/async.ts'
+import { mapConcurrently } from '../../base/scheduling/async.ts'
 import { recordsOfBatch } from '../../records/reading/batch-records.ts'
 
 const partitionsAtOnce = 4

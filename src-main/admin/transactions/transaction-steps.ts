@@ -9,7 +9,7 @@ import {
 import type { TransactionStep } from '../../contract/views/transactions.ts'
 import { recordsOfBatch } from '../../records/reading/batch-records.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { deferred } from '../../base/async.ts'
+import { deferred } from '../../base/scheduling/async.ts'
 
 /** A bounded buffer between the log reader and the UI. The reader awaits `room` for backpressure. */
 interface StepBuffer {

@@ -1,10 +1,10 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { Dispatcher } from '../../base/calls/handlers.ts'
 import { badInput, notFound } from '../../base/failures.ts'
-import { bindServer, loopback } from '../../../broker-core/kafka/env/node/listen.ts'
-import { messageOf } from '../../base/process-end.ts'
+import { bindServer, loopback } from '../../../broker-core/kafka/env/node/network/listen.ts'
+import { messageOf } from '../../base/process/process-end.ts'
 import { type Failure, FailureError } from '../../contract/failure.ts'
-import { isObject } from '../../contract/is-object.ts'
+import { isObject } from '../../shared/json/is-object.ts'
 import {
   controlConnectionsMax,
   controlRequestTimeoutMs,

@@ -1,5 +1,5 @@
 import { EventEmitter, on } from 'node:events'
-import { lockTemporaryData, removeOrphanedData, temporaryData } from '../../local-cluster/temporary-data.ts'
+import { lockTemporaryData, removeOrphanedData, temporaryData } from '../../local-cluster/data/temporary-data.ts'
 import { type RunningProxy, startProxy } from '../../chaos/proxy/start-proxy.ts'
 import type { Transport } from '../../contract/calls/common.ts'
 import { type Handlers, lazyDispatcher } from '../../base/calls/handlers.ts'

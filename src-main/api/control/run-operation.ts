@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import type { Writable } from 'node:stream'
 import { createContext, type Dispatcher } from '../../base/calls/handlers.ts'
 import { cancelled, toFailure } from '../../base/failures.ts'
-import { messageOf } from '../../base/process-end.ts'
+import { messageOf } from '../../base/process/process-end.ts'
 import { valueOf } from '../../contract/encoded-json.ts'
 import type { Failure } from '../../contract/failure.ts'
 

@@ -18,7 +18,7 @@ import type { Clusters } from '../../connections/clusters.ts'
 import { localConnection } from '../../connections/connections.ts'
 import { asAdministrator } from '../../admin/brokers/secured-clients.ts'
 import { isInternal } from '../../base/internal-topics.ts'
-import { fetchAllTopics } from '../../sampling/all-topics.ts'
+import { fetchAllTopics } from '../../sampling/topics/all-topics.ts'
 import type { Workbench } from '../workbench.ts'
 
 type TokenHandlers = Pick<Handlers, Extract<keyof Handlers, `access.${string}${'token' | 'Token'}${string}`>>

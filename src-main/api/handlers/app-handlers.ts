@@ -23,7 +23,7 @@ import { openProduceDrafts, type ProduceDrafts } from '../../settings/produce-dr
 import type { DecoderFiles } from '../../settings/decoder-files.ts'
 import type { SharedWorker } from '../workers/shared-worker.ts'
 import { oncePer } from '../../base/once.ts'
-import { watched } from '../../base/watch.ts'
+import { watched } from '../../base/scheduling/watch.ts'
 
 /** Handlers for the app itself: settings, connections, custom decoders, and the user's notes on topics. */
 export function appHandlers(

@@ -1,5 +1,5 @@
 import type { HandlersOf } from '../../base/calls/handlers.ts'
-import { deferred } from '../../base/async.ts'
+import { deferred } from '../../base/scheduling/async.ts'
 import { refused } from '../../base/failures.ts'
 import { limitConcurrency, toWriteError } from '../workers/dedicated-worker.ts'
 import type { Workbench } from '../workbench.ts'

@@ -7,7 +7,7 @@ import { FaultRefused, faultDurationMs } from '../../../broker-core/traffic/faul
 import { topicLists } from '../../../broker-core/traffic/faults/topic-parts.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { badInput, refused } from '../../base/failures.ts'
-import { watched } from '../../base/watch.ts'
+import { watched } from '../../base/scheduling/watch.ts'
 import type { FaultPreview, FaultView } from '../../contract/views/faults.ts'
 
 const refreshMs = 500

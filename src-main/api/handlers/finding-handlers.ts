@@ -10,7 +10,7 @@ import { findRegistryAddress } from '../worker-pool.ts'
 import type { Workbench } from '../workbench.ts'
 import { oncePer } from '../../base/once.ts'
 import type { Finding } from '../../contract/views/findings.ts'
-import { pauseUnlessAborted } from '../../base/time.ts'
+import { pauseUnlessAborted } from '../../base/scheduling/time.ts'
 import { getProxies } from './proxy-handlers.ts'
 import { fetchConnectors } from './connect-handlers.ts'
 

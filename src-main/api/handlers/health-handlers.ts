@@ -15,10 +15,10 @@ import { localConnection } from '../../connections/connections.ts'
 import type { ConnectionFindings } from '../../monitoring/diagnosis/collectors/connection-findings.ts'
 import { summarizeGroup } from '../../admin/groups/group-views.ts'
 import { takeHighest } from '../../base/take-highest.ts'
-import { fetchAllTopics } from '../../sampling/all-topics.ts'
-import { countReplicas } from '../../sampling/replica-counts.ts'
-import { describePollFailure } from '../../sampling/poll-failure.ts'
-import { pauseUnlessAborted } from '../../base/time.ts'
+import { fetchAllTopics } from '../../sampling/topics/all-topics.ts'
+import { countReplicas } from '../../sampling/topics/replica-counts.ts'
+import { describePollFailure } from '../../sampling/polling/poll-failure.ts'
+import { pauseUnlessAborted } from '../../base/scheduling/time.ts'
 
 const everyMs = 5_000
 const timeoutMs = 8_000

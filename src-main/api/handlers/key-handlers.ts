@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
-import { deferred } from '../../base/async.ts'
+import { deferred } from '../../base/scheduling/async.ts'
 import { cancelled, notFound, refused } from '../../base/failures.ts'
 import type { OutputOf, ParsedOf } from '../../contract/contract.ts'
 import { valueOf } from '../../contract/encoded-json.ts'

@@ -1,6 +1,6 @@
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { localConnection } from '../../connections/connections.ts'
-import { limitPartitions } from '../../contract/lag-partitions.ts'
+import { limitPartitions } from '../../shared/lag-partitions.ts'
 import { listFetchLags } from '../../monitoring/applications/fetch-lags.ts'
 import type { Workbench } from '../workbench.ts'
 

@@ -5,7 +5,7 @@ import { createSampleShop, type SampleShop } from '../../learning/sample-shop/sa
 import { openShopStore } from '../../learning/sample-shop/shop-store.ts'
 import type { Workbench } from '../workbench.ts'
 import { once, oncePer } from '../../base/once.ts'
-import { watched, type Watched } from '../../base/watch.ts'
+import { watched, type Watched } from '../../base/scheduling/watch.ts'
 import type { ScenarioRunView } from '../../contract/views/scenarios.ts'
 import { findRegistryAddress, getRegistries } from '../worker-pool.ts'
 import { demoSchemas } from '../../connections/registry/demo-schemas.ts'

@@ -4,7 +4,7 @@ import { validateFault } from '../../../broker-core/traffic/faults/validate-faul
 import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
 import type { Handlers, HandlersOf } from '../../base/calls/handlers.ts'
 import { badInput, refused } from '../../base/failures.ts'
-import { watched } from '../../base/watch.ts'
+import { watched } from '../../base/scheduling/watch.ts'
 import type { LocalSecurity, RetireProgress, LocalClusterView } from '../../contract/views/local-cluster.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { securedBootstrapOf, type ClusterShape } from '../../local-cluster/cluster-shape.ts'

@@ -1,5 +1,5 @@
 import type { HandlersOf } from '../../base/calls/handlers.ts'
-import { watched } from '../../base/watch.ts'
+import { watched } from '../../base/scheduling/watch.ts'
 import type { ListedSnapshot } from '../../contract/views/snapshots.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { SnapshotList } from '../../local-cluster/snapshots/snapshot-list.ts'

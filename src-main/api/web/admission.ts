@@ -1,5 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
-import { isOwnHost } from '../../base/listen-on-loopback.ts'
+import { isOwnHost } from '../../base/process/listen-on-loopback.ts'
 import { webSocketProtocol } from '../../contract/messages.ts'
 
 const tokenPrefix = 'token.'

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { Port, ToWindow } from '../../contract/messages.ts'
 import { pageHeaders, readStaticFile } from './static-files.ts'
-import { isOwnHost, listenOnLoopback, loopback } from '../../base/listen-on-loopback.ts'
+import { isOwnHost, listenOnLoopback, loopback } from '../../base/process/listen-on-loopback.ts'
 import type { SocketOptions, WebSockets } from './web-sockets.ts'
 
 export interface WebServer {

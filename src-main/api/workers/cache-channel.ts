@@ -1,4 +1,4 @@
-import { rpcClient, serveRpc } from '../../base/thread-rpc.ts'
+import { rpcClient, serveRpc } from '../../base/process/thread-rpc.ts'
 import type { CacheAccess } from '../../records/reading/scan-cache.ts'
 import type { RemoteCache } from '../../records/reading/verified-logs.ts'
 import type { FromWorker, ToWorker } from './messages.ts'

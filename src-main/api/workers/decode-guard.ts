@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { dropOldest } from '../../../broker-core/kafka/base/newest-entries.ts'
-import { discardPathSync } from '../../base/file-operations.ts'
+import { discardPathSync } from '../../base/files/file-operations.ts'
 
 /** Precautions that a worker takes when it decodes. */
 export interface DecodeGuard {

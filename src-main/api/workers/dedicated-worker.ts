@@ -7,8 +7,8 @@ import type { RecordSource } from './messages.ts'
 import { connectionsOf, workerLink, type LinkOptions, type WorkerPort } from './worker-link.ts'
 import type { WorkerStore } from './worker-process.ts'
 import { loadScaledLimits, fixedLimits, WorkerLost, type WatchLimits } from './worker-watch.ts'
-import { parseQuery } from '../../contract/query/parse-query.ts'
-import { hasRegex } from '../../contract/query/query-node.ts'
+import { parseQuery } from '../../shared/query/parse-query.ts'
+import { hasRegex } from '../../shared/query/query-node.ts'
 
 /** How long a stream may take to finish cleanly after it was cancelled. */
 const finishTimeoutMs = 10_000

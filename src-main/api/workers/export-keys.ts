@@ -1,4 +1,4 @@
-import { noExplanation } from '../../contract/query/explanation.ts'
+import { noExplanation } from '../../shared/query/explanation.ts'
 import { type NewestOfKeyRequest, createNewestOfKeyFilter } from '../../records/keys/newest-of-key.ts'
 import { exportRecords, assertCanOverwrite, type ExportContext } from '../../transfer/export/export.ts'
 

@@ -201,7 +201,7 @@ const searchCalls = (context: WorkerContext) => {
     'keys.page': request => tables.page(request),
     'storage.compactionForecast': (request, { signal }) =>
       sources.run(request.connection, scanClientId, async function* ({ client, files }) {
-        const { runCompactionForecast } = await import('../../storage/forecast/worker-forecast.ts')
+        const { runCompactionForecast } = await import('../../storage-inspection/forecast/worker-forecast.ts')
         const { directory } = sources.get(request.connection)
         const about = { client, files, directory }
         yield* emitted(signal, (emit, runSignal) => runCompactionForecast(request, { ...about, signal: runSignal, emit }), newest)

@@ -8,7 +8,7 @@ import { workerLink, type LinkOptions, type WorkerResponse, type WorkerLink } fr
 import { workerIdleMs, type WorkerStore } from './worker-process.ts'
 import { loadScaledLimits, WorkerLost, type WatchLimits } from './worker-watch.ts'
 import type { CancelTimer, Timers } from '../../../broker-core/kafka/env/clock.ts'
-import { repeatEvery } from '../../base/time.ts'
+import { repeatEvery } from '../../base/scheduling/time.ts'
 
 /** While a list of records is open, its reader may scroll on at any moment, so the worker is kept for this many idle periods. */
 const idlePeriodsWithSessions = 5

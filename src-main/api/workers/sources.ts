@@ -10,7 +10,7 @@ import {
   type Mismatches,
   remotePin,
 } from '../../../broker-core/kafka/wire/cluster-pin.ts'
-import { closeQuietly } from '../../base/async.ts'
+import { closeQuietly } from '../../base/scheduling/async.ts'
 import { notFound } from '../../base/failures.ts'
 import { type CustomDecoder, createDecoderLookup } from '../../formats/decoders/custom/custom-decoder.ts'
 import type { SchemaSources } from '../../formats/decoders/decoding.ts'

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
-import { inBackground } from '../../base/time.ts'
+import { inBackground } from '../../base/scheduling/time.ts'
 
 /**
  * A worker in its own process. It is not a thread, because when a thread exceeds its memory limit, V8 usually ends the whole

@@ -2,7 +2,7 @@ import { availableParallelism, loadavg } from 'node:os'
 import type { FromWorker } from './messages.ts'
 import type { WorkerProcess } from './worker-process.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
-import { repeatEvery } from '../../base/time.ts'
+import { repeatEvery } from '../../base/scheduling/time.ts'
 
 /** A worker has exited, or was killed because it stopped responding. Its pending calls will get no response. */
 export class WorkerLost extends Error {

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { runWithCompiledCode } from '../../base/compiled-code.ts'
-import { trimHeapRegularly } from '../../base/heap-trimmer.ts'
+import { runWithCompiledCode } from '../../base/process/compiled-code.ts'
+import { trimHeapRegularly } from '../../base/process/heap-trimmer.ts'
 import type { ToWorker } from './messages.ts'
 import { parentPort, type ParentPort } from './parent-port.ts'
 

@@ -4,7 +4,7 @@ import { cancelled, notFound, refused } from '../failures.ts'
 import { once } from '../once.ts'
 import type { CallContext, Dispatcher, Handlers } from './handlers.ts'
 import { parseInput } from './parse-input.ts'
-import { isObject } from '../../contract/is-object.ts'
+import { isObject } from '../../shared/json/is-object.ts'
 
 /** Returns a promise for a call, and an async iterable for a stream. */
 export type AnyHandler = (input: unknown, context: CallContext) => unknown

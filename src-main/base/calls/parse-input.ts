@@ -1,6 +1,6 @@
 import type { z } from 'zod'
 import { FailureError } from '../../contract/failure.ts'
-import { formatCount, plural } from '../../contract/text/numbers.ts'
+import { formatCount, plural } from '../../shared/text/numbers.ts'
 
 /** Validates the input of an operation. Throws BAD_INPUT, which names the first invalid field. */
 export function parseInput<Schema extends z.ZodType>(schema: Schema, input: unknown): z.output<Schema> {

@@ -10,11 +10,11 @@ import {
   kindOf,
 } from '../../../broker-core/traffic/faults/fault.ts'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
-import { resultWithin } from '../../base/time.ts'
-import type { BrokerEvent, BrokerHandle, RunBroker } from '../../local-cluster/broker-runner.ts'
+import { resultWithin } from '../../base/scheduling/time.ts'
+import type { BrokerEvent, BrokerHandle, RunBroker } from '../../local-cluster/brokers/broker-runner.ts'
 import { type ClusterShape, membersOf } from '../../local-cluster/cluster-shape.ts'
 import type { InjectedFaults, FaultInjector, FaultTarget, RegistryFault } from '../../local-cluster/fault-injector.ts'
-import { hasEnded } from '../../local-cluster/local-broker.ts'
+import { hasEnded } from '../../local-cluster/brokers/local-broker.ts'
 
 // A broker that hangs or cannot start must not block `add` or `clear` forever.
 const updateTimeoutMs = 10_000

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { nodeClock } from '../../../broker-core/kafka/env/node/clock.ts'
-import { shareFallbackWarning } from '../../../broker-core/kafka/env/node/fallback-warning.ts'
+import { shareFallbackWarning } from '../../../broker-core/kafka/env/node/codecs/fallback-warning.ts'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
 import {
   type ClusterId,
@@ -16,14 +16,14 @@ import type { KnownTopic } from '../../../broker-core/traffic/proxy/known-topics
 import { validateProxyFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
 import type { ProxyAddress } from '../../../broker-core/traffic/proxy/proxy.ts'
 import type { Scope } from '../../../broker-core/traffic/tally.ts'
-import { messageOf } from '../../base/process-end.ts'
+import { messageOf } from '../../base/process/process-end.ts'
 import type { DiagnosisScope, Finding } from '../../contract/views/findings.ts'
 import { summarizeScope, doctorFindings } from '../../monitoring/diagnosis/clients/diagnose-clients.ts'
-import { raiseHeapFloor } from '../../base/heap-floor.ts'
+import { raiseHeapFloor } from '../../base/process/heap-floor.ts'
 import { BrokersTraffic, type HostTraffic } from '../../local-cluster/host-traffic.ts'
 import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
 import type { TrafficQuery } from '../../../broker-core/traffic/traffic.ts'
-import { type RpcClient, rpcClient, serveRpc } from '../../base/thread-rpc.ts'
+import { type RpcClient, rpcClient, serveRpc } from '../../base/process/thread-rpc.ts'
 import type { ClientSecurity } from '../../connections/authentication/credentials.ts'
 import type { ClientTunnel } from '../../connections/tunnels/client-tunnel.ts'
 

@@ -6,7 +6,7 @@ import { heartbeatApis } from '../../../broker-core/kafka/protocol/group-heartbe
 import { nameHash } from '../../../broker-core/traffic/journal/journal.ts'
 import type { ProtocolEvent } from '../../../broker-core/traffic/journal/request-hold.ts'
 import type { ApplicationFault } from './scenario.ts'
-import type { RunEvidence } from './verdicts/history.ts'
+import type { RunEvidence } from './verdicts/run-evidence.ts'
 
 export interface Zombie {
   readonly isRunning: boolean

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
-import { type Guard, hasProcessGroups } from '../../base/child-processes.ts'
+import { type Guard, hasProcessGroups } from '../../base/process/child-processes.ts'
 import type { ApplicationControl, Zombie } from './application-faults.ts'
 
 const endTimeoutMs = 2_000

@@ -3,7 +3,7 @@ import type { Producer } from '../../../broker-core/client/node/index.ts'
 import type { ProducerRecord } from '../../../broker-core/client/producer/producer-types.ts'
 import { feedingClient } from '../../../broker-core/traffic/faults/fault.ts'
 import type { Journal } from '../../../broker-core/traffic/journal/journal.ts'
-import { messageOf } from '../../base/process-end.ts'
+import { messageOf } from '../../base/process/process-end.ts'
 import type { RunTools } from '../../local-cluster/run-tools.ts'
 import type { PoisonFeed, Scenario, SteadyFeed } from './scenario.ts'
 

@@ -1,5 +1,5 @@
-import { type PathStep, tryParsePath } from '../../contract/text/field-path.ts'
-import { resolveField } from '../../contract/text/record-field.ts'
+import { type PathStep, tryParsePath } from '../../shared/fields/field-path.ts'
+import { resolveField } from '../../shared/fields/record-field.ts'
 
 /** The field that identifies an input record, and the field of an output record that repeats it. Paths start with the part of the record. */
 export interface ScenarioLink {

@@ -1,5 +1,5 @@
-import { durationText } from '../../contract/text/amounts.ts'
-import { formatCount, plural } from '../../contract/text/numbers.ts'
+import { durationText } from '../../shared/text/amounts.ts'
+import { formatCount, plural } from '../../shared/text/numbers.ts'
 import { type Finding, type PublicFinding, toPublicFinding } from '../../contract/views/findings.ts'
 import type { ExpectationView, ScenarioRunView } from '../../contract/views/scenarios.ts'
 

@@ -1,4 +1,4 @@
-import { messageOf } from '../../base/process-end.ts'
+import { messageOf } from '../../base/process/process-end.ts'
 import type { ScenarioBaseline, BaselineRun } from './baseline/baseline.ts'
 import { type Report, type SuiteReport, summarizeSuite } from './report.ts'
 import type { RunOptions } from './scenario-run.ts'

@@ -1,7 +1,7 @@
 import type { NormalizedFault } from '../../../broker-core/traffic/faults/error-rules.ts'
 import type { ProtocolEvent } from '../../../broker-core/traffic/journal/request-hold.ts'
-import { durationText } from '../../contract/text/amounts.ts'
-import { formatCount } from '../../contract/text/numbers.ts'
+import { durationText } from '../../shared/text/amounts.ts'
+import { formatCount } from '../../shared/text/numbers.ts'
 import type { ExpectedPart } from './baseline/compare-results.ts'
 import type { ScenarioLink } from './link-field.ts'
 

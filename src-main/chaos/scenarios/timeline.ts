@@ -11,7 +11,7 @@ import { type ApplicationControl, describeApplicationFault, playApplicationFault
 import { Feeder, type InputSource } from './feed.ts'
 import type { ApplicationFault, PlannedFault, PoisonFeed, Scenario, Trigger } from './scenario.ts'
 import { TimelineClock } from './timeline-clock.ts'
-import type { RunEvidence } from './verdicts/history.ts'
+import type { RunEvidence } from './verdicts/run-evidence.ts'
 import { slowCommitMs } from './verdicts/judge-recovery.ts'
 import type { Disruption } from './verdicts/verdict.ts'
 import { findWork } from './verdicts/work.ts'

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { type ClientOptions, parseBootstrap } from '../../../broker-core/client/client-options.ts'
 import { type ConnectionSecurity, defaultKerberosSettings, type KerberosSettings } from '../../contract/views/app.ts'
 import type { PastedConnection } from '../../contract/views/pasted.ts'
-import { decodeText } from '../../contract/text/decode-text.ts'
+import { decodeText } from '../../shared/text/decode-text.ts'
 import { localSaslCredentials } from '../../local-cluster/security/secured-properties.ts'
 import { type ConnectionProfile, savedProfiles } from '../../settings/settings-files.ts'
 import { clientSecurity, noSecrets } from '../../connections/connection-secrets.ts'
@@ -21,7 +21,7 @@ import { JaasError, type JaasSections, loginModuleText, parseJaasFile } from '..
 import { jaasFileIn, systemProperties } from '../shell/java-compat.ts'
 import { isSameEndpoint } from '../../../broker-core/kafka/env/network.ts'
 import { type ClusterId, type ClusterPin, createMismatches } from '../../../broker-core/kafka/wire/cluster-pin.ts'
-import { shellText } from '../../contract/text/shell-text.ts'
+import { shellText } from '../../shared/text/shell-text.ts'
 import { openClusterIds } from '../../settings/cluster-ids.ts'
 
 /**

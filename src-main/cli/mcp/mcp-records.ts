@@ -1,4 +1,4 @@
-import { formatShare } from '../../contract/query/explanation.ts'
+import { formatShare } from '../../shared/query/explanation.ts'
 import type { QueryExplanation } from '../../contract/views/search.ts'
 import { z } from 'zod'
 import { describeLimit } from '../../base/calls/parse-input.ts'

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import type { BrokerConfig } from '../../../broker-core/broker/config/broker-config.ts'
 import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
-import { messageOf } from '../../base/process-end.ts'
+import { messageOf } from '../../base/process/process-end.ts'
 import { serverConfig } from '../kafka/server/server-properties.ts'
 import { readNamedFile } from '../shell/node-io.ts'
 import type { BrokerOptions } from './program-options.ts'

@@ -9,7 +9,7 @@ import { parseListenerOptions } from '../../local-cluster/security/listener-opti
 import { ownCommands, type OwnCommand } from '../../setup/flags.mjs'
 import { UsageFailure } from '../shell/failure.ts'
 import { withAlias, flag, parseArguments, texts } from '../shell/options.ts'
-import { parseWholeNumber } from '../../contract/text/typed-number.ts'
+import { parseWholeNumber } from '../../shared/text/typed-number.ts'
 
 // The options of the commands that have an entry point of their own in `programs`. Each parser throws UsageFailure.
 

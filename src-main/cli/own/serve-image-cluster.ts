@@ -3,7 +3,7 @@ import type { BrokerConfig } from '../../../broker-core/broker/config/broker-con
 import { protocolOf } from '../../../broker-core/broker/config/security-protocol.ts'
 import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
 import type { HttpApiOptions } from '../../api/control/http-api.ts'
-import { printError } from '../../base/process-end.ts'
+import { printError } from '../../base/process/process-end.ts'
 import type { TestClusterOptions } from '../../library/test-cluster/test-cluster.ts'
 import { ownProperties } from '../../local-cluster/cluster-shape.ts'
 import { UsageFailure } from '../shell/failure.ts'

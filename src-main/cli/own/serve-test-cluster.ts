@@ -1,5 +1,5 @@
 import type { HttpApi } from '../../api/control/http-api.ts'
-import { endWith, messageOf, printError } from '../../base/process-end.ts'
+import { endWith, messageOf, printError } from '../../base/process/process-end.ts'
 import { startTestCluster, type TestCluster, type TestClusterOptions } from '../../library/test-cluster/test-cluster.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { parseServeOptions } from './program-options.ts'

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { brokersInThreads, brokerThreadEntry } from '../../local-cluster/broker-thread.ts'
+import { brokersInThreads, brokerThreadEntry } from '../../local-cluster/brokers/broker-thread.ts'
 import { defaultBrokers } from '../../local-cluster/cluster-shape.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { parseServeOptions } from './program-options.ts'

@@ -1,4 +1,4 @@
-import { parseFileUrl } from '../../../broker-core/kafka/env/node/file-url.ts'
+import { parseFileUrl } from '../../../broker-core/kafka/env/node/disk/file-url.ts'
 import { UsageFailure } from './failure.ts'
 
 /** The variables whose options reach Kafka's JVM. If two set the same system property, the later one wins. */

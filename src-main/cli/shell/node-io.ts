@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { listCommandSwitches, ownImage, versionOf } from '../../base/installation.ts'
+import { listCommandSwitches, ownImage, versionOf } from '../../base/process/installation.ts'
 import { CommandFailure } from './failure.ts'
 import { type CommandIo, OutputClosed } from './io.ts'
-import { writeFailure } from '../../base/file-errors.ts'
+import { writeFailure } from '../../base/files/file-errors.ts'
 
 const signalStatus = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129, SIGBREAK: 149 } as const
 

@@ -1,6 +1,6 @@
 import { closest } from '../../../broker-core/kafka/base/closest-name.ts'
 import { UsageFailure } from './failure.ts'
-import { parseInteger } from '../../contract/text/typed-number.ts'
+import { parseInteger } from '../../shared/text/typed-number.ts'
 
 /** An option of a command. `T` is the type of its value; undefined if the option was not given and has no default. */
 export interface Option<T> {

@@ -1,5 +1,5 @@
-import { parseJavaProperties } from '../../contract/java-properties.ts'
-import { decodeText } from '../../contract/text/decode-text.ts'
+import { parseJavaProperties } from '../../shared/text/java-properties.ts'
+import { decodeText } from '../../shared/text/decode-text.ts'
 import { UsageFailure } from './failure.ts'
 import type { CommandIo } from './io.ts'
 

@@ -1,5 +1,5 @@
-import { isObject } from '../../contract/is-object.ts'
-import { decodeText } from '../../contract/text/decode-text.ts'
+import { isObject } from '../../shared/json/is-object.ts'
+import { decodeText } from '../../shared/text/decode-text.ts'
 import { CommandFailure } from './failure.ts'
 import type { CommandIo } from './io.ts'
 

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { decodeText } from '../../contract/text/decode-text.ts'
+import { decodeText } from '../../shared/text/decode-text.ts'
 import { localPathOf, readLocalFile } from '../pasted/local-file.ts'
 import { type FreshToken, parseToken } from './token-command.ts'
 

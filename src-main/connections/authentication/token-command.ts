@@ -1,7 +1,13 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { collectOutput, type Environment, hasProcessGroups, withOutput, withUserPath } from '../../base/child-processes.ts'
+import {
+  collectOutput,
+  type Environment,
+  hasProcessGroups,
+  withOutput,
+  withUserPath,
+} from '../../base/process/child-processes.ts'
 
 const timeoutMs = 30_000
 

@@ -1,5 +1,5 @@
-import { addressTrials } from '../../../broker-core/kafka/env/node/host-addresses.ts'
-import { secureContextOf } from '../../../broker-core/kafka/env/node/tls-connect.ts'
+import { addressTrials } from '../../../broker-core/kafka/env/node/network/host-addresses.ts'
+import { secureContextOf } from '../../../broker-core/kafka/env/node/security/tls-connect.ts'
 import { boundedText, describeRequestError } from '../http/http-error.ts'
 import { environmentProxy, isLoopback, type ProxyVariables } from '../http/http-targets.ts'
 import { tokenFromFile } from './credential-file.ts'

@@ -1,4 +1,4 @@
-import { everyElement } from '../../contract/text/field-path.ts'
+import { everyElement } from '../../shared/fields/field-path.ts'
 import { badInput } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { ConfigCheck, ConnectorOffset } from '../../contract/views/connect.ts'

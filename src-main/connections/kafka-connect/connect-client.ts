@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
 import { FailureError, type Failure } from '../../contract/failure.ts'
-import { tryParseJson } from '../../contract/text/try-parse-json.ts'
+import { tryParseJson } from '../../shared/json/try-parse-json.ts'
 import type { ConnectionSecurity, ConnectionTestStep, RegistrySettings } from '../../contract/views/app.ts'
 import type { ConnectionSecrets } from '../connection-secrets.ts'
 import { type HttpAddress, httpAddress } from '../http/http-address.ts'

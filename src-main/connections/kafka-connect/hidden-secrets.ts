@@ -1,5 +1,5 @@
 import { badInput } from '../../base/failures.ts'
-import { hiddenSecret, isSecret, secretsInside } from '../../contract/connector-secrets.ts'
+import { hiddenSecret, isSecret, secretsInside } from '../../shared/connector-secrets.ts'
 import type { ConnectorConfig } from '../../contract/views/connect.ts'
 
 /** Shorter secrets are not replaced: they would match by chance, garble the text, and could be guessed from the gaps. */

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { mapConcurrently } from '../../base/async.ts'
+import { mapConcurrently } from '../../base/scheduling/async.ts'
 import type {
   ConnectorConfig,
   ConnectCluster,

@@ -1,7 +1,7 @@
 // Java clients take their login from two places beside their properties: a JAAS file, and the JVM's -D options.
 import { JaasError, type JaasSections, loginModuleText, parseJaasFile } from '../../../broker-core/kafka/model/jaas.ts'
 import { toFailure } from '../../base/failures.ts'
-import { decodeText } from '../../contract/text/decode-text.ts'
+import { decodeText } from '../../shared/text/decode-text.ts'
 import {
   blankOut,
   type ConnectionDraft,

@@ -1,7 +1,7 @@
 import { readFile, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
-import { parseFileUrl } from '../../../broker-core/kafka/env/node/file-url.ts'
+import { parseFileUrl } from '../../../broker-core/kafka/env/node/disk/file-url.ts'
 import { badInput } from '../../base/failures.ts'
 
 const bytesMax = 4 * 1024 * 1024

@@ -1,4 +1,4 @@
-import { parseJavaProperties } from '../../contract/java-properties.ts'
+import { parseJavaProperties } from '../../shared/text/java-properties.ts'
 import { extractJavaOptions } from './java-options.ts'
 import { settingsInProgram } from './program-text.ts'
 import { isCommand, readCommands } from './command-text.ts'

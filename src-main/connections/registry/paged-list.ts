@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { formatCount } from '../../contract/text/numbers.ts'
+import { formatCount } from '../../shared/text/numbers.ts'
 import { HttpError } from '../http/http-error.ts'
 import type { RegistryClient } from './client.ts'
 import { parseResponse } from './schema-reader.ts'

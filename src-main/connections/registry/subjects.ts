@@ -8,7 +8,7 @@ import type {
   SchemaReferrer,
   SchemaVersion,
 } from '../../contract/views/registry.ts'
-import { mapConcurrently } from '../../base/async.ts'
+import { mapConcurrently } from '../../base/scheduling/async.ts'
 import type { RegistryClient } from './client.ts'
 import { HttpError } from '../http/http-error.ts'
 import { parseResponse, schemaResponse, versionsResponse, inContextOf } from './schema-reader.ts'

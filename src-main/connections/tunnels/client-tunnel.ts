@@ -1,6 +1,6 @@
 import { type AddressMapping, mappedNetwork } from '../../../broker-core/kafka/env/address-mapping.ts'
 import type { Network } from '../../../broker-core/kafka/env/network.ts'
-import { dialledNetwork, nodeNetwork } from '../../../broker-core/kafka/env/node/network.ts'
+import { dialledNetwork, nodeNetwork } from '../../../broker-core/kafka/env/node/network/network.ts'
 import { dialRelay, type RelayAddress } from './relay.ts'
 
 /** What a client needs to use its connection's tunnel and mappings. Plain data, so that it can be sent to worker processes. */

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Network } from '../../../broker-core/kafka/env/network.ts'
-import { nodeNetwork } from '../../../broker-core/kafka/env/node/network.ts'
+import { nodeNetwork } from '../../../broker-core/kafka/env/node/network/network.ts'
 import { tunnelSecretNames } from '../../contract/views/tunnels.ts'
 import { type ClientTunnel, tunneledNetwork } from './client-tunnel.ts'
 import { openTunnel, type OpenTunnel } from './open-tunnel.ts'

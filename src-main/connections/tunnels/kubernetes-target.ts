@@ -1,4 +1,4 @@
-import { kubernetesName } from '../../contract/text/tunnel-text.ts'
+import { kubernetesName } from '../../shared/text/tunnel-text.ts'
 
 /** What kubectl forwards to. Both parts are valid Kubernetes names, so neither can be mistaken for an option. */
 export interface KubernetesTarget {

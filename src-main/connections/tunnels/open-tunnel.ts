@@ -1,6 +1,6 @@
 import { endpointText, parseAddressMapping, reachableEndpoint } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { parseBootstrap } from '../../../broker-core/client/client-options.ts'
-import type { Environment } from '../../base/child-processes.ts'
+import type { Environment } from '../../base/process/child-processes.ts'
 import type { TunnelOptions, SocksSettings } from '../../contract/views/tunnels.ts'
 import type { ClientTunnel } from './client-tunnel.ts'
 import { kubectlTunnel } from './kubectl-tunnel.ts'

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
-import type { Environment } from '../../base/child-processes.ts'
-import { shellQuoted } from '../../contract/text/shell-text.ts'
+import type { Environment } from '../../base/process/child-processes.ts'
+import { shellQuoted } from '../../shared/text/shell-text.ts'
 import { startTimeoutMs } from './tunnel-program.ts'
 
 /** The user's effective settings for one host, by their names in lower case. */

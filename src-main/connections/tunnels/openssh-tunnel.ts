@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { Duplex } from 'node:stream'
 import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { type Endpoint, NetworkError } from '../../../broker-core/kafka/env/network.ts'
-import { type Environment, type Guard, hasProcessGroups, startGuard, withUserPath } from '../../base/child-processes.ts'
+import { type Environment, type Guard, hasProcessGroups, startGuard, withUserPath } from '../../base/process/child-processes.ts'
 import type { OpenSshSettings } from '../../contract/views/tunnels.ts'
 import {
   escapeTokens,

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process'
-import { type Environment, hasProcessGroups, killProcessGroup, startGuard } from '../../base/child-processes.ts'
+import { type Environment, hasProcessGroups, killProcessGroup, startGuard } from '../../base/process/child-processes.ts'
 
 /** Generous, because the program may run a cloud provider's credential plugin or wait for a security key. */
 export const startTimeoutMs = 30_000

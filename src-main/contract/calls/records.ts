@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import { columnPathCharsMax, columnsMax } from '../text/column-path.ts'
+import { columnPathCharsMax, columnsMax } from '../../shared/fields/column-path.ts'
 import { decodersInMenu, isValidChain } from '../decoders.ts'
-import { otherEncodings } from '../text/decode-text.ts'
+import { otherEncodings } from '../../shared/text/decode-text.ts'
 import type {
   BytesChunk,
   FieldLookup,
@@ -218,7 +218,7 @@ export const produceOne = onTopic.extend({
 
 /**
  * Key, value and header values may contain placeholders such as `{{counter}}` and `{{random 1 100}}`. They are listed in
- * `contract/placeholders.ts`.
+ * `shared/placeholders.ts`.
  */
 const produceMany = produceOne.omit({ timestampMs: true, fillPlaceholders: true }).extend({
   /** The number of records, or of lines with a file. Null means one record, or all lines. */

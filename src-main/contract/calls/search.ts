@@ -47,7 +47,7 @@ const singleFilter = z.discriminatedUnion('kind', [
     caseSensitive: z.boolean().default(false),
     /** True if the text must match completely, not only a part. */
     isWhole: z.boolean().optional(),
-    /** Each word may occur anywhere in the record or its row, as in the UI's search field. See `contract/text/text-search.ts`. */
+    /** Each word may occur anywhere in the record or its row, as in the UI's search field. See `shared/text/text-search.ts`. */
     byWords: z.boolean().optional(),
     /** For words that are dates or times. Default: UTC. */
     timeZone,

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { textEncodings } from '../text/decode-text.ts'
-import { isTimeZone } from '../text/time-zone.ts'
+import { textEncodings } from '../../shared/text/decode-text.ts'
+import { isTimeZone } from '../../shared/time/time-zone.ts'
 import type { BytesChunk } from '../views/records.ts'
 import type { ExportProgress, ImportPreview, TransferProgress } from '../views/transfer.ts'
 import { call, onTopic, partition, stream, timestampMs } from './common.ts'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { isAddressMapping, kubernetesName, mappingsMax, sshDestination } from '../text/tunnel-text.ts'
+import { isAddressMapping, kubernetesName, mappingsMax, sshDestination } from '../../shared/text/tunnel-text.ts'
 
 const host = z.string().regex(/^[^\s,/@[\]]{1,253}$/, 'must be a host name or an IP address')
 const port = z.number().int().min(1).max(65_535)

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { columnPathCharsMax, columnsMax } from '../text/column-path.ts'
-import { builtInColumnNames, findColumnSource } from '../text/view-columns.ts'
+import { columnPathCharsMax, columnsMax } from '../../shared/fields/column-path.ts'
+import { builtInColumnNames, findColumnSource } from '../../shared/fields/view-columns.ts'
 
 /** A column of the Messages table, spelled like a field in a query: `timestamp`, `key`, `customer.city`, `header.source`. */
 const viewColumn = z

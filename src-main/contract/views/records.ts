@@ -1,5 +1,5 @@
 import type { DecoderInMenu, DecoderName, StreamsLayout } from '../decoders.ts'
-import type { TypedField } from '../text/value-types.ts'
+import type { TypedField } from '../../shared/fields/value-types.ts'
 import type { SubjectVersion } from './registry.ts'
 import type { Envelope } from '../envelope.ts'
 import type { Coverage } from '../coverage.ts'

@@ -1,5 +1,5 @@
 import type { Cut, RecordRow } from './records.ts'
-import type { TraceSpan } from '../text/trace-headers.ts'
+import type { TraceSpan } from '../../shared/fields/trace-headers.ts'
 import type { Coverage } from '../coverage.ts'
 
 /** Starts with `started`. The results follow topic by topic. */

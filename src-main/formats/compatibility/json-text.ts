@@ -1,4 +1,4 @@
-import { minifyJson } from '../../contract/text/json-scanner.ts'
+import { minifyJson } from '../../shared/json/json-scanner.ts'
 import { parseKeepingNumbers } from '../json/exact-json.ts'
 
 /** A number that JavaScript would write differently: `1.0`, or one with too many digits. */

@@ -1,6 +1,6 @@
 import { detailCharsMax, previewCharsMax } from '../../contract/limits.ts'
 import { findDecoderInfo, decoders, type DecoderName } from '../../contract/decoders.ts'
-import { otherEncodings, type TextEncoding } from '../../contract/text/decode-text.ts'
+import { otherEncodings, type TextEncoding } from '../../shared/text/decode-text.ts'
 import type { DecodedPart, Preview } from '../../contract/views/records.ts'
 import { avroContainer } from './avro/avro-container.ts'
 import { float32, float64Decoder, hex, int16Decoder, int32Decoder, int64Decoder, uuidDecoder } from './binary.ts'

@@ -1,6 +1,6 @@
 import { TextDecoder } from 'node:util'
 import type { ParsedOf } from '../../contract/contract.ts'
-import { otherEncodings } from '../../contract/text/decode-text.ts'
+import { otherEncodings } from '../../shared/text/decode-text.ts'
 import type { DecodedPart, FormatHint, Preview } from '../../contract/views/records.ts'
 import { isChain, parseChain, formatSteps, runChain } from './chain.ts'
 import { decodeCompact, decodePart, decodeFormatted, detectDecoder, partSpans, decodePreview } from './decode.ts'

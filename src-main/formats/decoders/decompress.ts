@@ -11,7 +11,7 @@ import {
   xerialBlocks,
   xerialMagic,
 } from '../../../broker-core/kafka/env/compressed-frames.ts'
-import { nodeCompression } from '../../../broker-core/kafka/env/node/compression.ts'
+import { nodeCompression } from '../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { DecodeError } from './decoder.ts'
 
 /** Decompresses the start of the bytes, and returns the position at which it stopped. */

@@ -1,4 +1,4 @@
-import { ChunkDecoder, type OtherEncoding, type TextEncoding } from '../../contract/text/decode-text.ts'
+import { ChunkDecoder, type OtherEncoding, type TextEncoding } from '../../shared/text/decode-text.ts'
 import { languageOf, type Decoder } from './decoder.ts'
 import { json } from './json.ts'
 import { textDecoder, xml } from './text.ts'

@@ -2,7 +2,7 @@ import { previewCharsMax } from '../../contract/limits.ts'
 import { isCompactJson, isJsonText } from '../json/json-bytes.ts'
 import { describeJsonError, findJsonError, startOfText } from '../json/json-error.ts'
 import { DecodeError, checkShownChars, shownCharsMax, type Decoder } from './decoder.ts'
-import { forEachToken, createTextBuilder, isJson, minifyJson } from '../../contract/text/json-scanner.ts'
+import { forEachToken, createTextBuilder, isJson, minifyJson } from '../../shared/json/json-scanner.ts'
 import { toByteSpans, locateJsonFields } from './spans/span-tree.ts'
 import { readText } from './text.ts'
 

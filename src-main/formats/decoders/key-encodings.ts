@@ -1,4 +1,4 @@
-import { otherEncodings } from '../../contract/text/decode-text.ts'
+import { otherEncodings } from '../../shared/text/decode-text.ts'
 import { extractHex } from './binary.ts'
 import { writeEncodedText } from './encoded-text.ts'
 import { shortestFloat32 } from './value-text.ts'

@@ -1,4 +1,4 @@
-import { everyElement } from '../../contract/text/field-path.ts'
+import { everyElement } from '../../shared/fields/field-path.ts'
 import { avroReader } from '../decoders/avro/avro.ts'
 import { AvroCursor } from '../decoders/avro/avro-cursor.ts'
 import type { NumberLogical } from '../decoders/avro/avro-logical.ts'

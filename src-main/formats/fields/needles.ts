@@ -1,4 +1,4 @@
-import { escapeRegExp } from '../../contract/query/query-text.ts'
+import { escapeRegExp } from '../../shared/query/query-text.ts'
 
 const needlesMax = 30
 

@@ -1,4 +1,4 @@
-import { everyElement } from '../../contract/text/field-path.ts'
+import { everyElement } from '../../shared/fields/field-path.ts'
 import { scalarWireType } from '../decoders/protobuf/proto-source.ts'
 import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
 import { defaultText, enumText } from '../decoders/protobuf/protobuf-scalars.ts'

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { replaceNumbers, forEachToken, parseString } from '../../contract/text/json-scanner.ts'
+import { replaceNumbers, forEachToken, parseString } from '../../shared/json/json-scanner.ts'
 
 /** Parsed JSON that preserves what binary encoders need: every digit of a number, and the order of keys. */
 export type ExactJson = null | boolean | string | number | LongNumber | readonly ExactJson[] | ReadonlyMap<string, ExactJson>

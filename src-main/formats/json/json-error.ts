@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { formatCount } from '../../contract/text/numbers.ts'
+import { formatCount } from '../../shared/text/numbers.ts'
 import {
   afterScalar,
   afterSpace,

@@ -1,5 +1,5 @@
-import { everyElement, everyMember, type PathStep } from '../../contract/text/field-path.ts'
-import { forEachChild, isJson, parseString, skipWhitespace, valueEnd } from '../../contract/text/json-scanner.ts'
+import { everyElement, everyMember, type PathStep } from '../../shared/fields/field-path.ts'
+import { forEachChild, isJson, parseString, skipWhitespace, valueEnd } from '../../shared/json/json-scanner.ts'
 
 /** The JSON text of a value. A number stands for the text that `String` makes of it. */
 export type JsonToken = string | number

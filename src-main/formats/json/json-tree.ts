@@ -1,4 +1,4 @@
-import { forEachChild, parseString, skipWhitespace, stringEnd, valueEnd } from '../../contract/text/json-scanner.ts'
+import { forEachChild, parseString, skipWhitespace, stringEnd, valueEnd } from '../../shared/json/json-scanner.ts'
 
 /** Parsed JSON with the position of each part in the text. Numbers stay as written. */
 export type JsonTreeNode = JsonObject | JsonArray | JsonString | JsonWord

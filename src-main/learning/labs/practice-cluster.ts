@@ -1,13 +1,13 @@
 import { join } from 'node:path'
-import { lockFile } from '../../../broker-core/kafka/env/node/disk-lock.ts'
-import { watched, type Watched } from '../../base/watch.ts'
-import { brokersInThreads, brokerThreadEntry } from '../../local-cluster/broker-thread.ts'
+import { lockFile } from '../../../broker-core/kafka/env/node/disk/disk-lock.ts'
+import { watched, type Watched } from '../../base/scheduling/watch.ts'
+import { brokersInThreads, brokerThreadEntry } from '../../local-cluster/brokers/broker-thread.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { createFaultInjector } from '../../chaos/faults/cluster-faults.ts'
 import { openLocalCluster, type LocalCluster } from '../../local-cluster/open-local-cluster.ts'
 import type { PracticeClusterView } from '../../contract/views/labs.ts'
-import { messageOf } from '../../base/process-end.ts'
-import { removeOrphanedData, startInTemporaryData, type TemporaryData } from '../../local-cluster/temporary-data.ts'
+import { messageOf } from '../../base/process/process-end.ts'
+import { removeOrphanedData, startInTemporaryData, type TemporaryData } from '../../local-cluster/data/temporary-data.ts'
 
 /** Three, so that a majority remains if one fails. */
 export const practiceBrokers = 3

@@ -5,7 +5,7 @@ import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster
 import type { Failure } from '../../contract/failure.ts'
 import type { SampleShopView } from '../../contract/views/cluster.ts'
 import { brokerFailure, refused, toFailure } from '../../base/failures.ts'
-import { watched, type Watched } from '../../base/watch.ts'
+import { watched, type Watched } from '../../base/scheduling/watch.ts'
 import { paymentSchemas } from './shop-records.ts'
 import {
   freeName,

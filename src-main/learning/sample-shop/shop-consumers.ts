@@ -4,7 +4,7 @@ import type { AssignorName } from '../../../broker-core/client/consumer/assignor
 import { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
-import { closeQuietly } from '../../base/async.ts'
+import { closeQuietly } from '../../base/scheduling/async.ts'
 import { type ShopNames, shareGroupTopic, topicsOfGroups } from './shop-topics.ts'
 import { startLabelPrinter, type ShopShareGroup } from './shop-share-group.ts'
 

@@ -5,7 +5,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ShareRecord } from '../../../broker-core/client/share/acquired-records.ts'
 import { ShareReader, type SharedRecords } from '../../../broker-core/client/share/share-reader.ts'
 import { shareFetch } from '../../../broker-core/kafka/protocol/messages/78-share-fetch.ts'
-import { closeQuietly } from '../../base/async.ts'
+import { closeQuietly } from '../../base/scheduling/async.ts'
 import { isUnprintable } from './shop-records.ts'
 
 /** The share group of the shop in one cluster. */

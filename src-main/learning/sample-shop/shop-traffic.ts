@@ -1,6 +1,6 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
-import { closeQuietly } from '../../base/async.ts'
+import { closeQuietly } from '../../base/scheduling/async.ts'
 import { toFailure } from '../../base/failures.ts'
 import type { SampleShopView } from '../../contract/views/cluster.ts'
 import { serializePayment, shopEvents, unprintableShipment, type Payment, type ShopRecord } from './shop-records.ts'

@@ -1,7 +1,7 @@
 import type { ClientProperties, SecurityProperties } from '../../../broker-core/client/node/index.ts'
 import { fileNamed, invalidConfig } from '../../../broker-core/client/node/tls-properties.ts'
-import { parseJavaProperties } from '../../contract/java-properties.ts'
-import { decodeText } from '../../contract/text/decode-text.ts'
+import { parseJavaProperties } from '../../shared/text/java-properties.ts'
+import { decodeText } from '../../shared/text/decode-text.ts'
 
 /** The entry point of `brokerbench/client`: the client, and a reader for properties files. */
 export * from '../../../broker-core/client/node/index.ts'

@@ -1,6 +1,6 @@
 import { clearInterval, setInterval } from 'node:timers'
 import type { Worker } from 'node:worker_threads'
-import { rpcClient } from '../../base/thread-rpc.ts'
+import { rpcClient } from '../../base/process/thread-rpc.ts'
 import type { CallName, InputOf, OutputOf } from '../../contract/contract.ts'
 import type { Cluster } from './index.ts'
 

@@ -1,4 +1,4 @@
-import type { BrokerThreads } from '../../local-cluster/broker-thread.ts'
+import type { BrokerThreads } from '../../local-cluster/brokers/broker-thread.ts'
 
 /** A plaintext listener for clients outside a container. Both addresses are `HOST:PORT`. */
 export interface ExtraListener {

@@ -3,7 +3,7 @@ import type { FaultStatus } from '../../../broker-core/traffic/faults/fault-list
 import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
 import { toDetailedFailure } from '../../api/control/run-operation.ts'
 import { createContext } from '../../base/calls/handlers.ts'
-import { serveRpc } from '../../base/thread-rpc.ts'
+import { serveRpc } from '../../base/process/thread-rpc.ts'
 import { isHostName } from '../../local-cluster/security/host-name.ts'
 import { parseListenerOptions } from '../../local-cluster/security/listener-options.ts'
 import { securedListenerOf } from '../../local-cluster/security/secured-listener.ts'

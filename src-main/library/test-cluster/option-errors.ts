@@ -1,6 +1,6 @@
 import { protocolOf } from '../../../broker-core/broker/config/security-protocol.ts'
 import { refused } from '../../base/failures.ts'
-import { messageOf } from '../../base/process-end.ts'
+import { messageOf } from '../../base/process/process-end.ts'
 import { ownProperties } from '../../local-cluster/cluster-shape.ts'
 import { plainListener } from '../../local-cluster/security/secured-properties.ts'
 import type { ClusterOptions } from './index.ts'

@@ -3,7 +3,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import { badInput, brokerFailure, notFound } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
-import { plural } from '../../contract/text/numbers.ts'
+import { plural } from '../../shared/text/numbers.ts'
 import type { RecordPosition } from '../../contract/views/test-cluster.ts'
 
 type Request = ParsedOf<'testCluster.produce'>

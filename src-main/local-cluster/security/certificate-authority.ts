@@ -1,7 +1,7 @@
 import { createPrivateKey, KeyObject, randomBytes, webcrypto } from 'node:crypto'
 import { isIP } from 'node:net'
 import type { Extension, JsonGeneralName } from '@peculiar/x509'
-import { dayMs } from '../../contract/time-units.ts'
+import { dayMs } from '../../shared/time/time-units.ts'
 
 export interface KeyAndCertificate {
   readonly keyPem: string

@@ -7,7 +7,7 @@ import { type KeyAndCertificate, newAuthority, newServerCertificate, serverLifeM
 import { type ClusterUser, writeClientFiles } from './client-files.ts'
 import { isLoopbackName } from './host-name.ts'
 import { defaultListenerOptions, type ListenerOptions } from './listener-options.ts'
-import { dayMs } from '../../contract/time-units.ts'
+import { dayMs } from '../../shared/time/time-units.ts'
 
 const port = z.number().int().min(1).max(65_535)
 const user = z.object({ name: z.string().min(1), password: z.string().min(1) })

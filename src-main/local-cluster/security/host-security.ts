@@ -8,7 +8,7 @@ import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
 import type { InjectedFaultView } from '../../contract/views/local-cluster.ts'
 import type { ClusterMembers, MembersOptions } from '../cluster-members.ts'
 import type { ClusterShape } from '../cluster-shape.ts'
-import type { LocalBroker } from '../local-broker.ts'
+import type { LocalBroker } from '../brokers/local-broker.ts'
 import { writeFaultyCertificate, type ClusterSecurity, type SecurityRequest } from './cluster-security.ts'
 import type { HostFault } from './secured-properties.ts'
 

@@ -1,6 +1,6 @@
 import { threadId } from 'node:worker_threads'
 import { ipOf, type Network, type Socket } from '../../../broker-core/kafka/env/network.ts'
-import { loopback } from '../../base/listen-on-loopback.ts'
+import { loopback } from '../../base/process/listen-on-loopback.ts'
 
 /** The most connections that can wait for their first request to be read. Further ones are treated like those of clients. */
 const slotCount = 1_024

@@ -9,12 +9,12 @@ import { emptyImage, type MetadataImage, scramKey } from '../../../broker-core/b
 import { decodeMetadataRecord, encodeMetadataRecords } from '../../../broker-core/broker/controller/metadata-record-codec.ts'
 import type { MetadataRecord } from '../../../broker-core/broker/controller/metadata-records.ts'
 import { openRaftLog } from '../../../broker-core/broker/metadata-log/raft-log.ts'
-import { encodePartitionOffsets } from '../../../broker-core/broker/storage/checkpoints.ts'
-import { metadataDirectoryName } from '../../../broker-core/broker/storage/directory-opening.ts'
-import { restoredEpochsName } from '../../../broker-core/broker/storage/offset-checkpoints.ts'
+import { encodePartitionOffsets } from '../../../broker-core/broker/storage/directory/checkpoints.ts'
+import { metadataDirectoryName } from '../../../broker-core/broker/storage/directory/directory-opening.ts'
+import { restoredEpochsName } from '../../../broker-core/broker/storage/directory/offset-checkpoints.ts'
 import { isBusy } from '../../../broker-core/kafka/env/disk.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
-import { removePath, retryWhileLocked } from '../../base/file-operations.ts'
+import { removePath, retryWhileLocked } from '../../base/files/file-operations.ts'
 import { brokerFoldersIn } from './linked-copy.ts'
 
 const batchRecordsMax = 1_000

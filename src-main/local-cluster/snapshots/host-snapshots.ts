@@ -1,16 +1,16 @@
 import type { StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
 import { isBusy } from '../../../broker-core/kafka/env/disk.ts'
 import { refused } from '../../base/failures.ts'
-import { messageOf } from '../../base/process-end.ts'
-import { type Watched, watched } from '../../base/watch.ts'
+import { messageOf } from '../../base/process/process-end.ts'
+import { type Watched, watched } from '../../base/scheduling/watch.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { RestoredSnapshot, SnapshotView } from '../../contract/views/snapshots.ts'
-import type { ReplaceBrokers, ReplacementHost } from '../broker-replacement.ts'
-import type { LocalBroker } from '../local-broker.ts'
-import { type Latch, newLatch, openLatch } from '../broker-blocking.ts'
+import type { ReplaceBrokers, ReplacementHost } from '../brokers/broker-replacement.ts'
+import type { LocalBroker } from '../brokers/local-broker.ts'
+import { type Latch, newLatch, openLatch } from '../brokers/broker-blocking.ts'
 import type { SnapshotStore, StagedRestore, WhileHeld } from './snapshot-store.ts'
-import { diskFullFailure } from '../../base/file-errors.ts'
-import { FileLockedError } from '../../base/file-operations.ts'
+import { diskFullFailure } from '../../base/files/file-errors.ts'
+import { FileLockedError } from '../../base/files/file-operations.ts'
 
 /** Held brokers wait for the slowest one. After about this time, they would start to take over its partitions. */
 const holdTimeoutMs = 3_000

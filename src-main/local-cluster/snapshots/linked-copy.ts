@@ -10,13 +10,13 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { cleanShutdownName, metadataDirectoryName } from '../../../broker-core/broker/storage/directory-opening.ts'
-import { nodeDisk } from '../../../broker-core/kafka/env/node/disk.ts'
+import { cleanShutdownName, metadataDirectoryName } from '../../../broker-core/broker/storage/directory/directory-opening.ts'
+import { nodeDisk } from '../../../broker-core/kafka/env/node/disk/disk.ts'
 import { readSettled, type SettledView } from '../../../broker-core/kafka/env/postponed/settled-view.ts'
 import { baseOffsetsIn, parseSegmentFileName, segmentFileName } from '../../../broker-core/kafka/model/file-names.ts'
 import { refused } from '../../base/failures.ts'
-import { discardPathSync, retryWhileLockedSync } from '../../base/file-operations.ts'
-import { formatBytes } from '../../contract/text/numbers.ts'
+import { discardPathSync, retryWhileLockedSync } from '../../base/files/file-operations.ts'
+import { formatBytes } from '../../shared/text/numbers.ts'
 
 export interface BrokerFile {
   /** Such as `broker-1/orders-0/00000000000000000000.log`. */

@@ -3,11 +3,11 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { badInput, notFound, refused } from '../../base/failures.ts'
-import { discardPath } from '../../base/file-operations.ts'
+import { discardPath } from '../../base/files/file-operations.ts'
 import { snapshotNameMax } from '../../contract/limits.ts'
 import type { SnapshotView } from '../../contract/views/snapshots.ts'
 import { tryReadJson, writeJsonFileAsync } from '../../settings/json-file.ts'
-import { clusterFile } from '../data-directory.ts'
+import { clusterFile } from '../data/data-directory.ts'
 
 /** Increase this when older releases would misread a snapshot. */
 export const snapshotFormat = 1

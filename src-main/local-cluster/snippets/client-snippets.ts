@@ -11,7 +11,7 @@ import {
   tokenPlaceholder,
   usesTls,
 } from './security-settings.ts'
-import { shellText } from '../../contract/text/shell-text.ts'
+import { shellText } from '../../shared/text/shell-text.ts'
 
 /** The cluster that the snippets connect to. */
 export interface SnippetTarget {

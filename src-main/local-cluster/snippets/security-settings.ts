@@ -1,4 +1,4 @@
-import { shellText } from '../../contract/text/shell-text.ts'
+import { shellText } from '../../shared/text/shell-text.ts'
 import { type ConnectionSecurity, defaultKerberosSettings, type KerberosSettings } from '../../contract/views/app.ts'
 import type { SnippetTarget } from './client-snippets.ts'
 

@@ -10,8 +10,8 @@ import { evolveImage } from '../../../broker-core/broker/controller/image-draft.
 import { emptyImage, type MetadataImage } from '../../../broker-core/broker/controller/image.ts'
 import { decodeMetadataRecord } from '../../../broker-core/broker/controller/metadata-record-codec.ts'
 import type { MetadataRecord } from '../../../broker-core/broker/controller/metadata-records.ts'
-import { crc32c } from '../../../broker-core/kafka/env/node/checksum.ts'
-import { nodeCompression } from '../../../broker-core/kafka/env/node/compression.ts'
+import { crc32c } from '../../../broker-core/kafka/env/node/codecs/checksum.ts'
+import { nodeCompression } from '../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { snapshotValues } from '../../../broker-core/broker/metadata-log/raft-snapshot-files.ts'
 import {
   batchBaseOffset,

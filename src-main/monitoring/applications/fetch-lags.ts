@@ -3,7 +3,7 @@ import type { ClientActivity } from '../../../broker-core/traffic/client-activit
 import type { Position } from '../../../broker-core/traffic/positions.ts'
 import { sumLags, toLag } from '../../contract/lag.ts'
 import type { FetchLag } from '../../contract/views/groups.ts'
-import type { SampledGroup } from '../../sampling/probe.ts'
+import type { SampledGroup } from '../../sampling/polling/probe.ts'
 import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
 import { modelApplications } from './application-model.ts'
 import { findGroupInClientId, parseStreamsClientId } from './client-ids.ts'

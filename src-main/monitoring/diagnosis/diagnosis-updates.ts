@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { needsAttention } from '../../contract/group-findings.ts'
+import { needsAttention } from '../../shared/group-findings.ts'
 import type { Diagnosis, DiagnosisUpdate, Finding } from '../../contract/views/findings.ts'
 
 /** Keeps all findings that are not about a group, and the most important ones that are. */

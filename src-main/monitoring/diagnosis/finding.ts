@@ -1,10 +1,10 @@
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { oncePer } from '../../base/once.ts'
-import type { FindingId } from '../../contract/text/finding-ids.ts'
+import type { FindingId } from '../../contract/finding-ids.ts'
 import type { Finding, FindingLevel, Verdict } from '../../contract/views/findings.ts'
 import type { Harm } from './harm.ts'
 import { distinct, fitHeadline, joinSentences, mentions, stripBidiControls } from './wording.ts'
-import { formatList } from '../../contract/text/lists.ts'
+import { formatList } from '../../shared/text/lists.ts'
 
 /**
  * What a finding rests on. A check cannot choose the level `problem`: it can only present harm that the brokers observed. Everything else

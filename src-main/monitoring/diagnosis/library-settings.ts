@@ -1,4 +1,4 @@
-import { removalPrefix } from '../../contract/text/findings-text.ts'
+import { removalPrefix } from '../../shared/wording/findings-text.ts'
 import type { Library } from './libraries.ts'
 
 // The fixes for each library, checked against the sources of librdkafka 2, kafkajs 2.2, franz-go 1.22, sarama 1.62, kafka-go 0.4,

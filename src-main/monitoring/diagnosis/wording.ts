@@ -1,4 +1,4 @@
-import { formatDuration, plural } from '../../contract/text/numbers.ts'
+import { formatDuration, plural } from '../../shared/text/numbers.ts'
 
 const headlineMax = 80
 const shortenedWordMin = 12

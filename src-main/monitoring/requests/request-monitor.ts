@@ -1,6 +1,6 @@
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
-import { pauseUnlessAborted } from '../../base/time.ts'
+import { pauseUnlessAborted } from '../../base/scheduling/time.ts'
 import type {
   ObservedClientView,
   RequestsUpdate,

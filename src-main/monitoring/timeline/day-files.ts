@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { discardPathSync } from '../../base/file-operations.ts'
+import { discardPathSync } from '../../base/files/file-operations.ts'
 
 /** One file of lines for each day (UTC), named `2026-03-01.jsonl`. */
 export interface DayFiles {

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { tryParseJson } from '../../contract/text/try-parse-json.ts'
-import { dayMs } from '../../contract/time-units.ts'
+import { tryParseJson } from '../../shared/json/try-parse-json.ts'
+import { dayMs } from '../../shared/time/time-units.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import { dayOfFile, type DayFiles } from './day-files.ts'
 import { timelineKind } from '../../contract/calls/timeline.ts'

@@ -1,10 +1,10 @@
-import { plural } from '../../contract/text/numbers.ts'
-import { toBrokerNotice } from '../../local-cluster/broker-notice.ts'
+import { plural } from '../../shared/text/numbers.ts'
+import { toBrokerNotice } from '../../local-cluster/brokers/broker-notice.ts'
 import type { HostEvent } from '../../local-cluster/host-events.ts'
 import type { TimelineKind } from '../../contract/views/timeline.ts'
 import { rebalanceReport } from './group-events.ts'
 import { newEvent, type EventEnd, type ReportedEvent, type NewEvent, timesText } from './reported-event.ts'
-import { bytesText, durationText } from '../../contract/text/amounts.ts'
+import { bytesText, durationText } from '../../shared/text/amounts.ts'
 import { refusalReason } from '../../local-cluster/security/secured-properties.ts'
 
 /** Reports an authentication or authorization failure. The text says who was denied what, and the reason says why. */

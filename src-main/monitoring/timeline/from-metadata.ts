@@ -1,4 +1,4 @@
-import { plural } from '../../contract/text/numbers.ts'
+import { plural } from '../../shared/text/numbers.ts'
 import { resourceTypes } from '../../../broker-core/kafka/model/config-values.ts'
 import type { MetadataImage } from '../../../broker-core/broker/controller/image.ts'
 import type { ConfigRecord, MetadataRecord } from '../../../broker-core/broker/controller/metadata-records.ts'

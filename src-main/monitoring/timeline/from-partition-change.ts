@@ -1,4 +1,4 @@
-import { plural } from '../../contract/text/numbers.ts'
+import { plural } from '../../shared/text/numbers.ts'
 import { leaderUnchanged, type PartitionChangeRecord } from '../../../broker-core/broker/controller/metadata-records.ts'
 import { newEvent, type ReportedEvent, type NewEvent } from './reported-event.ts'
 

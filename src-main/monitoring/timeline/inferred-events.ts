@@ -1,4 +1,4 @@
-import { plural } from '../../contract/text/numbers.ts'
+import { plural } from '../../shared/text/numbers.ts'
 import type { ClusterMetadata, PartitionMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { newEvent, type ReportedEvent, type NewEvent } from './reported-event.ts'
 import type { TransactionDescription } from '../../../broker-core/client/admin/transactions.ts'

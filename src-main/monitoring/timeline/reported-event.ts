@@ -1,5 +1,5 @@
 import type { TimelineEvent, TimelineKind } from '../../contract/views/timeline.ts'
-import { bytesText, durationText } from '../../contract/text/amounts.ts'
+import { bytesText, durationText } from '../../shared/text/amounts.ts'
 import { isSecretName } from '../../log-files/metadata/record-descriptions.ts'
 
 /** `once`, `12 times`. */

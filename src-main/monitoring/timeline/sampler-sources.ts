@@ -1,5 +1,5 @@
 import { toSentence } from '../../contract/coverage.ts'
-import { formatDuration, plural } from '../../contract/text/numbers.ts'
+import { formatDuration, plural } from '../../shared/text/numbers.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterSampler } from '../../sampling/cluster-sampler.ts'
 import { detectMissedElections, type ClusterSnapshot, createQuorumPoll } from './inferred-events.ts'

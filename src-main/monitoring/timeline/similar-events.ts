@@ -1,4 +1,4 @@
-import { plural } from '../../contract/text/numbers.ts'
+import { plural } from '../../shared/text/numbers.ts'
 import type { TimelineEvent, TimelineKind } from '../../contract/views/timeline.ts'
 import { eventTopicsMax, type ReportedEvent, type NewEvent, type Similar } from './reported-event.ts'
 

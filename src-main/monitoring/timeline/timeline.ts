@@ -1,5 +1,5 @@
 import type { TimelineEvent, TimelineWindow } from '../../contract/views/timeline.ts'
-import { feed } from '../../base/watch.ts'
+import { feed } from '../../base/scheduling/watch.ts'
 import {
   rewordForTopic,
   createEventPredicate,

@@ -14,7 +14,7 @@ import { fromReset } from './group-events.ts'
 import { fencedSpan } from './from-metadata.ts'
 import { newEvent, type EventEnd, type ReportedEvent } from './reported-event.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
-import { inBackground, repeatEvery } from '../../base/time.ts'
+import { inBackground, repeatEvery } from '../../base/scheduling/time.ts'
 
 /** The interval for polling sources and flushing events. */
 const everyMs = 1_000

@@ -5,7 +5,7 @@ import {
   type TransactionDescription,
 } from '../../../broker-core/client/admin/transactions.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { durationText } from '../../contract/text/amounts.ts'
+import { durationText } from '../../shared/text/amounts.ts'
 import { inferTransactionActivity, type SeenTransaction } from './inferred-events.ts'
 import { type EventEnd, eventTopicsMax, newEvent, type ReportedEvent } from './reported-event.ts'
 

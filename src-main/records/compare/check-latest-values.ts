@@ -1,5 +1,5 @@
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
-import { formatCount, plural } from '../../contract/text/numbers.ts'
+import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { ComparisonHint } from '../../contract/views/comparison.ts'
 import { hasPlausibleId } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'

@@ -1,5 +1,5 @@
 import { reasonOf } from '../../base/failures.ts'
-import { formatCount, plural } from '../../contract/text/numbers.ts'
+import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { Comparison, ComparisonHint } from '../../contract/views/comparison.ts'
 import { checkLatestValues, type LatestValuesOptions } from './check-latest-values.ts'
 import { areKeysReencoded, findLink, readSampleLinks, type SampleLinks } from './find-link.ts'

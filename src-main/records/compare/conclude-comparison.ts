@@ -1,4 +1,4 @@
-import { formatCount, formatDuration, plural } from '../../contract/text/numbers.ts'
+import { formatCount, formatDuration, plural } from '../../shared/text/numbers.ts'
 import type { Comparison } from '../../contract/views/comparison.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
 import { horizonMarginMs } from './linked-topic.ts'

@@ -1,4 +1,4 @@
-import { formatField } from '../../contract/text/record-field.ts'
+import { formatField } from '../../shared/fields/record-field.ts'
 import { type Decoding, hasPlausibleId } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { keyAndValue, type PayloadPart } from '../reading/missing-schemas.ts'

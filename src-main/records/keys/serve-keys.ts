@@ -1,4 +1,4 @@
-import { noExplanation } from '../../contract/query/explanation.ts'
+import { noExplanation } from '../../shared/query/explanation.ts'
 import { randomUUID } from 'node:crypto'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { emitted, newest } from '../../base/calls/emitted.ts'

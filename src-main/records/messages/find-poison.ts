@@ -1,4 +1,4 @@
-import { formatPoison } from '../../contract/text/poison-text.ts'
+import { formatPoison } from '../../shared/wording/poison-text.ts'
 import type { Poison } from '../../contract/views/records.ts'
 import { type PoisonCheck, toPoison } from '../../formats/decoders/topic-format/poison-check.ts'
 import type { LogRecord } from '../../formats/log-record.ts'

@@ -1,5 +1,5 @@
-import { minifyJson, parseString } from '../../contract/text/json-scanner.ts'
-import { parsePath } from '../../contract/text/field-path.ts'
+import { minifyJson, parseString } from '../../shared/json/json-scanner.ts'
+import { parsePath } from '../../shared/fields/field-path.ts'
 import { fieldCharsMax } from '../../contract/limits.ts'
 import type { RowBatch } from '../../contract/views/records.ts'
 import { sequenceAfter } from '../../../broker-core/kafka/records/batch-header.ts'

@@ -1,5 +1,5 @@
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { OtherEncoding } from '../../contract/text/decode-text.ts'
+import type { OtherEncoding } from '../../shared/text/decode-text.ts'
 import { writeEncodedText } from '../../formats/decoders/encoded-text.ts'
 import { writeCbor, writeMessagePack } from '../../formats/decoders/typed-json-write.ts'
 import { badInput } from '../../base/failures.ts'

@@ -1,6 +1,6 @@
 import { badInput } from '../../base/failures.ts'
 import { pickOne, randomWholeNumber, type NextFraction } from '../../base/random.ts'
-import { placeholderPattern, placeholders } from '../../contract/placeholders.ts'
+import { placeholderPattern, placeholders } from '../../shared/placeholders.ts'
 
 /** The values that templates can use for one record. */
 export interface TemplateContext {

@@ -1,6 +1,6 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
-import { mapConcurrently } from '../../base/async.ts'
+import { mapConcurrently } from '../../base/scheduling/async.ts'
 import { nextRecordTime } from './next-record-time.ts'
 
 /** A range of offsets to sample. Lookups by timestamp only work if timestamps ascend with offsets; otherwise samples are used. */

@@ -8,7 +8,7 @@ import { type RangeReading, scanConnectionName } from '../../../broker-core/clie
 import { zeroUuid } from '../../../broker-core/kafka/base/bytes/uuid.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { batchBaseOffset, batchHeaderBytes } from '../../../broker-core/kafka/records/batch-header.ts'
-import type { RpcClient } from '../../base/thread-rpc.ts'
+import type { RpcClient } from '../../base/process/thread-rpc.ts'
 import type { CacheAccess, LogVersion, OpenedLog } from './scan-cache.ts'
 
 export type RemoteCache = Pick<RpcClient<CacheAccess>, 'call' | 'notify'>

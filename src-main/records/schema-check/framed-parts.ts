@@ -1,7 +1,7 @@
 import { readFraming, type Framing } from '../../formats/decoders/schemas/framings.ts'
 import { idIn } from '../../formats/decoders/schemas/schema-keys.ts'
 import type { MergedRecord } from '../reading/merge.ts'
-import { mapConcurrently } from '../../base/async.ts'
+import { mapConcurrently } from '../../base/scheduling/async.ts'
 import type { RegistryClient } from '../../connections/registry/client.ts'
 import { versionsResponse, contextPrefix } from '../../connections/registry/schema-reader.ts'
 import { concurrentRequestsMax } from '../../connections/registry/subjects.ts'

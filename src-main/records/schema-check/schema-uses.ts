@@ -1,7 +1,7 @@
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { SchemaUse, SchemaUses } from '../../contract/views/registry.ts'
 import { reasonOf } from '../../base/failures.ts'
-import { mapConcurrently } from '../../base/async.ts'
+import { mapConcurrently } from '../../base/scheduling/async.ts'
 import { sampleNewestByPartition } from '../reading/newest-records.ts'
 import { findFramedParts, schemaIdOf, type CheckedPart, findVersionsByIds } from './framed-parts.ts'
 import type { CheckSources } from './check-records.ts'

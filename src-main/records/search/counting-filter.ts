@@ -1,5 +1,5 @@
 import { createGap, type Gap } from '../../contract/coverage.ts'
-import type { RecordField } from '../../contract/text/record-field.ts'
+import type { RecordField } from '../../shared/fields/record-field.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { MissingSchemas, type PayloadPart } from '../reading/missing-schemas.ts'
@@ -8,11 +8,11 @@ import { FieldWatch } from './field-watch.ts'
 import { RecordFields } from './record-fields.ts'
 import type { Screen } from './raw-screen.ts'
 import { type Filter, compileFilter, hasPoisonTerm } from './record-filter.ts'
-import { explainQueries, type ScanStage } from '../explain/explain-query.ts'
-import { QueryWatch } from '../explain/query-watch.ts'
+import { explainQueries, type ScanStage } from '../query-explanation/explain-query.ts'
+import { QueryWatch } from '../query-explanation/query-watch.ts'
 import type { Explained } from '../../contract/views/search.ts'
-import { parseQuery } from '../../contract/query/parse-query.ts'
-import { hasRegex } from '../../contract/query/query-node.ts'
+import { parseQuery } from '../../shared/query/parse-query.ts'
+import { hasRegex } from '../../shared/query/query-node.ts'
 
 const problemCharsMax = 300
 

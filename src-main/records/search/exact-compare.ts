@@ -1,6 +1,6 @@
 import { badInput } from '../../base/failures.ts'
-import { parseTime } from '../../contract/text/parse-time.ts'
-import { minifyJson } from '../../contract/text/json-scanner.ts'
+import { parseTime } from '../../shared/time/parse-time.ts'
+import { minifyJson } from '../../shared/json/json-scanner.ts'
 import { oneLine } from '../../formats/decoders/text.ts'
 import { matchesOperand, type PathOperator } from '../../formats/json/json-path.ts'
 

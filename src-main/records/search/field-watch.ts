@@ -1,6 +1,6 @@
 import { closestName } from '../../../broker-core/kafka/base/closest-name.ts'
-import { listFieldPaths } from '../../contract/text/field-sample.ts'
-import { formatField, metadataFields, type RecordField } from '../../contract/text/record-field.ts'
+import { listFieldPaths } from '../../shared/fields/field-sample.ts'
+import { formatField, metadataFields, type RecordField } from '../../shared/fields/record-field.ts'
 import type { FieldHint } from '../../contract/views/search.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { LogRecord } from '../../formats/log-record.ts'

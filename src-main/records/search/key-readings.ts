@@ -1,4 +1,4 @@
-import type { ValueTest } from '../../contract/query/query-node.ts'
+import type { ValueTest } from '../../shared/query/query-node.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { listKeyEncodings } from '../../formats/decoders/key-encodings.ts'
 import { hasInnerKey } from '../../formats/decoders/streams/streams-key.ts'

@@ -1,5 +1,5 @@
 import type { Part } from '../../formats/decoders/decoding.ts'
-import { escapeRegExp } from '../../contract/query/query-text.ts'
+import { escapeRegExp } from '../../shared/query/query-text.ts'
 
 export interface Needle {
   /** Every matching record contains these bytes, unless one of its `decodedParts` isn't plain text. */

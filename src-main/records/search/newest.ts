@@ -1,6 +1,6 @@
 import type { RangeReading, ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
 import { badInput } from '../../base/failures.ts'
-import { formatCount } from '../../contract/text/numbers.ts'
+import { formatCount } from '../../shared/text/numbers.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { RecordSearch } from './record-search.ts'

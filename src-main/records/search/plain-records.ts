@@ -1,6 +1,6 @@
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { CorruptRecords, VarintReader } from '../../../broker-core/kafka/records/record-varint.ts'
-import { withoutEscapes } from '../../contract/text/text-search.ts'
+import { withoutEscapes } from '../../shared/text/text-search.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { KnownEnvelope } from '../../formats/decoders/schemas/known-envelopes.ts'
 import { createPlainTextTest } from '../../formats/decoders/text.ts'

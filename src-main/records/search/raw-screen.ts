@@ -1,6 +1,6 @@
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
-import type { PathStep } from '../../contract/text/field-path.ts'
-import type { RecordField } from '../../contract/text/record-field.ts'
+import type { PathStep } from '../../shared/fields/field-path.ts'
+import type { RecordField } from '../../shared/fields/record-field.ts'
 import { afterScalar, afterSpace, backslash, colon, quote, readField } from '../../formats/json/json-bytes.ts'
 import { frequentSearch, type Needle, needleSearch, type Pieces } from './needle-search.ts'
 import { plainRecords } from './plain-records.ts'

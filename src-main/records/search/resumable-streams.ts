@@ -2,8 +2,8 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { RecordRow, Cut } from '../../contract/views/records.ts'
 import type { DamageSummary, ScanEnd, ScanItem, ScanProgress, TailItem } from '../../contract/views/search.ts'
 import { createGap, findLastingGaps, fullCoverage, type Gap, isFailedRead, toCoverage } from '../../contract/coverage.ts'
-import { type ExplainedPart, mergeExplanations, noExplanation } from '../../contract/query/explanation.ts'
-import { plural } from '../../contract/text/numbers.ts'
+import { type ExplainedPart, mergeExplanations, noExplanation } from '../../shared/query/explanation.ts'
+import { plural } from '../../shared/text/numbers.ts'
 
 type ParsedScan = ParsedOf<'records.scan'>
 

@@ -8,7 +8,7 @@ import {
   type SearchTerm,
   type TextSearch,
   withoutEscapes,
-} from '../../contract/text/text-search.ts'
+} from '../../shared/text/text-search.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { Decoding, Part } from '../../formats/decoders/decoding.ts'
 import { createPlainTextTest, oneLine } from '../../formats/decoders/text.ts'

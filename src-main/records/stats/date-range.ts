@@ -1,4 +1,4 @@
-import { isPlausibleTime } from '../../contract/text/record-time.ts'
+import { isPlausibleTime } from '../../shared/time/record-time.ts'
 import type { DateStats, NumberStats } from '../../contract/views/stats.ts'
 import { detach } from './value-counts.ts'
 

@@ -1,5 +1,5 @@
-import { formatCount, plural } from '../../contract/text/numbers.ts'
-import { detectOddTime, isPlausibleTime } from '../../contract/text/record-time.ts'
+import { formatCount, plural } from '../../shared/text/numbers.ts'
+import { detectOddTime, isPlausibleTime } from '../../shared/time/record-time.ts'
 import type { FieldStats, ValueType } from '../../contract/views/stats.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { LogRecord } from '../../formats/log-record.ts'

@@ -1,6 +1,6 @@
 import { badInput } from '../../base/failures.ts'
-import { everyMember } from '../../contract/text/field-path.ts'
-import { parseField, type RecordField } from '../../contract/text/record-field.ts'
+import { everyMember } from '../../shared/fields/field-path.ts'
+import { parseField, type RecordField } from '../../shared/fields/record-field.ts'
 import { buildPathTree, findExactValues } from '../../formats/json/json-path.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { type CanonicalValue, createFieldReader, createJsonReader, fromJson } from '../search/record-field.ts'

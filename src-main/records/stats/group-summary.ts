@@ -1,5 +1,5 @@
 import { createGap, type Gap } from '../../contract/coverage.ts'
-import { formatCount, plural } from '../../contract/text/numbers.ts'
+import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { Grouping, GroupStats } from '../../contract/views/stats.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { type CanonicalValue, toFieldValue, typeOf } from '../search/record-field.ts'

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { badInput } from '../../base/failures.ts'
-import { formatCount } from '../../contract/text/numbers.ts'
+import { formatCount } from '../../shared/text/numbers.ts'
 import type { LatestCounts } from '../../contract/views/stats.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { KeyTable } from '../keys/key-table.ts'

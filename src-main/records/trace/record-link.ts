@@ -1,7 +1,7 @@
-import { formatEquals, formatOperand } from '../../contract/query/query-text.ts'
-import { toColumnPath } from '../../contract/text/column-path.ts'
-import { formatField, parseField } from '../../contract/text/record-field.ts'
-import { findTraceId } from '../../contract/text/trace-headers.ts'
+import { formatEquals, formatOperand } from '../../shared/query/query-text.ts'
+import { toColumnPath } from '../../shared/fields/column-path.ts'
+import { formatField, parseField } from '../../shared/fields/record-field.ts'
+import { findTraceId } from '../../shared/fields/trace-headers.ts'
 import type { RecordRow } from '../../contract/views/records.ts'
 import { badInput } from '../../base/failures.ts'
 

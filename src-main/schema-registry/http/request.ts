@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { createHash } from 'node:crypto'
-import { isOwnHost } from '../../base/listen-on-loopback.ts'
+import { isOwnHost } from '../../base/process/listen-on-loopback.ts'
 import { bodyBytesMax } from '../limits.ts'
 import { registryCodes, RegistryError } from '../registry-error.ts'
 

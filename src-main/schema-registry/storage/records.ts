@@ -4,7 +4,7 @@ import { type Association, type AssociationKey, associationKey } from '../associ
 import { md5Of } from '../guid.ts'
 import type { Metadata, RuleSet } from '../metadata.ts'
 import { type Mode, type SubjectSettings, updateSettings, modeOf } from '../settings.ts'
-import { isObject } from '../../contract/is-object.ts'
+import { isObject } from '../../shared/json/is-object.ts'
 
 type Members = Readonly<Record<string, unknown>>
 

@@ -1,4 +1,4 @@
-import { deferred } from '../../base/async.ts'
+import { deferred } from '../../base/scheduling/async.ts'
 import { KafkaClientError, Producer } from '../../../broker-core/client/node/index.ts'
 import { RegistryError } from '../registry-error.ts'
 import { type RegistryChange, recordOf } from './records.ts'

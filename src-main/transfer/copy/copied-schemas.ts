@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import { refused } from '../../base/failures.ts'
 import type { SlicedSchema } from '../../contract/slice-contents.ts'
-import { plural } from '../../contract/text/numbers.ts'
+import { plural } from '../../shared/text/numbers.ts'
 import { type Framing, isApicurioHeader } from '../../formats/decoders/schemas/framings.ts'
 import {
   findFraming,

@@ -1,4 +1,4 @@
-import { listHintMessages, withoutValues } from '../../contract/query/explanation.ts'
+import { listHintMessages, withoutValues } from '../../shared/query/explanation.ts'
 import type { QueryExplanation } from '../../contract/views/search.ts'
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'

@@ -5,7 +5,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { type Compression, type CompressionName, compressionNames } from '../../../broker-core/kafka/env/codec.ts'
 import { batchHeaderBytes } from '../../../broker-core/kafka/records/batch-header.ts'
 import { brokerFailure } from '../../base/failures.ts'
-import { formatBytes, formatDuration } from '../../contract/text/numbers.ts'
+import { formatBytes, formatDuration } from '../../shared/text/numbers.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
 import type { CopyContext, CopyRequest } from './copy-context.ts'
 

@@ -1,7 +1,7 @@
 import { refused } from '../../base/failures.ts'
 import type { Masking } from '../../contract/masking.ts'
 import type { SchemaSources } from '../../formats/decoders/decoding.ts'
-import { Unmaskable } from '../masking/field-node.ts'
+import { Unmaskable } from '../masking/survey/field-node.ts'
 import { shiftMsMax } from '../masking/pseudonyms/dates.ts'
 import { openMasker, type TopicScan } from '../masking/open-masker.ts'
 import type { TopicMasker, Treatment } from '../masking/topic-masker.ts'

@@ -1,6 +1,6 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
-import { formatList } from '../../contract/text/lists.ts'
+import { formatList } from '../../shared/text/lists.ts'
 import type { PartitionPosition } from '../../contract/views/findings.ts'
 import { readRange } from '../../records/search/record-selection.ts'
 import {

@@ -31,7 +31,7 @@ import {
   recordsIn,
 } from './dead-letter-records.ts'
 import { countOffsets, readRange } from '../../records/search/record-selection.ts'
-import { rootCause } from '../../contract/text/stack-trace.ts'
+import { rootCause } from '../../shared/text/stack-trace.ts'
 import { BudgetExhausted } from '../../records/reading/background-reads.ts'
 import { CountingFilter } from '../../records/search/counting-filter.ts'
 

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import { dropOldest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import { reasonOf, refused } from '../../base/failures.ts'
-import { discardPathSync, replaceFileSync, retryWhileLockedSync } from '../../base/file-operations.ts'
+import { discardPathSync, replaceFileSync, retryWhileLockedSync } from '../../base/files/file-operations.ts'
 import type { ReplayedRecords, ReplayState } from '../../contract/views/dead-letters.ts'
 import type { DeadLetterReader } from './dead-letter-records.ts'
 

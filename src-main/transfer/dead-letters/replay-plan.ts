@@ -18,7 +18,7 @@ import {
   selectCommitted,
 } from './dead-letter-records.ts'
 import type { ReplayJournal } from './replay-journal.ts'
-import { formatCount } from '../../contract/text/numbers.ts'
+import { formatCount } from '../../shared/text/numbers.ts'
 import { readRange } from '../../records/search/record-selection.ts'
 import { encodeRecord } from '../../records/produce/encode-record.ts'
 import type { WriteTarget } from '../../records/produce/write-check/topic-usage.ts'

@@ -1,6 +1,6 @@
 import type { ParsedOf } from '../../contract/contract.ts'
-import { csvCell } from '../../contract/text/csv-cell.ts'
-import type { Cell } from '../../contract/text/view-columns.ts'
+import { csvCell } from '../../shared/csv/csv-cell.ts'
+import type { Cell } from '../../shared/fields/view-columns.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { LineBuffer } from './line-buffer.ts'

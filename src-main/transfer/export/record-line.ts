@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
-import { minifyJson, isJson } from '../../contract/text/json-scanner.ts'
-import { detectOddTime } from '../../contract/text/record-time.ts'
+import { minifyJson, isJson } from '../../shared/json/json-scanner.ts'
+import { detectOddTime } from '../../shared/time/record-time.ts'
 import type { Decoding, Part } from '../../formats/decoders/decoding.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import { isCompactJson } from '../../formats/json/json-bytes.ts'

@@ -1,6 +1,6 @@
 import type { ViewOrder } from '../../contract/calls/view-layout.ts'
-import { findColumnSource } from '../../contract/text/view-columns.ts'
-import { compareByTime, compareSortKeys, type SortKey, toSortKey } from '../../contract/text/view-order.ts'
+import { findColumnSource } from '../../shared/fields/view-columns.ts'
+import { compareByTime, compareSortKeys, type SortKey, toSortKey } from '../../shared/fields/view-order.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { lookAhead, sortKeyAt } from '../../records/reading/row-order.ts'

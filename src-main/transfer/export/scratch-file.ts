@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { type FileHandle, open } from 'node:fs/promises'
 import { join } from 'node:path'
-import { discardPath } from '../../base/file-operations.ts'
+import { discardPath } from '../../base/files/file-operations.ts'
 
 /** A range of bytes in a scratch file. */
 export interface FileSpan {

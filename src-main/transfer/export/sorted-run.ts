@@ -1,4 +1,4 @@
-import type { SortKey } from '../../contract/text/view-order.ts'
+import type { SortKey } from '../../shared/fields/view-order.ts'
 import type { FileSpan, ScratchFile } from './scratch-file.ts'
 
 /*

@@ -1,5 +1,5 @@
-import type { CsvCell, CsvRow } from '../../contract/text/csv-parser.ts'
-import { normalizeCell, headerNames, type TableLayout } from '../../contract/text/table.ts'
+import type { CsvCell, CsvRow } from '../../shared/csv/csv-parser.ts'
+import { normalizeCell, headerNames, type TableLayout } from '../../shared/csv/table.ts'
 import { base64Mark, isEscapedFormula, isFormula } from '../csv-text.ts'
 import {
   isBase64,

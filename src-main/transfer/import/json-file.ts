@@ -1,9 +1,9 @@
-import { minifyJson, splitChildren } from '../../contract/text/json-scanner.ts'
-import { isObject } from '../../contract/is-object.ts'
+import { minifyJson, splitChildren } from '../../shared/json/json-scanner.ts'
+import { isObject } from '../../shared/json/is-object.ts'
 import type { ImportParseOptions } from '../../contract/views/transfer.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { badInput } from '../../base/failures.ts'
-import type { TextFile, TextLine } from '../../base/text-file.ts'
+import type { TextFile, TextLine } from '../../base/files/text-file.ts'
 import {
   type TimesOfFile,
   base64Bytes,
@@ -25,7 +25,7 @@ import {
 } from './known-fields.ts'
 import { OffsetOrderCheck } from './offset-order.ts'
 import type { RecordFile } from './record-file.ts'
-import { formatQuotedList } from '../../contract/text/lists.ts'
+import { formatQuotedList } from '../../shared/text/lists.ts'
 
 /** How many values are sampled to detect the fields. */
 const sampleMax = 100

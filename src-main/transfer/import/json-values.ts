@@ -1,5 +1,5 @@
 import { badInput } from '../../base/failures.ts'
-import { textLines, type TextLine, type TextFile } from '../../base/text-file.ts'
+import { textLines, type TextLine, type TextFile } from '../../base/files/text-file.ts'
 
 /** Longer than any record that a broker accepts. */
 const valueCharsMax = 134_217_728

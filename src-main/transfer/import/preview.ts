@@ -1,7 +1,7 @@
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
-import { detectOddTime } from '../../contract/text/record-time.ts'
+import { detectOddTime } from '../../shared/time/record-time.ts'
 import type { ImportCounts, ImportPreview, ImportRow } from '../../contract/views/transfer.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { openCheckedFile, type ReadRecord, type RecordFile, validateRecords } from './record-file.ts'

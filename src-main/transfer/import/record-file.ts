@@ -1,6 +1,6 @@
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { ImportPreview, ImportParseOptions, ImportCounts } from '../../contract/views/transfer.ts'
-import { openTextFile, type TextFile, textLines } from '../../base/text-file.ts'
+import { openTextFile, type TextFile, textLines } from '../../base/files/text-file.ts'
 import { utf8, type ImportedRecord } from '../imported-record.ts'
 import { openJsonRecords } from './json-file.ts'
 import type { OffsetOrderCheck } from './offset-order.ts'

@@ -1,15 +1,15 @@
 import type { ImportParseOptions } from '../../contract/views/transfer.ts'
-import { CsvParser, type CsvRow } from '../../contract/text/csv-parser.ts'
-import { findLayout, isTotalName, type TableLayout } from '../../contract/text/table.ts'
-import type { DateOrder } from '../../contract/text/parse-date.ts'
+import { CsvParser, type CsvRow } from '../../shared/csv/csv-parser.ts'
+import { findLayout, isTotalName, type TableLayout } from '../../shared/csv/table.ts'
+import type { DateOrder } from '../../shared/time/parse-date.ts'
 import { badInput } from '../../base/failures.ts'
-import type { TextFile } from '../../base/text-file.ts'
+import type { TextFile } from '../../base/files/text-file.ts'
 import { ColumnKinds, columnNames, createRowConverter, type CsvTable, SpreadsheetTraces } from './csv-record.ts'
 import type { ImportedRecord } from '../imported-record.ts'
 import { countKnown, findFields, dropUnusedFields, type KeepOptions, type ImportedFields } from './known-fields.ts'
 import { OffsetOrderCheck } from './offset-order.ts'
 import type { ReadRecord, RecordFile } from './record-file.ts'
-import { formatQuotedList } from '../../contract/text/lists.ts'
+import { formatQuotedList } from '../../shared/text/lists.ts'
 
 /** Opens a CSV table, whose column names say what each column contains. */
 export async function openTableRecords(file: TextFile, reading: ImportParseOptions, keep: KeepOptions): Promise<RecordFile> {

@@ -1,9 +1,9 @@
 import { escape as escapeQuery } from 'node:querystring'
-import type { AsciiType, FieldNode } from './field-node.ts'
-import { readableText } from './mask-json.ts'
-import { signOfName, signOfValue } from './private-fields.ts'
+import type { AsciiType, FieldNode } from './survey/field-node.ts'
+import { readableText } from './formats/mask-json.ts'
+import { signOfName, signOfValue } from './survey/private-fields.ts'
 import type { LeafType } from './pseudonyms/pseudonyms.ts'
-import { Trigrams } from './trigrams.ts'
+import { Trigrams } from './survey/trigrams.ts'
 
 /** What happened to one value of the current record. `after` is undefined if it was kept. */
 export interface DecodedOutcome {

@@ -1,10 +1,10 @@
 import type { Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { PseudonymKind } from '../../contract/views/masking.ts'
-import { normalizeName, type FieldNode } from './field-node.ts'
-import type { SurveyedFieldStats } from './field-stats.ts'
-import { hasBirthName, hasIdName, hasTimeName, kindOfField, rangeOfField, signOfName } from './private-fields.ts'
+import { normalizeName, type FieldNode } from './survey/field-node.ts'
+import type { SurveyedFieldStats } from './survey/field-stats.ts'
+import { hasBirthName, hasIdName, hasTimeName, kindOfField, rangeOfField, signOfName } from './survey/private-fields.ts'
 import type { Domain } from './pseudonyms/pseudonyms.ts'
-import type { TopicSurvey } from './survey.ts'
+import type { TopicSurvey } from './survey/survey.ts'
 
 /*
  * Every field has its own domain, so that guessing the originals of one field, such as a counter, reveals nothing about another. Only

@@ -8,7 +8,7 @@ import { kafkaSource } from '../../records/reading/kafka-source.ts'
 import { sampleNewestByPartition } from '../../records/reading/newest-records.ts'
 import { lookUpOffsets } from '../../records/reading/offset-lookups.ts'
 import { Masker, ruleName } from './masker.ts'
-import { appliesTo, copyRecord, SampleBudget, TopicSurvey } from './survey.ts'
+import { appliesTo, copyRecord, SampleBudget, TopicSurvey } from './survey/survey.ts'
 import type { SurveyedRecord } from './topic-parts.ts'
 
 export interface MaskSource {

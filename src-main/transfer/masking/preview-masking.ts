@@ -1,7 +1,7 @@
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { MaskPreview, MaskProposal, SampledField } from '../../contract/views/masking.ts'
-import { Unmaskable, type FieldNode } from './field-node.ts'
-import { listNames } from './json-names.ts'
+import { Unmaskable, type FieldNode } from './survey/field-node.ts'
+import { listNames } from './survey/json-names.ts'
 import {
   createMasker,
   sampleTopic,
@@ -11,8 +11,8 @@ import {
   type MaskSource,
   type TopicScan,
 } from './open-masker.ts'
-import { kindOfField, signOfName } from './private-fields.ts'
-import { appliesTo, type TopicSurvey } from './survey.ts'
+import { kindOfField, signOfName } from './survey/private-fields.ts'
+import { appliesTo, type TopicSurvey } from './survey/survey.ts'
 import type { TopicMasker } from './topic-masker.ts'
 
 /** Further fields of a record or a topic are not listed. */

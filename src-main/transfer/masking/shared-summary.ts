@@ -1,6 +1,6 @@
 import type { MaskReport } from '../../contract/slice-contents.ts'
-import { plural } from '../../contract/text/numbers.ts'
-import type { FieldNode, FieldTree } from './field-node.ts'
+import { plural } from '../../shared/text/numbers.ts'
+import type { FieldNode, FieldTree } from './survey/field-node.ts'
 
 export interface MaskSummary {
   /** The fields whose values were all replaced, each with its topic unless a rule masked it in every topic. */

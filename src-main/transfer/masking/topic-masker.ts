@@ -1,6 +1,6 @@
 import type { Masking } from '../../contract/masking.ts'
-import { formatList } from '../../contract/text/lists.ts'
-import { plural } from '../../contract/text/numbers.ts'
+import { formatList } from '../../shared/text/lists.ts'
+import { plural } from '../../shared/text/numbers.ts'
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import type { PreviewedField, SafeValues } from '../../contract/views/masking.ts'
 import { withoutWindow } from '../../formats/decoders/streams/streams-key.ts'
@@ -14,15 +14,22 @@ import {
   type MaskingOutcome,
 } from './copies.ts'
 import type { Domains } from './domains.ts'
-import { Unmaskable, type AsciiType, type Constraint, type FieldNode, type FieldTally, type FieldVisitor } from './field-node.ts'
-import { SurveyedFieldStats } from './field-stats.ts'
+import {
+  Unmaskable,
+  type AsciiType,
+  type Constraint,
+  type FieldNode,
+  type FieldTally,
+  type FieldVisitor,
+} from './survey/field-node.ts'
+import { SurveyedFieldStats } from './survey/field-stats.ts'
 import { keyHashes, type KeyHash } from './key-placements.ts'
-import { hasBirthName, hasTimeName, mayHoldPrivate, signOfName, signOfValue } from './private-fields.ts'
+import { hasBirthName, hasTimeName, mayHoldPrivate, signOfName, signOfValue } from './survey/private-fields.ts'
 import { createPlaceholder } from './placeholders.ts'
 import { shiftTimestamp } from './pseudonyms/dates.ts'
 import type { LeafType, Pseudonyms } from './pseudonyms/pseudonyms.ts'
-import type { Splices } from './splices.ts'
-import type { TopicSurvey } from './survey.ts'
+import type { Splices } from './formats/splices.ts'
+import type { TopicSurvey } from './survey/survey.ts'
 import { orUnmaskable, ReasonCounts, type RecordParts } from './topic-parts.ts'
 
 const generatedTriesMax = 50

@@ -1,6 +1,6 @@
 import { badInput, notFound } from '../../base/failures.ts'
 import { isReservedTopic } from '../../base/internal-topics.ts'
-import { formatCount } from '../../contract/text/numbers.ts'
+import { formatCount } from '../../shared/text/numbers.ts'
 import { type SliceContext, createNotes, type SliceSource } from './slice-source.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'

@@ -11,7 +11,7 @@ import {
 } from '../../../broker-core/kafka/records/batch-header.ts'
 import { refused } from '../../base/failures.ts'
 import type { SlicedTopic } from '../../contract/slice-contents.ts'
-import { formatCount, plural } from '../../contract/text/numbers.ts'
+import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { PlannedRange, PlannedTopic } from './plan-slice.ts'
 import type { SliceContext } from './slice-source.ts'
 import { lookUpOffsets } from '../../records/reading/offset-lookups.ts'

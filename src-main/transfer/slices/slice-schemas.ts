@@ -12,7 +12,7 @@ import { getUint32 } from '../../../broker-core/kafka/base/bytes/big-endian.ts'
 import { openRecords, type RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { type Framing, framingOf, headerFraming } from '../../formats/decoders/schemas/framings.ts'
 import { hasTopicSubject, isNumberSize, SchemaIdFinder } from '../../formats/decoders/schemas/schema-ids.ts'
-import { formatList } from '../../contract/text/lists.ts'
+import { formatList } from '../../shared/text/lists.ts'
 
 export interface SchemaCollector {
   /** Collects the schema ids that the records reference. */

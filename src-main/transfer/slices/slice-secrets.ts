@@ -1,7 +1,7 @@
 import type { Compression } from '../../../broker-core/kafka/env/codec.ts'
 import { batchBaseOffset } from '../../../broker-core/kafka/records/batch-header.ts'
 import { openRecords, RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
-import { hasSecretName, secretsInside } from '../../contract/connector-secrets.ts'
+import { hasSecretName, secretsInside } from '../../shared/connector-secrets.ts'
 import type { SlicedSchema } from '../../contract/slice-contents.ts'
 import { sampleNewestByPartition } from '../../records/reading/newest-records.ts'
 import { countRecords, isUnreadable, type TakenBatches } from './read-topic.ts'

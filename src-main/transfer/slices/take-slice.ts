@@ -1,4 +1,4 @@
-import { listHintMessages, noExplanation, withoutValues } from '../../contract/query/explanation.ts'
+import { listHintMessages, noExplanation, withoutValues } from '../../shared/query/explanation.ts'
 import { existsSync, statSync } from 'node:fs'
 import { pause } from '../../../broker-core/client/cancel.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -19,9 +19,9 @@ import { createSearch } from '../../records/search/record-selection.ts'
 import type { SliceProgress } from '../../contract/views/slices.ts'
 import { createBundleWriter } from './bundle/bundle-writer.ts'
 import { createStagingWriter } from './bundle/staged-slice.ts'
-import { fileExists } from '../../base/file-errors.ts'
+import { fileExists } from '../../base/files/file-errors.ts'
 import { describeConfigs, type ConfigValue } from '../../../broker-core/client/admin/configs.ts'
-import { storedTopicSettings } from '../../storage/forecast/stored-settings.ts'
+import { storedTopicSettings } from '../../storage-inspection/forecast/stored-settings.ts'
 import { findMetadataLog } from '../../log-files/metadata/find-metadata-log.ts'
 
 export interface SliceRequest extends SliceSelection, Pick<ParsedOf<'slices.take'>, 'groups' | 'bytesPerSecond'> {

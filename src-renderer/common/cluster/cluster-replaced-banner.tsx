@@ -2,9 +2,9 @@ import { useState } from 'react'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import { bridge } from '../../bridge/bridge.ts'
-import { Button } from '../../widgets/button.tsx'
-import { ConfirmDialog } from '../../widgets/confirm.tsx'
-import { Banner } from '../../widgets/states.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
+import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
+import { Banner } from '../../widgets/display/states.tsx'
 import { texts } from '../texts.ts'
 
 const words = texts.replaced

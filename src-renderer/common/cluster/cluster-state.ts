@@ -36,24 +36,24 @@ export const useClusterStatus = (connection: string | null): { readonly data: Cl
 export const useIsSampledInTurns = (connection: string): boolean =>
   useStatuses(state => state.byConnection[connection]?.progress !== undefined)
 
-export interface ClusterStatus {
+export interface StatusLabel {
   readonly tone: 'good' | 'warn' | 'bad' | 'faint'
   /** A short label such as `2 of 3 brokers`. Empty until the state is known. */
   readonly text: string
 }
 
 /** The state of a local cluster that is not running. It is known without a diagnosis. */
-export function notRunningState(local: LocalClusterView | undefined): ClusterStatus | undefined {
+export function notRunningState(local: LocalClusterView | undefined): StatusLabel | undefined {
   if (local === undefined || local.state === 'running' || overallState(local) === 'running') return undefined
   if (local.state !== 'failed') return { tone: 'faint', text: words.states[local.state] }
   const wasRunning = local.brokers.some(broker => broker.restart !== undefined)
   return { tone: 'bad', text: wasRunning ? words.stoppedAfterFailure : words.states.failed }
 }
 
-const unknown: ClusterStatus = { tone: 'faint', text: '' }
+const unknown: StatusLabel = { tone: 'faint', text: '' }
 
 /** The label and colour of a cluster's state, shared so that every part of the UI shows the same. */
-export function useClusterState(connection: string | null): ClusterStatus {
+export function useClusterState(connection: string | null): StatusLabel {
   const isDirectory = useConnection(connection ?? '')?.kind === 'directory'
   const notRunning = notRunningState(useLocalOf(connection))
   const tone = useDiagnosisSelector(connection, it => it?.brief?.tone)

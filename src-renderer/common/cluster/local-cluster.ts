@@ -1,6 +1,6 @@
 import { create } from 'zustand'
 import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
-import { closeToast, useToasts } from '../../widgets/toasts.ts'
+import { closeToast, useToasts } from '../../widgets/dialogs/toasts.ts'
 import { overallState } from './overall-state.ts'
 import { useConnection } from './connections.ts'
 import { reloadConnection } from '../../bridge/bridge.ts'

@@ -1,8 +1,8 @@
 import type { ProxyView } from '../../../src-main/contract/views/proxy.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useLatest } from '../../bridge/use-stream.ts'
-import { Button } from '../../widgets/button.tsx'
-import { EmptyState, FailureText } from '../../widgets/states.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
+import { EmptyState, FailureText } from '../../widgets/display/states.tsx'
 import { useAction } from '../../widgets/use-action.ts'
 
 /** The connection's proxy: null if it is not running, undefined while loading. */

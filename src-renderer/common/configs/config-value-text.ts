@@ -1,6 +1,6 @@
-import { dayMs, hourMs, minuteMs } from '../../../src-main/contract/time-units.ts'
-import { formatUngrouped } from '../../../src-main/contract/text/amounts.ts'
-import { formatBytes, formatCount, nounAfter, plural } from '../../../src-main/contract/text/numbers.ts'
+import { dayMs, hourMs, minuteMs } from '../../../src-main/shared/time/time-units.ts'
+import { formatUngrouped } from '../../../src-main/shared/text/amounts.ts'
+import { formatBytes, formatCount, nounAfter, plural } from '../../../src-main/shared/text/numbers.ts'
 import { texts } from '../texts.ts'
 
 const words = texts.values

@@ -1,5 +1,5 @@
-import { parseDurationMs, parseSizeBytes } from '../../../src-main/contract/text/amounts.ts'
-import { parseBigInteger, parseDecimal, type ParsedNumber } from '../../../src-main/contract/text/typed-number.ts'
+import { parseDurationMs, parseSizeBytes } from '../../../src-main/shared/text/amounts.ts'
+import { parseBigInteger, parseDecimal, type ParsedNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { texts } from '../texts.ts'
 import { readableValue } from './config-value-text.ts'
 

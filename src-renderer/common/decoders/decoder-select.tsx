@@ -1,5 +1,5 @@
 import { useLatest } from '../../bridge/use-stream.ts'
-import { Select } from '../../widgets/select.tsx'
+import { Select } from '../../widgets/controls/select.tsx'
 import { texts } from '../texts.ts'
 
 interface CustomDecoderSelectProps {

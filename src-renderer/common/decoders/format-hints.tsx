@@ -1,7 +1,7 @@
 import { parseStreamsChoice } from '../../../src-main/contract/decoders.ts'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
-import { Button } from '../../widgets/button.tsx'
-import { Banner } from '../../widgets/states.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
+import { Banner } from '../../widgets/display/states.tsx'
 import { texts } from '../texts.ts'
 import { type DecoderChoice, decoderTitle, useDecoderChoices } from './decoder-choice.ts'
 

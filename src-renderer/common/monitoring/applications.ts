@@ -1,5 +1,5 @@
 import type { Application, ApplicationMap, TopicUse } from '../../../src-main/contract/views/applications.ts'
-import { formatTime } from '../../widgets/time.ts'
+import { formatTime } from '../../widgets/display/time.ts'
 import { texts } from '../texts.ts'
 
 /** An application's use of a topic, joined with the application itself. */

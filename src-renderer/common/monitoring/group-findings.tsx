@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react'
 import type { Finding, FindingLevel } from '../../../src-main/contract/views/findings.ts'
 import { useGroupsSelector } from '../../bridge/use-groups.ts'
-import type { Tone } from '../../widgets/marks.tsx'
+import type { Tone } from '../../widgets/display/marks.tsx'
 
 export const levelTones = { problem: 'bad', risk: 'warn', hint: 'info' } as const satisfies Record<FindingLevel, Tone>
 

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react'
 import type { Verdict } from '../../../src-main/contract/views/findings.ts'
 import { classes } from '../../widgets/classes.ts'
-import { FindingHelp } from '../../widgets/manual-link.tsx'
+import { FindingHelp } from '../../widgets/display/manual-link.tsx'
 import type { Sentence } from './sentence.ts'
 import styles from './headline.module.css'
 

@@ -1,4 +1,4 @@
-import { formatCount, formatDuration, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 import type { SamplingProgress } from '../../../src-main/contract/views/cluster.ts'
 import { useClusterStatus } from '../cluster/cluster-state.ts'
 

@@ -1,4 +1,4 @@
-import type { Tone } from '../../widgets/marks.tsx'
+import type { Tone } from '../../widgets/display/marks.tsx'
 
 /** A plain-language summary of the situation. It never claims more than the data shows. */
 export interface Sentence {

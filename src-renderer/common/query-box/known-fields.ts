@@ -1,6 +1,6 @@
-import { listFieldPaths } from '../../../src-main/contract/text/field-sample.ts'
-import { parseString } from '../../../src-main/contract/text/json-scanner.ts'
-import { formatField, metadataFields, type RecordField } from '../../../src-main/contract/text/record-field.ts'
+import { listFieldPaths } from '../../../src-main/shared/fields/field-sample.ts'
+import { parseString } from '../../../src-main/shared/json/json-scanner.ts'
+import { formatField, metadataFields, type RecordField } from '../../../src-main/shared/fields/record-field.ts'
 import type { Preview, RecordRow } from '../../../src-main/contract/views/records.ts'
 
 export interface KnownField {

@@ -1,6 +1,6 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import { parseQuery } from '../../../src-main/contract/query/parse-query.ts'
-import { type QueryDraft, type QueryOptions, queryToFilter } from '../../../src-main/contract/query/query-text.ts'
+import { parseQuery } from '../../../src-main/shared/query/parse-query.ts'
+import { type QueryDraft, type QueryOptions, queryToFilter } from '../../../src-main/shared/query/query-text.ts'
 
 /** The filter as the main process expects it. */
 export type ScanFilter = InputOf<'records.scan'>['filter']

@@ -1,5 +1,5 @@
 import { type ChangeEvent, type ComponentProps, type ReactNode, useState } from 'react'
-import { type ParsedQuery, queryCharsMax } from '../../../src-main/contract/query/parse-query.ts'
+import { type ParsedQuery, queryCharsMax } from '../../../src-main/shared/query/parse-query.ts'
 import { classes } from '../../widgets/classes.ts'
 import styles from './query-box.module.css'
 

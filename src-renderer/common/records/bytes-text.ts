@@ -1,4 +1,4 @@
-import { isJson } from '../../../src-main/contract/text/json-scanner.ts'
+import { isJson } from '../../../src-main/shared/json/json-scanner.ts'
 import type { DraftText } from './produce-draft.ts'
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })

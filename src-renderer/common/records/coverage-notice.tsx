@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 import { type Coverage, type Gap, isFailedRead, toSentence } from '../../../src-main/contract/coverage.ts'
-import { Banner, RetryButton } from '../../widgets/states.tsx'
+import { Banner, RetryButton } from '../../widgets/display/states.tsx'
 import { useReplacementCount } from '../cluster/local-cluster.ts'
 import { texts } from '../texts.ts'
 

@@ -1,5 +1,5 @@
 import type { DamagedRecords } from '../../../src-main/contract/views/records.ts'
-import { formatCount } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 
 /** For example `Offsets 3 to 5`. */
 export const damagedOffsets = (offset: number, { lastOffset }: DamagedRecords): string =>

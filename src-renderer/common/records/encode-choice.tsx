@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { Checkbox } from '../../widgets/fields.tsx'
+import { Checkbox } from '../../widgets/controls/fields.tsx'
 
 interface EncodeChoiceProps {
   /** The topic's format, while a preview offers it. */

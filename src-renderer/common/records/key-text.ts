@@ -1,6 +1,6 @@
-import { formatKeyTime } from '../../../src-main/contract/text/streams-key-text.ts'
+import { formatKeyTime } from '../../../src-main/shared/wording/streams-key-text.ts'
 import type { StreamsKeyView } from '../../../src-main/contract/views/records.ts'
-import { formatTime } from '../../widgets/time.ts'
+import { formatTime } from '../../widgets/display/time.ts'
 
 /** Formats the window of a key in the user's time zone. A date is left out if it is today's, or the same as the start's. */
 export function formatWindow(key: StreamsKeyView, timeZone: string): string {

@@ -1,6 +1,6 @@
 import type { Envelope } from '../../../src-main/contract/envelope.ts'
 import { hasGlueHeader } from '../../../src-main/contract/decoders.ts'
-import { otherEncodings } from '../../../src-main/contract/text/decode-text.ts'
+import { otherEncodings } from '../../../src-main/shared/text/decode-text.ts'
 import type { DecodedPart, RecordDetail } from '../../../src-main/contract/views/records.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { draftText } from './bytes-text.ts'

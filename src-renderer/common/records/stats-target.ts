@@ -1,5 +1,5 @@
-import { formatPath } from '../../../src-main/contract/text/field-path.ts'
-import type { MenuEntry } from '../../widgets/menu.tsx'
+import { formatPath } from '../../../src-main/shared/fields/field-path.ts'
+import type { MenuEntry } from '../../widgets/controls/menu.tsx'
 
 export const statsViews = { top: 'Top values', summary: 'Statistics' } as const
 

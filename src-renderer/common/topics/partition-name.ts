@@ -1,4 +1,4 @@
-import { formatCount } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../src-main/contract/views/findings.ts'
 
 /** For example `orders-2`, as Kafka names the folders of partitions. */

@@ -1,5 +1,5 @@
 import type { TopicSummary } from '../../../src-main/contract/views/topics.ts'
-import { formatBytes, formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatBytes, formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 import { texts } from '../texts.ts'
 
 const words = texts.amounts

@@ -1,7 +1,7 @@
 import { useMemo } from 'react'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useLatest } from '../../bridge/use-stream.ts'
-import { toast } from '../../widgets/toasts.ts'
+import { toast } from '../../widgets/dialogs/toasts.ts'
 import { texts } from '../texts.ts'
 
 export interface Marks {

@@ -1,6 +1,6 @@
 import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
 import type { PermissionView } from '../../../src-main/contract/views/local-cluster.ts'
-import { shellText } from '../../../src-main/contract/text/shell-text.ts'
+import { shellText } from '../../../src-main/shared/text/shell-text.ts'
 import { aclTexts } from './texts.ts'
 
 /** Builds the ACL that grants exactly this permission from any host. */

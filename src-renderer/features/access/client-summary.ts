@@ -1,6 +1,6 @@
 import type { ClientView, SecurityFaultView, InjectedFaultView } from '../../../src-main/contract/views/local-cluster.ts'
-import { formatAgo, formatDuration, plural } from '../../../src-main/contract/text/numbers.ts'
-import type { Tone } from '../../widgets/tone.ts'
+import { formatAgo, formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
+import type { Tone } from '../../widgets/display/tone.ts'
 
 /** A short summary of a client's authentication and authorization history. */
 export interface ClientSummary {

@@ -1,4 +1,4 @@
-import { shellText } from '../../../src-main/contract/text/shell-text.ts'
+import { shellText } from '../../../src-main/shared/text/shell-text.ts'
 import type { AccessUser, QuotaView } from '../../../src-main/contract/views/access.ts'
 
 // Builds Kafka CLI commands for users, quotas and tokens. `server` holds the connection options. Secrets are omitted.

@@ -1,5 +1,5 @@
 import type { ClientView } from '../../../src-main/contract/views/local-cluster.ts'
-import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 import { principalName, texts } from './texts.ts'
 
 const { operation, resource: resourceNoun } = texts

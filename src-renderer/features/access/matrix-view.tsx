@@ -1,10 +1,10 @@
 import { useMemo, useState } from 'react'
 import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
 import type { LocalPermissions } from '../../../src-main/contract/views/local-cluster.ts'
-import { Button } from '../../widgets/button.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
 import { classes } from '../../widgets/classes.ts'
-import { TextField } from '../../widgets/fields.tsx'
-import { EmptyState, FailureText } from '../../widgets/states.tsx'
+import { TextField } from '../../widgets/controls/fields.tsx'
+import { EmptyState, FailureText } from '../../widgets/display/states.tsx'
 import {
   buildMatrixRow,
   buildTopicColumns,

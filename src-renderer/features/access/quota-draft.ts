@@ -1,6 +1,6 @@
-import { parseSizeBytes } from '../../../src-main/contract/text/amounts.ts'
+import { parseSizeBytes } from '../../../src-main/shared/text/amounts.ts'
 import type { QuotaView } from '../../../src-main/contract/views/access.ts'
-import { parseDecimal, type ParsedNumber, parseWholeNumber } from '../../../src-main/contract/text/typed-number.ts'
+import { parseDecimal, type ParsedNumber, parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 
 export const limitNames = [
   'producer_byte_rate',

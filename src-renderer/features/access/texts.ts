@@ -1,5 +1,5 @@
 import type { AccessRuleView, QuotaView } from '../../../src-main/contract/views/access.ts'
-import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 
 /** UI text for delegation tokens. */
 export const tokenTexts = {

@@ -1,7 +1,7 @@
 import { useMemo, useState } from 'react'
 import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
 import type { LocalSecurity } from '../../../src-main/contract/views/local-cluster.ts'
-import { shellText } from '../../../src-main/contract/text/shell-text.ts'
+import { shellText } from '../../../src-main/shared/text/shell-text.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useConnection, useReadOnlyReason } from '../../common/cluster/connections.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'

@@ -1,5 +1,5 @@
 import type { TopicUse } from '../../../src-main/contract/views/applications.ts'
-import { formatAgo, formatCount, formatRate, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatAgo, formatCount, formatRate, plural } from '../../../src-main/shared/text/numbers.ts'
 import { formatLag, type Lag } from '../../../src-main/contract/lag.ts'
 import type { Side } from './map-nodes.ts'
 

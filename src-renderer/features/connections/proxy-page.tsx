@@ -2,13 +2,13 @@ import { useLatest } from '../../bridge/use-stream.ts'
 import { useConnection } from '../../common/cluster/connections.ts'
 import { ProxyButton, proxySetting, useProxy } from '../../common/cluster/proxy.tsx'
 import { switchPage } from '../../navigation/tabs.ts'
-import { Button } from '../../widgets/button.tsx'
-import { copyText } from '../../widgets/clipboard.ts'
+import { Button } from '../../widgets/controls/button.tsx'
+import { copyText } from '../../widgets/input/clipboard.ts'
 import { PageHead } from '../../common/monitoring/headline.tsx'
-import { Page } from '../../widgets/layout.tsx'
-import { EmptyState } from '../../widgets/states.tsx'
+import { Page } from '../../widgets/layout/layout.tsx'
+import { EmptyState } from '../../widgets/display/states.tsx'
 import styles from './connections.module.css'
-import { formatList } from '../../../src-main/contract/text/lists.ts'
+import { formatList } from '../../../src-main/shared/text/lists.ts'
 
 const clientsShownMax = 10
 

@@ -3,7 +3,7 @@ import type { InputOf } from '../../../src-main/contract/contract.ts'
 import { FailureError } from '../../../src-main/contract/failure.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { runTask } from '../../tasks/tasks.ts'
-import { toast } from '../../widgets/toasts.ts'
+import { toast } from '../../widgets/dialogs/toasts.ts'
 import { texts } from './texts.ts'
 
 const words = texts.run

@@ -1,4 +1,4 @@
-import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 import type { LeftOut, DeadLetterFormat } from '../../../src-main/contract/views/dead-letters.ts'
 
 const records = (count: number) => plural(count, 'record')

@@ -1,5 +1,5 @@
 import type { FaultFields } from '../../../src-main/contract/views/faults.ts'
-import { parseWholeNumber } from '../../../src-main/contract/text/typed-number.ts'
+import { parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 
 /** The form's values, keyed by the field names in docs/guides/faults.md. An empty value omits the field. */
 export type Draft = Readonly<Partial<Record<FieldName, string>>>

@@ -1,4 +1,4 @@
-import { formatDuration, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 
 export const texts = {
   title: 'Faults',

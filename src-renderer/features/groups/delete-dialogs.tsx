@@ -1,9 +1,9 @@
 import { useState } from 'react'
 import { bridge } from '../../bridge/bridge.ts'
-import { ConfirmDialog } from '../../widgets/confirm.tsx'
-import { toast } from '../../widgets/toasts.ts'
+import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
+import { toast } from '../../widgets/dialogs/toasts.ts'
 import { texts } from './texts.ts'
-import { Select } from '../../widgets/select.tsx'
+import { Select } from '../../widgets/controls/select.tsx'
 
 /** Deletes a group's committed offsets for one topic. */
 export function DeleteOffsetsDialog(props: {

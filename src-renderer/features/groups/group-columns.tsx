@@ -2,10 +2,10 @@ import { createContext, useContext } from 'react'
 import { liveHistoryMs } from '../../../src-main/contract/limits.ts'
 import type { GroupLagLine, GroupSummary, LagTrend, WatchedGroup } from '../../../src-main/contract/views/groups.ts'
 import { Sparkline } from '../../charts/sparkline.tsx'
-import { formatCount, unknownText } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, unknownText } from '../../../src-main/shared/text/numbers.ts'
 import { formatLag, knownRecords } from '../../../src-main/contract/lag.ts'
 import { toLinePoints } from '../../charts/lag-points.ts'
-import { Status, type Tone } from '../../widgets/marks.tsx'
+import { Status, type Tone } from '../../widgets/display/marks.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import {
   catchUpSortKey,
@@ -20,7 +20,7 @@ import {
 } from './lag-text.ts'
 import { alarmTone, levelTones } from '../../common/monitoring/group-findings.tsx'
 import { formatSampleAge } from '../../common/monitoring/sampling-note.tsx'
-import { useNow } from '../../widgets/states.tsx'
+import { useNow } from '../../widgets/display/states.tsx'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { texts } from './texts.ts'
 

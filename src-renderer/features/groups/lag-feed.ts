@@ -1,10 +1,10 @@
 import type { LagHistory, LagItem, LagSample } from '../../../src-main/contract/views/groups.ts'
 import { knownRecords } from '../../../src-main/contract/lag.ts'
-import { countPartitionsAllowed, findPartitionPeaks, selectPartitions } from '../../../src-main/contract/lag-partitions.ts'
+import { countPartitionsAllowed, findPartitionPeaks, selectPartitions } from '../../../src-main/shared/lag-partitions.ts'
 import { storedGapMs } from '../../charts/flow.ts'
 import type { TimeRange } from '../../charts/series.ts'
 import { partitionName } from '../../common/topics/partition-name.ts'
-import { csvCell } from '../../../src-main/contract/text/csv-cell.ts'
+import { csvCell } from '../../../src-main/shared/csv/csv-cell.ts'
 
 /** Formats one row per sample, with its time both in ISO 8601 and in epoch milliseconds. Gaps are omitted. */
 export function formatLagAsCsv({ partitions, moments }: MergedLag): string {

@@ -7,9 +7,9 @@ import type {
   RebalanceEvent,
   RebalanceMember,
 } from '../../../src-main/contract/views/groups.ts'
-import { formatCount, formatDuration, formatSlowRate, unknownText } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, formatDuration, formatSlowRate, unknownText } from '../../../src-main/shared/text/numbers.ts'
 import { isCaughtUp, type Lag } from '../../../src-main/contract/lag.ts'
-import { compareNames, shortenToFit } from '../../widgets/short-names.ts'
+import { compareNames, shortenToFit } from '../../widgets/display/short-names.ts'
 import { texts } from './texts.ts'
 
 /** For example `↗` and `growing 18/s`. */

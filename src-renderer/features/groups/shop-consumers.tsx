@@ -2,8 +2,8 @@ import { useState } from 'react'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useLatest } from '../../bridge/use-stream.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'
-import { Button } from '../../widgets/button.tsx'
-import { Banner, FailureText } from '../../widgets/states.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
+import { Banner, FailureText } from '../../widgets/display/states.tsx'
 import { texts } from './texts.ts'
 
 export interface ShopConsumersSwitch {

@@ -1,5 +1,5 @@
 import { lagLinesMax } from '../../../src-main/contract/limits.ts'
-import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 import { formatLag, type Lag } from '../../../src-main/contract/lag.ts'
 
 /** UI text for the group pages, in display order. */

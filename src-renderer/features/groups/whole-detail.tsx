@@ -1,9 +1,9 @@
 import type { ReactNode } from 'react'
-import { formatDuration } from '../../../src-main/contract/text/numbers.ts'
+import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
 import type { GroupDetail } from '../../../src-main/contract/views/groups.ts'
 import { useCall, type CallState } from '../../bridge/use-call.ts'
-import { Banner, Loaded, MissingBanner, useNow } from '../../widgets/states.tsx'
-import { Button } from '../../widgets/button.tsx'
+import { Banner, Loaded, MissingBanner, useNow } from '../../widgets/display/states.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
 import { texts } from './texts.ts'
 
 const words = texts.abridged

@@ -1,4 +1,4 @@
-import { detectOddTime } from '../../../src-main/contract/text/record-time.ts'
+import { detectOddTime } from '../../../src-main/shared/time/record-time.ts'
 
 const timeWord =
   /^(?:at|on|ts|time|timestamp|date|datetime|epoch|since|until|deadline|created|updated|modified|expires|expiry|expiration|exp|iat|nbf)$/

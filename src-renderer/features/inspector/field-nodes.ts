@@ -1,6 +1,6 @@
-import { everyElement, type PathStep } from '../../../src-main/contract/text/field-path.ts'
-import { forEachChild, isJson, parseString, skipWhitespace, valueEnd } from '../../../src-main/contract/text/json-scanner.ts'
-import type { RecordField } from '../../../src-main/contract/text/record-field.ts'
+import { everyElement, type PathStep } from '../../../src-main/shared/fields/field-path.ts'
+import { forEachChild, isJson, parseString, skipWhitespace, valueEnd } from '../../../src-main/shared/json/json-scanner.ts'
+import type { RecordField } from '../../../src-main/shared/fields/record-field.ts'
 import type { DecodedPart, RecordDetail } from '../../../src-main/contract/views/records.ts'
 
 /** The model of the inspector's tree. It scans JSON text one level at a time, so numbers keep their digits and large values stay cheap. */

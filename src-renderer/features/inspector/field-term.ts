@@ -1,5 +1,5 @@
-import { formatEquals, formatOperand } from '../../../src-main/contract/query/query-text.ts'
-import { formatField } from '../../../src-main/contract/text/record-field.ts'
+import { formatEquals, formatOperand } from '../../../src-main/shared/query/query-text.ts'
+import { formatField } from '../../../src-main/shared/fields/record-field.ts'
 import { type FieldNode, readNodeText, withAnyElement } from './field-nodes.ts'
 
 /** Leaves room for other terms within the limit of a query. */

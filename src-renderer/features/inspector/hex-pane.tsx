@@ -1,9 +1,9 @@
 import { memo, useEffect, useRef, useState, type KeyboardEvent, type PointerEvent, type RefObject, useCallback } from 'react'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import type { Span } from '../../../src-main/contract/views/records.ts'
-import { copyText } from '../../widgets/clipboard.ts'
+import { copyText } from '../../widgets/input/clipboard.ts'
 import { classes } from '../../widgets/classes.ts'
-import { FailureState } from '../../widgets/states.tsx'
+import { FailureState } from '../../widgets/display/states.tsx'
 import type { RecordId } from '../../common/records/compare-pair.ts'
 import {
   byteCharacter,

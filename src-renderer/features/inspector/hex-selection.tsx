@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { Button } from '../../widgets/button.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
 import type { ByteSelection } from './hex-pane.tsx'
 import type { FieldLink } from './use-field-link.ts'
 import { texts } from './texts.ts'

@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatBytes, formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 
 const ordinal = (number: number): string => {
   const isTeen = number % 100 >= 11 && number % 100 <= 13

@@ -1,5 +1,5 @@
 import type { ConnectorOffset } from '../../../src-main/contract/views/connect.ts'
-import { parseWholeNumber } from '../../../src-main/contract/text/typed-number.ts'
+import { parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { texts } from './texts.ts'
 
 const words = texts.offsets

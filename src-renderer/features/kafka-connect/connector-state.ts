@@ -1,6 +1,6 @@
 import type { ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
 import { firstCause, type Cause, type Sentence } from '../../common/monitoring/sentence.ts'
-import type { Tone } from '../../widgets/tone.ts'
+import type { Tone } from '../../widgets/display/tone.ts'
 import { texts } from './texts.ts'
 
 const words = texts.sentence

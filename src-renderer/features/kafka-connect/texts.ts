@@ -1,4 +1,4 @@
-import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 
 const taskList = (tasks: readonly number[]): string =>
   tasks.length === 1 ? `Task ${tasks[0]}` : tasks.length === 2 ? `Tasks ${tasks.join(' and ')}` : `${tasks.length} tasks`

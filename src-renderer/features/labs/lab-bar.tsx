@@ -1,8 +1,8 @@
 import type { ReactNode, ComponentType } from 'react'
 import { ChevronLeft } from 'lucide-react'
 import { openPage } from '../../navigation/tabs.ts'
-import { Button } from '../../widgets/button.tsx'
-import { Bar, Grow } from '../../widgets/layout.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
+import { Bar, Grow } from '../../widgets/layout/layout.tsx'
 import styles from './list-of-labs.module.css'
 import { texts } from './texts.ts'
 

@@ -4,8 +4,8 @@ import { useStream } from '../../bridge/use-stream.ts'
 import { useConnections } from '../../common/cluster/connections.ts'
 import type { Route } from '../../navigation/pages.ts'
 import { closeTabsOf, openPage, useTabs } from '../../navigation/tabs.ts'
-import { Button } from '../../widgets/button.tsx'
-import { EmptyState } from '../../widgets/states.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
+import { EmptyState } from '../../widgets/display/states.tsx'
 import { texts } from './texts.ts'
 
 const usePracticeId = (): string | undefined => useConnections(state => state.connections.find(it => it.kind === 'practice')?.id)

@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatBytes, formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 
 /** The texts of the Messages view, in the order in which users see them. */
 export const texts = {

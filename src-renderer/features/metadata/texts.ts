@@ -1,4 +1,4 @@
-import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 
 /** UI text for the metadata log. */
 export const texts = {

@@ -1,8 +1,8 @@
 import type { BrokerRate, BrokerView, ClusterOverview, QuorumView } from '../../../src-main/contract/views/cluster.ts'
 import type { LocalBrokerState, LocalBrokerView, LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
-import { formatDuration } from '../../../src-main/contract/text/numbers.ts'
-import { recoveryPercent, recoveryText } from '../../widgets/storage-problems.ts'
-import type { Tone } from '../../widgets/tone.ts'
+import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
+import { recoveryPercent, recoveryText } from '../../widgets/display/storage-problems.ts'
+import type { Tone } from '../../widgets/display/tone.ts'
 import { texts } from './broker-texts.ts'
 
 const words = texts.brokers

@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, nounAfter, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatBytes, formatCount, nounAfter, plural } from '../../../src-main/shared/text/numbers.ts'
 
 /** UI text for individual brokers and their actions. */
 export const texts = {

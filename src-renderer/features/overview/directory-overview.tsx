@@ -2,8 +2,8 @@ import type { ClusterOverview } from '../../../src-main/contract/views/cluster.t
 import { pageOf } from '../../navigation/pages.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { openPage } from '../../navigation/tabs.ts'
-import { formatBytes, formatCount } from '../../../src-main/contract/text/numbers.ts'
-import { Card, Figure, Figures } from '../../widgets/layout.tsx'
+import { formatBytes, formatCount } from '../../../src-main/shared/text/numbers.ts'
+import { Card, Figure, Figures } from '../../widgets/layout/layout.tsx'
 import styles from './overview.module.css'
 import { texts } from './texts.ts'
 

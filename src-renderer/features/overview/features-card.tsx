@@ -1,12 +1,12 @@
 import type { ClusterFeatures, FeatureView, FeatureLevel } from '../../../src-main/contract/views/cluster.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { Card } from '../../widgets/layout.tsx'
-import { FailureState, MissingBanner, Skeleton, StaleBanner } from '../../widgets/states.tsx'
+import { Card } from '../../widgets/layout/layout.tsx'
+import { FailureState, MissingBanner, Skeleton, StaleBanner } from '../../widgets/display/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import styles from './overview.module.css'
 import { texts } from './texts.ts'
-import { unknownText } from '../../../src-main/contract/text/numbers.ts'
+import { unknownText } from '../../../src-main/shared/text/numbers.ts'
 
 const words = texts.features
 

@@ -3,10 +3,10 @@ import type { RetireProgress } from '../../../src-main/contract/views/local-clus
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { runTask } from '../../tasks/tasks.ts'
-import { toast } from '../../widgets/toasts.ts'
+import { toast } from '../../widgets/dialogs/toasts.ts'
 import { texts } from './broker-texts.ts'
 import type { BrokerView } from '../../../src-main/contract/views/cluster.ts'
-import { formatBytes } from '../../../src-main/contract/text/numbers.ts'
+import { formatBytes } from '../../../src-main/shared/text/numbers.ts'
 
 const words = texts.retirement
 

@@ -1,4 +1,4 @@
-import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 
 const brokers = (count: number): string => plural(count, 'broker')
 

@@ -1,9 +1,9 @@
 import { useState, useDeferredValue } from 'react'
 import { FileChoice } from '../../common/files/file-choice.tsx'
-import { Button } from '../../widgets/button.tsx'
-import { Checkbox, TextField } from '../../widgets/fields.tsx'
-import { Section } from '../../widgets/layout.tsx'
-import { Select } from '../../widgets/select.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
+import { Checkbox, TextField } from '../../widgets/controls/fields.tsx'
+import { Section } from '../../widgets/layout/layout.tsx'
+import { Select } from '../../widgets/controls/select.tsx'
 import { Labelled } from './delivery-fields.tsx'
 import {
   defaultRunFields,
@@ -21,7 +21,7 @@ import type { ProduceRun } from './run-progress.tsx'
 import { texts } from './texts.ts'
 import styles from './produce.module.css'
 import { useCall } from '../../bridge/use-call.ts'
-import { FailureText } from '../../widgets/states.tsx'
+import { FailureText } from '../../widgets/display/states.tsx'
 
 const words = texts.run
 

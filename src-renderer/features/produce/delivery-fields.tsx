@@ -1,9 +1,9 @@
 import { type ReactNode, type CSSProperties, useMemo } from 'react'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
-import { TextField } from '../../widgets/fields.tsx'
-import { Section } from '../../widgets/layout.tsx'
-import { Select } from '../../widgets/select.tsx'
-import { formatTime } from '../../widgets/time.ts'
+import { TextField } from '../../widgets/controls/fields.tsx'
+import { Section } from '../../widgets/layout/layout.tsx'
+import { Select } from '../../widgets/controls/select.tsx'
+import { formatTime } from '../../widgets/display/time.ts'
 import {
   type Acks,
   type CompressionChoice,
@@ -16,8 +16,8 @@ import {
 import { texts } from './texts.ts'
 import styles from './produce.module.css'
 import { useCall } from '../../bridge/use-call.ts'
-import { Button } from '../../widgets/button.tsx'
-import { partitionColour } from '../../widgets/marks.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
+import { partitionColour } from '../../widgets/display/marks.tsx'
 import { useLast } from '../../widgets/use-debounced.ts'
 
 const words = texts.delivery

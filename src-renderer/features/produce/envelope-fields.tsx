@@ -1,6 +1,6 @@
 import { describeEnvelope } from '../../../src-main/contract/envelope.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { Select } from '../../widgets/select.tsx'
+import { Select } from '../../widgets/controls/select.tsx'
 import type { PartField } from './produce-form.ts'
 import { texts } from './texts.ts'
 

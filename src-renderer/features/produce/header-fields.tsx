@@ -1,7 +1,7 @@
 import { Plus, X } from 'lucide-react'
-import { Button, IconButton } from '../../widgets/button.tsx'
-import { Checkbox, TextArea } from '../../widgets/fields.tsx'
-import { Select } from '../../widgets/select.tsx'
+import { Button, IconButton } from '../../widgets/controls/button.tsx'
+import { Checkbox, TextArea } from '../../widgets/controls/fields.tsx'
+import { Select } from '../../widgets/controls/select.tsx'
 import { encodingOptions, preventLineBreak } from './part-input.tsx'
 import {
   changedHeader,

@@ -1,5 +1,5 @@
-import { tokenize } from '../../../src-main/contract/text/json-scanner.ts'
-import type { TypedField } from '../../../src-main/contract/text/value-types.ts'
+import { tokenize } from '../../../src-main/shared/json/json-scanner.ts'
+import type { TypedField } from '../../../src-main/shared/fields/value-types.ts'
 
 /** A field with the place of its value in the text. Of a list or an object, that is the opening bracket. */
 export interface FieldSpan extends TypedField {

@@ -1,6 +1,6 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import { partInput, type PartField, type ProduceForm } from './produce-form.ts'
-import { parseCount, type ParsedNumber, parseRecordRate, parseWholeNumber } from '../../../src-main/contract/text/typed-number.ts'
+import { parseCount, type ParsedNumber, parseRecordRate, parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { texts } from './texts.ts'
 
 export type TransactionChoice = 'none' | 'commit' | 'abort' | 'ask'

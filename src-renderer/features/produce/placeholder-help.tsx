@@ -1,11 +1,11 @@
 import { Popover } from 'radix-ui'
-import { placeholders } from '../../../src-main/contract/placeholders.ts'
-import { Button } from '../../widgets/button.tsx'
+import { placeholders } from '../../../src-main/shared/placeholders.ts'
+import { Button } from '../../widgets/controls/button.tsx'
 import { classes } from '../../widgets/classes.ts'
-import { Checkbox } from '../../widgets/fields.tsx'
+import { Checkbox } from '../../widgets/controls/fields.tsx'
 import { hasPlaceholders, type ProduceForm } from './produce-form.ts'
 import { texts } from './texts.ts'
-import controls from '../../widgets/controls.module.css'
+import controls from '../../widgets/controls/controls.module.css'
 import styles from './produce.module.css'
 
 const words = texts.placeholders

@@ -1,14 +1,14 @@
-import { isJson, minifyJson } from '../../../src-main/contract/text/json-scanner.ts'
+import { isJson, minifyJson } from '../../../src-main/shared/json/json-scanner.ts'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { SavedRecord } from '../../../src-main/contract/calls/saved.ts'
-import { hasPlaceholder } from '../../../src-main/contract/placeholders.ts'
+import { hasPlaceholder } from '../../../src-main/shared/placeholders.ts'
 import type { PartEncoding, ProtobufMessage } from '../../../src-main/contract/views/records.ts'
 import type { TopicSchemas } from '../../../src-main/contract/views/registry.ts'
-import { otherEncodings } from '../../../src-main/contract/text/decode-text.ts'
+import { otherEncodings } from '../../../src-main/shared/text/decode-text.ts'
 import { editableDraft, isJsonDocument } from '../../common/records/bytes-text.ts'
 import type { DraftText, EditedText, ProduceDraft } from '../../common/records/produce-draft.ts'
 import { texts } from './texts.ts'
-import { parseTime, type ParsedTime } from '../../../src-main/contract/text/parse-time.ts'
+import { parseTime, type ParsedTime } from '../../../src-main/shared/time/parse-time.ts'
 import { type Envelope, findEnvelopePart } from '../../../src-main/contract/envelope.ts'
 
 type ProduceInput = InputOf<'records.produce'>

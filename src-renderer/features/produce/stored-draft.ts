@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useRef } from 'react'
-import { isObject } from '../../../src-main/contract/is-object.ts'
+import { isObject } from '../../../src-main/shared/json/is-object.ts'
 import { draftCharsMax } from '../../../src-main/contract/limits.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { emptyProduceForm, type ProduceForm } from './produce-form.ts'

@@ -1,5 +1,5 @@
-import type { TypedField } from '../../../src-main/contract/text/value-types.ts'
-import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import type { TypedField } from '../../../src-main/shared/fields/value-types.ts'
+import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 import type { Envelope } from '../../../src-main/contract/envelope.ts'
 
 const typeNames = {

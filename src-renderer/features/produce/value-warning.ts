@@ -1,4 +1,4 @@
-import type { TypedField } from '../../../src-main/contract/text/value-types.ts'
+import type { TypedField } from '../../../src-main/shared/fields/value-types.ts'
 import type { UsualTypes } from '../../../src-main/contract/views/records.ts'
 import { type FieldSpan, fieldSpans } from './json-spans.ts'
 import { jsonProblem, type PartField } from './produce-form.ts'

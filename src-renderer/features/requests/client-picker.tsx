@@ -1,6 +1,6 @@
 import type { ObservedClientView } from '../../../src-main/contract/views/requests.ts'
-import { formatRate, plural } from '../../../src-main/contract/text/numbers.ts'
-import { SearchSelect } from '../../widgets/search-select.tsx'
+import { formatRate, plural } from '../../../src-main/shared/text/numbers.ts'
+import { SearchSelect } from '../../widgets/controls/search-select.tsx'
 import { texts } from './texts.ts'
 import styles from './requests.module.css'
 

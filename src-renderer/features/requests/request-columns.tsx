@@ -1,5 +1,5 @@
 import type { RecordedRequestView } from '../../../src-main/contract/views/requests.ts'
-import { formatBytes, formatDuration } from '../../../src-main/contract/text/numbers.ts'
+import { formatBytes, formatDuration } from '../../../src-main/shared/text/numbers.ts'
 import type { Column } from '../../widgets/table/column.ts'
 import { timeColumn } from '../../widgets/table/time-column.tsx'
 import { texts } from './texts.ts'

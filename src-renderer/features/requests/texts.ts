@@ -1,6 +1,6 @@
 import type { FindingLevel } from '../../../src-main/contract/views/findings.ts'
 import type { RecordedMessageView, RecordedRequestView } from '../../../src-main/contract/views/requests.ts'
-import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 
 export const texts = {
   title: 'Requests',

@@ -1,6 +1,6 @@
 import type { RecordsFit, RepairStep, SchemaUse, SchemaVerdict, VersionName } from '../../../src-main/contract/views/registry.ts'
 import type { Sentence } from '../../common/monitoring/sentence.ts'
-import { formatAgo } from '../../../src-main/contract/text/numbers.ts'
+import { formatAgo } from '../../../src-main/shared/text/numbers.ts'
 import { texts } from './texts.ts'
 
 const headline = (main: string, rest = '', tone: Sentence['tone'] = 'muted'): Sentence => ({ tone, main, rest })

@@ -1,7 +1,7 @@
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useReadOnlyReason } from '../../common/cluster/connections.ts'
-import { Select } from '../../widgets/select.tsx'
-import { toast } from '../../widgets/toasts.ts'
+import { Select } from '../../widgets/controls/select.tsx'
+import { toast } from '../../widgets/dialogs/toasts.ts'
 import { formatCompatibility, texts } from './texts.ts'
 
 const words = texts.level

@@ -1,5 +1,5 @@
 import { PageLink } from '../../navigation/page-link.tsx'
-import { formatCount } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import type { Column } from '../../widgets/table/column.ts'
 import { formatCompatibility, texts } from './texts.ts'
 import type { SubjectRow } from './subject-rows.ts'

@@ -1,10 +1,10 @@
 import type { ReactNode } from 'react'
 import { ChevronLeft } from 'lucide-react'
-import { type SubjectTopic, topicOfSubject } from '../../../src-main/contract/subject-topics.ts'
+import { type SubjectTopic, topicOfSubject } from '../../../src-main/shared/subject-topics.ts'
 import { useTopicSummaries } from '../../bridge/use-topics.ts'
 import { openPage } from '../../navigation/tabs.ts'
-import { Button } from '../../widgets/button.tsx'
-import { Title } from '../../widgets/layout.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
+import { Title } from '../../widgets/layout/layout.tsx'
 import { texts } from './texts.ts'
 import styles from './subject.module.css'
 

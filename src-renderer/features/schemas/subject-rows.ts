@@ -1,4 +1,4 @@
-import { topicOfSubject, type SubjectTopic } from '../../../src-main/contract/subject-topics.ts'
+import { topicOfSubject, type SubjectTopic } from '../../../src-main/shared/subject-topics.ts'
 import type { SchemaType, SubjectResult, SubjectSummary, SubjectList } from '../../../src-main/contract/views/registry.ts'
 
 export interface SubjectRow {

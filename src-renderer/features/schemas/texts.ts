@@ -1,6 +1,6 @@
 import type { RepairStep } from '../../../src-main/contract/views/registry.ts'
 import { partitionName } from '../../common/topics/partition-name.ts'
-import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 
 /** Returns a compatibility level's display name. Unknown levels keep the registry's name. */
 export const formatCompatibility = (level: string): string =>

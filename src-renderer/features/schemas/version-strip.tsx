@@ -3,7 +3,7 @@ import { useCall } from '../../bridge/use-call.ts'
 import { summarizeChanges, diffFields } from './field-changes.ts'
 import { texts } from './texts.ts'
 import styles from './subject.module.css'
-import { Select } from '../../widgets/select.tsx'
+import { Select } from '../../widgets/controls/select.tsx'
 
 const subjectTexts = texts.subject
 

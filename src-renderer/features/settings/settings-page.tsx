@@ -1,7 +1,7 @@
 import { useId } from 'react'
 import { useLatest } from '../../bridge/use-stream.ts'
-import { Bar, Page, Scroll, Title } from '../../widgets/layout.tsx'
-import { FailureState, Skeleton } from '../../widgets/states.tsx'
+import { Bar, Page, Scroll, Title } from '../../widgets/layout/layout.tsx'
+import { FailureState, Skeleton } from '../../widgets/display/states.tsx'
 import { AboutLine } from './about-line.tsx'
 import { ClusterRows } from './cluster-rows.tsx'
 import { CustomDecodersSection } from './custom-decoders-section.tsx'
@@ -12,8 +12,8 @@ import { SettingsSection, SettingRow } from './setting-row.tsx'
 import styles from './settings.module.css'
 import { texts } from './texts.ts'
 import { setPreferences, usePreferences } from '../../preferences/preferences.ts'
-import { Segmented } from '../../widgets/segmented.tsx'
-import { TimeZoneSelect } from '../../widgets/time-zone-select.tsx'
+import { Segmented } from '../../widgets/controls/segmented.tsx'
+import { TimeZoneSelect } from '../../widgets/controls/time-zone-select.tsx'
 
 const words = texts.appearance
 const densities = (['compact', 'comfortable'] as const).map(value => ({ value, label: words.densities[value] }))

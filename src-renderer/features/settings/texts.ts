@@ -1,4 +1,4 @@
-import { plural } from '../../../src-main/contract/text/numbers.ts'
+import { plural } from '../../../src-main/shared/text/numbers.ts'
 
 /** UI text for the Settings page, in display order. */
 export const texts = {

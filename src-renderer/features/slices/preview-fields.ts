@@ -1,4 +1,4 @@
-import { quoteNumbers } from '../../../src-main/contract/text/json-scanner.ts'
+import { quoteNumbers } from '../../../src-main/shared/json/json-scanner.ts'
 import type { PreviewedField } from '../../../src-main/contract/views/masking.ts'
 import type { RecentRecord, ShownRecord } from '../../../src-main/contract/views/slices.ts'
 

@@ -1,7 +1,7 @@
-import { shellText } from '../../../src-main/contract/text/shell-text.ts'
+import { shellText } from '../../../src-main/shared/text/shell-text.ts'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import type { SliceRequest, Span } from './slice-form.ts'
-import type { QueryDraft } from '../../../src-main/contract/query/query-text.ts'
+import type { QueryDraft } from '../../../src-main/shared/query/query-text.ts'
 import { rulesFileName } from '../../common/masking/anonymize.ts'
 import { filterToDraft } from '../../common/query-box/query-draft.ts'
 

@@ -1,11 +1,11 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import { type ParsedTime, parseEndTime, parseTime, type TimeParseOptions } from '../../../src-main/contract/text/parse-time.ts'
+import { type ParsedTime, parseEndTime, parseTime, type TimeParseOptions } from '../../../src-main/shared/time/parse-time.ts'
 import type { Masking } from '../../../src-main/contract/masking.ts'
 import { anonymizeExcept, type Treatment } from '../../common/masking/anonymize.ts'
 import { texts } from './texts.ts'
-import { parseQuery } from '../../../src-main/contract/query/parse-query.ts'
-import type { QueryDraft, QueryOptions } from '../../../src-main/contract/query/query-text.ts'
-import { parseCount, parseWholeNumber } from '../../../src-main/contract/text/typed-number.ts'
+import { parseQuery } from '../../../src-main/shared/query/parse-query.ts'
+import type { QueryDraft, QueryOptions } from '../../../src-main/shared/query/query-text.ts'
+import { parseCount, parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { draftToFilter, emptyDraft } from '../../common/query-box/query-draft.ts'
 
 const words = texts.problems

@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, formatDuration, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatBytes, formatCount, formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 
 export const texts = {
   cancel: 'Cancel',

@@ -1,5 +1,5 @@
-import { plural } from '../../../src-main/contract/text/numbers.ts'
-import { timeFields } from '../../../src-main/contract/text/time-zone.ts'
+import { plural } from '../../../src-main/shared/text/numbers.ts'
+import { timeFields } from '../../../src-main/shared/time/time-zone.ts'
 import type { ChangesSince } from '../../../src-main/contract/views/snapshots.ts'
 import { texts } from './texts.ts'
 

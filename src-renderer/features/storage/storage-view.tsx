@@ -9,19 +9,25 @@ import { PageHead } from '../../common/monitoring/headline.tsx'
 import type { Sentence } from '../../common/monitoring/sentence.ts'
 import type { StoragePart } from '../../navigation/storage-part.ts'
 import { changeTopicPage, openPage } from '../../navigation/tabs.ts'
-import { Page, Stack } from '../../widgets/layout.tsx'
-import { EmptyState, FailureState, Skeleton } from '../../widgets/states.tsx'
-import { pathToPart } from './map-selection.ts'
+import { Page, Stack } from '../../widgets/layout/layout.tsx'
+import { EmptyState, FailureState, Skeleton } from '../../widgets/display/states.tsx'
+import { pathToPart } from './map/map-selection.ts'
 import { PartitionFilesView } from './partition-files.tsx'
-import { formatPart } from './partition-map.tsx'
+import { formatPart } from './map/partition-map.tsx'
 import { StateLegend } from './state-legend.tsx'
 import { StorageBar, type StorageTab } from './storage-bar.tsx'
 import styles from './storage.module.css'
-import type { StripView } from './strip-layout.ts'
+import type { StripView } from './map/strip-layout.ts'
 import { texts } from './texts.ts'
-import { TopicMap } from './topic-map.tsx'
-import { largestBytes, findReplicaDifferences, buildReplicaRows, type ReplicaDifference, type ReplicaRow } from './topic-rows.ts'
-import type { MapEntryPoint } from './use-map-view.ts'
+import { TopicMap } from './map/topic-map.tsx'
+import {
+  largestBytes,
+  findReplicaDifferences,
+  buildReplicaRows,
+  type ReplicaDifference,
+  type ReplicaRow,
+} from './map/topic-rows.ts'
+import type { MapEntryPoint } from './map/use-map-view.ts'
 
 const words = texts.view
 

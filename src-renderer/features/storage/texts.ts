@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, formatCountShort, formatDuration, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatBytes, formatCount, formatCountShort, formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 
 const entries = (count: number): string => plural(count, 'entry', 'entries')
 

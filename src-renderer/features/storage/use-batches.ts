@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react'
 import type { BatchWindow } from '../../../src-main/contract/views/storage.ts'
 import { bridge } from '../../bridge/bridge.ts'
-import { firstInView, type StripItem, type StripView } from './strip-layout.ts'
+import { firstInView, type StripItem, type StripView } from './map/strip-layout.ts'
 
 /** Identifies the replica whose files are shown, as every storage call requires. */
 export interface Replica {

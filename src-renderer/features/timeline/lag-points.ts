@@ -9,14 +9,14 @@ const samplesMax = 2_000
 /** The sample interval of a rarely polled group, so that the line also crosses a period that contains no sample. */
 const sampleMs = 900_000
 
-export interface TimelineLag {
+export interface LagChart {
   readonly points: LagPoints
   /** The points split at gaps, for drawing. */
   readonly parts: readonly LagPoints[]
 }
 
 /** Loads the lag of one group or of all groups, for the visible period and the same length again on either side. */
-export function useLag(connection: string, group: string | null, { fromMs, toMs }: TimeRange): TimelineLag {
+export function useLag(connection: string, group: string | null, { fromMs, toMs }: TimeRange): LagChart {
   const period = periodToLoad({ fromMs: fromMs - sampleMs, toMs: toMs + sampleMs })
   const state = useCall('timeline.lag', { connection, group, ...period, max: samplesMax }, { refreshMs })
   // Keep the previous response on screen until the next period has loaded.

@@ -1,11 +1,11 @@
 import { useMemo, useRef, type PointerEvent } from 'react'
 import type { TimeRange } from '../../charts/series.ts'
-import { useWidth } from '../../widgets/use-width.ts'
+import { useWidth } from '../../widgets/layout/use-width.ts'
 import type { AxisView } from '../../timeline/axis-view.ts'
 import type { TimelineBrush } from '../../timeline/paint.ts'
 import type { AxisItem } from '../../timeline/track-marks.ts'
 import { useCanvas, useWithView } from '../../timeline/use-axis-canvas.ts'
-import { followDrag } from '../../widgets/follow-drag.ts'
+import { followDrag } from '../../widgets/input/follow-drag.ts'
 import styles from './timeline.module.css'
 
 /** The number of events that started in one bucket of a period. Empty buckets are omitted. */

@@ -1,9 +1,9 @@
 import { useStore } from 'zustand'
 import { ZoomIn, ZoomOut } from 'lucide-react'
 import type { AxisView } from '../../timeline/axis-view.ts'
-import { Button, IconButton } from '../../widgets/button.tsx'
-import { useScreenKeys } from '../../widgets/keys.ts'
-import { Segmented } from '../../widgets/segmented.tsx'
+import { Button, IconButton } from '../../widgets/controls/button.tsx'
+import { useScreenKeys } from '../../widgets/input/keys.ts'
+import { Segmented } from '../../widgets/controls/segmented.tsx'
 import { texts } from './texts.ts'
 import styles from './timeline.module.css'
 

@@ -6,7 +6,7 @@ import { fromLagPoint } from '../../charts/lag-points.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { useAxisPointer, type Point } from '../../charts/axis-pointer.ts'
 import { axisRangeOf, timesOf } from '../../charts/time-view.ts'
-import { useWidth, useWindowHeight } from '../../widgets/use-width.ts'
+import { useWidth, useWindowHeight } from '../../widgets/layout/use-width.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import type { AxisState, AxisView } from '../../timeline/axis-view.ts'
 import { textMeter, type TimelineBrush, paintMarks } from '../../timeline/paint.ts'
@@ -15,9 +15,9 @@ import { texts as axisTexts } from '../../timeline/texts.ts'
 import { boxAt, markBoxes, trackMarks, type MarkBox, type TrackMark } from '../../timeline/track-marks.ts'
 import { useAxisCanvas, useWithView } from '../../timeline/use-axis-canvas.ts'
 import { classes } from '../../widgets/classes.ts'
-import { formatTime } from '../../widgets/time.ts'
+import { formatTime } from '../../widgets/display/time.ts'
 import { Swatch, TrackLabel } from './kind-label.tsx'
-import { lagAt, type LagPoints, type TimelineLag } from './lag-points.ts'
+import { lagAt, type LagPoints, type LagChart } from './lag-points.ts'
 import { endPx, isOnlyTrack, layoutStage, type StageLayout, type Track } from './stage-layout.ts'
 import { paintBackground, paintLag, paintPeriod, paintSelected } from './stage-paint.ts'
 import { texts } from './texts.ts'
@@ -26,7 +26,7 @@ import styles from './timeline.module.css'
 export interface StageProps {
   readonly view: AxisView
   readonly tracks: readonly Track[]
-  readonly lag: TimelineLag
+  readonly lag: LagChart
   /** The time of the first recorded event. */
   readonly oldestMs: number | null
   /** In time order. */

@@ -1,4 +1,4 @@
-import { formatCount, formatDuration, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 
 export const texts = {
   title: 'Timeline',

@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'react'
-import { dayMs, hourMs } from '../../../src-main/contract/time-units.ts'
+import { dayMs, hourMs } from '../../../src-main/shared/time/time-units.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import type { TimeRange } from '../../charts/series.ts'
 import { kindsFilter } from '../../common/monitoring/timeline-kinds.ts'
@@ -7,7 +7,7 @@ import type { TimelineFilter } from '../../navigation/timeline-route.ts'
 import { axisItems, completeFromMs, type LoadedPeriod } from '../../timeline/event-list.ts'
 import type { AxisItem } from '../../timeline/track-marks.ts'
 import { useTimelineEvents, type TimelineEvents } from '../../timeline/use-timeline-events.ts'
-import { useNow } from '../../widgets/states.tsx'
+import { useNow } from '../../widgets/display/states.tsx'
 import { periodToLoad } from './lag-points.ts'
 
 /** Events are stored for 14 days. Some may lie in the future if the clock was set back. */

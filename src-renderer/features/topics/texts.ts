@@ -1,4 +1,4 @@
-import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 import { formatLag, type Lag } from '../../../src-main/contract/lag.ts'
 
 /** UI text for a topic's producers and consumers. */

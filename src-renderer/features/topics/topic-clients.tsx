@@ -10,12 +10,12 @@ import {
 import { PageLink } from '../../navigation/page-link.tsx'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { classes } from '../../widgets/classes.ts'
-import { formatAgo, unknownText } from '../../../src-main/contract/text/numbers.ts'
+import { formatAgo, unknownText } from '../../../src-main/shared/text/numbers.ts'
 import type { Column } from '../../widgets/table/column.ts'
 import { useConnection } from '../../common/cluster/connections.ts'
 import { texts, clientTexts as words } from './texts.ts'
-import listStyles from './topic-list.module.css'
-import type { TopicRow } from './topic-rows.ts'
+import listStyles from './list/topic-list.module.css'
+import type { TopicRow } from './list/topic-rows.ts'
 import styles from './topics.module.css'
 
 const refreshMs = 3_000

@@ -2,7 +2,7 @@ import type { Diagnosis, Finding, Verdict } from '../../../src-main/contract/vie
 import { alarmTone, levelTones } from '../../common/monitoring/group-findings.tsx'
 import { VerdictHeadline } from '../../common/monitoring/headline.tsx'
 import { FindingLink } from '../../navigation/finding-link.tsx'
-import type { TabBadge } from '../../widgets/tabs.tsx'
+import type { TabBadge } from '../../widgets/controls/tabs.tsx'
 import styles from './topics.module.css'
 
 /** The most findings that a headline or a tooltip lists. */

@@ -4,14 +4,14 @@ import { useReadOnlyReason } from '../../common/cluster/connections.ts'
 import { PageHead } from '../../common/monitoring/headline.tsx'
 import { PageLink } from '../../navigation/page-link.tsx'
 import type { Route } from '../../navigation/pages.ts'
-import { Button } from '../../widgets/button.tsx'
-import { Grow, Section } from '../../widgets/layout.tsx'
-import { Status } from '../../widgets/marks.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
+import { Grow, Section } from '../../widgets/layout/layout.tsx'
+import { Status } from '../../widgets/display/marks.tsx'
 import type { BlockingTransaction } from './blocking-transactions.ts'
 import { texts } from './texts.ts'
 import styles from './held.module.css'
 import type { Sentence } from '../../common/monitoring/sentence.ts'
-import { formatDuration } from '../../../src-main/contract/text/numbers.ts'
+import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
 
 const futureTexts = texts.held.future
 

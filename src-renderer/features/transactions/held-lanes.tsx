@@ -3,7 +3,7 @@ import type { HeldPartition } from '../../../src-main/contract/views/transaction
 import { useCall } from '../../bridge/use-call.ts'
 import type { TimeRange } from '../../charts/series.ts'
 import { Sparkline } from '../../charts/sparkline.tsx'
-import { useWindowHeight } from '../../widgets/use-width.ts'
+import { useWindowHeight } from '../../widgets/layout/use-width.ts'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { useLast } from '../../widgets/use-debounced.ts'

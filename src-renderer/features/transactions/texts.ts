@@ -1,4 +1,4 @@
-import { formatCount, formatDuration, plural } from '../../../src-main/contract/text/numbers.ts'
+import { formatCount, formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 
 /** UI text for the Transactions page. */
 export const texts = {

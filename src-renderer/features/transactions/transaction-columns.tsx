@@ -1,7 +1,7 @@
 import { partitionName } from '../../common/topics/partition-name.ts'
 import type { TransactionRow } from '../../../src-main/contract/views/transactions.ts'
-import { formatCount, formatDuration, unknownText } from '../../../src-main/contract/text/numbers.ts'
-import { Status, type Tone } from '../../widgets/marks.tsx'
+import { formatCount, formatDuration, unknownText } from '../../../src-main/shared/text/numbers.ts'
+import { Status, type Tone } from '../../widgets/display/marks.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { texts } from './texts.ts'
 

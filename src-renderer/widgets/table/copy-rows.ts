@@ -1,9 +1,9 @@
 import type { Column } from './column.ts'
-import { copyText } from '../clipboard.ts'
-import { csvCell } from '../../../src-main/contract/text/csv-cell.ts'
-import { plural } from '../../../src-main/contract/text/numbers.ts'
+import { copyText } from '../input/clipboard.ts'
+import { csvCell } from '../../../src-main/shared/csv/csv-cell.ts'
+import { plural } from '../../../src-main/shared/text/numbers.ts'
 import { texts } from '../texts.ts'
-import type { MenuEntry } from '../menu.tsx'
+import type { MenuEntry } from '../controls/menu.tsx'
 
 export const copyFormats = ['TSV', 'CSV', 'JSON', 'Markdown'] as const
 export type CopyFormat = (typeof copyFormats)[number]

@@ -1,4 +1,4 @@
-import { toNaturalKey } from '../../../src-main/contract/text/view-order.ts'
+import { toNaturalKey } from '../../../src-main/shared/fields/view-order.ts'
 import type { Column } from './column.ts'
 
 export interface Sorting {

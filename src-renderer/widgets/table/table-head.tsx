@@ -1,13 +1,13 @@
 import { memo, type PointerEvent, type ReactNode } from 'react'
 import { ChevronDown } from 'lucide-react'
-import { Menu, type MenuEntry } from '../menu.tsx'
-import { moveFocus } from '../move-focus.ts'
+import { Menu, type MenuEntry } from '../controls/menu.tsx'
+import { moveFocus } from '../input/move-focus.ts'
 import { classes } from '../classes.ts'
 import type { Column, ColumnLayout } from './column.ts'
 import type { Sorting } from './sort-and-filter.ts'
 import styles from './table.module.css'
 import { texts } from '../texts.ts'
-import { followDrag } from '../follow-drag.ts'
+import { followDrag } from '../input/follow-drag.ts'
 
 const widthMinPx = 48
 const keyStepPx = 16

@@ -11,7 +11,7 @@ import {
 import { useVirtualizer } from '@tanstack/react-virtual'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { classes } from '../classes.ts'
-import { ContextMenu, type MenuEntry } from '../menu.tsx'
+import { ContextMenu, type MenuEntry } from '../controls/menu.tsx'
 import { copyEntries } from './copy-rows.ts'
 import type { DataTableProps } from './data-table.tsx'
 import type { Sorting } from './sort-and-filter.ts'

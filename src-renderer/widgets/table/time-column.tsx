@@ -1,5 +1,5 @@
 import { texts } from '../texts.ts'
-import { formatTime } from '../time.ts'
+import { formatTime } from '../display/time.ts'
 import type { Column } from './column.ts'
 
 /** A column for the time of day, or for date and time. It is sorted and copied in milliseconds since 1970. */

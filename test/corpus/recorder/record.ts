@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { homedir, hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { mapConcurrently } from '../../../src-main/base/async.ts'
+import { mapConcurrently } from '../../../src-main/base/scheduling/async.ts'
 import { projectFolder } from '../../tidy/source-files.ts'
 import { type Application, recordingNames } from '../application.ts'
 import { compressRecording, fromHex, type Recording, recordingPath } from '../recording.ts'

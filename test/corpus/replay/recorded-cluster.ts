@@ -1,5 +1,5 @@
 import type { Network, Socket, SocketHandlers } from '../../../broker-core/kafka/env/network.ts'
-import { nodeCompression } from '../../../broker-core/kafka/env/node/compression.ts'
+import { nodeCompression } from '../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { errorCode } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import type { Api, RequestOf, ResponseOf } from '../../../broker-core/kafka/protocol/api.ts'
 import { decodeRequest, decodeResponse, encodeResponse } from '../../../broker-core/kafka/protocol/frames.ts'

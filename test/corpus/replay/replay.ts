@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { Clock, Timers } from '../../../broker-core/kafka/env/clock.ts'
-import { nodeCompression } from '../../../broker-core/kafka/env/node/compression.ts'
+import { nodeCompression } from '../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { runTrafficQuery, Traffic } from '../../../broker-core/traffic/traffic.ts'
 import type { Finding, PartitionPosition } from '../../../src-main/contract/views/findings.ts'
@@ -12,9 +12,9 @@ import type { RecordSources } from '../../../src-main/monitoring/diagnosis/colle
 import { kafkaSource } from '../../../src-main/records/reading/kafka-source.ts'
 import { startSampler } from '../../../src-main/sampling/cluster-sampler.ts'
 import type { ConnectionMonitor } from '../../../src-main/sampling/connection-monitor.ts'
-import { createDenialCache } from '../../../src-main/sampling/denial-cache.ts'
-import { createKafkaProbe } from '../../../src-main/sampling/kafka-probe.ts'
-import { createTopicDetailsCache } from '../../../src-main/sampling/topic-details-cache.ts'
+import { createDenialCache } from '../../../src-main/sampling/polling/denial-cache.ts'
+import { createKafkaProbe } from '../../../src-main/sampling/polling/kafka-probe.ts'
+import { createTopicDetailsCache } from '../../../src-main/sampling/topics/topic-details-cache.ts'
 import { fromHex, type ProcessingStep, type Recording } from '../recording.ts'
 import {
   type Checkpoint,

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, type Page } from '@playwright/test'
 import kafkajs from 'kafkajs'
-import { crc32c } from '../../../broker-core/kafka/env/node/checksum.ts'
+import { crc32c } from '../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import {
   batchAttributeBits,
   batchHeaderBytes,

@@ -8,7 +8,7 @@ import { startBroker, type RunningBroker } from '../../../broker-core/broker/clu
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { alterPartitionReassignments } from '../../../broker-core/kafka/protocol/messages/45-alter-partition-reassignments.ts'
 import { describeConfigs } from '../../../broker-core/kafka/protocol/messages/32-describe-configs.ts'
-import { parseMetaProperties } from '../../../broker-core/broker/storage/meta-properties.ts'
+import { parseMetaProperties } from '../../../broker-core/broker/storage/directory/meta-properties.ts'
 import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
 import {
   batchOf,

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { nodeCompression } from '../../../broker-core/kafka/env/node/compression.ts'
+import { nodeCompression } from '../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { listOffsets } from '../../../broker-core/kafka/protocol/messages/02-list-offsets.ts'
 import { readBatchHeader } from '../../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../../broker-core/kafka/records/batch-iterator.ts'

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
-import { parseMetaProperties } from '../../../broker-core/broker/storage/meta-properties.ts'
+import { parseMetaProperties } from '../../../broker-core/broker/storage/directory/meta-properties.ts'
 import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
 import { freePortRun } from '../../helpers/free-ports.ts'
 import { currentState, observeAt, unpackRecording } from '../../helpers/recorded-directories.ts'

@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events'
 import { expect, it } from 'vitest'
-import { abortAfter } from '../../../src-main/base/abort-after.ts'
+import { abortAfter } from '../../../src-main/base/scheduling/abort-after.ts'
 import { ManualTime } from '../../helpers/manual-time.ts'
 
 it('times out, and leaves nothing on its parent', () => {

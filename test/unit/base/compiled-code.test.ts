@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { runWithCompiledCode } from '../../../src-main/base/compiled-code.ts'
+import { runWithCompiledCode } from '../../../src-main/base/process/compiled-code.ts'
 
 function program() {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))

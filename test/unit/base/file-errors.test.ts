@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { DiskError } from '../../../broker-core/kafka/env/disk.ts'
-import { diskFullFailure, writeFailure } from '../../../src-main/base/file-errors.ts'
+import { diskFullFailure, writeFailure } from '../../../src-main/base/files/file-errors.ts'
 
 const systemError = (code: string) => Object.assign(new Error('write failed'), { code })
 

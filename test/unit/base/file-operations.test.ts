@@ -2,9 +2,15 @@ import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, 
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { openAppLog } from '../../../src-main/base/app-log.ts'
-import { discardPath, removePath, renamePath, replaceFile, replaceFileSync } from '../../../src-main/base/file-operations.ts'
-import { findCaseConflict } from '../../../src-main/base/letter-case.ts'
+import { openAppLog } from '../../../src-main/base/process/app-log.ts'
+import {
+  discardPath,
+  removePath,
+  renamePath,
+  replaceFile,
+  replaceFileSync,
+} from '../../../src-main/base/files/file-operations.ts'
+import { findCaseConflict } from '../../../src-main/base/files/letter-case.ts'
 import { openAuditLog } from '../../../src-main/connections/audit-log.ts'
 import { auditMax } from '../../../src-main/contract/limits.ts'
 import { openSettings } from '../../../src-main/settings/settings.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createHeapTrimmer } from '../../../src-main/base/heap-trimmer.ts'
+import { createHeapTrimmer } from '../../../src-main/base/process/heap-trimmer.ts'
 
 /** Returns the sizes at which the trimmer collected. `sizes` are those at each check, and a collection leaves `liveBytes`. */
 async function findCollections(sizes: readonly number[], liveBytes: number): Promise<number[]> {

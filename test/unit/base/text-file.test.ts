@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { openTextFile, LineSplitter, textLines } from '../../../src-main/base/text-file.ts'
+import { openTextFile, LineSplitter, textLines } from '../../../src-main/base/files/text-file.ts'
 
 function fileOf(bytes: Uint8Array | string): string {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-text-'))

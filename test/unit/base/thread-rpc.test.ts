@@ -1,10 +1,10 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads'
 import { expect, it, onTestFinished } from 'vitest'
-import { deferred } from '../../../src-main/base/async.ts'
-import { rpcClient, serveRpc } from '../../../src-main/base/thread-rpc.ts'
+import { deferred } from '../../../src-main/base/scheduling/async.ts'
+import { rpcClient, serveRpc } from '../../../src-main/base/process/thread-rpc.ts'
 import { FailureError } from '../../../src-main/contract/failure.ts'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
-import { resultWithin } from '../../../src-main/base/time.ts'
+import { resultWithin } from '../../../src-main/base/scheduling/time.ts'
 
 function connect<Methods extends object>(methods: Methods, mayFail?: (keyof Methods)[]) {
   const { port1: clientPort, port2: serverPort } = new MessageChannel()

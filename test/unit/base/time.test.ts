@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
-import { repeatEvery } from '../../../src-main/base/time.ts'
+import { repeatEvery } from '../../../src-main/base/scheduling/time.ts'
 
 const countTimersKeepingAlive = (): number => process.getActiveResourcesInfo().filter(resource => resource === 'Timeout').length
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { feed, snapshotThenUpdates, watched } from '../../../src-main/base/watch.ts'
+import { feed, snapshotThenUpdates, watched } from '../../../src-main/base/scheduling/watch.ts'
 
 describe('watched', () => {
   it('yields the current value immediately, then the latest: a slow reader skips intermediate values', async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseYaml } from '../../../src-main/base/yaml-document.ts'
+import { parseYaml } from '../../../src-main/base/yaml/yaml-document.ts'
 
 const parse = (value: string) =>
   parseYaml(`list:\n  - name: &name a\n    query: ${value}\n    other: *name\n`, 'file', { schema: 'failsafe' })

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { crc32c } from '../../../broker-core/kafka/env/node/checksum.ts'
-import { nodeCompression as compression } from '../../../broker-core/kafka/env/node/compression.ts'
+import { crc32c } from '../../../broker-core/kafka/env/node/codecs/checksum.ts'
+import { nodeCompression as compression } from '../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { encodeBatch } from '../../../broker-core/kafka/records/batch-writer.ts'
 import { readBatchHeader } from '../../../broker-core/kafka/records/batch-header.ts'
 import { OutputBuffer } from '../../../src-main/cli/shell/output-buffer.ts'

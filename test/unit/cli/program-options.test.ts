@@ -1,6 +1,6 @@
 import { normalize } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { parseJavaProperties } from '../../../src-main/contract/java-properties.ts'
+import { parseJavaProperties } from '../../../src-main/shared/text/java-properties.ts'
 import { parseOpenTarget } from '../../../src-main/connections/open-target.ts'
 import { UsageFailure } from '../../../src-main/cli/shell/failure.ts'
 import { parseBrokerOptions, parseFormatOptions, parseServeOptions } from '../../../src-main/cli/own/program-options.ts'

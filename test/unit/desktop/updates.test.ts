@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { ownImage } from '../../../src-main/base/installation.ts'
+import { ownImage } from '../../../src-main/base/process/installation.ts'
 import type { DesktopState } from '../../../src-main/desktop/desktop-state.ts'
 import { newUpdates, type Installer, type UpdateParts } from '../../../src-main/desktop/updates.ts'
 

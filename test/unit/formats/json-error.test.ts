@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { isJson } from '../../../src-main/contract/text/json-scanner.ts'
+import { isJson } from '../../../src-main/shared/json/json-scanner.ts'
 import { describeJsonError, findJsonError } from '../../../src-main/formats/json/json-error.ts'
 
 it.each([

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { toBrokerNotice } from '../../../src-main/local-cluster/broker-notice.ts'
+import { toBrokerNotice } from '../../../src-main/local-cluster/brokers/broker-notice.ts'
 
 const error = 'storage failed in /d/broker-1: no-space: /d/broker-1/a-0/0.log: ENOSPC: no space left on device, write'
 

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
-import { attemptsMax, hasFailedForGood } from '../../../src-main/local-cluster/broker-restart.ts'
-import type { BrokerExit } from '../../../src-main/local-cluster/broker-runner.ts'
+import { attemptsMax, hasFailedForGood } from '../../../src-main/local-cluster/brokers/broker-restart.ts'
+import type { BrokerExit } from '../../../src-main/local-cluster/brokers/broker-runner.ts'
 import { host } from './fake-host.ts'
 
 describe('a broker that fails', () => {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { brokersInThreads } from '../../../src-main/local-cluster/broker-thread.ts'
+import { brokersInThreads } from '../../../src-main/local-cluster/brokers/broker-thread.ts'
 import { ManualTime } from '../../helpers/manual-time.ts'
 
 function entryWith(code: string): string {

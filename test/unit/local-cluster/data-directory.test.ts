@@ -2,8 +2,8 @@ import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { openDataDirectory } from '../../../src-main/local-cluster/data-directory.ts'
-import type { ClusterFile } from '../../../src-main/local-cluster/data-directory.ts'
+import { openDataDirectory } from '../../../src-main/local-cluster/data/data-directory.ts'
+import type { ClusterFile } from '../../../src-main/local-cluster/data/data-directory.ts'
 import { recordingFolder } from '../../helpers/recorded-directories.ts'
 import { unpackArchive } from '../../helpers/archives.ts'
 

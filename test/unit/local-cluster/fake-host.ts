@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { createFaultInjector } from '../../../src-main/chaos/faults/cluster-faults.ts'
-import type { BrokerExit, BrokerHandle, RunBroker } from '../../../src-main/local-cluster/broker-runner.ts'
+import type { BrokerExit, BrokerHandle, RunBroker } from '../../../src-main/local-cluster/brokers/broker-runner.ts'
 import { clusterHost } from '../../../src-main/local-cluster/cluster-host.ts'
 import type { AddedBroker } from '../../../src-main/local-cluster/cluster-shape.ts'
 

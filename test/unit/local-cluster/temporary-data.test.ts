@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
-import { lockFile } from '../../../broker-core/kafka/env/node/disk-lock.ts'
+import { lockFile } from '../../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import { refused } from '../../../src-main/base/failures.ts'
-import { removeOrphanedData, startInTemporaryData } from '../../../src-main/local-cluster/temporary-data.ts'
+import { removeOrphanedData, startInTemporaryData } from '../../../src-main/local-cluster/data/temporary-data.ts'
 
 function folder(): string {
   const made = mkdtempSync(join(tmpdir(), 'temporary-data-'))

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { feed } from '../../../src-main/base/watch.ts'
+import { feed } from '../../../src-main/base/scheduling/watch.ts'
 import type { TimelineView } from '../../../src-main/monitoring/timeline/timeline.ts'
 import { watchRebalances } from '../../../src-main/monitoring/timeline/group-events.ts'
-import type { NoticedRebalance } from '../../../src-main/sampling/rebalance-tracker.ts'
+import type { NoticedRebalance } from '../../../src-main/sampling/groups/rebalance-tracker.ts'
 
 it('lists each rebalance once, also after other groups have pushed some out of the sampler', async () => {
   const rebalances = feed<NoticedRebalance>(2)

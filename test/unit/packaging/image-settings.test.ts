@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { formatArguments, serverProperties } from '../../../packaging/image/settings.mjs'
-import { parseJavaProperties } from '../../../src-main/contract/java-properties.ts'
+import { parseJavaProperties } from '../../../src-main/shared/text/java-properties.ts'
 import { comparedSettings, imageFixture, type Variables } from '../../helpers/image/deployments.ts'
 
 const readSecret = (path: string): string => readFileSync(imageFixture(`secrets/${basename(path)}`), 'utf8')

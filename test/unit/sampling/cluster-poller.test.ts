@@ -1,9 +1,9 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { knownRecords, toLag, unknownLag } from '../../../src-main/contract/lag.ts'
-import { BatchReader } from '../../../src-main/sampling/batch-reader.ts'
-import { ClusterPoller } from '../../../src-main/sampling/cluster-poller.ts'
-import type { CommittedResult, Probe } from '../../../src-main/sampling/probe.ts'
-import { UnreadRecords } from '../../../src-main/sampling/unread-records.ts'
+import { BatchReader } from '../../../src-main/sampling/polling/batch-reader.ts'
+import { ClusterPoller } from '../../../src-main/sampling/polling/cluster-poller.ts'
+import type { CommittedResult, Probe } from '../../../src-main/sampling/polling/probe.ts'
+import { UnreadRecords } from '../../../src-main/sampling/groups/unread-records.ts'
 import { createFakeProbe, describeCluster, describeTopic } from '../../helpers/fake-probe.ts'
 import { ManualTime } from '../../helpers/manual-time.ts'
 

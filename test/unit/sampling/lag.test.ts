@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { createGroupLagTracker } from '../../../src-main/sampling/group-lag.ts'
+import { createGroupLagTracker } from '../../../src-main/sampling/groups/group-lag.ts'
 import { OffsetHistory } from '../../../src-main/sampling/offset-history.ts'
 import { RateWindow } from '../../../src-main/sampling/rate-window.ts'
 import { formatLag, secondsToCatchUp, toLag, unknownLag } from '../../../src-main/contract/lag.ts'

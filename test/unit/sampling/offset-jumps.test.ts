@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { ResetDetector } from '../../../src-main/sampling/offset-resets.ts'
+import { ResetDetector } from '../../../src-main/sampling/groups/offset-resets.ts'
 
 type Sample = readonly [offset: number, removed?: number]
 

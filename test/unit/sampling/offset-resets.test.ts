@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createGroupLagTracker } from '../../../src-main/sampling/group-lag.ts'
+import { createGroupLagTracker } from '../../../src-main/sampling/groups/group-lag.ts'
 import { fromReset } from '../../../src-main/monitoring/timeline/group-events.ts'
 
 const places = (offsets: readonly number[]) =>

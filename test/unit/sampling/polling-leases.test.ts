@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { PollingLeases } from '../../../src-main/sampling/polling-leases.ts'
+import { PollingLeases } from '../../../src-main/sampling/polling/polling-leases.ts'
 
 it('a script that calls every few minutes keeps a cluster in use, even after a window has closed', () => {
   let nowMs = 0

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createGroupLagTracker } from '../../../src-main/sampling/group-lag.ts'
+import { createGroupLagTracker } from '../../../src-main/sampling/groups/group-lag.ts'
 import { sumConsumeRates } from '../../../src-main/sampling/cluster-sample.ts'
 
 /** A group that has committed this many records of each topic within a second. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { DescribedGroup, DescribedMember, SampledGroup } from '../../../src-main/sampling/probe.ts'
-import { createRebalanceTracker } from '../../../src-main/sampling/rebalance-tracker.ts'
+import type { DescribedGroup, DescribedMember, SampledGroup } from '../../../src-main/sampling/polling/probe.ts'
+import { createRebalanceTracker } from '../../../src-main/sampling/groups/rebalance-tracker.ts'
 
 const listed = (group: string, state = 'Stable'): SampledGroup => ({
   group,

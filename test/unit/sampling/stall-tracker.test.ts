@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { createGroupLagTracker } from '../../../src-main/sampling/group-lag.ts'
-import { createStallTracker } from '../../../src-main/sampling/stall-tracker.ts'
+import { createGroupLagTracker } from '../../../src-main/sampling/groups/group-lag.ts'
+import { createStallTracker } from '../../../src-main/sampling/groups/stall-tracker.ts'
 
 const second = 1_000
 

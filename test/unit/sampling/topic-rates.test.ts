@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { TopicRateLines } from '../../../src-main/sampling/topic-rate-lines.ts'
+import { TopicRateLines } from '../../../src-main/sampling/topics/topic-rate-lines.ts'
 
 it('tracks the rates of topics with traffic, in steps of five seconds', () => {
   const histories = new TopicRateLines()

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { describeProducers } from '../../../broker-core/kafka/protocol/messages/61-describe-producers.ts'
-import { createTransactionalTopics } from '../../../src-main/sampling/transactional-topics.ts'
+import { createTransactionalTopics } from '../../../src-main/sampling/topics/transactional-topics.ts'
 import { scriptedCluster } from '../client/scripted-cluster.ts'
 
 const topic = (name: string, topicId = name) =>

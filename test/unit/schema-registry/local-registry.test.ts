@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { watched } from '../../../src-main/base/watch.ts'
+import { watched } from '../../../src-main/base/scheduling/watch.ts'
 import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import { openLocalRegistry, openLocalRegistryAt } from '../../../src-main/app/local-registry.ts'
 // The registry imports this on first use, which would count against the time limit of a test.

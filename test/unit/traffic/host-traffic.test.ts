@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { metadata } from '../../../broker-core/kafka/protocol/messages/03-metadata.ts'
 import { initProducerId } from '../../../broker-core/kafka/protocol/messages/22-init-producer-id.ts'
 import { runTrafficQuery } from '../../../broker-core/traffic/traffic.ts'
-import type { BrokerHandle, RunBroker } from '../../../src-main/local-cluster/broker-runner.ts'
+import type { BrokerHandle, RunBroker } from '../../../src-main/local-cluster/brokers/broker-runner.ts'
 import { hostTraffic } from '../../../src-main/local-cluster/host-traffic.ts'
 import { playedTraffic } from '../../helpers/played-traffic.ts'
 

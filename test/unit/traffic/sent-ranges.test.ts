@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { visitSentRanges } from '../../../broker-core/traffic/history/sent-ranges.ts'
+import { visitSentRanges } from '../../../broker-core/traffic/record-history/sent-ranges.ts'
 import { batchAt } from '../../helpers/made-slice.ts'
 
 const first = batchAt(0, ['a', 'b', 'c'])

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { splitChildren } from '../../../src-main/contract/text/json-scanner.ts'
+import { splitChildren } from '../../../src-main/shared/json/json-scanner.ts'
 import { newDecoding } from '../../../src-main/formats/decoders/decoding.ts'
 import type { LogRecord } from '../../../src-main/formats/log-record.ts'
 import type { ImportedRecord } from '../../../src-main/transfer/imported-record.ts'

@@ -1,6 +1,6 @@
 import { batchIsTransactional, batchLastOffset, batchProducerId } from '../../../kafka/records/batch-header.ts'
-import type { TransactionMarker } from '../log-producers.ts'
-import type { AbortedTransaction } from '../transaction-index.ts'
+import type { TransactionMarker } from '../producers/log-producers.ts'
+import type { AbortedTransaction } from '../segments/transaction-index.ts'
 
 interface Ongoing {
   readonly transaction: AbortedTransaction

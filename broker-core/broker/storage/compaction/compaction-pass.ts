@@ -1,7 +1,7 @@
 import type { Log } from '../log.ts'
 import type { LogContext } from '../log-context.ts'
-import { Segment } from '../segment.ts'
-import type { AbortedTransaction } from '../transaction-index.ts'
+import { Segment } from '../segments/segment.ts'
+import type { AbortedTransaction } from '../segments/transaction-index.ts'
 import type { Cleanable } from './cleanable.ts'
 import { type CompactionOutput, type CompactionResult, CompactionRun, type Pause } from './compaction-run.ts'
 

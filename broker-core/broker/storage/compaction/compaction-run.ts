@@ -1,5 +1,5 @@
 import { joinBytes } from '../../../kafka/base/bytes/join-bytes.ts'
-import type { StorageEnv } from '../log-directory-port.ts'
+import type { StorageEnv } from '../directory/log-directory-port.ts'
 import {
   batchBaseOffset,
   batchBaseTimestamp,
@@ -11,14 +11,14 @@ import {
   batchRecordCount,
 } from '../../../kafka/records/batch-header.ts'
 import { openRecords, type RecordCursor } from '../../../kafka/records/record-reader.ts'
-import { batchesOfSegment } from '../batch-blocks.ts'
+import { batchesOfSegment } from '../segments/batch-blocks.ts'
 import type { LogConfig } from '../log-config.ts'
-import { transactionMarkerIn } from '../log-producers.ts'
-import { offsetIndexEntryBytes } from '../offset-index.ts'
-import type { ProducerStates } from '../producer-state.ts'
-import type { Segment } from '../segment.ts'
-import type { SegmentList } from '../segment-list.ts'
-import { type AbortedTransaction, abortedOverlapping } from '../transaction-index.ts'
+import { transactionMarkerIn } from '../producers/log-producers.ts'
+import { offsetIndexEntryBytes } from '../segments/offset-index.ts'
+import type { ProducerStates } from '../producers/producer-state.ts'
+import type { Segment } from '../segments/segment.ts'
+import type { SegmentList } from '../segments/segment-list.ts'
+import { type AbortedTransaction, abortedOverlapping } from '../segments/transaction-index.ts'
 import { filterBatch, type FilterRules } from './batch-filter.ts'
 import { type Cleanable, groupSegments } from './cleanable.ts'
 import { CleanedTransactions } from './cleaned-transactions.ts'

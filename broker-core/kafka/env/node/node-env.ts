@@ -1,15 +1,15 @@
 import type { Env } from '../env.ts'
 import type { Logger, LogLevel } from '../logger.ts'
-import { crc32c } from './checksum.ts'
+import { crc32c } from './codecs/checksum.ts'
 import { nodeKeyStores } from './certificates/key-store.ts'
 import { nodeClock } from './clock.ts'
-import { nodeCompression, tryInBackground } from './compression.ts'
-import { nodeDigest } from './digest.ts'
-import { nodeDisk } from './disk.ts'
-import { nodeNetwork } from './network.ts'
+import { nodeCompression, tryInBackground } from './codecs/compression.ts'
+import { nodeDigest } from './security/digest.ts'
+import { nodeDisk } from './disk/disk.ts'
+import { nodeNetwork } from './network/network.ts'
 import { nodeRandom } from './random.ts'
 import { nodeTimers } from './timers.ts'
-import { nodeTokenKeys } from './token-keys.ts'
+import { nodeTokenKeys } from './security/token-keys.ts'
 
 /** The real environment of this process. Warnings and errors go to stderr unless `logger` is given. */
 export function nodeEnv(options: Partial<Pick<Env, 'logger' | 'timers'>> = {}): Env {

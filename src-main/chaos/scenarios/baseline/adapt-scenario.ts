@@ -1,4 +1,4 @@
-import { hasProcessGroups } from '../../../base/child-processes.ts'
+import { hasProcessGroups } from '../../../base/process/child-processes.ts'
 import { type Expectation, type PlannedFault, type Scenario, signalledFaults } from '../scenario.ts'
 import { type ScenarioBaseline, findSteadyFeeds, inputSize } from './baseline.ts'
 import { commandPart } from './run-result.ts'

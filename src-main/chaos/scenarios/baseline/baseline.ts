@@ -1,4 +1,4 @@
-import { plural } from '../../../contract/text/numbers.ts'
+import { plural } from '../../../shared/text/numbers.ts'
 import type { Scenario, SteadyFeed } from '../scenario.ts'
 import { isOnlyProducing } from './judge-result.ts'
 import { linkRecords } from '../verdicts/link-records.ts'

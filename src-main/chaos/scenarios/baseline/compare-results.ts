@@ -1,5 +1,5 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import { formatCount } from '../../../contract/text/numbers.ts'
+import { formatCount } from '../../../shared/text/numbers.ts'
 import type { ScenarioFields } from '../record-fields.ts'
 import { inWords } from '../scenario.ts'
 import { normalizeNumbers } from './normalize-numbers.ts'

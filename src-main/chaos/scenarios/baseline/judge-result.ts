@@ -1,9 +1,9 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
-import { formatCount, plural } from '../../../contract/text/numbers.ts'
+import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { type ExpectationOf, inWords } from '../scenario.ts'
 import { explainAttempts, explainInputs } from '../verdicts/explain.ts'
-import type { ClientEvent, RunEvidence } from '../verdicts/history.ts'
+import type { ClientEvent, RunEvidence } from '../verdicts/run-evidence.ts'
 import { likelyBugs } from '../verdicts/likely-bugs.ts'
 import {
   describePosition,

@@ -5,8 +5,8 @@ import {
   hasProcessGroups,
   killProcessGroup,
   startGuard,
-} from '../../../base/child-processes.ts'
-import { plural } from '../../../contract/text/numbers.ts'
+} from '../../../base/process/child-processes.ts'
+import { plural } from '../../../shared/text/numbers.ts'
 import type { ScenarioBaseline } from './baseline.ts'
 import { commandPart, type ObservedResult, parseLine, splitLines } from './run-result.ts'
 

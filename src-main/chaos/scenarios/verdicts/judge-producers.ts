@@ -1,9 +1,9 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
-import { formatCount, plural } from '../../../contract/text/numbers.ts'
+import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { explainAttempts } from './explain.ts'
-import { type ClientEvent, partitionKey } from './history.ts'
+import { type ClientEvent, partitionKey } from './run-evidence.ts'
 import {
   checkGaps,
   describePosition,

@@ -1,11 +1,11 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { nameHash, producerIdOf } from '../../../../broker-core/traffic/journal/journal.ts'
-import { durationText } from '../../../contract/text/amounts.ts'
-import { formatCount, plural } from '../../../contract/text/numbers.ts'
+import { durationText } from '../../../shared/text/amounts.ts'
+import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { ExpectationOf } from '../scenario.ts'
 import { explainLag } from './explain.ts'
-import { type ClientEvent, partitionKey } from './history.ts'
+import { type ClientEvent, partitionKey } from './run-evidence.ts'
 import {
   type Evidence,
   firstFaultMs,

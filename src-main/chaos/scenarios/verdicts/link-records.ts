@@ -1,8 +1,8 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import { formatPath, type PathStep } from '../../../contract/text/field-path.ts'
+import { formatPath, type PathStep } from '../../../shared/fields/field-path.ts'
 import type { ScenarioLink } from '../link-field.ts'
 import type { TopicLog } from '../read-logs.ts'
-import { type RunEvidence, partitionKey } from './history.ts'
+import { type RunEvidence, partitionKey } from './run-evidence.ts'
 import { type LocatedRecord, recordsIn } from './verdict.ts'
 
 export interface LinkedInput extends LocatedRecord {

@@ -4,7 +4,7 @@ import type { ExpectationView } from '../../../contract/views/scenarios.ts'
 import type { ObservedResult } from '../baseline/run-result.ts'
 import type { TopicLog, LoggedRecord, Offsets } from '../read-logs.ts'
 import type { PlannedFault } from '../scenario.ts'
-import { type RunEvidence, partitionKey } from './history.ts'
+import { type RunEvidence, partitionKey } from './run-evidence.ts'
 
 export interface ScenarioLag {
   readonly atMs: number

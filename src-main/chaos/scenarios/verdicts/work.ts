@@ -1,7 +1,7 @@
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { WorkView } from '../../../contract/views/scenarios.ts'
 import { type Expectation, inWords } from '../scenario.ts'
-import { type ClientEvent, type RunEvidence, isCommitted } from './history.ts'
+import { type ClientEvent, type RunEvidence, isCommitted } from './run-evidence.ts'
 import { type Disruption, type Evidence, inconclusive, type ScenarioVerdict } from './verdict.ts'
 
 /** What an application must be seen doing for an expectation to say anything about it. */

@@ -3,7 +3,7 @@ import { alterGroupOffsets, committedOffsets, deleteGroupOffsets } from '../../.
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { decodeText } from '../../../contract/text/decode-text.ts'
+import { decodeText } from '../../../shared/text/decode-text.ts'
 import type { ResetRow } from '../../../contract/views/resets.ts'
 import { type ResetPartition, fetchResetPartitions, planResetRow } from '../../../admin/groups/reset-plan.ts'
 import { row, widthOf } from '../../shell/columns.ts'

@@ -11,7 +11,7 @@ import { listOffsets } from '../../../../broker-core/client/admin/offsets.ts'
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient, RetryOptions } from '../../../../broker-core/client/kafka-client.ts'
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { mapConcurrently } from '../../../base/async.ts'
+import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 
 /** A partition that is assigned to a member or has a committed offset. */

@@ -1,9 +1,9 @@
-import { parseIsoDurationMs } from '../../../contract/text/amounts.ts'
+import { parseIsoDurationMs } from '../../../shared/text/amounts.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text, integer } from '../../shell/options.ts'
 import { FailureError } from '../../../contract/failure.ts'
-import { CsvParser, type CsvRow, type Separator } from '../../../contract/text/csv-parser.ts'
-import { headerNames } from '../../../contract/text/table.ts'
+import { CsvParser, type CsvRow, type Separator } from '../../../shared/csv/csv-parser.ts'
+import { headerNames } from '../../../shared/csv/table.ts'
 
 interface ResetFileRow {
   readonly group: string

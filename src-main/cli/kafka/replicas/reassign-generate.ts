@@ -1,6 +1,6 @@
 import { describeCluster } from '../../../../broker-core/client/admin/cluster.ts'
 import { placeReplicas } from '../../../../broker-core/broker/controller/placement.ts'
-import { isObject } from '../../../contract/is-object.ts'
+import { isObject } from '../../../shared/json/is-object.ts'
 import { CommandFailure, UsageFailure, expectVisible } from '../../shell/failure.ts'
 import { readJsonObject } from '../../shell/read-json.ts'
 import { type ReassignContext, currentAssignmentJson, reassignmentJson } from './reassign-partitions.ts'

@@ -9,7 +9,7 @@ import {
   parseJaasFile,
   serverModules,
 } from '../../../../broker-core/kafka/model/jaas.ts'
-import { decodeText } from '../../../contract/text/decode-text.ts'
+import { decodeText } from '../../../shared/text/decode-text.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { jaasFileIn, systemProperties } from '../../shell/java-compat.ts'

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
-import { discardPathSync, removePathSync } from '../../../base/file-operations.ts'
+import { discardPathSync, removePathSync } from '../../../base/files/file-operations.ts'
 import { command } from '../../shell/command.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 import { text } from '../../shell/options.ts'

@@ -6,8 +6,8 @@ import {
   ConfigError,
   type ConfigProblem,
 } from '../../../../broker-core/broker/config/broker-config.ts'
-import { parsePropertyLines } from '../../../contract/java-properties.ts'
-import { decodeText } from '../../../contract/text/decode-text.ts'
+import { parsePropertyLines } from '../../../shared/text/java-properties.ts'
+import { decodeText } from '../../../shared/text/decode-text.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { loginsOfJaasFile } from './jaas-file.ts'
 

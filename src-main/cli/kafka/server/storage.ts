@@ -4,7 +4,7 @@ import { kraftFeature, metadataFeature, newClusterLevels } from '../../../../bro
 import type { MetadataRecord } from '../../../../broker-core/broker/controller/metadata-records.ts'
 import { metadataVersions } from '../../../../broker-core/broker/controller/metadata-version.ts'
 import { scramArgument } from '../../../../broker-core/broker/security/scram-argument.ts'
-import { LogDirectoryRefused } from '../../../../broker-core/broker/storage/log-directory-port.ts'
+import { LogDirectoryRefused } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import { uuidFromRandom } from '../../../../broker-core/kafka/base/bytes/uuid.ts'
 import type { Env } from '../../../../broker-core/kafka/env/env.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'

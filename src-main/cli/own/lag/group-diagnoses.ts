@@ -6,7 +6,7 @@ import type { GroupDiagnosis, Verdict } from '../../../contract/views/findings.t
 import type { GroupDetail } from '../../../contract/views/groups.ts'
 import type { Lag } from '../../../contract/lag.ts'
 import { GroupObstacles } from '../../../monitoring/diagnosis/collectors/group-obstacles.ts'
-import { createDenialCache } from '../../../sampling/denial-cache.ts'
+import { createDenialCache } from '../../../sampling/polling/denial-cache.ts'
 import { diagnoseGroup } from '../../../monitoring/diagnosis/groups/diagnose-group.ts'
 import { GroupProgress } from '../../../monitoring/diagnosis/groups/progress.ts'
 import { toOffsetSample } from '../../../monitoring/diagnosis/groups/group-context.ts'

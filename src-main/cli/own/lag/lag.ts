@@ -1,6 +1,6 @@
 import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topic.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import { mapConcurrently } from '../../../base/async.ts'
+import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { isDenial } from '../../../base/missing-permission.ts'
 import { type RunningCluster, runningCluster } from '../../connection/running-cluster.ts'
 import { row, widthOf } from '../../shell/columns.ts'
@@ -12,8 +12,8 @@ import { GroupDiagnoses, formatVerdict } from './group-diagnoses.ts'
 import { flag, texts, typedInteger } from '../../shell/options.ts'
 import type { GroupDiagnosis, Verdict } from '../../../contract/views/findings.ts'
 import { formatLag, isCaughtUp, knownRecords, type Lag, sumLags } from '../../../contract/lag.ts'
-import { plural } from '../../../contract/text/numbers.ts'
-import { findOfflineCoordinators } from '../../../sampling/offline-coordinators.ts'
+import { plural } from '../../../shared/text/numbers.ts'
+import { findOfflineCoordinators } from '../../../sampling/groups/offline-coordinators.ts'
 
 const defaultIntervalMs = 2_000
 const concurrentDiagnosesMax = 8

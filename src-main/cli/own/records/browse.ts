@@ -7,11 +7,11 @@ import { UsageFailure } from '../../shell/failure.ts'
 import { flag, text } from '../../shell/options.ts'
 import { OutputBuffer } from '../../shell/output-buffer.ts'
 import { createProgressPrinter } from '../../shell/progress.ts'
-import { formatCount, plural } from '../../../contract/text/numbers.ts'
+import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { parseSelection, parseTopic, parseTopics, selectDecoding, selectionOptions } from './selection-options.ts'
 import type { Decoding } from '../../../formats/decoders/decoding.ts'
 import { UncommittedRecords } from '../../../records/reading/uncommitted-records.ts'
-import { withoutControls } from '../../../contract/text/shell-text.ts'
+import { withoutControls } from '../../../shared/text/shell-text.ts'
 
 const newestDefault = 20
 

@@ -6,8 +6,8 @@ import {
   describeOutcome,
   groupComparedRecords,
   listComparisonDetails,
-} from '../../../contract/text/comparison-text.ts'
-import { shellText, withoutControls } from '../../../contract/text/shell-text.ts'
+} from '../../../shared/wording/comparison-text.ts'
+import { shellText, withoutControls } from '../../../shared/text/shell-text.ts'
 import type { ComparedRecord, Comparison, ComparisonHint } from '../../../contract/views/comparison.ts'
 import { compareTopics, type TopicSource } from '../../../records/compare/compare-topics.ts'
 import { commandRegistry } from '../../connection/command-registry.ts'

@@ -1,5 +1,5 @@
-import { formatDuration } from '../../../contract/text/numbers.ts'
-import { withoutControls } from '../../../contract/text/shell-text.ts'
+import { formatDuration } from '../../../shared/text/numbers.ts'
+import { withoutControls } from '../../../shared/text/shell-text.ts'
 import type { Downstream } from '../../../contract/views/downstream.ts'
 import type { HistoryEvent, RecordHistory } from '../../../contract/views/record-history.ts'
 import { namedRegistry } from '../../connection/command-registry.ts'

@@ -8,7 +8,7 @@ import type { Decoding } from '../../../formats/decoders/decoding.ts'
 import { computeStats } from '../../../records/stats/compute-stats.ts'
 import type { RunningCluster } from '../../connection/running-cluster.ts'
 import { CommandFailure } from '../../shell/failure.ts'
-import { plural } from '../../../contract/text/numbers.ts'
+import { plural } from '../../../shared/text/numbers.ts'
 import { decoderFilePattern } from './command-decoding.ts'
 
 type StatsInput = InputOf<'records.stats'>

@@ -1,4 +1,4 @@
-import { formatCount, plural } from '../../../contract/text/numbers.ts'
+import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import {
   describeRecordsRead,
   formatFieldValue,
@@ -8,11 +8,11 @@ import {
   listFigures,
   listGroupFigures,
   listNotes,
-} from '../../../contract/text/stats-text.ts'
+} from '../../../shared/wording/stats-text.ts'
 import type { FieldStats, Grouping } from '../../../contract/views/stats.ts'
 import { runningCluster } from '../../connection/running-cluster.ts'
 import { widthOf } from '../../shell/columns.ts'
-import { withoutControls } from '../../../contract/text/shell-text.ts'
+import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'

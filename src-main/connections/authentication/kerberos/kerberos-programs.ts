@@ -1,7 +1,7 @@
 // The library takes its krb5.conf from the environment of the whole process, and cannot read a keytab on every system. So the system's
 // programs fetch these tickets, each with its own environment, and the library only finds them in the cache.
 import { execFile } from 'node:child_process'
-import { withUserPath } from '../../../base/child-processes.ts'
+import { withUserPath } from '../../../base/process/child-processes.ts'
 import { KerberosError } from './kerberos-error.ts'
 
 /** Long enough for Kerberos to try a second KDC. */

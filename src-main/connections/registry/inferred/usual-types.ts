@@ -1,4 +1,4 @@
-import { type TypedField, typedFields } from '../../../contract/text/value-types.ts'
+import { type TypedField, typedFields } from '../../../shared/fields/value-types.ts'
 import type { UsualTypes } from '../../../contract/views/records.ts'
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
 import type { Decoding } from '../../../formats/decoders/decoding.ts'

@@ -1,4 +1,4 @@
-import { isObject } from '../../../contract/is-object.ts'
+import { isObject } from '../../../shared/json/is-object.ts'
 import { numberTextOf } from '../json-text.ts'
 import { parseAvro, type AvroNames } from '../../decoders/avro/avro-schema.ts'
 import type { AvroRecord, AvroType } from '../../decoders/avro/avro-type.ts'

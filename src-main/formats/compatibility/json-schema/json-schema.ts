@@ -1,4 +1,4 @@
-import { isObject } from '../../../contract/is-object.ts'
+import { isObject } from '../../../shared/json/is-object.ts'
 
 /** A schema or a part of one. `true` allows everything, `false` nothing. */
 export type JsonNode = boolean | JsonMembers

@@ -1,5 +1,5 @@
 import { RE2JS } from 're2js'
-import { isObject } from '../../../contract/is-object.ts'
+import { isObject } from '../../../shared/json/is-object.ts'
 import type { Problem } from '../problem.ts'
 import type { Compare } from './json-compatibility.ts'
 import { type JsonMembers, type JsonNode } from './json-schema.ts'

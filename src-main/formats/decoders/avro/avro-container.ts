@@ -1,5 +1,5 @@
 import { inflateRawSync } from 'node:zlib'
-import { nodeCompression } from '../../../../broker-core/kafka/env/node/compression.ts'
+import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { previewCharsMax } from '../../../contract/limits.ts'
 import { avroReader, nextAvroSpan } from './avro.ts'
 import { AvroCursor, TextBudget } from './avro-cursor.ts'

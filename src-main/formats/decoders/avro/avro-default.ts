@@ -1,4 +1,4 @@
-import { isObject } from '../../../contract/is-object.ts'
+import { isObject } from '../../../shared/json/is-object.ts'
 import { LongNumber, type ExactJson } from '../../json/exact-json.ts'
 import { parsePlainScalar } from './avro-scalars.ts'
 import { branchName, type AvroRecord, type AvroType } from './avro-type.ts'

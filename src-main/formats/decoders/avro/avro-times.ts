@@ -1,4 +1,4 @@
-import { dayMs } from '../../../contract/time-units.ts'
+import { dayMs } from '../../../shared/time/time-units.ts'
 import { formatFraction, formatSecond } from '../value-text.ts'
 
 /** Converts Avro's dates and times to ISO 8601 text and back, without losing digits. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
-import { decodeText } from '../../../contract/text/decode-text.ts'
+import { decodeText } from '../../../shared/text/decode-text.ts'
 import { DecodeError } from '../decoder.ts'
 import { fingerprintBytes, readSchemas } from '../schemas/local-schemas.ts'
 import type { CustomDecoder } from './custom-decoder.ts'

@@ -1,4 +1,4 @@
-import { isObject } from '../../../contract/is-object.ts'
+import { isObject } from '../../../shared/json/is-object.ts'
 import { parseSchemaJson, parseAvroType, type AvroNames } from '../avro/avro-schema.ts'
 import { readAvro } from '../avro/avro.ts'
 import { avroName, type AvroType } from '../avro/avro-type.ts'

@@ -1,9 +1,9 @@
 import { realpathSync, watch, type FSWatcher } from 'node:fs'
 import { readFile, readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { decodeText } from '../../../contract/text/decode-text.ts'
+import { decodeText } from '../../../shared/text/decode-text.ts'
 import type { SchemaFolderView } from '../../../contract/views/app.ts'
-import { watched, type Watched } from '../../../base/watch.ts'
+import { watched, type Watched } from '../../../base/scheduling/watch.ts'
 import { noSchemas, readSchemas, type LocalSchemas, type ReadSchemas } from './local-schemas.ts'
 import type { SchemaFile } from './schema-files.ts'
 

@@ -1,4 +1,4 @@
-import { minifyJson } from '../../../contract/text/json-scanner.ts'
+import { minifyJson } from '../../../shared/json/json-scanner.ts'
 import type { SchemaKey } from './schema-keys.ts'
 import type { ProtobufMessage } from '../../../contract/views/records.ts'
 import type { SubjectVersion } from '../../../contract/views/registry.ts'

@@ -1,5 +1,5 @@
 // Spring Cloud Stream's Avro converter writes bare Avro, and names its schema in the content type: `application/vnd.order.v1+avro`.
-import { isJson } from '../../../contract/text/json-scanner.ts'
+import { isJson } from '../../../shared/json/json-scanner.ts'
 import type { LogHeader } from '../../log-record.ts'
 import type { Framing } from './framings.ts'
 import { versionKey } from './schema-keys.ts'

@@ -1,4 +1,4 @@
-import { appendStep } from '../../../contract/text/field-path.ts'
+import { appendStep } from '../../../shared/fields/field-path.ts'
 import type { FieldLocation } from '../../../contract/views/records.ts'
 import type { SpanTree } from './span-tree.ts'
 

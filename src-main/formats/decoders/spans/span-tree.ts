@@ -1,4 +1,4 @@
-import { forEachChild, skipWhitespace, valueEnd } from '../../../contract/text/json-scanner.ts'
+import { forEachChild, skipWhitespace, valueEnd } from '../../../shared/json/json-scanner.ts'
 import { DecodeError } from '../decoder.ts'
 
 /** Returns the spans of valid JSON, in characters. Throws DecodeError. */

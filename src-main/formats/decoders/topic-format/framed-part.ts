@@ -1,4 +1,4 @@
-import { formatCount } from '../../../contract/text/numbers.ts'
+import { formatCount } from '../../../shared/text/numbers.ts'
 import { glueVersionOf } from '../aws-glue.ts'
 import { DecodeError, type Decoder, SchemaMismatch } from '../decoder.ts'
 import type { DecodingChoice, RecordContext } from '../decoding.ts'

@@ -1,4 +1,4 @@
-import { ChunkDecoder, type OtherEncoding } from '../../../contract/text/decode-text.ts'
+import { ChunkDecoder, type OtherEncoding } from '../../../shared/text/decode-text.ts'
 import { encodedText } from '../encoded-text.ts'
 import { hasControlBytes, readText } from '../text.ts'
 import { type Guess, isMarkup, isOtherBinary, type SampledValue, shareOf } from './guess.ts'

@@ -1,5 +1,5 @@
 import type { ConsumerProperties } from '../../../../broker-core/client/node/index.ts'
-import { waitFor } from '../../../base/wait-for.ts'
+import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { isSettled, joinGroup, membersPicture } from './members.ts'
 

@@ -1,6 +1,6 @@
 import { describeQuorum } from '../../../../broker-core/client/admin/cluster.ts'
 import { createTopics } from '../../../../broker-core/client/admin/topics.ts'
-import { waitFor } from '../../../base/wait-for.ts'
+import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { brokerName, errorCodeOf, kafkaClient, killBroker, partitionState } from './on-brokers.ts'

@@ -1,5 +1,5 @@
 import { alterReassignments } from '../../../../broker-core/client/admin/reassignments.ts'
-import { waitFor } from '../../../base/wait-for.ts'
+import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { brokerName, kafkaClient } from './on-brokers.ts'

@@ -1,4 +1,4 @@
-import { waitFor } from '../../../base/wait-for.ts'
+import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { joinGroup } from './members.ts'

@@ -3,7 +3,7 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import { KafkaClientError, type TopicDescription } from '../../../../broker-core/client/node/index.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { listOffsets } from '../../../../broker-core/kafka/protocol/messages/02-list-offsets.ts'
-import { waitFor } from '../../../base/wait-for.ts'
+import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import { recreateBrokers } from '../lab-room.ts'
 import type { Stage } from './experiment.ts'
 import { isDamaged, type FetchedBatch } from '../../../../broker-core/client/reading/fetched-batch.ts'

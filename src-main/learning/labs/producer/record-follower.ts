@@ -1,5 +1,5 @@
 import { murmur2 } from '../../../../broker-core/kafka/base/bytes/hashes.ts'
-import { type Watched, watched } from '../../../base/watch.ts'
+import { type Watched, watched } from '../../../base/scheduling/watch.ts'
 import type { KafkaClientError, ProducerEvent, RecordMetadata } from '../../../../broker-core/client/node/index.ts'
 import type { BytesStart, FollowedRecord } from '../../../contract/views/lab-producer.ts'
 import type { TrackedProducer } from './pipeline-tracker.ts'

@@ -3,7 +3,7 @@ import type { ClientActivity } from '../../../../broker-core/traffic/client-acti
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import { type Count, mergeCounts } from '../../../../broker-core/traffic/tally.ts'
-import { plural } from '../../../contract/text/numbers.ts'
+import { plural } from '../../../shared/text/numbers.ts'
 import { modelApplications } from '../../applications/application-model.ts'
 import type { Basis, Draft, DraftContent } from '../finding.ts'
 import { clientName, identifyLibrary } from '../libraries.ts'

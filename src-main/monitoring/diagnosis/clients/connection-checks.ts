@@ -1,7 +1,7 @@
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { MetadataActivity } from '../../../../broker-core/traffic/metadata-requests.ts'
 import { mergeCounts, perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
-import { formatRate, plural } from '../../../contract/text/numbers.ts'
+import { formatRate, plural } from '../../../shared/text/numbers.ts'
 import { clientName } from '../libraries.ts'
 import { formatTimes } from '../wording.ts'
 import { clientDraft, type Check, rowsOfClient, timesOf } from './client-context.ts'

@@ -1,7 +1,7 @@
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import type { OffsetActivity } from '../../../../broker-core/traffic/offsets.ts'
-import { formatCount } from '../../../contract/text/numbers.ts'
+import { formatCount } from '../../../shared/text/numbers.ts'
 import { clientName, isStreamsMember, isTool } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { distinct, formatSeconds, formatTimes } from '../wording.ts'

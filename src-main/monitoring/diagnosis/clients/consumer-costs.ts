@@ -1,7 +1,7 @@
 import type { OffsetActivity } from '../../../../broker-core/traffic/offsets.ts'
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import { perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
-import { formatCount, formatDuration, formatRate, plural } from '../../../contract/text/numbers.ts'
+import { formatCount, formatDuration, formatRate, plural } from '../../../shared/text/numbers.ts'
 import { clientName, isTool, identifyLibrary } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { joinSentences } from '../wording.ts'

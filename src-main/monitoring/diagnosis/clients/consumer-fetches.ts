@@ -1,6 +1,6 @@
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import { formatCount, plural } from '../../../contract/text/numbers.ts'
+import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { Harm } from '../harm.ts'
 import { clientName, identifyLibrary, isTool } from '../libraries.ts'
 import * as settings from '../library-settings.ts'

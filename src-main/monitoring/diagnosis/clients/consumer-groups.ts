@@ -1,6 +1,6 @@
 import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
-import { formatDuration, plural } from '../../../contract/text/numbers.ts'
+import { formatDuration, plural } from '../../../shared/text/numbers.ts'
 import { clientName } from '../libraries.ts'
 import { Harm } from '../harm.ts'
 import * as settings from '../library-settings.ts'
@@ -8,7 +8,7 @@ import { distinct, formatTimes } from '../wording.ts'
 import { clientDraft, type Check, type ClientContext, raiseLimit, rowsOfClient, timesOf } from './client-context.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { Draft } from '../finding.ts'
-import { formatList } from '../../../contract/text/lists.ts'
+import { formatList } from '../../../shared/text/lists.ts'
 
 type Subscriber = ObservedMember & { readonly topics: readonly string[]; readonly subscription: string }
 

@@ -3,7 +3,7 @@ import type { KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-e
 import { knownApis } from '../../../../broker-core/kafka/protocol/registry.ts'
 import type { ClientError } from '../../../../broker-core/traffic/client-errors.ts'
 import type { TransactionalIdActivity } from '../../../../broker-core/traffic/transactional-ids.ts'
-import { formatBytes, formatDuration, plural } from '../../../contract/text/numbers.ts'
+import { formatBytes, formatDuration, plural } from '../../../shared/text/numbers.ts'
 import { isStreamsThreadClient } from '../../applications/client-ids.ts'
 import { adviceFor } from '../error-table.ts'
 import type { Draft } from '../finding.ts'
@@ -23,7 +23,7 @@ import {
   sumOf,
   timesOf,
 } from './client-context.ts'
-import { formatList } from '../../../contract/text/lists.ts'
+import { formatList } from '../../../shared/text/lists.ts'
 import { changeTopologyFix } from './streams-groups.ts'
 
 /** A retriable error is worth a risk once it has recurred for this long, and for as long as it keeps recurring. */

@@ -1,5 +1,5 @@
 import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
-import { formatDuration, plural } from '../../../contract/text/numbers.ts'
+import { formatDuration, plural } from '../../../shared/text/numbers.ts'
 import { Harm } from '../harm.ts'
 import { clientName, identifyLibrary } from '../libraries.ts'
 import * as settings from '../library-settings.ts'

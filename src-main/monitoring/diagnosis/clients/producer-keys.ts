@@ -8,7 +8,7 @@ import {
 } from '../../../../broker-core/traffic/record-sampler.ts'
 import { perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
 import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
-import { formatCount, plural } from '../../../contract/text/numbers.ts'
+import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { isStreamsThreadClient } from '../../applications/client-ids.ts'
 import type { Draft } from '../finding.ts'
 import { clientName, type Library, identifyLibrary, libraryText } from '../libraries.ts'
@@ -16,7 +16,7 @@ import { Harm } from '../harm.ts'
 import * as settings from '../library-settings.ts'
 import { formatPercent } from '../wording.ts'
 import { clientDraft, type Check, type ClientContext, sumOf } from './client-context.ts'
-import { formatList } from '../../../contract/text/lists.ts'
+import { formatList } from '../../../shared/text/lists.ts'
 
 /** A producer whose partitioner has been identified. */
 export interface KeyedProducer {

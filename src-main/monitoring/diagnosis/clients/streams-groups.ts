@@ -1,7 +1,7 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { streamsStatus } from '../../../../broker-core/kafka/protocol/streams-group-parts.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
-import type { FindingId } from '../../../contract/text/finding-ids.ts'
+import type { FindingId } from '../../../contract/finding-ids.ts'
 import type { Draft } from '../finding.ts'
 import { asSentence, formatSeconds, joinSentences } from '../wording.ts'
 import { type Check, type ClientContext, clientDraft } from './client-context.ts'

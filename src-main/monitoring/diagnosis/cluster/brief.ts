@@ -1,4 +1,4 @@
-import { plural } from '../../../contract/text/numbers.ts'
+import { plural } from '../../../shared/text/numbers.ts'
 import type { ClusterBrief, ClusterFigures, ClusterStatus } from '../../../contract/views/cluster.ts'
 import type { Diagnosis } from '../../../contract/views/findings.ts'
 import type { ClusterState, LocalState } from './cluster-state.ts'

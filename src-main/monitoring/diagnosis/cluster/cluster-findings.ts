@@ -5,7 +5,7 @@ import { findPartitionProblems } from './partitions.ts'
 import { type Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { asSentence } from '../wording.ts'
-import { formatList } from '../../../contract/text/lists.ts'
+import { formatList } from '../../../shared/text/lists.ts'
 
 const restartAdvice = 'Remove the cause. The brokers then restart automatically.'
 const about = { kind: 'cluster' } as const

@@ -2,7 +2,7 @@ import type { ConnectorSummary } from '../../../contract/views/connect.ts'
 import type { FaultView } from '../../../contract/views/faults.ts'
 import type { GroupSummary } from '../../../contract/views/groups.ts'
 import type { LocalBrokerView, LocalClusterView, LocalPermissions } from '../../../contract/views/local-cluster.ts'
-import { formatList } from '../../../contract/text/lists.ts'
+import { formatList } from '../../../shared/text/lists.ts'
 
 /** `Broker 2 is`, or `Brokers 2 and 3 are`. */
 export const brokersWithVerb = (ids: readonly number[], one: string, many: string): string =>

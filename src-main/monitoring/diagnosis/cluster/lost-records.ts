@@ -1,4 +1,4 @@
-import { formatList } from '../../../contract/text/lists.ts'
+import { formatList } from '../../../shared/text/lists.ts'
 import type { LostRecordsView } from '../../../contract/views/local-cluster.ts'
 import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'

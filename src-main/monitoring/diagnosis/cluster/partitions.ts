@@ -5,7 +5,7 @@ import { type ClusterState, type ReplicaState, type TopicState, brokersWithVerb 
 import { type Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { distinct, countWithVerb } from '../wording.ts'
-import { formatList } from '../../../contract/text/lists.ts'
+import { formatList } from '../../../shared/text/lists.ts'
 
 interface Partition extends ReplicaState {
   readonly topic: TopicState

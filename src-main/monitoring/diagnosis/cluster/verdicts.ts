@@ -1,4 +1,4 @@
-import { formatCount, formatDuration, plural } from '../../../contract/text/numbers.ts'
+import { formatCount, formatDuration, plural } from '../../../shared/text/numbers.ts'
 import type { Diagnosis, Verdict } from '../../../contract/views/findings.ts'
 import { clusterBrief } from './brief.ts'
 import { type ClusterState, type GroupStatus, type TopicState, brokersWithVerb } from './cluster-state.ts'
@@ -6,7 +6,7 @@ import { checkCluster, isRunning, detectOutage } from './cluster-findings.ts'
 import { findPartitionProblems } from './partitions.ts'
 import { type Draft, plainVerdict, verdictOf, toFinding, rankDrafts, levelOf, isAdvice } from '../finding.ts'
 import { countWithVerb } from '../wording.ts'
-import { formatList } from '../../../contract/text/lists.ts'
+import { formatList } from '../../../shared/text/lists.ts'
 import { formatLag, isConsumerProtocol, knownRecords } from '../../../contract/lag.ts'
 
 /** What the diagnoses of groups and clients have found. */

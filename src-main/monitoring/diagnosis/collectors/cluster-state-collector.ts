@@ -19,13 +19,13 @@ import type { ClusterHost } from '../../../local-cluster/cluster-host.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import { oncePer } from '../../../base/once.ts'
 import { unknownLag } from '../../../contract/lag.ts'
-import { fetchAllTopics } from '../../../sampling/all-topics.ts'
+import { fetchAllTopics } from '../../../sampling/topics/all-topics.ts'
 import { findSecurityFault } from '../../../../broker-core/traffic/faults/fault-list.ts'
 import { toLocalPermissions } from '../../../admin/brokers/permissions.ts'
-import { keyOf, type SampledGroup } from '../../../sampling/probe.ts'
+import { keyOf, type SampledGroup } from '../../../sampling/polling/probe.ts'
 import { listConsumerRows, selectConsumers } from '../../../admin/topics/topic-consumers.ts'
-import { resultWithin, type Time } from '../../../base/time.ts'
-import { createTimeSlicer } from '../../../base/time-slicer.ts'
+import { resultWithin, type Time } from '../../../base/scheduling/time.ts'
+import { createTimeSlicer } from '../../../base/scheduling/time-slicer.ts'
 
 /** The data sources for one connection. */
 export interface DiagnosisSources {

@@ -2,10 +2,10 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import type { ClusterMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { findHeldPartitions, hasRecordsFrom, type HeldPartitions } from '../../../admin/transactions/open-transactions.ts'
-import { mapConcurrently } from '../../../base/async.ts'
+import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
-import type { DenialCache } from '../../../sampling/denial-cache.ts'
-import type { SampledGroup } from '../../../sampling/probe.ts'
+import type { DenialCache } from '../../../sampling/polling/denial-cache.ts'
+import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 
 type Offset = TopicPartition & { readonly offset: number }
 

@@ -1,6 +1,6 @@
-import { type GroupLag, lateInTurnMs } from '../../../sampling/group-lag.ts'
-import type { PartitionLag } from '../../../sampling/partition-lag.ts'
-import type { SampledGroup } from '../../../sampling/probe.ts'
+import { type GroupLag, lateInTurnMs } from '../../../sampling/groups/group-lag.ts'
+import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
+import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import type { GroupProgress } from '../groups/progress.ts'
 import { defaultStallThresholdMs, minStallThresholdMs } from '../groups/stalled-partitions.ts'
 

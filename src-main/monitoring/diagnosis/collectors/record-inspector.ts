@@ -1,6 +1,6 @@
 import { setNewest } from '../../../../broker-core/kafka/base/newest-entries.ts'
 import { once } from '../../../base/once.ts'
-import { resultWithin, type Time } from '../../../base/time.ts'
+import { resultWithin, type Time } from '../../../base/scheduling/time.ts'
 import type { HttpAddress } from '../../../connections/http/http-address.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import type { LogRecord } from '../../../formats/log-record.ts'

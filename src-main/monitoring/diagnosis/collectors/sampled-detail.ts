@@ -1,9 +1,9 @@
 import { memberView, summarizeGroup } from '../../../admin/groups/group-views.ts'
 import type { GroupDetail, GroupPartition } from '../../../contract/views/groups.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
-import type { GroupLagTracker } from '../../../sampling/group-lag.ts'
-import { findPartitionIndex } from '../../../sampling/partition-rows.ts'
-import { type DescribedMember, keyOf, type SampledGroup } from '../../../sampling/probe.ts'
+import type { GroupLagTracker } from '../../../sampling/groups/group-lag.ts'
+import { findPartitionIndex } from '../../../sampling/groups/partition-rows.ts'
+import { type DescribedMember, keyOf, type SampledGroup } from '../../../sampling/polling/probe.ts'
 
 /** Describes a group as `groups.detail` does, but from its last sample and without a request. */
 export function buildSampledDetail(

@@ -1,6 +1,6 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { PartitionInFlight } from '../../../../broker-core/kafka/model/records-in-flight.ts'
-import { mapConcurrently } from '../../../base/async.ts'
+import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { type ShareGroupActivity, LockHistory, type LostLocks, incidentWindowMs } from '../groups/group-input.ts'
 import { isRedelivered, isAtLimit } from '../groups/share-groups.ts'
 import type { HostTraffic } from '../../../local-cluster/host-traffic.ts'

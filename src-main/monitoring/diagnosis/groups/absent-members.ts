@@ -5,7 +5,7 @@ import { type Draft } from '../finding.ts'
 import { isStreamsMember } from '../libraries.ts'
 import { asSentence, formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
 import { groupDraft, formatWaiting } from './group-draft.ts'
-import { formatList } from '../../../contract/text/lists.ts'
+import { formatList } from '../../../shared/text/lists.ts'
 
 /** A member that is still in its group, but no longer sends requests to the coordinator. */
 export interface Absence {

@@ -1,5 +1,5 @@
 import { knownRecords, toPartitionLag, toTotalLag } from '../../../contract/lag.ts'
-import { isShareGroup } from '../../../contract/text/member-name.ts'
+import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import type { GroupDiagnosis, MemberState, StalledPartition } from '../../../contract/views/findings.ts'
 import { type Absence, describeAbsences, findAbsentMembers, sessionEndOf } from './absent-members.ts'
 import type { GroupInput, Rebalance } from './group-input.ts'

@@ -1,7 +1,7 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import type { CommitActivity } from '../../../../broker-core/traffic/commits.ts'
-import { isShareGroup, memberName } from '../../../contract/text/member-name.ts'
+import { isShareGroup, memberName } from '../../../shared/wording/member-name.ts'
 import type { GroupDetail, GroupMember, GroupPartition, GroupSummary } from '../../../contract/views/groups.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
 import { oncePer } from '../../../base/once.ts'

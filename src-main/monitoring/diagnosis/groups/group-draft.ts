@@ -1,4 +1,4 @@
-import { formatCount, pluralRate } from '../../../contract/text/numbers.ts'
+import { formatCount, pluralRate } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { formatLag, knownRecords, type Lag, toPartitionLag, toTotalLag } from '../../../contract/lag.ts'
 import type { Basis, Draft, DraftContent } from '../finding.ts'

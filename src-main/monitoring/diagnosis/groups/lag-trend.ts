@@ -2,7 +2,7 @@ import { oncePer } from '../../../base/once.ts'
 import { secondsToCatchUp } from '../../../contract/lag.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
 import type { GroupSummary, LagTrend, ListedGroup } from '../../../contract/views/groups.ts'
-import type { GroupLagTracker } from '../../../sampling/group-lag.ts'
+import type { GroupLagTracker } from '../../../sampling/groups/group-lag.ts'
 import { findLowestPossibleChange, growsThroughout, type LagChange, measureLagChange } from './lag-change.ts'
 import { assumedCommitIntervalMs, computeSpanMs, type LagPoint, type LagTotal, toLagPoints } from './lag-points.ts'
 

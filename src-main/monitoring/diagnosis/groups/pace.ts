@@ -1,5 +1,5 @@
-import { isShareGroup, consumerNames } from '../../../contract/text/member-name.ts'
-import { formatRate, formatSlowRate, plural } from '../../../contract/text/numbers.ts'
+import { isShareGroup, consumerNames } from '../../../shared/wording/member-name.ts'
+import { formatRate, formatSlowRate, plural } from '../../../shared/text/numbers.ts'
 import type { Verdict } from '../../../contract/views/findings.ts'
 import { formatLag, secondsToCatchUp } from '../../../contract/lag.ts'
 import {

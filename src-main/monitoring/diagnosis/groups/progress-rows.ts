@@ -1,5 +1,5 @@
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { PartitionRows } from '../../../sampling/partition-rows.ts'
+import { PartitionRows } from '../../../sampling/groups/partition-rows.ts'
 
 /** How the committed offset of one partition has moved. */
 export interface PartitionProgress {

@@ -1,5 +1,5 @@
-import { isShareGroup } from '../../../contract/text/member-name.ts'
-import { plural } from '../../../contract/text/numbers.ts'
+import { isShareGroup } from '../../../shared/wording/member-name.ts'
+import { plural } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { identifyLibrary } from '../libraries.ts'
 import {
@@ -13,7 +13,7 @@ import {
 import { type Draft } from '../finding.ts'
 import { formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
 import { concatenate, groupDraft, formatWaiting, positionOf, formatPosition } from './group-draft.ts'
-import { formatList } from '../../../contract/text/lists.ts'
+import { formatList } from '../../../shared/text/lists.ts'
 
 /** Most clients commit every 5 s, so a shorter pause means nothing. */
 export const minStallThresholdMs = 15_000

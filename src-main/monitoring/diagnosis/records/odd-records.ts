@@ -1,5 +1,5 @@
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
-import { formatCount } from '../../../contract/text/numbers.ts'
+import { formatCount } from '../../../shared/text/numbers.ts'
 import { unknownSchemaIdFix } from '../error-table.ts'
 
 /** The format of a key or value, without any of its content. */

@@ -1,5 +1,5 @@
-import { isObject } from '../../../contract/is-object.ts'
-import { dayMs } from '../../../contract/time-units.ts'
+import { isObject } from '../../../shared/json/is-object.ts'
+import { dayMs } from '../../../shared/time/time-units.ts'
 import { encodeDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
 import { bytesLogical, type BytesLogical } from '../../../formats/decoders/avro/avro-logical.ts'
 import { AvroOutput } from '../../../formats/decoders/avro/avro-output.ts'

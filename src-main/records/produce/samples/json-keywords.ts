@@ -1,5 +1,5 @@
 import type { Schema } from '@cfworker/json-schema'
-import { isObject } from '../../../contract/is-object.ts'
+import { isObject } from '../../../shared/json/is-object.ts'
 import type { JsonSchemaNode as Node, ResolvedJsonSchema } from '../../../formats/decoders/schemas/resolve-json-schema.ts'
 import { collect } from './json-scalars.ts'
 

@@ -1,6 +1,6 @@
 import { validate, type Schema } from '@cfworker/json-schema'
 import { seededRandom } from '../../../base/random.ts'
-import { isObject } from '../../../contract/is-object.ts'
+import { isObject } from '../../../shared/json/is-object.ts'
 import { formatErrorPath } from '../../../formats/decoders/decoder.ts'
 import type { JsonSchemaNode as Node, ResolvedJsonSchema } from '../../../formats/decoders/schemas/resolve-json-schema.ts'
 import {

@@ -1,5 +1,5 @@
 import { randomWholeNumber, type NextFraction } from '../../../base/random.ts'
-import { dayMs } from '../../../contract/time-units.ts'
+import { dayMs } from '../../../shared/time/time-units.ts'
 import { compileTemplate, type Template } from '../template.ts'
 
 export interface SampleOptions {

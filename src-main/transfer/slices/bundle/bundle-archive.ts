@@ -2,11 +2,11 @@ import { open, readFile, stat } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
 import { type Entry, fromBufferPromise, openPromise, type ZipFile } from 'yauzl'
-import { crc32 } from '../../../../broker-core/kafka/env/node/checksum.ts'
+import { crc32 } from '../../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import { badInput, notFound } from '../../../base/failures.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import { contentsPath, piecesMax, unpackedBytesAlwaysAllowed } from './table-of-contents.ts'
-import { formatList } from '../../../contract/text/lists.ts'
+import { formatList } from '../../../shared/text/lists.ts'
 
 /** The zip file that contains a bundle's table of contents. */
 export interface Archive {

@@ -1,6 +1,6 @@
 import type { Entry } from 'yauzl'
-import { crc32c } from '../../../../broker-core/kafka/env/node/checksum.ts'
-import { nodeCompression } from '../../../../broker-core/kafka/env/node/compression.ts'
+import { crc32c } from '../../../../broker-core/kafka/env/node/codecs/checksum.ts'
+import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { badInput } from '../../../base/failures.ts'
 import type { FailureError } from '../../../contract/failure.ts'
 import { type Archive, damaged, notBundle, foreignBundleHint, openArchive, orDamaged, readEntry } from './bundle-archive.ts'

@@ -10,8 +10,8 @@ import {
   piecesByPartition,
   type TableOfContents,
 } from './table-of-contents.ts'
-import { writingTo } from '../../../base/file-errors.ts'
-import { discardPath, retryWhileLocked } from '../../../base/file-operations.ts'
+import { writingTo } from '../../../base/files/file-errors.ts'
+import { discardPath, retryWhileLocked } from '../../../base/files/file-operations.ts'
 
 /*
  * A slice for the local cluster is staged in a folder until it is complete, so that a failing source leaves no trace in the cluster.

@@ -4,7 +4,7 @@ import { describeTopics, listTopics } from '../../../../broker-core/client/admin
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { badInput, refused } from '../../../base/failures.ts'
 import { isReservedTopic } from '../../../base/internal-topics.ts'
-import { describeCaseConflict, findCaseConflict } from '../../../base/letter-case.ts'
+import { describeCaseConflict, findCaseConflict } from '../../../base/files/letter-case.ts'
 import type { SlicedGroup } from '../../../contract/slice-contents.ts'
 import type { ClusterHost } from '../../../local-cluster/cluster-host.ts'
 

@@ -1,8 +1,8 @@
 import { appendFile, mkdir, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { z } from 'zod'
-import { writingTo } from '../../../base/file-errors.ts'
-import { retryWhileLocked } from '../../../base/file-operations.ts'
+import { writingTo } from '../../../base/files/file-errors.ts'
+import { retryWhileLocked } from '../../../base/files/file-operations.ts'
 
 const journalFormat = 1
 

@@ -1,4 +1,4 @@
-import { transactionMarkerIn } from '../../../../broker-core/broker/storage/log-producers.ts'
+import { transactionMarkerIn } from '../../../../broker-core/broker/storage/producers/log-producers.ts'
 import { joinBytes } from '../../../../broker-core/kafka/base/bytes/join-bytes.ts'
 import {
   batchBaseOffset,

@@ -1,6 +1,6 @@
 import { useEffect, useMemo } from 'react'
 import { useRemembered } from '../../../preferences/use-remembered.ts'
-import { partitionColour } from '../../../widgets/marks.tsx'
+import { partitionColour } from '../../../widgets/display/marks.tsx'
 
 /** The palette index assigned to each group, oldest assignment first. */
 export type ColourAssignments = readonly (readonly [group: string, colour: number])[]

@@ -4,7 +4,7 @@ import type { ChartPoint, ChartSeries, TimeRange } from '../../../charts/series.
 import { Sparkline } from '../../../charts/sparkline.tsx'
 import { GroupTone } from '../../../common/monitoring/group-findings.tsx'
 import { PageLink } from '../../../navigation/page-link.tsx'
-import { unknownText } from '../../../../src-main/contract/text/numbers.ts'
+import { unknownText } from '../../../../src-main/shared/text/numbers.ts'
 import { formatLag, type Lag } from '../../../../src-main/contract/lag.ts'
 import { formatTopics, shortenGroupIds } from '../lag-text.ts'
 import { texts } from '../texts.ts'

@@ -2,10 +2,10 @@ import type { Stall } from '../../../../src-main/contract/views/groups.ts'
 import type { TimelineEvent } from '../../../../src-main/contract/views/timeline.ts'
 import { firstAtOrAfter, greatestValue, type ChartPoint, type TimeRange } from '../../../charts/series.ts'
 import { partitionName } from '../../../common/topics/partition-name.ts'
-import { formatCount, formatDuration, plural } from '../../../../src-main/contract/text/numbers.ts'
+import { formatCount, formatDuration, plural } from '../../../../src-main/shared/text/numbers.ts'
 import { formatLag } from '../../../../src-main/contract/lag.ts'
 import { fromLagPoint } from '../../../charts/lag-points.ts'
-import type { Tone } from '../../../widgets/marks.tsx'
+import type { Tone } from '../../../widgets/display/marks.tsx'
 
 interface ExplanationStep {
   readonly atMs: number

@@ -1,5 +1,5 @@
 import { useMemo } from 'react'
-import { minuteMs } from '../../../../src-main/contract/time-units.ts'
+import { minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import { toStoredLagPoints } from '../../../charts/lag-points.ts'
 import { useCall } from '../../../bridge/use-call.ts'
 import type { ShownRange } from '../../../charts/shown-range.ts'

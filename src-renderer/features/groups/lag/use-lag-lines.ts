@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'react'
-import { minuteMs } from '../../../../src-main/contract/time-units.ts'
+import { minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import type { GroupLagLine } from '../../../../src-main/contract/views/groups.ts'
 import { toLinePoints } from '../../../charts/lag-points.ts'
 import { useCall, type CallState } from '../../../bridge/use-call.ts'

@@ -1,7 +1,7 @@
 import { useState } from 'react'
-import { Button } from '../../../widgets/button.tsx'
-import { Dialog } from '../../../widgets/dialog.tsx'
-import { TextField } from '../../../widgets/fields.tsx'
+import { Button } from '../../../widgets/controls/button.tsx'
+import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
+import { TextField } from '../../../widgets/controls/fields.tsx'
 import { texts } from './texts.ts'
 
 const words = texts.newGroup

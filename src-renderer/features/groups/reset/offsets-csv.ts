@@ -1,7 +1,7 @@
 import { FailureError } from '../../../../src-main/contract/failure.ts'
-import { CsvParser, type CsvRow } from '../../../../src-main/contract/text/csv-parser.ts'
-import { findLayout, isTotalName, headerNames } from '../../../../src-main/contract/text/table.ts'
-import { type ParsedNumber, parseWholeNumber } from '../../../../src-main/contract/text/typed-number.ts'
+import { CsvParser, type CsvRow } from '../../../../src-main/shared/csv/csv-parser.ts'
+import { findLayout, isTotalName, headerNames } from '../../../../src-main/shared/csv/table.ts'
+import { type ParsedNumber, parseWholeNumber } from '../../../../src-main/shared/text/typed-number.ts'
 import { texts } from './texts.ts'
 
 const words = texts.reset

@@ -1,8 +1,8 @@
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
-import { parseDurationMs } from '../../../../src-main/contract/text/amounts.ts'
-import { parseTime } from '../../../../src-main/contract/text/parse-time.ts'
-import { parseBigInteger, parseWholeNumber } from '../../../../src-main/contract/text/typed-number.ts'
-import { formatTime } from '../../../widgets/time.ts'
+import { parseDurationMs } from '../../../../src-main/shared/text/amounts.ts'
+import { parseTime } from '../../../../src-main/shared/time/parse-time.ts'
+import { parseBigInteger, parseWholeNumber } from '../../../../src-main/shared/text/typed-number.ts'
+import { formatTime } from '../../../widgets/display/time.ts'
 import { texts } from './texts.ts'
 import { parseOffsetsCsv } from './offsets-csv.ts'
 

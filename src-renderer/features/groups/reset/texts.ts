@@ -1,4 +1,4 @@
-import { formatCount, formatDuration, plural } from '../../../../src-main/contract/text/numbers.ts'
+import { formatCount, formatDuration, plural } from '../../../../src-main/shared/text/numbers.ts'
 
 function describeCommitted(committed: number | undefined, offset: number): string {
   if (committed === undefined) return 'no committed offset'

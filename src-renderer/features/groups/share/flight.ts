@@ -1,4 +1,4 @@
-import { memberName } from '../../../../src-main/contract/text/member-name.ts'
+import { memberName } from '../../../../src-main/shared/wording/member-name.ts'
 import type { PartitionPosition } from '../../../../src-main/contract/views/findings.ts'
 import type { GroupMember } from '../../../../src-main/contract/views/groups.ts'
 import {

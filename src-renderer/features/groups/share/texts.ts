@@ -1,4 +1,4 @@
-import { formatCount, formatDuration, plural, pluralRate } from '../../../../src-main/contract/text/numbers.ts'
+import { formatCount, formatDuration, plural, pluralRate } from '../../../../src-main/shared/text/numbers.ts'
 
 /** UI text for the share group views. */
 export const texts = {

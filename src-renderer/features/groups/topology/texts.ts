@@ -1,6 +1,6 @@
 import { formatLag, type Lag } from '../../../../src-main/contract/lag.ts'
-import { formatList } from '../../../../src-main/contract/text/lists.ts'
-import { formatDuration, formatRate, formatSlowRate, plural } from '../../../../src-main/contract/text/numbers.ts'
+import { formatList } from '../../../../src-main/shared/text/lists.ts'
+import { formatDuration, formatRate, formatSlowRate, plural } from '../../../../src-main/shared/text/numbers.ts'
 import type { GroupPartition } from '../../../../src-main/contract/views/groups.ts'
 
 const subtopology = (id: string) => (id === '' ? 'Application' : `Subtopology ${id}`)

@@ -4,7 +4,7 @@ import type { StreamsTopology, Subtopology } from '../../../../src-main/contract
 import { curve, headPx, nodeMinPx } from '../../../charts/flow/flow-layout.ts'
 import { FlowArrows, FlowBox } from '../../../charts/flow/flow.tsx'
 import { openPage } from '../../../navigation/tabs.ts'
-import { useWidth } from '../../../widgets/use-width.ts'
+import { useWidth } from '../../../widgets/layout/use-width.ts'
 import { shortenRepartitionTopic, shortenStoreName } from './short-names.ts'
 import { texts } from './texts.ts'
 import { buildGraph, type GraphNode } from './topology-graph.ts'

@@ -1,7 +1,7 @@
 import { memo, useEffect, useRef, useState, type CSSProperties } from 'react'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
 import { Sparkline } from '../../../charts/sparkline.tsx'
-import { prefersReducedMotion } from '../../../widgets/reduced-motion.ts'
+import { prefersReducedMotion } from '../../../widgets/layout/reduced-motion.ts'
 import styles from './consumer-lab.module.css'
 import { stripMs, type RunHistory, type Period } from './run-history.ts'
 import { memberColour } from './stage-layout.ts'

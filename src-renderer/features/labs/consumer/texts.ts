@@ -1,6 +1,6 @@
 import type { TimedConsumerLabEvent, LabMemberView, RebalanceEffects } from '../../../../src-main/contract/views/lab-consumer.ts'
 import type { labCommits } from '../../../../src-main/contract/limits.ts'
-import { plural } from '../../../../src-main/contract/text/numbers.ts'
+import { plural } from '../../../../src-main/shared/text/numbers.ts'
 
 export const labMemberName = (member: number): string => `m${member}`
 

@@ -1,6 +1,6 @@
 import { Play } from 'lucide-react'
 import type { ExperimentView } from '../../../../src-main/contract/views/labs.ts'
-import { Button } from '../../../widgets/button.tsx'
+import { Button } from '../../../widgets/controls/button.tsx'
 import styles from './experiment-page.module.css'
 import { PictureView } from './picture.tsx'
 import { texts } from './texts.ts'

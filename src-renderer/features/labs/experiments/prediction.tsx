@@ -1,5 +1,5 @@
 import type { ExperimentView } from '../../../../src-main/contract/views/labs.ts'
-import { Button } from '../../../widgets/button.tsx'
+import { Button } from '../../../widgets/controls/button.tsx'
 import styles from './experiment-page.module.css'
 import { texts } from './texts.ts'
 

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'react'
 import type { ProducerLabItem } from '../../../../src-main/contract/views/lab-producer.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
-import { prefersReducedMotion } from '../../../widgets/reduced-motion.ts'
+import { prefersReducedMotion } from '../../../widgets/layout/reduced-motion.ts'
 import { acknowledgement, Flights, type Particle, unpartitioned } from './flights.ts'
 import { type SceneLayout, sceneWidth } from './scene-layout.ts'
 import styles from './producer-lab.module.css'

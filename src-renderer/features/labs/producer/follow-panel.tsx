@@ -1,6 +1,6 @@
 import { ChevronLeft, ChevronRight, X } from 'lucide-react'
-import { useScreenKeys } from '../../../widgets/keys.ts'
-import { Button } from '../../../widgets/button.tsx'
+import { useScreenKeys } from '../../../widgets/input/keys.ts'
+import { Button } from '../../../widgets/controls/button.tsx'
 import { type FollowStep, listFollowSteps, followRecord, showStep, stopFollowing, useRecordFollowing } from './use-following.ts'
 import styles from './producer-lab.module.css'
 import { texts } from './texts.ts'

@@ -1,7 +1,7 @@
 import { Binary, Braces, Split, Tag } from 'lucide-react'
 import { useEffect, useMemo, useState } from 'react'
 import type { ProducerLabItem, ProducerLane } from '../../../../src-main/contract/views/lab-producer.ts'
-import { partitionColour } from '../../../widgets/marks.tsx'
+import { partitionColour } from '../../../widgets/display/marks.tsx'
 import { brokersDelayMs, lanesDelayMs, requestsDelayMs } from './flights.ts'
 import { FlightsCanvas } from './flights-canvas.tsx'
 import { curvePath, columns, layoutScene, type SceneLayout, sceneWidth, type StageName, stageNames } from './scene-layout.ts'

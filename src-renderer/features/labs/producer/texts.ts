@@ -7,7 +7,7 @@ import {
   formatRate,
   plural,
   pluralRate,
-} from '../../../../src-main/contract/text/numbers.ts'
+} from '../../../../src-main/shared/text/numbers.ts'
 
 /** UI text for the producer lab. A `Basis` comment cites the sources for the text below it: see `test/tidy/basis.test.ts`. */
 export const texts = {

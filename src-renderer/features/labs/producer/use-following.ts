@@ -1,7 +1,7 @@
 import { create } from 'zustand'
 import type { FollowedRecord } from '../../../../src-main/contract/views/lab-producer.ts'
 import { bridge, failureOf } from '../../../bridge/bridge.ts'
-import { toast } from '../../../widgets/toasts.ts'
+import { toast } from '../../../widgets/dialogs/toasts.ts'
 import { texts } from './texts.ts'
 import type { StageName } from './scene-layout.ts'
 

@@ -1,4 +1,4 @@
-import { formatCount } from '../../../../src-main/contract/text/numbers.ts'
+import { formatCount } from '../../../../src-main/shared/text/numbers.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { type FirstField, firstFields, reviseField, widthFor } from './first-fields.ts'
 

@@ -1,5 +1,5 @@
-import { isJson, minifyJson, parseString, splitChildren } from '../../../../src-main/contract/text/json-scanner.ts'
-import { parseTime } from '../../../../src-main/contract/text/parse-time.ts'
+import { isJson, minifyJson, parseString, splitChildren } from '../../../../src-main/shared/json/json-scanner.ts'
+import { parseTime } from '../../../../src-main/shared/time/parse-time.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 
 /** Why a column would add nothing: it is empty, or it repeats the key, the time or another field. */

@@ -1,6 +1,6 @@
 import { QueryHints } from '../../../common/query-box/query-hints.tsx'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
-import { Banner, StaleBanner } from '../../../widgets/states.tsx'
+import { Banner, StaleBanner } from '../../../widgets/display/states.tsx'
 import { zonedNote } from './zoned-note.ts'
 import { startScan } from '../scan/scan-runs.ts'
 import { coverageOf, failureText } from '../scan/scan-state.ts'
@@ -13,7 +13,7 @@ import { createGap, type Gap, toCoverage } from '../../../../src-main/contract/c
 import { texts as commonTexts } from '../../../common/texts.ts'
 import { positionName } from '../../../common/topics/partition-name.ts'
 import { openRecordHistory } from '../../../navigation/record-history.ts'
-import { Button } from '../../../widgets/button.tsx'
+import { Button } from '../../../widgets/controls/button.tsx'
 import { findAbsentOffset } from '../reading/absent-offset.ts'
 import { isTruncated } from './use-matching-rows.ts'
 

@@ -1,4 +1,4 @@
-import { parseString, tokenize } from '../../../../src-main/contract/text/json-scanner.ts'
+import { parseString, tokenize } from '../../../../src-main/shared/json/json-scanner.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { firstFieldText, hasJsonObject } from './first-fields.ts'
 

@@ -1,8 +1,8 @@
 import { useCallback } from 'react'
-import { appendColumnPaths, columnsMax } from '../../../../src-main/contract/text/column-path.ts'
-import type { RecordField } from '../../../../src-main/contract/text/record-field.ts'
+import { appendColumnPaths, columnsMax } from '../../../../src-main/shared/fields/column-path.ts'
+import type { RecordField } from '../../../../src-main/shared/fields/record-field.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
-import { toast } from '../../../widgets/toasts.ts'
+import { toast } from '../../../widgets/dialogs/toasts.ts'
 import { texts } from '../texts.ts'
 
 interface StoredColumns {

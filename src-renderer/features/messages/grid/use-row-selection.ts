@@ -1,7 +1,7 @@
 import { useMemo, useState } from 'react'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { isSameRecord, markForCompare, type RecordId, useComparePair } from '../../../common/records/compare-pair.ts'
-import { toast } from '../../../widgets/toasts.ts'
+import { toast } from '../../../widgets/dialogs/toasts.ts'
 import { parseRowKey, rowKey } from '../reading/row-window.ts'
 import { texts } from '../texts.ts'
 import type { Messages } from '../use-messages.ts'

@@ -1,4 +1,4 @@
-import { formatTime } from '../../../widgets/time.ts'
+import { formatTime } from '../../../widgets/display/time.ts'
 
 const isoTime = /\d{4}-\d{2}-\d{2}T[\d:.]+Z/g
 

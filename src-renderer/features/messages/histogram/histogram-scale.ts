@@ -1,7 +1,7 @@
-import { dayMs, hourMs, minuteMs, roundDurationsMs } from '../../../../src-main/contract/time-units.ts'
+import { dayMs, hourMs, minuteMs, roundDurationsMs } from '../../../../src-main/shared/time/time-units.ts'
 import type { Histogram, OffsetRange } from '../../../../src-main/contract/views/search.ts'
 import { recordsText } from '../../../common/topics/topic-amounts.ts'
-import { formatTime } from '../../../widgets/time.ts'
+import { formatTime } from '../../../widgets/display/time.ts'
 import type { ScanState } from '../scan/scan-state.ts'
 import { texts as words } from './texts.ts'
 

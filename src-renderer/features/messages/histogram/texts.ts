@@ -1,4 +1,4 @@
-import { formatCount } from '../../../../src-main/contract/text/numbers.ts'
+import { formatCount } from '../../../../src-main/shared/text/numbers.ts'
 
 export const texts = {
   name: 'Records over time',

@@ -1,7 +1,7 @@
 import { useCallback, useLayoutEffect, useMemo, useRef, useState, type KeyboardEvent, type ReactNode } from 'react'
 import type { KeyRow } from '../../../../src-main/contract/views/keys.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
-import { ContextMenu, type MenuEntry } from '../../../widgets/menu.tsx'
+import { ContextMenu, type MenuEntry } from '../../../widgets/controls/menu.tsx'
 import { RowLine, type LineActions } from '../../../widgets/table/row-line.tsx'
 import type { Sorting } from '../../../widgets/table/sort-and-filter.ts'
 import { TableHead } from '../../../widgets/table/table-head.tsx'

@@ -1,6 +1,6 @@
 import type { KeysProgress } from '../../../../src-main/contract/views/keys.ts'
-import { Button } from '../../../widgets/button.tsx'
-import { Banner, EmptyState } from '../../../widgets/states.tsx'
+import { Button } from '../../../widgets/controls/button.tsx'
+import { Banner, EmptyState } from '../../../widgets/display/states.tsx'
 import type { Removal } from './keys-sentence.ts'
 import { texts } from './texts.ts'
 import { openPage } from '../../../navigation/tabs.ts'

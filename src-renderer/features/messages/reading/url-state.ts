@@ -4,7 +4,7 @@ import { fieldFiltersFromUrl, fieldFiltersToUrl } from '../scan/field-filters.ts
 import { filterToDraft, splitFilter } from '../../../common/query-box/query-draft.ts'
 import type { ScanRequest } from '../scan/scan-runs.ts'
 import { searchFor, searchToUrlState, searchFromUrlState } from '../scan/search.ts'
-import { offsetText, parseOffset } from '../../../../src-main/contract/text/offset-text.ts'
+import { offsetText, parseOffset } from '../../../../src-main/shared/text/offset-text.ts'
 import { initialChoice, isStartKind, rangeOf, type StartChoice } from '../toolbar/start-choice.ts'
 import type { TabState } from './tab-state.ts'
 

@@ -1,6 +1,6 @@
-import { formatPath } from '../../../../src-main/contract/text/field-path.ts'
-import { listFieldPaths } from '../../../../src-main/contract/text/field-sample.ts'
-import { stepsAt } from '../../../../src-main/contract/text/json-position.ts'
+import { formatPath } from '../../../../src-main/shared/fields/field-path.ts'
+import { listFieldPaths } from '../../../../src-main/shared/fields/field-sample.ts'
+import { stepsAt } from '../../../../src-main/shared/json/json-position.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 
 /** The most paths that are offered. */

@@ -1,4 +1,4 @@
-import { shellQuoted } from '../../../../src-main/contract/text/shell-text.ts'
+import { shellQuoted } from '../../../../src-main/shared/text/shell-text.ts'
 import { exactText, hexOf } from '../../../common/records/bytes-text.ts'
 import type { RecordWithBytes } from '../../../common/records/record-envelope.ts'
 

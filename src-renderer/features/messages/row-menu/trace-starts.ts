@@ -1,4 +1,4 @@
-import { parseTraceId } from '../../../../src-main/contract/text/trace-headers.ts'
+import { parseTraceId } from '../../../../src-main/shared/fields/trace-headers.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { TraceSearch } from '../../../navigation/addresses.ts'
 

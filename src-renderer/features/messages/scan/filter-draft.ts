@@ -1,8 +1,8 @@
-import { parseQuery } from '../../../../src-main/contract/query/parse-query.ts'
-import { listTerms, type ValueTest } from '../../../../src-main/contract/query/query-node.ts'
-import { escapeRegExp } from '../../../../src-main/contract/query/query-text.ts'
-import { formatFieldValue } from '../../../../src-main/contract/text/stats-text.ts'
-import type { SearchScope } from '../../../../src-main/contract/text/text-search.ts'
+import { parseQuery } from '../../../../src-main/shared/query/parse-query.ts'
+import { listTerms, type ValueTest } from '../../../../src-main/shared/query/query-node.ts'
+import { escapeRegExp } from '../../../../src-main/shared/query/query-text.ts'
+import { formatFieldValue } from '../../../../src-main/shared/wording/stats-text.ts'
+import type { SearchScope } from '../../../../src-main/shared/text/text-search.ts'
 import { texts } from './texts.ts'
 import { type ScanFilter, filterToDraft } from '../../../common/query-box/query-draft.ts'
 

@@ -1,5 +1,5 @@
-import { isObject } from '../../../../src-main/contract/is-object.ts'
-import { tryParseJson } from '../../../../src-main/contract/text/try-parse-json.ts'
+import { isObject } from '../../../../src-main/shared/json/is-object.ts'
+import { tryParseJson } from '../../../../src-main/shared/json/try-parse-json.ts'
 import type { ScanFilter } from '../../../common/query-box/query-draft.ts'
 
 /** Reads the searches that earlier releases, whose search field had modes, wrote into links and preferences. */

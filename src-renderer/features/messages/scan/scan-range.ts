@@ -1,4 +1,4 @@
-import { formatTime } from '../../../widgets/time.ts'
+import { formatTime } from '../../../widgets/display/time.ts'
 import type { ReadContext } from '../reading/read-context.ts'
 import { partitionsText } from '../toolbar/partition-list.ts'
 import { texts } from './texts.ts'

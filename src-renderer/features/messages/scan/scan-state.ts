@@ -1,7 +1,7 @@
 import type { Failure } from '../../../../src-main/contract/failure.ts'
-import { compareByTime } from '../../../../src-main/contract/text/view-order.ts'
+import { compareByTime } from '../../../../src-main/shared/fields/view-order.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
-import { mergeExplanations, noExplanation } from '../../../../src-main/contract/query/explanation.ts'
+import { mergeExplanations, noExplanation } from '../../../../src-main/shared/query/explanation.ts'
 import type {
   OffsetRange,
   QueryExplanation,

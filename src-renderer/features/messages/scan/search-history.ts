@@ -1,6 +1,6 @@
 import type { SavedSearch } from '../../../../src-main/contract/calls/saved.ts'
-import { isObject } from '../../../../src-main/contract/is-object.ts'
-import { filterToQuery, type QueryDraft } from '../../../../src-main/contract/query/query-text.ts'
+import { isObject } from '../../../../src-main/shared/json/is-object.ts'
+import { filterToQuery, type QueryDraft } from '../../../../src-main/shared/query/query-text.ts'
 import { isStringList } from '../../../preferences/use-remembered.ts'
 import { isSameDraft } from '../../../common/query-box/query-draft.ts'
 import { filterText } from './filter-draft.ts'

@@ -1,8 +1,8 @@
 import { Popover } from 'radix-ui'
 import type { ReactElement } from 'react'
-import { Button } from '../../../widgets/button.tsx'
+import { Button } from '../../../widgets/controls/button.tsx'
 import { classes } from '../../../widgets/classes.ts'
-import { ProgressBar } from '../../../widgets/progress-bar.tsx'
+import { ProgressBar } from '../../../widgets/display/progress-bar.tsx'
 import { isWholeTopic, rangeText } from './scan-range.ts'
 import { resumeScan, type ScanRun } from './scan-runs.ts'
 import {
@@ -19,8 +19,8 @@ import type { ScanResult } from './use-search.ts'
 import { texts } from './texts.ts'
 import styles from './scan.module.css'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
-import { formatBytes, formatCount, formatDuration, formatRate } from '../../../../src-main/contract/text/numbers.ts'
-import { partitionColour, PartitionBadge } from '../../../widgets/marks.tsx'
+import { formatBytes, formatCount, formatDuration, formatRate } from '../../../../src-main/shared/text/numbers.ts'
+import { partitionColour, PartitionBadge } from '../../../widgets/display/marks.tsx'
 import { texts as messageTexts } from '../texts.ts'
 
 const words = texts.scanState

@@ -1,5 +1,5 @@
 import { useMemo } from 'react'
-import { tryParseJson } from '../../../../src-main/contract/text/try-parse-json.ts'
+import { tryParseJson } from '../../../../src-main/shared/json/try-parse-json.ts'
 import { bridge } from '../../../bridge/bridge.ts'
 import { saveUiState, usePreferences } from '../../../preferences/preferences.ts'
 import { isStringList, useRemembered } from '../../../preferences/use-remembered.ts'

@@ -1,4 +1,4 @@
-import { formatCount, formatDuration, plural } from '../../../../src-main/contract/text/numbers.ts'
+import { formatCount, formatDuration, plural } from '../../../../src-main/shared/text/numbers.ts'
 
 /** The texts of the topic search, in the order in which users see them. */
 export const texts = {

@@ -1,5 +1,5 @@
 import { X } from 'lucide-react'
-import { Button } from '../../../widgets/button.tsx'
+import { Button } from '../../../widgets/controls/button.tsx'
 import { withoutField } from '../scan/field-filters.ts'
 import { filterText } from '../scan/filter-draft.ts'
 import { readReleasedLink } from '../scan/released-drafts.ts'

@@ -1,5 +1,5 @@
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
-import { SearchSelect } from '../../../widgets/search-select.tsx'
+import { SearchSelect } from '../../../widgets/controls/search-select.tsx'
 import { suggestFields, toFullPath } from './stats-fields.ts'
 import { texts } from './texts.ts'
 import styles from './stats.module.css'

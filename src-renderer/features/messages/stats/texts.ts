@@ -1,6 +1,6 @@
-import { formatCount, plural } from '../../../../src-main/contract/text/numbers.ts'
+import { formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 
-/** The texts of the statistics panel. The names of the figures are shared with the CLI, in `contract/text/stats-text.ts`. */
+/** The texts of the statistics panel. The names of the figures are shared with the CLI, in `shared/wording/stats-text.ts`. */
 export const texts = {
   name: 'Field statistics',
   close: 'Close the statistics',

@@ -1,6 +1,6 @@
-import { resolveLocalTime } from '../../../../src-main/contract/text/time-zone.ts'
-import { parseTime } from '../../../../src-main/contract/text/parse-time.ts'
-import { formatTime, timeFields } from '../../../widgets/time.ts'
+import { resolveLocalTime } from '../../../../src-main/shared/time/time-zone.ts'
+import { parseTime } from '../../../../src-main/shared/time/parse-time.ts'
+import { formatTime, timeFields } from '../../../widgets/display/time.ts'
 
 export interface Month {
   readonly year: number

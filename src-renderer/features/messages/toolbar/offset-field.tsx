@@ -1,6 +1,6 @@
 import { useState } from 'react'
-import { TextField } from '../../../widgets/fields.tsx'
-import { offsetText, parseOffset, type OffsetChoice } from '../../../../src-main/contract/text/offset-text.ts'
+import { TextField } from '../../../widgets/controls/fields.tsx'
+import { offsetText, parseOffset, type OffsetChoice } from '../../../../src-main/shared/text/offset-text.ts'
 import { texts } from '../texts.ts'
 import styles from './toolbar.module.css'
 

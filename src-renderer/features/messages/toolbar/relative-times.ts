@@ -1,4 +1,4 @@
-import { parseTime } from '../../../../src-main/contract/text/parse-time.ts'
+import { parseTime } from '../../../../src-main/shared/time/parse-time.ts'
 import type { StartChoice } from './start-choice.ts'
 
 const needsNow = (text: string): boolean => text.trim() !== '' && 'problem' in parseTime(text, { timeZone: 'UTC', nowMs: null })

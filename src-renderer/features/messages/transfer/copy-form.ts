@@ -1,5 +1,5 @@
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
-import { parseWholeNumber } from '../../../../src-main/contract/text/typed-number.ts'
+import { parseWholeNumber } from '../../../../src-main/shared/text/typed-number.ts'
 import { anonymizeExcept, type Treatment } from '../../../common/masking/anonymize.ts'
 import type { ReadContext } from '../reading/read-context.ts'
 import type { ScanFilter } from '../../../common/query-box/query-draft.ts'

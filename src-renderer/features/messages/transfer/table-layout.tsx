@@ -1,6 +1,6 @@
 import type { ViewColumns, ViewOrder } from '../../../../src-main/contract/calls/view-layout.ts'
-import { toViewColumn } from '../../../../src-main/contract/text/view-columns.ts'
-import { Checkbox } from '../../../widgets/fields.tsx'
+import { toViewColumn } from '../../../../src-main/shared/fields/view-columns.ts'
+import { Checkbox } from '../../../widgets/controls/fields.tsx'
 import type { Sorting } from '../../../widgets/table/sort-and-filter.ts'
 import type { FileFormat } from './file-names.ts'
 import { texts } from './texts.ts'

@@ -1,4 +1,4 @@
-import { formatCount, plural } from '../../../../src-main/contract/text/numbers.ts'
+import { formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 import type { CopyPreview } from '../../../../src-main/contract/views/copy.ts'
 
 /** The texts of export, import and copy, in the order in which users see them. */

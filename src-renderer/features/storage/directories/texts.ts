@@ -1,5 +1,5 @@
 import type { DirectoryProblem, EntryKind, EntryProblem } from '../../../../src-main/contract/views/directories.ts'
-import { formatBytes, formatCount, plural } from '../../../../src-main/contract/text/numbers.ts'
+import { formatBytes, formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 
 // Basis: DISK-31, DISK-32, DISK-38, KIP-631, KIP-858, MetaPropertiesEnsemble
 const directoryProblems: Readonly<Record<DirectoryProblem, string>> = {

@@ -1,5 +1,5 @@
 import type { CompactionOutlook, ReplicaForecast, SegmentForecast } from '../../../../src-main/contract/views/forecast.ts'
-import { formatBytes, formatDuration } from '../../../../src-main/contract/text/numbers.ts'
+import { formatBytes, formatDuration } from '../../../../src-main/shared/text/numbers.ts'
 import { texts } from './texts.ts'
 
 /** The fractions of a replica that are clean, dirty, or not yet eligible for compaction. They add up to 1. */

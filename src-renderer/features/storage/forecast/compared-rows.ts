@@ -4,7 +4,7 @@ import type {
   EstimatedRange,
   ReplicaForecast,
 } from '../../../../src-main/contract/views/forecast.ts'
-import { formatBytes, formatCount, formatCountShort, unknownText } from '../../../../src-main/contract/text/numbers.ts'
+import { formatBytes, formatCount, formatCountShort, unknownText } from '../../../../src-main/shared/text/numbers.ts'
 import { texts } from './texts.ts'
 import type { PassResult } from './use-forecasts.ts'
 

@@ -1,6 +1,6 @@
 import type { DeletionReason, ReplicaForecast, SegmentForecast } from '../../../../src-main/contract/views/forecast.ts'
 import { readableValue } from '../../../common/configs/config-value-text.ts'
-import { formatDuration } from '../../../../src-main/contract/text/numbers.ts'
+import { formatDuration } from '../../../../src-main/shared/text/numbers.ts'
 import { forecastDeletionTimes, type DeletionTime } from './deletion-times.ts'
 import { texts } from './texts.ts'
 

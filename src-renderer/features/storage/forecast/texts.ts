@@ -1,5 +1,5 @@
-import { formatBytes, formatCount, plural } from '../../../../src-main/contract/text/numbers.ts'
-import { formatList } from '../../../../src-main/contract/text/lists.ts'
+import { formatBytes, formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
+import { formatList } from '../../../../src-main/shared/text/lists.ts'
 
 const percent = (share: number): string => `${formatCount(Math.round(share * 100))}%`
 

@@ -1,8 +1,8 @@
-import { dayMs, hourMs, minuteMs } from '../../../../src-main/contract/time-units.ts'
+import { dayMs, hourMs, minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import type { ReplicaForecast, SegmentForecast, TopicDeletion } from '../../../../src-main/contract/views/forecast.ts'
 import { readableValue } from '../../../common/configs/config-value-text.ts'
 import type { Sentence } from '../../../common/monitoring/sentence.ts'
-import type { StripItem } from '../strip-layout.ts'
+import type { StripItem } from '../map/strip-layout.ts'
 import { texts } from './texts.ts'
 
 const words = texts.topic

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { estimateLagMs } from '../../../../src-main/admin/groups/lag-age.ts'
-import { GroupLagTracker } from '../../../../src-main/sampling/group-lag.ts'
+import { GroupLagTracker } from '../../../../src-main/sampling/groups/group-lag.ts'
 import { OffsetHistory } from '../../../../src-main/sampling/offset-history.ts'
 
 const partition = { topic: 'a', partition: 0 }

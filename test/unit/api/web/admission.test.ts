@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { isOwnHost } from '../../../../src-main/base/listen-on-loopback.ts'
+import { isOwnHost } from '../../../../src-main/base/process/listen-on-loopback.ts'
 import { admit } from '../../../../src-main/api/web/admission.ts'
 import { pageHeaders, safeRelativePath } from '../../../../src-main/api/web/static-files.ts'
 

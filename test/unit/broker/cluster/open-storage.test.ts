@@ -7,7 +7,7 @@ import { formatDirectories } from '../../../../broker-core/broker/cluster/format
 import { openStorage } from '../../../../broker-core/broker/cluster/open-storage.ts'
 import type { Env } from '../../../../broker-core/kafka/env/env.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
-import { LogDirectoryRefused } from '../../../../broker-core/broker/storage/log-directory-port.ts'
+import { LogDirectoryRefused } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import { testStorage, text } from '../storage/storage-env.ts'
 
 const config = brokerConfig(

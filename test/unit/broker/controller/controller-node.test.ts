@@ -13,7 +13,7 @@ import {
   type MetadataLoader,
   type SnapshotLimits,
 } from '../../../../broker-core/broker/controller/metadata-loader.ts'
-import { nodeDigest } from '../../../../broker-core/kafka/env/node/digest.ts'
+import { nodeDigest } from '../../../../broker-core/kafka/env/node/security/digest.ts'
 import { memoryRaftDisk } from '../../../simulation/quorum/memory-raft-log.ts'
 import { createSimTime, simClock, simTimers } from '../../../simulation/sim-clock.ts'
 import { seededRandom } from '../../../simulation/sim-random.ts'

@@ -20,7 +20,7 @@ import { type LogEndReport, readLogEnds, withLogEnds } from '../../../../broker-
 import { decodeMetadataRecord, encodeMetadataRecords } from '../../../../broker-core/broker/controller/metadata-record-codec.ts'
 import type { MetadataRecord, RecordFeature } from '../../../../broker-core/broker/controller/metadata-records.ts'
 import { openSessions, type SessionBook } from '../../../../broker-core/broker/controller/sessions.ts'
-import { nodeDigest } from '../../../../broker-core/kafka/env/node/digest.ts'
+import { nodeDigest } from '../../../../broker-core/kafka/env/node/security/digest.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { seededRandom } from '../../../simulation/sim-random.ts'
 

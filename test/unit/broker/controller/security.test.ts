@@ -4,7 +4,7 @@ import { evolveImage } from '../../../../broker-core/broker/controller/image-dra
 import { emptyImage } from '../../../../broker-core/broker/controller/image.ts'
 import { eachImageRecord } from '../../../../broker-core/broker/controller/image-records.ts'
 import type { MetadataRecord } from '../../../../broker-core/broker/controller/metadata-records.ts'
-import { nodeDigest } from '../../../../broker-core/kafka/env/node/digest.ts'
+import { nodeDigest } from '../../../../broker-core/kafka/env/node/security/digest.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { describeUserScramCredentialsHandler } from '../../../../broker-core/broker/server/handlers/50-describe-user-scram-credentials.ts'
 import { ControllerWorld } from './controller-world.ts'

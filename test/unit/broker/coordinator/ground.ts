@@ -6,10 +6,10 @@ import type {
   FactMarker,
   TopicsChange,
 } from '../../../../broker-core/broker/coordinator/ports.ts'
-import { crc32c } from '../../../../broker-core/kafka/env/node/checksum.ts'
-import { nodeCompression } from '../../../../broker-core/kafka/env/node/compression.ts'
+import { crc32c } from '../../../../broker-core/kafka/env/node/codecs/checksum.ts'
+import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
 import type { KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
-import { transactionMarkerIn } from '../../../../broker-core/broker/storage/log-producers.ts'
+import { transactionMarkerIn } from '../../../../broker-core/broker/storage/producers/log-producers.ts'
 import {
   batchLastOffset,
   batchProducerEpoch,

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { PartitionImage } from '../../../../broker-core/broker/controller/image.ts'
 import type { LogEndReport } from '../../../../broker-core/broker/controller/log-end-reports.ts'
 import { ReplicaRecovery } from '../../../../broker-core/broker/replicas/replica-recovery.ts'
-import type { MissingRange } from '../../../../broker-core/broker/storage/missing-ranges.ts'
+import type { MissingRange } from '../../../../broker-core/broker/storage/recovery/missing-ranges.ts'
 import { assignmentOf, replicaWorld } from '../replication/replica-world.ts'
 import { append } from '../storage/storage-env.ts'
 

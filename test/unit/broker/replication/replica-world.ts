@@ -1,7 +1,7 @@
 import type { PartitionAssignment } from '../../../../broker-core/broker/replication/partition-types.ts'
 import { Partition } from '../../../../broker-core/broker/replication/partition.ts'
 import type { CatchUpLimit, IsrChange, IsrChangeResult } from '../../../../broker-core/broker/replication/ports.ts'
-import type { LogDirectory } from '../../../../broker-core/broker/storage/log-directory-port.ts'
+import type { LogDirectory } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import { codecs, createTestLog, testStorage, topicId, type TestStorage } from '../storage/storage-env.ts'
 

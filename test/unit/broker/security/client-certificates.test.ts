@@ -2,7 +2,7 @@ import 'reflect-metadata'
 import { KeyObject, webcrypto } from 'node:crypto'
 import * as x509 from '@peculiar/x509'
 import { expect, it } from 'vitest'
-import { tryHandshake } from '../../../../broker-core/kafka/env/node/trial-handshake.ts'
+import { tryHandshake } from '../../../../broker-core/kafka/env/node/security/trial-handshake.ts'
 
 const dayMs = 86_400_000
 const authorityExtensions = [new x509.BasicConstraintsExtension(true, undefined, true)]

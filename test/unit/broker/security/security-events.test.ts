@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
 import { securityLog } from '../../../../broker-core/broker/security/security-events.ts'
-import { nodeCompression } from '../../../../broker-core/kafka/env/node/compression.ts'
+import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { closedDuringHandshake } from '../../../../broker-core/kafka/env/network.ts'
 import { Traffic } from '../../../../broker-core/traffic/traffic.ts'
 import { handshakeRefusals } from '../../../../src-main/local-cluster/security/host-security.ts'
-import { isExpectedRejection, toBrokerNotice } from '../../../../src-main/local-cluster/broker-notice.ts'
+import { isExpectedRejection, toBrokerNotice } from '../../../../src-main/local-cluster/brokers/broker-notice.ts'
 
 function log() {
   const time = { ms: 0 }

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { TokenRules } from '../../../../broker-core/broker/config/sign-in-config.ts'
 import { tokenCheck } from '../../../../broker-core/broker/security/sign-in/token-check.ts'
 import { nodeTimers } from '../../../../broker-core/kafka/env/node/timers.ts'
-import { nodeTokenKeys } from '../../../../broker-core/kafka/env/node/token-keys.ts'
+import { nodeTokenKeys } from '../../../../broker-core/kafka/env/node/security/token-keys.ts'
 import type { KeySet } from '../../../../broker-core/kafka/env/token-keys.ts'
 
 const pairs = { old: generateKeyPairSync('ed25519'), new: generateKeyPairSync('ed25519') }

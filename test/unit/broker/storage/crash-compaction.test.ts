@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { LogDirectory } from '../../../../broker-core/broker/storage/log-directory-port.ts'
+import type { LogDirectory } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import { StorageFailure } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { SimulatedCrash, type Survival } from '../../../simulation/sim-disk.ts'
 import {

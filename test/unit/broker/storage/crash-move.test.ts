@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { LogDirectories } from '../../../../broker-core/broker/replicas/log-directories.ts'
 import { DiskError } from '../../../../broker-core/kafka/env/disk.ts'
-import type { LogDirectory } from '../../../../broker-core/broker/storage/log-directory-port.ts'
+import type { LogDirectory } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import { StorageFailure, type PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { encodeTransactionMarker } from '../../../../broker-core/kafka/records/control-records.ts'
 import type { Survival } from '../../../simulation/sim-disk.ts'

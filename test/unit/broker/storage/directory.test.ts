@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { LogDirectoryRefused, type LogDirectory } from '../../../../broker-core/broker/storage/log-directory-port.ts'
+import { LogDirectoryRefused, type LogDirectory } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import type { Log } from '../../../../broker-core/broker/storage/log.ts'
 import { StorageFailure } from '../../../../broker-core/broker/storage/partition-log.ts'
 import {

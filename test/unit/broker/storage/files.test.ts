@@ -7,7 +7,7 @@ import {
   decodePartitionOffsets,
   encodeEpochs,
   encodePartitionOffsets,
-} from '../../../../broker-core/broker/storage/checkpoints.ts'
+} from '../../../../broker-core/broker/storage/directory/checkpoints.ts'
 import { EpochCache } from '../../../../broker-core/broker/storage/epoch-cache.ts'
 import {
   parsePartitionDirectoryName,
@@ -19,7 +19,7 @@ import {
   parseCleanShutdown,
   parseMetaProperties,
   parsePartitionMetadata,
-} from '../../../../broker-core/broker/storage/meta-properties.ts'
+} from '../../../../broker-core/broker/storage/directory/meta-properties.ts'
 import {
   append,
   batchOf,

@@ -2,7 +2,10 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encodeTransactionMarker } from '../../../../broker-core/kafka/records/control-records.ts'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
-import { decodeProducerSnapshot, encodeProducerSnapshot } from '../../../../broker-core/broker/storage/producer-snapshot.ts'
+import {
+  decodeProducerSnapshot,
+  encodeProducerSnapshot,
+} from '../../../../broker-core/broker/storage/producers/producer-snapshot.ts'
 import { batchOf, codecs, createTestLog, openTestDirectory, testStorage } from './storage-env.ts'
 
 const dayMs = 86_400_000

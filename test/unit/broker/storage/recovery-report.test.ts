@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { RecoveryProgress } from '../../../../broker-core/broker/storage/log-directory-port.ts'
-import { RecoveryReport } from '../../../../broker-core/broker/storage/recovery-report.ts'
+import type { RecoveryProgress } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
+import { RecoveryReport } from '../../../../broker-core/broker/storage/recovery/recovery-report.ts'
 
 function reportOn(bytes: readonly number[]) {
   const told: RecoveryProgress[] = []

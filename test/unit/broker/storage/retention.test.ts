@@ -4,7 +4,7 @@ import { countToDelete, type RetentionLimits, type SegmentSummary } from '../../
 import type { Log } from '../../../../broker-core/broker/storage/log.ts'
 import { deleteExpired } from '../../../../broker-core/broker/storage/retention-run.ts'
 import type { Logger } from '../../../../broker-core/kafka/env/logger.ts'
-import { crc32c } from '../../../../broker-core/kafka/env/node/checksum.ts'
+import { crc32c } from '../../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import { batchCrcIsValid, stampMaxTimestamp } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { append, batchOf, createTestLog, openTestDirectory, readAll, readBatches, testStorage } from './storage-env.ts'
 

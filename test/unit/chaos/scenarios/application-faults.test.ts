@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { playApplicationFault, secondInstanceFailure } from '../../../../src-main/chaos/scenarios/application-faults.ts'
-import { readRunEvidence } from '../../../../src-main/chaos/scenarios/verdicts/history.ts'
+import { readRunEvidence } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
 
 type Stage = Parameters<typeof playApplicationFault>[1]
 

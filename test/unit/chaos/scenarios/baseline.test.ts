@@ -8,7 +8,7 @@ import { UserCommands } from '../../../../src-main/chaos/scenarios/baseline/user
 import { readScenario } from '../../../../src-main/chaos/scenarios/read-scenario.ts'
 import type { ExpectationOf, Guarantee, Scenario } from '../../../../src-main/chaos/scenarios/scenario.ts'
 import { shippedScenarios } from '../../../../src-main/chaos/scenarios/shipped.ts'
-import { readRunEvidence } from '../../../../src-main/chaos/scenarios/verdicts/history.ts'
+import { readRunEvidence } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
 
 const shipped = (name: string, guarantee?: Guarantee) =>
   readScenario(shippedScenarios.get(name) ?? '', name, guarantee).scenario as Scenario

@@ -11,7 +11,7 @@ import type { Report } from '../../../../src-main/chaos/scenarios/report.ts'
 import type { NamedScenario } from '../../../../src-main/chaos/scenarios/run-suite.ts'
 import type { ExpectationOf, Scenario } from '../../../../src-main/chaos/scenarios/scenario.ts'
 import { shippedScenarios } from '../../../../src-main/chaos/scenarios/shipped.ts'
-import { readRunEvidence } from '../../../../src-main/chaos/scenarios/verdicts/history.ts'
+import { readRunEvidence } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
 import { likelyBugs } from '../../../../src-main/chaos/scenarios/verdicts/likely-bugs.ts'
 import type { ScenarioVerdict } from '../../../../src-main/chaos/scenarios/verdicts/verdict.ts'
 

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { allowWrites } from '../../../../broker-core/client/write-guard.ts'
-import { isSecret } from '../../../../src-main/contract/connector-secrets.ts'
+import { isSecret } from '../../../../src-main/shared/connector-secrets.ts'
 import {
   checkConnector,
   saveConnector,

@@ -1,6 +1,6 @@
 import { deflateRawSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
-import { nodeCompression } from '../../../../broker-core/kafka/env/node/compression.ts'
+import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { AvroOutput } from '../../../../src-main/formats/decoders/avro/avro-output.ts'
 import { readAvro, locateAvroFields } from '../../../../src-main/formats/decoders/avro/avro.ts'
 import { parseAvroType } from '../../../../src-main/formats/decoders/avro/avro-schema.ts'

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { minifyJson } from '../../../../src-main/contract/text/json-scanner.ts'
+import { minifyJson } from '../../../../src-main/shared/json/json-scanner.ts'
 import { decodeFormatted, decodePart, decodePreview } from '../../../../src-main/formats/decoders/decode.ts'
 import { detailCharsMax } from '../../../../src-main/contract/limits.ts'
 import { prettyPrintJson } from '../../../../src-main/formats/decoders/json.ts'

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { minifyJson } from '../../../../src-main/contract/text/json-scanner.ts'
+import { minifyJson } from '../../../../src-main/shared/json/json-scanner.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { decompileProto } from '../../../../src-main/formats/decoders/protobuf/proto-descriptor.ts'
 import { messageNames } from '../../../../src-main/formats/decoders/protobuf/protobuf-typed.ts'

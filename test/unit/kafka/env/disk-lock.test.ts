@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { afterEach, describe, expect, it } from 'vitest'
-import { nodeDisk } from '../../../../broker-core/kafka/env/node/disk.ts'
+import { nodeDisk } from '../../../../broker-core/kafka/env/node/disk/disk.ts'
 
 /** What `lockFile` does on this system, in plain JavaScript for a process and a thread that know no TypeScript. */
 const holder = (path: string) => `

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { DiskErrorKind } from '../../../../broker-core/kafka/env/disk.ts'
 import { faultyDisk, type DiskOperation } from '../../../helpers/faulty/disk.ts'
-import { nodeDisk } from '../../../../broker-core/kafka/env/node/disk.ts'
+import { nodeDisk } from '../../../../broker-core/kafka/env/node/disk/disk.ts'
 
 const folders: string[] = []
 afterEach(() => {

@@ -1,7 +1,7 @@
 import * as net from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { addressTrials, answeredFirst, noteAnswer } from '../../../../broker-core/kafka/env/node/host-addresses.ts'
-import { nodeNetwork } from '../../../../broker-core/kafka/env/node/network.ts'
+import { addressTrials, answeredFirst, noteAnswer } from '../../../../broker-core/kafka/env/node/network/host-addresses.ts'
+import { nodeNetwork } from '../../../../broker-core/kafka/env/node/network/network.ts'
 
 const six = { address: '2001:db8::1', family: 6 }
 const four = { address: '192.0.2.1', family: 4 }

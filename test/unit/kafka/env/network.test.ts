@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import * as net from 'node:net'
 import * as tls from 'node:tls'
 import { afterEach, describe, expect, it } from 'vitest'
-import { nodeNetwork } from '../../../../broker-core/kafka/env/node/network.ts'
-import { networkError } from '../../../../broker-core/kafka/env/node/network-error.ts'
+import { nodeNetwork } from '../../../../broker-core/kafka/env/node/network/network.ts'
+import { networkError } from '../../../../broker-core/kafka/env/node/network/network-error.ts'
 import type { Socket, TlsOptions } from '../../../../broker-core/kafka/env/network.ts'
 
 const fixture = (name: string) => readFileSync(new URL(`../../../fixtures/tls/${name}`, import.meta.url), 'utf8')

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { decodeEpochs } from '../../../../broker-core/broker/storage/checkpoints.ts'
+import { decodeEpochs } from '../../../../broker-core/broker/storage/directory/checkpoints.ts'
 import { type Disk, DiskError, type DiskFile, type ReadableDisk } from '../../../../broker-core/kafka/env/disk.ts'
 import { journalHeader } from '../../../../broker-core/kafka/env/postponed/change-journal.ts'
 import { lastingRefusalMs, PostponingDisk } from '../../../../broker-core/kafka/env/postponed/postponing-disk.ts'

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs'
 import * as net from 'node:net'
 import * as tls from 'node:tls'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { nodeNetwork } from '../../../../broker-core/kafka/env/node/network.ts'
-import { namesToAskFor } from '../../../../broker-core/kafka/env/node/tls-connect.ts'
-import { tlsServer } from '../../../../broker-core/kafka/env/node/tls-listen.ts'
+import { nodeNetwork } from '../../../../broker-core/kafka/env/node/network/network.ts'
+import { namesToAskFor } from '../../../../broker-core/kafka/env/node/security/tls-connect.ts'
+import { tlsServer } from '../../../../broker-core/kafka/env/node/security/tls-listen.ts'
 import type { TlsOptions } from '../../../../broker-core/kafka/env/network.ts'
 
 const pem = (name: string) => readFileSync(new URL(`../../../fixtures/tls/${name}.pem`, import.meta.url), 'utf8')

@@ -1,7 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { rootCertificates } from 'node:tls'
 import { describe, expect, it } from 'vitest'
-import { readTrustedCertificates, type TrustSource } from '../../../../broker-core/kafka/env/node/trusted-certificates.ts'
+import {
+  readTrustedCertificates,
+  type TrustSource,
+} from '../../../../broker-core/kafka/env/node/security/trusted-certificates.ts'
 
 const pem = (name: string) => readFileSync(new URL(`../../../fixtures/tls/${name}-certificate.pem`, import.meta.url), 'latin1')
 const bodyOf = (text: string) => text.replace(/-----[^-]+-----|\s/g, '')

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { compressionNames } from '../../../../broker-core/kafka/env/codec.ts'
-import { crc32c } from '../../../../broker-core/kafka/env/node/checksum.ts'
-import { nodeCompression } from '../../../../broker-core/kafka/env/node/compression.ts'
+import { crc32c } from '../../../../broker-core/kafka/env/node/codecs/checksum.ts'
+import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
 import {
   batchCompression,
   batchCrcIsValid,

@@ -3,8 +3,8 @@ import { gzipSync } from 'node:zlib'
 import { compressSync } from 'snappy'
 import { describe, expect, it } from 'vitest'
 import { findZstdFrames, lz4OutputBound } from '../../../../broker-core/kafka/env/compressed-frames.ts'
-import { nodeCompression } from '../../../../broker-core/kafka/env/node/compression.ts'
-import { packagedZstd } from '../../../../broker-core/kafka/env/node/zstd.ts'
+import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
+import { packagedZstd } from '../../../../broker-core/kafka/env/node/codecs/zstd.ts'
 
 const limit = 1 << 20
 const text = new TextEncoder().encode('the same words again and again, '.repeat(9000))

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { fromBase64 } from '../../../../broker-core/kafka/base/bytes/base64.ts'
-import { nodeDigest } from '../../../../broker-core/kafka/env/node/digest.ts'
+import { nodeDigest } from '../../../../broker-core/kafka/env/node/security/digest.ts'
 import { scramExchange } from '../../../../broker-core/kafka/wire/scram.ts'
 
 const text = (bytes: Uint8Array | undefined) => new TextDecoder().decode(bytes)

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { memberName } from '../../../../src-main/contract/text/member-name.ts'
+import { memberName } from '../../../../src-main/shared/wording/member-name.ts'
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
 import type { GroupInput } from '../../../../src-main/monitoring/diagnosis/groups/group-input.ts'
 import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'

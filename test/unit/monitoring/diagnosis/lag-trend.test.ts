@@ -5,7 +5,7 @@ import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/
 import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
 import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'
 import { WatchedTotals } from '../../../../src-main/cli/own/lag/watched-totals.ts'
-import { createGroupLagTracker } from '../../../../src-main/sampling/group-lag.ts'
+import { createGroupLagTracker } from '../../../../src-main/sampling/groups/group-lag.ts'
 import { reading } from './group-samples.ts'
 import type { LagTotal } from '../../../../src-main/monitoring/diagnosis/groups/lag-points.ts'
 import {

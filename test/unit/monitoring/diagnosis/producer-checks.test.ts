@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { nodeCompression } from '../../../../broker-core/kafka/env/node/compression.ts'
+import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { steadyEnv } from '../../../helpers/steady-env.ts'
 import { errorCode, type KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { produce } from '../../../../broker-core/kafka/protocol/messages/00-produce.ts'

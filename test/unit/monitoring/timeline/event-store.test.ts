@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { dayMs } from '../../../../src-main/contract/time-units.ts'
+import { dayMs } from '../../../../src-main/shared/time/time-units.ts'
 import type { TimelineEvent } from '../../../../src-main/contract/views/timeline.ts'
 import { openDayFiles } from '../../../../src-main/monitoring/timeline/day-files.ts'
 import { dayBytesMax, EventStore } from '../../../../src-main/monitoring/timeline/event-store.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { placeholders } from '../../../../src-main/contract/placeholders.ts'
+import { placeholders } from '../../../../src-main/shared/placeholders.ts'
 import { seededRandom } from '../../../../src-main/base/random.ts'
 import { compileTemplate, previewTemplate } from '../../../../src-main/records/produce/template.ts'
 

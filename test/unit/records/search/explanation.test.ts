@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { formatShare, mergeExplanations, withoutValues } from '../../../../src-main/contract/query/explanation.ts'
+import { formatShare, mergeExplanations, withoutValues } from '../../../../src-main/shared/query/explanation.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { CountingFilter } from '../../../../src-main/records/search/counting-filter.ts'
 import { searchBatch } from './search-batch.ts'

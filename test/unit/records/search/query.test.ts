@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { RecordToWrite } from '../../../../broker-core/kafka/records/batch-writer.ts'
-import { filterToQuery } from '../../../../src-main/contract/query/query-text.ts'
+import { filterToQuery } from '../../../../src-main/shared/query/query-text.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { CountingFilter } from '../../../../src-main/records/search/counting-filter.ts'
 import type { Filter } from '../../../../src-main/records/search/record-filter.ts'

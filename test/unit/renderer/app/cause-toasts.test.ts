@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { toFinding } from '../../../../src-main/monitoring/diagnosis/finding.ts'
 import { isResolved } from '../../../../src-renderer/app/toast-list.tsx'
-import { toast, useToasts } from '../../../../src-renderer/widgets/toasts.ts'
+import { toast, useToasts } from '../../../../src-renderer/widgets/dialogs/toasts.ts'
 import { found } from '../../monitoring/diagnosis/cluster/situations.ts'
 
 it('shows one toast for a cause that several brokers report', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { linkedPage } from '../../../../src-renderer/app/page-links.ts'
+import { linkedPage } from '../../../../src-renderer/app/pages/page-links.ts'
 import { routeToHash } from '../../../../src-renderer/navigation/route.ts'
 
 const connections = [

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import type { GroupSummary } from '../../../../src-main/contract/views/groups.ts'
 import type { TopicSummary } from '../../../../src-main/contract/views/topics.ts'
 import { toLag } from '../../../../src-main/contract/lag.ts'
-import { formatBadge, itemKeyOf, namesMax, treeItems } from '../../../../src-renderer/app/tree-items.ts'
-import type { TreeInput } from '../../../../src-renderer/app/tree-items.ts'
+import { formatBadge, itemKeyOf, namesMax, treeItems } from '../../../../src-renderer/app/sidebar/tree-items.ts'
+import type { TreeInput } from '../../../../src-renderer/app/sidebar/tree-items.ts'
 
 const topic = (name: string, internal = false): TopicSummary => ({
   name,

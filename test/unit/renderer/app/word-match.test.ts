@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { bestFirst, matchRank, narrowNames, preferOpen } from '../../../../src-renderer/app/word-match.ts'
+import { bestFirst, matchRank, narrowNames, preferOpen } from '../../../../src-renderer/app/palette/word-match.ts'
 
 it.each([
   ['Create topic', 'create topic'],

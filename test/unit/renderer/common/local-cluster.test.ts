@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { useLocalCluster } from '../../../../src-renderer/common/cluster/local-cluster.ts'
-import { toast, useToasts } from '../../../../src-renderer/widgets/toasts.ts'
+import { toast, useToasts } from '../../../../src-renderer/widgets/dialogs/toasts.ts'
 
 const brokersAre = (...states: string[]) =>
   useLocalCluster.setState({ local: { brokers: states.map((state, at) => ({ brokerId: at + 1, state })) } as never })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { mergeExplanations, noExplanation } from '../../../../src-main/contract/query/explanation.ts'
-import { replaceField } from '../../../../src-main/contract/query/query-text.ts'
+import { mergeExplanations, noExplanation } from '../../../../src-main/shared/query/explanation.ts'
+import { replaceField } from '../../../../src-main/shared/query/query-text.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { completeQuery } from '../../../../src-renderer/common/query-box/complete-query.ts'
 import { collectFields } from '../../../../src-renderer/common/query-box/known-fields.ts'

@@ -5,8 +5,8 @@ import { mergeSecrets, noSecrets } from '../../../../src-main/connections/connec
 import { registryAddress, testRegistry } from '../../../../src-main/connections/registry/registry-settings.ts'
 import { startIdentityProvider } from '../../../helpers/identity-provider.ts'
 import { mockRegistry } from '../../../helpers/mock-registry.ts'
-import { buildAddInput, blankDraft, validateDraft } from '../../../../src-renderer/features/connections/draft.ts'
-import { draftFromPastedSettings } from '../../../../src-renderer/features/connections/pasted-draft.ts'
+import { buildAddInput, blankDraft, validateDraft } from '../../../../src-renderer/features/connections/dialog/draft.ts'
+import { draftFromPastedSettings } from '../../../../src-renderer/features/connections/dialog/pasted-draft.ts'
 
 it('pasted Confluent Cloud registry settings reach the saved connection', async () => {
   const text = `bootstrap.servers=kafka.example:9092

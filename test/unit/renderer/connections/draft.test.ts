@@ -12,8 +12,11 @@ import {
   buildSecrets,
   buildTestInput,
   type Draft,
-} from '../../../../src-renderer/features/connections/draft.ts'
-import { listTestSteps, summarizeTest } from '../../../../src-renderer/features/connections/use-connection-test.ts'
+} from '../../../../src-renderer/features/connections/dialog/draft.ts'
+import {
+  listTestSteps,
+  summarizeTest,
+} from '../../../../src-renderer/features/connections/connection-test/use-connection-test.ts'
 
 const secret = (text: string) => ({ text, isForgotten: false })
 const pem = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----'

@@ -5,7 +5,7 @@ import {
   buildAddInput,
   createConnectionDraft,
   validateDraft,
-} from '../../../../src-renderer/features/connections/draft.ts'
+} from '../../../../src-renderer/features/connections/dialog/draft.ts'
 
 function openSaved(security: object, registry: object | null = null) {
   const input = newConnection.parse({ name: 'a', bootstrap: ['b:1'], security: { protocol: 'sasl-tls', ...security }, registry })

@@ -8,9 +8,12 @@ import {
   buildSecrets,
   buildTestInput,
   type Draft,
-} from '../../../../src-renderer/features/connections/draft.ts'
-import { buildServiceSettings } from '../../../../src-renderer/features/connections/service-draft.ts'
-import { listTestSteps, summarizeTest } from '../../../../src-renderer/features/connections/use-connection-test.ts'
+} from '../../../../src-renderer/features/connections/dialog/draft.ts'
+import { buildServiceSettings } from '../../../../src-renderer/features/connections/dialog/service-draft.ts'
+import {
+  listTestSteps,
+  summarizeTest,
+} from '../../../../src-renderer/features/connections/connection-test/use-connection-test.ts'
 
 const pem = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----'
 const secret = (text: string) => ({ text, isForgotten: false })

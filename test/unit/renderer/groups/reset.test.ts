@@ -9,7 +9,7 @@ import {
   countMovedRecords,
   buildScope,
 } from '../../../../src-renderer/features/groups/reset/reset-form.ts'
-import { parseDurationMs } from '../../../../src-main/contract/text/amounts.ts'
+import { parseDurationMs } from '../../../../src-main/shared/text/amounts.ts'
 import { parseTarget } from '../../../../src-renderer/features/groups/reset/reset-target.ts'
 
 const about = { group: 'g', timeZone: 'Europe/Berlin', nowMs: Date.parse('2026-11-20T14:00:00Z') }

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import type { Diagnosis, FindingLevel } from '../../../../src-main/contract/views/findings.ts'
-import type { FindingId } from '../../../../src-main/contract/text/finding-ids.ts'
+import type { FindingId } from '../../../../src-main/contract/finding-ids.ts'
 import { toFinding, verdictOf } from '../../../../src-main/monitoring/diagnosis/finding.ts'
-import { findWorstByGroup } from '../../../../src-main/contract/group-findings.ts'
+import { findWorstByGroup } from '../../../../src-main/shared/group-findings.ts'
 import { formatLagTrend } from '../../../../src-renderer/features/groups/lag-text.ts'
 
 it.each([

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { alignDecimals } from '../../../../src-main/contract/text/stats-text.ts'
+import { alignDecimals } from '../../../../src-main/shared/wording/stats-text.ts'
 
 it.each([
   [

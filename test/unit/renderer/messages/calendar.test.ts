@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { daysOfMonth, momentOn, monthsLater } from '../../../../src-renderer/features/messages/toolbar/calendar-days.ts'
-import { parseTime } from '../../../../src-main/contract/text/parse-time.ts'
+import { parseTime } from '../../../../src-main/shared/time/parse-time.ts'
 
 const berlin = 'Europe/Berlin'
 const noteOf = (text: string) => {

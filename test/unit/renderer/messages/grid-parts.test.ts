@@ -5,7 +5,7 @@ import { decoderTitle } from '../../../../src-renderer/common/decoders/decoder-c
 import { emptyLive, liveRowsMax, withTailItem } from '../../../../src-renderer/features/messages/live/use-live.ts'
 import { markParts, textPattern } from '../../../../src-renderer/features/messages/grid/highlight.tsx'
 import { zonedNote } from '../../../../src-renderer/features/messages/grid/zoned-note.ts'
-import { offsetText, parseOffset } from '../../../../src-main/contract/text/offset-text.ts'
+import { offsetText, parseOffset } from '../../../../src-main/shared/text/offset-text.ts'
 import { chosenSpan, initialChoice, rangeOf } from '../../../../src-renderer/features/messages/toolbar/start-choice.ts'
 import {
   openingRow,
@@ -19,7 +19,7 @@ import {
 } from '../../../../src-renderer/features/messages/grid/scroll-position.ts'
 import { columnPaths, pathAt } from '../../../../src-renderer/features/messages/row-menu/column-paths.ts'
 import { isAllToday } from '../../../../src-renderer/features/messages/grid/shown-rows.ts'
-import { createRowTest } from '../../../../src-main/contract/text/text-search.ts'
+import { createRowTest } from '../../../../src-main/shared/text/text-search.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { sortMessages } from '../../../../src-renderer/features/messages/grid/sort-messages.ts'
 import { preview, row } from './row-fixtures.ts'

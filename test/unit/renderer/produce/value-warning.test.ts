@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { type TypedField, typedFields } from '../../../../src-main/contract/text/value-types.ts'
+import { type TypedField, typedFields } from '../../../../src-main/shared/fields/value-types.ts'
 import { fieldSpans } from '../../../../src-renderer/features/produce/json-spans.ts'
 import { emptyProduceForm, withText } from '../../../../src-renderer/features/produce/produce-form.ts'
 import { valueWarning } from '../../../../src-renderer/features/produce/value-warning.ts'

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import type { BatchWindow } from '../../../../src-main/contract/views/storage.ts'
-import { getIndexTicks, partOfTick, findTickAt } from '../../../../src-renderer/features/storage/index-entries.ts'
-import { hitTest } from '../../../../src-renderer/features/storage/map-hit.ts'
-import { mapRows } from '../../../../src-renderer/features/storage/map-layers.ts'
+import { getIndexTicks, partOfTick, findTickAt } from '../../../../src-renderer/features/storage/batch/index-entries.ts'
+import { hitTest } from '../../../../src-renderer/features/storage/map/map-hit.ts'
+import { mapRows } from '../../../../src-renderer/features/storage/map/map-layers.ts'
 
 const header = { codec: 'none', recordCount: 10, maxTimestampMs: 0, producerId: -1, isTransactional: false, isControl: false }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { BatchDetail, BatchView, BatchWindow } from '../../../../src-main/contract/views/storage.ts'
-import { computeByteTicks } from '../../../../src-renderer/features/storage/byte-ticks.ts'
+import { computeByteTicks } from '../../../../src-renderer/features/storage/batch/byte-ticks.ts'
 import {
   selectAfterZoom,
   viewOfPart,
@@ -10,15 +10,15 @@ import {
   pathToPart,
   computeSeekPath,
   viewOfSeek,
-} from '../../../../src-renderer/features/storage/map-selection.ts'
+} from '../../../../src-renderer/features/storage/map/map-selection.ts'
 import {
   buildBatchLayer,
   layoutItems,
   buildRecordLayer,
   buildSegmentLayer,
-} from '../../../../src-renderer/features/storage/map-layers.ts'
+} from '../../../../src-renderer/features/storage/map/map-layers.ts'
 import { loadVisibleBatches } from '../../../../src-renderer/features/storage/use-batches.ts'
-import { firstRecordToLoad, itemToOpen } from '../../../../src-renderer/features/storage/use-map-layers.ts'
+import { firstRecordToLoad, itemToOpen } from '../../../../src-renderer/features/storage/map/use-map-layers.ts'
 
 /** Two segments of 10,000 bytes, with batches of 1,000 bytes and 10 records each. */
 const partition = { partition: 3 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { BatchView, SeekExplanation } from '../../../../src-main/contract/views/storage.ts'
-import { buildSeekRungs, describeSeek } from '../../../../src-renderer/features/storage/seek-steps.ts'
+import { buildSeekRungs, describeSeek } from '../../../../src-renderer/features/storage/seek/seek-steps.ts'
 
 const batch = (at: number): BatchView => ({
   position: 50_000 + at * 500,

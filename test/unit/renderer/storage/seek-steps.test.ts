@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { SeekExplanation, SeekTarget } from '../../../../src-main/contract/views/storage.ts'
-import { listSeekSteps } from '../../../../src-renderer/features/storage/seek-steps.ts'
+import { listSeekSteps } from '../../../../src-renderer/features/storage/seek/seek-steps.ts'
 
 const found: SeekExplanation = {
   segmentCount: 5,

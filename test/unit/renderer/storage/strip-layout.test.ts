@@ -7,8 +7,8 @@ import {
   layoutStripPieces,
   wholeView,
   zoomView,
-} from '../../../../src-renderer/features/storage/strip-layout.ts'
-import type { StripItem } from '../../../../src-renderer/features/storage/strip-layout.ts'
+} from '../../../../src-renderer/features/storage/map/strip-layout.ts'
+import type { StripItem } from '../../../../src-renderer/features/storage/map/strip-layout.ts'
 import { rangeBetween } from '../../../../src-renderer/charts/axis-range.ts'
 
 /** Builds items of these sizes, end to end. */

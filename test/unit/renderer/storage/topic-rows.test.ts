@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ReplicaStorage } from '../../../../src-main/contract/views/storage.ts'
-import { findReplicaDifferences, buildReplicaRows } from '../../../../src-renderer/features/storage/topic-rows.ts'
+import { findReplicaDifferences, buildReplicaRows } from '../../../../src-renderer/features/storage/map/topic-rows.ts'
 
 const replica = (partition: number, brokerId: number, sizeBytes: number, more: Partial<ReplicaStorage> = {}): ReplicaStorage => ({
   partition,

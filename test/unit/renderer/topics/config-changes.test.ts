@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ConfigEntryView } from '../../../../src-main/contract/views/topics.ts'
-import { buildAlterInput, listChanges, findUnapplied } from '../../../../src-renderer/features/topics/config-changes.ts'
+import { buildAlterInput, listChanges, findUnapplied } from '../../../../src-renderer/features/topics/config/config-changes.ts'
 
 const entry = (name: string, value: string, source: ConfigEntryView['source'], inherited = value): ConfigEntryView => ({
   name,

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import type { ConfigEntryView, PartitionView } from '../../../../src-main/contract/views/topics.ts'
-import type { ChangeLine } from '../../../../src-renderer/features/topics/config-changes.ts'
+import type { ChangeLine } from '../../../../src-renderer/features/topics/config/config-changes.ts'
 import {
   describeAgeEffect,
   findDeletionChange,
   describeDeletionEffect,
   estimateEffect,
   findRetentionChange,
-} from '../../../../src-renderer/features/topics/config-effects.ts'
+} from '../../../../src-renderer/features/topics/config/config-effects.ts'
 
 const entries = (values: Readonly<Record<string, string>>): ConfigEntryView[] =>
   Object.entries(values).map(([name, value]) => ({

@@ -8,7 +8,7 @@ import {
   buildCreateInput,
   findPreset,
   applyPreset,
-} from '../../../../src-renderer/features/topics/create-form.ts'
+} from '../../../../src-renderer/features/topics/create/create-form.ts'
 
 const definitions = [
   {

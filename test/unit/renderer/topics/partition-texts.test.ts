@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { PartitionView } from '../../../../src-main/contract/views/topics.ts'
-import * as texts from '../../../../src-renderer/features/topics/partition-texts.ts'
-import { computePartitionWidths } from '../../../../src-renderer/features/topics/partition-columns.tsx'
+import * as texts from '../../../../src-renderer/features/topics/partitions/partition-texts.ts'
+import { computePartitionWidths } from '../../../../src-renderer/features/topics/partitions/partition-columns.tsx'
 
 const partition = (changes: Partial<PartitionView> = {}): PartitionView => ({
   partition: 0,

@@ -8,7 +8,7 @@ import {
   computeMoveProgress,
   toReassignments,
   parseReplicas,
-} from '../../../../src-renderer/features/topics/reassignment-moves.ts'
+} from '../../../../src-renderer/features/topics/partitions/reassignment-moves.ts'
 
 const partition = (id: number, replicas: readonly number[], sizeBytes: number | null = 100): PartitionView => ({
   partition: id,

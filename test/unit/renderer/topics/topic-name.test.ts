@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { checkTopicName } from '../../../../src-renderer/features/topics/create-form.ts'
+import { checkTopicName } from '../../../../src-renderer/features/topics/create/create-form.ts'
 
 describe('names of new topics', () => {
   it("follow Kafka's rules", () => {

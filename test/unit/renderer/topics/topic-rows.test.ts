@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { TopicLag, TopicSummary } from '../../../../src-main/contract/views/topics.ts'
 import { toLag } from '../../../../src-main/contract/lag.ts'
-import { buildTopicRows } from '../../../../src-renderer/features/topics/topic-rows.ts'
+import { buildTopicRows } from '../../../../src-renderer/features/topics/list/topic-rows.ts'
 
 const topic = (name: string, internal = false): TopicSummary => ({
   name,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { summarizeTopicSpace } from '../../../../src-renderer/features/topics/topic-space.tsx'
+import { summarizeTopicSpace } from '../../../../src-renderer/features/topics/list/topic-space.tsx'
 
 it.each([
   [[300, 700, 0], 't1 uses 70% of the space. Total: 1 kB without replicas.', ['t1', 't0']],

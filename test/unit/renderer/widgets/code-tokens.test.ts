@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { codeTokens } from '../../../../src-renderer/widgets/code-tokens.ts'
+import { codeTokens } from '../../../../src-renderer/widgets/display/code-tokens.ts'
 
 const kinds = (code: string, language: string) =>
   codeTokens(code, language)

@@ -7,7 +7,7 @@ import {
   formatRate,
   plural,
   pluralRate,
-} from '../../../../src-main/contract/text/numbers.ts'
+} from '../../../../src-main/shared/text/numbers.ts'
 
 describe('formatted values', () => {
   it.each([

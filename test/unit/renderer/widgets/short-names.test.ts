@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { compareNames, shortenToFit } from '../../../../src-renderer/widgets/short-names.ts'
+import { compareNames, shortenToFit } from '../../../../src-renderer/widgets/display/short-names.ts'
 
 const shorten = (names: readonly string[], length: number) =>
   [...compareNames(names).values()].map(name => shortenToFit(name, text => text.length <= length))

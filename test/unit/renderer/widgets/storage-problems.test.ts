@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { ClusterOverview } from '../../../../src-main/contract/views/cluster.ts'
 import type { LocalClusterView } from '../../../../src-main/contract/views/local-cluster.ts'
-import { recoveryText, storageProblems, uncleanableProblems } from '../../../../src-renderer/widgets/storage-problems.ts'
+import { recoveryText, storageProblems, uncleanableProblems } from '../../../../src-renderer/widgets/display/storage-problems.ts'
 
 const localWith = (partitions: readonly string[]) =>
   ({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { allZones, utcOffsetText, zoneRows, zoneText } from '../../../../src-renderer/widgets/time-zone-select.tsx'
+import { allZones, utcOffsetText, zoneRows, zoneText } from '../../../../src-renderer/widgets/controls/time-zone-select.tsx'
 
 describe('time zones', () => {
   it('include all that the system knows, with UTC first', () => {

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { formatTime, recordTime, zoneOffsetMs } from '../../../../src-renderer/widgets/time.ts'
+import { formatTime, recordTime, zoneOffsetMs } from '../../../../src-renderer/widgets/display/time.ts'
 
 describe('times in a time zone', () => {
   it('have the field order of ISO 8601', () => {

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { isJson } from '../../../../src-main/contract/text/json-scanner.ts'
+import { isJson } from '../../../../src-main/shared/json/json-scanner.ts'
 import { proposeFields } from '../../../../src-main/transfer/masking/preview-masking.ts'
 import type { RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
 import {

@@ -7,7 +7,7 @@ import type {
   ReplicaState,
   TopicState,
 } from '../../../../../src-main/monitoring/diagnosis/cluster/cluster-state.ts'
-import type { FindingId } from '../../../../../src-main/contract/text/finding-ids.ts'
+import type { FindingId } from '../../../../../src-main/contract/finding-ids.ts'
 import { toLag } from '../../../../../src-main/contract/lag.ts'
 import type { Draft } from '../../../../../src-main/monitoring/diagnosis/finding.ts'
 import { Harm } from '../../../../../src-main/monitoring/diagnosis/harm.ts'

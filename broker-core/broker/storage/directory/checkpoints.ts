@@ -1,0 +1,55 @@
+import type { EpochStart } from '../epoch-cache.ts'
+
+/** The text checkpoints (docs/rules/files.md): a line `0`, the number of entries, and the entries. */
+export class CorruptCheckpoint extends Error {
+  override readonly name = 'CorruptCheckpoint'
+}
+
+export interface CheckpointEntry {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+}
+
+/** A damaged file can hold any bytes. */
+const toPrintable = (text = ''): string => text.slice(0, 200).replaceAll(/[^ -~]+/g, '?')
+
+export const encodeLines = (lines: readonly string[]): string => ['0', String(lines.length), ...lines].join('\n') + '\n'
+
+/** Throws CorruptCheckpoint. */
+export function decodeLines(text: string): string[] {
+  if (text.trim() === '') return []
+  const [version, count, ...lines] = text.split('\n').filter(line => line.trim() !== '')
+  if (version?.trim() !== '0') throw new CorruptCheckpoint(`unknown version ${toPrintable(version)}`)
+  if (Number(count) !== lines.length)
+    throw new CorruptCheckpoint(`${toPrintable(count)} entries announced, ${lines.length} found`)
+  return lines
+}
+
+/** Throws CorruptCheckpoint. */
+export const parseInteger = (text: string | undefined): number => {
+  if (text === undefined || !/^-?\d+$/.test(text)) throw new CorruptCheckpoint(`${toPrintable(text)} is not a number`)
+  return Number(text)
+}
+
+export const encodePartitionOffsets = (entries: readonly CheckpointEntry[]): string =>
+  encodeLines(entries.map(entry => `${entry.topic} ${entry.partition} ${entry.offset}`))
+
+/** Throws CorruptCheckpoint. */
+export const decodePartitionOffsets = (text: string): CheckpointEntry[] =>
+  decodeLines(text).map(line => {
+    const [topic, partition, offset, ...rest] = line.trim().split(/\s+/)
+    if (topic === undefined || rest.length > 0) throw new CorruptCheckpoint(`malformed line: ${toPrintable(line)}`)
+    return { topic, partition: parseInteger(partition), offset: parseInteger(offset) }
+  })
+
+export const encodeEpochs = (entries: readonly EpochStart[]): string =>
+  encodeLines(entries.map(entry => `${entry.epoch} ${entry.startOffset}`))
+
+/** Throws CorruptCheckpoint. */
+export const decodeEpochs = (text: string): EpochStart[] =>
+  decodeLines(text).map(line => {
+    const [epoch, startOffset, ...rest] = line.trim().split(/\s+/)
+    if (rest.length > 0) throw new CorruptCheckpoint(`malformed line: ${toPrintable(line)}`)
+    return { epoch: parseInteger(epoch), startOffset: parseInteger(startOffset) }
+  })

@@ -1,0 +1,152 @@
+import type { Clock, Random, Timers } from '../../../kafka/env/clock.ts'
+import type { Compression, Crc32c } from '../../../kafka/env/codec.ts'
+import type { Disk } from '../../../kafka/env/disk.ts'
+import type { Logger } from '../../../kafka/env/logger.ts'
+import type { MissingRecords } from '../recovery/missing-records.ts'
+import type { LogConfigInput, PartitionLog, StorageFailure } from '../partition-log.ts'
+import type { MaintenanceResult, MaintenanceTask } from './requested-maintenance.ts'
+
+/** The part of Env that storage needs. */
+export interface StorageEnv {
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly random: Random
+  readonly disk: Disk
+  readonly compression: Compression
+  readonly crc32c: Crc32c
+  readonly logger: Logger
+}
+
+/** How much of a log directory has been checked after an unclean stop. */
+export interface RecoveryProgress {
+  readonly directory: string
+  readonly doneBytes: number
+  readonly totalBytes: number
+  /** The partition that is being checked, or the last one: `orders-3`. */
+  readonly partition: string
+}
+
+export interface LogDirectoryOptions {
+  readonly path: string
+  readonly clusterId: string
+  readonly nodeId: number
+  /** The configuration of a topic found on disk before the metadata is known; `reconfigure` corrects it later. */
+  configOf(topic: string): LogConfigInput
+  /** Bytes of recent batches kept in memory for all partitions of this directory; default 16 MiB. */
+  readonly tailBytesMax?: number
+  /** The present producer.id.expiration.ms (KIP-854); default one day. */
+  producerIdExpirationMs?(): number
+  /** log.cleaner.dedupe.buffer.size: the memory for the keys of one pass; default 128 MiB. */
+  readonly cleanerMapBytesMax?: number
+  /** Called once when an I/O error takes the directory offline (DISK-38). */
+  onFailure?(failure: StorageFailure): void
+  /**
+   * While it opens after an unclean stop: at the beginning, a few times a second, and at the end. Not called when nothing must be
+   * scanned.
+   */
+  onRecoveryProgress?(progress: RecoveryProgress): void
+}
+
+/**
+ * One `log.dirs` entry: `meta.properties`, the lock, the checkpoints and one log per `<topic>-<partition>`.
+ * `openLogDirectory(options, env)` in `storage/directory/log-directory.ts` opens it and throws LogDirectoryRefused (locked, other cluster
+ * id) or StorageFailure.
+ */
+export interface LogDirectory {
+  readonly path: string
+  /** KIP-858. */
+  readonly directoryId: string
+  /**
+   * Broker epoch of the previous run if it stopped cleanly; -1 when its marker has none; undefined after an unclean stop
+   * (KIP-966), and whenever the directory may have lost records since (DISK-42).
+   */
+  readonly previousBrokerEpoch: number | undefined
+  /** Whether its file system takes `orders` and `Orders` for the same name. */
+  readonly ignoresCase: boolean
+  /** Defined once the directory is offline: its logs throw StorageFailure. */
+  readonly failure: StorageFailure | undefined
+  /** Includes partitions whose directory is gone, so that they have no log yet. */
+  readonly missingRecords: Pick<MissingRecords, 'all' | 'get' | 'set' | 'flush'>
+  logs(): Iterable<PartitionLog>
+  log(topic: string, partition: number): PartitionLog | undefined
+  /** Returns the existing log if it has that topic id. A log with another id becomes stray first. Throws DirectoryTaken. */
+  createLog(spec: {
+    readonly topic: string
+    readonly partition: number
+    readonly topicId: string
+    readonly config: LogConfigInput
+  }): PartitionLog
+  /** Renames the log to `…-delete` at once; the files are removed after `file.delete.delay.ms`. Without a log, does nothing. */
+  deleteLog(topic: string, partition: number): void
+  /** Renames to `…-stray` a log that was found on disk but is not assigned to this broker. Returns its new path. */
+  setStray(topic: string, partition: number): string | undefined
+  /** REPL-18: replicas that are being moved here from another directory of the broker, as `…-future`. */
+  futures(): Iterable<PartitionLog>
+  future(topic: string, partition: number): PartitionLog | undefined
+  /** Creates an empty copy, or opens the existing one of that topic id and removes what `current` does not have. Throws DirectoryTaken. */
+  openFuture(current: PartitionLog, config: LogConfigInput): PartitionLog
+  /** Copies about `maxBytes`, and at least one batch. Returns the bytes copied; 0 when the copy has caught up. */
+  copyToFuture(current: PartitionLog, maxBytes: number): number
+  /** Starts to sync copied records, so that `promoteFuture` has little to wait for. */
+  flushFutureAhead(topic: string, partition: number): void
+  /**
+   * Turns the copy into this directory's log of the partition, with its name durable when this returns. `current` still exists,
+   * and the caller deletes it. Without `current` the copy is all that is left, after a crash or the loss of a disk. Throws
+   * DirectoryTaken.
+   */
+  promoteFuture(spec: { topic: string; partition: number; config: LogConfigInput; current?: PartitionLog }): PartitionLog
+  /** Gives up the move: the copy is renamed to `…-delete` and removed soon. Without a copy, does nothing. */
+  deleteFuture(topic: string, partition: number): void
+  /** The directory of the metadata log, which does not belong to any topic. Created when missing. */
+  readonly metadataLogPath: string
+  /** For the metadata log, which must see the directory as its logs do. */
+  readonly disk: Disk
+  /** Starts the periodic work in steps of a few ms: checkpoints, flush intervals, retention, compaction, delayed deletion. */
+  startMaintenance(intervals?: Partial<MaintenanceIntervals>): void
+  /**
+   * Does one task for one log now, in steps of a few ms. Resolves with undefined if there is no such log. Rejects with
+   * StorageFailure, and when the directory is closed meanwhile.
+   */
+  maintainNow(topic: string, partition: number, task: MaintenanceTask): Promise<MaintenanceResult | undefined>
+  /** Runs one full round now, for tests. */
+  runRetention(): void
+  /** Compacts everything that is due at once, however long it takes. Does nothing while another pass is running. */
+  runCompaction(): void
+  /** After this, and until the thread goes on, its files may be copied or linked. Throws StorageFailure, or DiskError `busy`. */
+  readyForCopy(brokerEpoch: number): StopFiles
+  /** Syncs all logs, writes all checkpoints and the clean-shutdown marker, and releases the lock. Calls `onProgress` after each log. */
+  close(brokerEpoch: number, onProgress?: () => void): void
+  /** The same, but first gives postponed changes a moment to finish, so that other programs find the files under their final names. */
+  settleAndClose(brokerEpoch: number, onProgress?: () => void): Promise<void>
+  /** Releases files and lock without the marker, like a crash. */
+  abandon(): void
+}
+
+/** What a clean stop would write now, by path below the log directory. A copy of the directory that has them needs no recovery. */
+export type StopFiles = ReadonlyMap<string, string | Uint8Array>
+
+/** Kafka's broker properties, in milliseconds. */
+export interface MaintenanceIntervals {
+  /** replica.high.watermark.checkpoint.interval.ms */
+  readonly highWatermarkCheckpointMs: number
+  /** log.flush.offset.checkpoint.interval.ms */
+  readonly recoveryPointCheckpointMs: number
+  /** log.flush.start.offset.checkpoint.interval.ms */
+  readonly logStartCheckpointMs: number
+  /** log.retention.check.interval.ms */
+  readonly retentionCheckMs: number
+  /** log.cleaner.backoff.ms; Infinity means no compaction. */
+  readonly cleanerBackoffMs: number
+  /** producer.id.expiration.check.interval.ms */
+  readonly producerExpirationCheckMs: number
+}
+
+/** This node may not use the directory: it is locked, belongs to another cluster or node, or has someone else's files. */
+export class LogDirectoryRefused extends Error {
+  override readonly name = 'LogDirectoryRefused'
+}
+
+/** DISK-40: a log's directory exists already and is not its own. The log directory has logged this, and stays online. */
+export class DirectoryTaken extends Error {
+  override readonly name = 'DirectoryTaken'
+}

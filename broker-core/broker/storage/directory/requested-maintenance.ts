@@ -1,0 +1,87 @@
+import type { Cleaner } from '../compaction/cleaner.ts'
+import { mayBeCompacted } from '../compaction/compaction-pass.ts'
+import type { Pause } from '../compaction/compaction-run.ts'
+import type { Log } from '../log.ts'
+import type { StorageEnv } from './log-directory-port.ts'
+import { deleteExpired } from '../retention-run.ts'
+
+/** What can be done to a log on request, instead of waiting until it is due. */
+export type MaintenanceTask = 'roll' | 'retention' | 'compaction'
+
+interface LogFigures {
+  readonly segments: number
+  readonly sizeBytes: number
+  readonly logStartOffset: number
+  readonly logEndOffset: number
+}
+
+export type MaintenanceResult =
+  | {
+      readonly ok: true
+      readonly before: LogFigures
+      readonly after: LogFigures
+      readonly removedBytes: number
+      /** The number of removed records: estimated from offsets for retention, and counted without transaction markers for compaction. */
+      readonly removedRecords: number
+    }
+  | { readonly ok: false; readonly reason: string }
+
+/** Longer than a follower waits for a response of its leader (replica.fetch.wait.max.ms). */
+const replicatedWithinMs = 1_000
+
+type Removed = { readonly bytes: number; readonly records: number }
+const nothing: Removed = { bytes: 0, records: 0 }
+
+/** Does the task for one log in small steps, like the periodic work. Throws StorageFailure. */
+export function* maintainNow(
+  log: Log,
+  task: MaintenanceTask,
+  { cleaner, env }: { readonly cleaner: Cleaner; readonly env: StorageEnv },
+): Generator<Pause, MaintenanceResult> {
+  if (task !== 'roll') yield* untilReplicated(log, env)
+  const before = figuresOf(log)
+  const removed = task === 'roll' ? roll(log) : task === 'retention' ? applyRetention(log, env) : yield* compact(log, cleaner)
+  if (typeof removed === 'string') return { ok: false, reason: removed }
+  return { ok: true, before, after: figuresOf(log), removedBytes: removed.bytes, removedRecords: removed.records }
+}
+
+/**
+ * Followers learn of the high watermark with the next response of their leader. Until then they would keep records that the leader
+ * removes.
+ */
+function* untilReplicated(log: Log, { clock }: StorageEnv): Generator<Pause, void> {
+  const { logEndOffset } = log
+  const untilMs = clock.monotonicMs() + replicatedWithinMs
+  while (log.highWatermark < logEndOffset && clock.monotonicMs() < untilMs) yield 'wait'
+}
+
+const figuresOf = ({ segments, sizeBytes, logStartOffset, logEndOffset }: Log): LogFigures => ({
+  segments: segments.count,
+  sizeBytes,
+  logStartOffset,
+  logEndOffset,
+})
+
+function roll(log: Log): Removed {
+  log.roll()
+  return nothing
+}
+
+function applyRetention(log: Log, env: StorageEnv): Removed {
+  const start = log.logStartOffset
+  const bytes = deleteExpired(log, env)
+  return { bytes, records: log.logStartOffset - start }
+}
+
+/** Returns the reason if it cannot be compacted. */
+function* compact(log: Log, cleaner: Cleaner): Generator<Pause, Removed | string> {
+  if (!log.config.compact) return 'its cleanup.policy does not contain compact'
+  if (!mayBeCompacted(log)) return 'it is being copied to another log directory'
+  const { generation } = log
+  const result = yield* cleaner.cleanNow(log)
+  const problem = cleaner.whyUncleanable(log)
+  if (problem !== undefined) return `its records cannot be compacted: ${problem}`
+  if (result !== undefined)
+    return { bytes: result.bytesBefore - result.bytesAfter, records: result.recordsBefore - result.recordsAfter }
+  return log.generation === generation ? nothing : 'segments were deleted during the pass: try again'
+}

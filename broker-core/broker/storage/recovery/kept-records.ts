@@ -1,0 +1,68 @@
+import { segmentFileName } from '../../../kafka/model/file-names.ts'
+import type { TopicPartition } from '../../../kafka/model/ids.ts'
+import type { LogContext } from '../log-context.ts'
+import { partitionMetadataName } from '../directory/meta-properties.ts'
+import type { Segment } from '../segments/segment.ts'
+
+const copyBytes = 1024 * 1024
+
+/**
+ * DISK-44: takes the committed records that a log is about to lose into a `-stray` directory beside it, which no broker deletes. They are
+ * durable there when a method returns.
+ */
+export class KeptRecords {
+  readonly #context: LogContext
+  readonly #log: TopicPartition & { readonly directory: string }
+  #directory: string | undefined
+
+  constructor(context: LogContext, log: TopicPartition & { readonly directory: string }) {
+    this.#context = context
+    this.#log = log
+  }
+
+  /** Undefined until there was something to keep. */
+  get directory(): string | undefined {
+    return this.#directory
+  }
+
+  /** Moves the `.log` files of whole segments. The caller removes the segments from the log. */
+  moveSegments(segments: readonly Segment[]): void {
+    const { files } = this.#context
+    for (const { logPath, baseOffset } of segments) {
+      if (files.sizeOf(logPath) === 0) continue
+      files.sync(logPath)
+      const directory = this.#makeDirectory()
+      files.rename(logPath, `${directory}/${segmentFileName(baseOffset, '.log')}`)
+      files.syncDirectory(directory)
+    }
+  }
+
+  /** Copies the bytes of a segment from `position` on, as a segment that begins at `baseOffset`. */
+  copyTail({ logPath }: Segment, position: number, baseOffset: number): void {
+    const { files } = this.#context
+    const sizeBytes = files.sizeOf(logPath) - position
+    if (sizeBytes <= 0) return
+    const directory = this.#makeDirectory()
+    const path = `${directory}/${segmentFileName(baseOffset, '.log')}`
+    const block = new Uint8Array(Math.min(copyBytes, sizeBytes))
+    for (let copied = 0; copied < sizeBytes; copied += block.length) {
+      const read = files.read(logPath, block, position + copied)
+      files.write(path, [block.subarray(0, read)], copied)
+    }
+    files.sync(path)
+    files.close(path)
+    files.syncDirectory(directory)
+  }
+
+  #makeDirectory(): string {
+    if (this.#directory !== undefined) return this.#directory
+    const { files } = this.#context
+    const directory = this.#context.newStrayPath(this.#log)
+    files.makeDirectory(directory)
+    const identity = files.readAll(`${this.#log.directory}/${partitionMetadataName}`)
+    if (identity !== undefined) files.writeWhole(`${directory}/${partitionMetadataName}`, identity, false)
+    files.syncDirectory(files.root)
+    this.#directory = directory
+    return directory
+  }
+}

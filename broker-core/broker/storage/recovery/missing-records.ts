@@ -1,0 +1,111 @@
+import type { CancelTimer, Timers } from '../../../kafka/env/clock.ts'
+import { partitionDirectoryName } from '../../../kafka/model/file-names.ts'
+import type { TopicPartition } from '../../../kafka/model/ids.ts'
+import { CorruptCheckpoint, decodeLines, encodeLines, parseInteger } from '../directory/checkpoints.ts'
+import type { DirectoryFiles } from '../directory/directory-files.ts'
+import { type MissingRange, missingRangeKinds } from './missing-ranges.ts'
+import { StorageFailure } from '../partition-log.ts'
+
+export const missingRecordsName = 'missing-records-checkpoint'
+
+export interface PartitionLoss extends TopicPartition {
+  readonly ranges: readonly MissingRange[]
+}
+
+/**
+ * DISK-42: the records that the logs of one directory have lost. A loss stays in `missing-records-checkpoint` until the records are
+ * fetched again or reported as gone, because the checkpoints that revealed it are soon overwritten.
+ */
+export class MissingRecords {
+  readonly #files: DirectoryFiles
+  readonly #timers: Timers
+  readonly #path: string
+  readonly #losses = new Map<string, PartitionLoss>()
+  #isChanged = false
+  #cancelWrite: CancelTimer | undefined
+
+  constructor(files: DirectoryFiles, timers: Timers) {
+    this.#files = files
+    this.#timers = timers
+    this.#path = `${files.root}/${missingRecordsName}`
+    try {
+      for (const loss of decodeLosses(files.readText(this.#path) ?? '')) this.#losses.set(nameOf(loss), loss)
+    } catch (error) {
+      if (error instanceof CorruptCheckpoint)
+        throw files.fail(`${missingRecordsName} is damaged (${error.message}). Delete it to start without it`)
+      throw error
+    }
+  }
+
+  all(): PartitionLoss[] {
+    return [...this.#losses.values()]
+  }
+
+  get(partition: TopicPartition): readonly MissingRange[] {
+    return this.#losses.size === 0 ? none : (this.#losses.get(nameOf(partition))?.ranges ?? none)
+  }
+
+  /** The changes of one turn of the event loop share a write. `flush` makes them durable at once. */
+  set({ topic, partition }: TopicPartition, ranges: readonly MissingRange[]): void {
+    if (ranges.length === 0 && this.get({ topic, partition }).length === 0) return
+    const name = partitionDirectoryName(topic, partition)
+    if (ranges.length === 0) this.#losses.delete(name)
+    else this.#losses.set(name, { topic, partition, ranges })
+    this.#isChanged = true
+    this.#cancelWrite ??= this.#timers.after(0, () => this.#flushUnlessOffline())
+  }
+
+  flush(): void {
+    this.stop()
+    if (!this.#isChanged) return
+    if (this.#losses.size > 0) this.#files.replaceText(this.#path, encodeLosses(this.all()))
+    else if (this.#files.exists(this.#path)) this.#remove()
+    this.#isChanged = false
+  }
+
+  /** Cancels a write that is due: another process may own the directory from now on. */
+  stop(): void {
+    this.#cancelWrite?.()
+    this.#cancelWrite = undefined
+  }
+
+  #remove(): void {
+    this.#files.remove(this.#path)
+    this.#files.syncDirectory(this.#files.root)
+  }
+
+  #flushUnlessOffline(): void {
+    try {
+      this.flush()
+    } catch (error) {
+      // The directory has reported its failure.
+      if (!(error instanceof StorageFailure)) throw error
+    }
+  }
+}
+
+const none: readonly MissingRange[] = []
+const nameOf = ({ topic, partition }: TopicPartition): string => partitionDirectoryName(topic, partition)
+
+/** A text checkpoint with the lines `topic partition kind from to`. */
+export const encodeLosses = (losses: readonly PartitionLoss[]): string =>
+  encodeLines(
+    losses.flatMap(({ topic, partition, ranges }) =>
+      ranges.map(({ kind, from, to }) => `${topic} ${partition} ${kind} ${from} ${to}`),
+    ),
+  )
+
+/** Throws CorruptCheckpoint. */
+export function decodeLosses(text: string): PartitionLoss[] {
+  const losses = new Map<string, TopicPartition & { ranges: MissingRange[] }>()
+  for (const line of decodeLines(text)) {
+    const [topic, partitionText, kindText, from, to, ...rest] = line.trim().split(/\s+/)
+    const kind = missingRangeKinds.find(known => known === kindText)
+    if (topic === undefined || kind === undefined || rest.length > 0) throw new CorruptCheckpoint(`malformed line: ${line}`)
+    const partition = parseInteger(partitionText)
+    const loss = losses.get(nameOf({ topic, partition })) ?? { topic, partition, ranges: [] }
+    loss.ranges.push({ kind, from: parseInteger(from), to: parseInteger(to) })
+    losses.set(nameOf(loss), loss)
+  }
+  return [...losses.values()]
+}

@@ -1,0 +1,301 @@
+import { segmentFileName, type SegmentFileKind } from '../../../kafka/model/file-names.ts'
+import { batchBaseOffset, batchLastOffset, batchMaxTimestamp, batchSizeBytes } from '../../../kafka/records/batch-header.ts'
+import { batchEnd } from '../../../kafka/records/batch-iterator.ts'
+import type { DirectoryFiles } from '../directory/directory-files.ts'
+import { OffsetIndex, offsetIndexEntryBytes } from './offset-index.ts'
+import { scanBatchHeaders } from './segment-scan.ts'
+import { TimeIndex, timeIndexEntryBytes } from './time-index.ts'
+import { TransactionIndex } from './transaction-index.ts'
+
+/** DISK-36: offsets in the indexes are int32 values relative to the base offset. */
+export const offsetRangeMax = 2147483647
+
+/** Enough for the followers and a few consumers. */
+const readEndsMax = 8
+
+interface SegmentLocation {
+  readonly directory: string
+  readonly baseOffset: number
+  /** `.cleaned` while compaction writes the segment. */
+  readonly suffix?: '.cleaned'
+}
+
+interface BatchLocation {
+  readonly position: number
+  readonly sizeBytes: number
+  readonly baseOffset: number
+}
+
+/** One `.log` file with its indexes. It only appends at the end, and knows no other segments. */
+export class Segment {
+  readonly baseOffset: number
+  readonly logPath: string
+  readonly offsetIndex: OffsetIndex
+  readonly timeIndex: TimeIndex
+  readonly transactionIndex: TransactionIndex
+  /** Time of the last append, which is the file's modification time. Used when records have no timestamps (RET-02). */
+  lastModifiedMs: number
+  readonly createdAtMs: number
+  /** PROD-12: `segment.ms` is shortened by this amount. */
+  readonly rollJitterMs: number
+  readonly #files: DirectoryFiles
+  #sizeBytes: number
+  #isActive = false
+  #bytesSinceIndexEntry = 0
+  #maxTimestampMs: number
+  #offsetOfMaxTimestamp: number
+  #firstBatchTimestampMs: number | undefined
+  /** Where the last reads ended: each sequential reader continues at one of them without a look-up. */
+  #readEnds: { readonly offset: number; readonly position: number }[] = []
+
+  constructor(
+    files: DirectoryFiles,
+    location: SegmentLocation,
+    sizes: {
+      readonly logBytes: number
+      readonly indexBytes: number
+      readonly timeIndexBytes: number
+      readonly transactionIndexBytes: number
+    },
+    times: { readonly nowMs: number; readonly modifiedMs?: number; readonly rollJitterMs: number },
+  ) {
+    const path = (kind: SegmentFileKind) =>
+      `${location.directory}/${segmentFileName(location.baseOffset, kind)}${location.suffix ?? ''}`
+    this.#files = files
+    this.baseOffset = location.baseOffset
+    this.logPath = path('.log')
+    this.#sizeBytes = sizes.logBytes
+    this.offsetIndex = new OffsetIndex(
+      files,
+      path('.index'),
+      location.baseOffset,
+      Math.floor(sizes.indexBytes / offsetIndexEntryBytes),
+    )
+    this.timeIndex = new TimeIndex(
+      files,
+      path('.timeindex'),
+      location.baseOffset,
+      Math.floor(sizes.timeIndexBytes / timeIndexEntryBytes),
+    )
+    this.transactionIndex = new TransactionIndex(files, path('.txnindex'), sizes.transactionIndexBytes)
+    this.#maxTimestampMs = this.timeIndex.lastTimestampMs
+    this.#offsetOfMaxTimestamp = this.timeIndex.lastOffset()
+    this.createdAtMs = times.nowMs
+    this.lastModifiedMs = times.modifiedMs ?? times.nowMs
+    this.rollJitterMs = times.rollJitterMs
+  }
+
+  get sizeBytes(): number {
+    return this.#sizeBytes
+  }
+  /** Its indexes have room for appends. A loaded segment gets that with its first append, so that an unused one needs no closing. */
+  get isActive(): boolean {
+    return this.#isActive
+  }
+  /** -1 if no batch has a timestamp. */
+  get maxTimestampMs(): number {
+    return this.#maxTimestampMs
+  }
+  /** RET-02: the largest timestamp; the file's modification time when the records have none. */
+  get newestMs(): number {
+    return this.#maxTimestampMs >= 0 ? this.#maxTimestampMs : this.lastModifiedMs
+  }
+  /** Last offset of the batch with the largest timestamp. */
+  get offsetOfMaxTimestamp(): number {
+    return this.#offsetOfMaxTimestamp
+  }
+  get filePaths(): readonly string[] {
+    return [this.logPath, this.offsetIndex.file.path, this.timeIndex.file.path, this.transactionIndex.path]
+  }
+
+  /** Writes all of `bytes` at once: whole batches that already have their offsets. */
+  append(bytes: Uint8Array, indexIntervalBytes: number, nowMs: number): void {
+    this.#files.write(this.logPath, [bytes], this.#sizeBytes)
+    this.lastModifiedMs = nowMs
+    for (let at = 0, end = batchEnd(bytes, 0); end !== -1; at = end, end = batchEnd(bytes, at)) {
+      this.noteBatch(bytes, at, indexIntervalBytes)
+    }
+  }
+
+  /** Adds a batch that is already at the end of the file to the size and the indexes (DISK-10, DISK-15). */
+  noteBatch(bytes: Uint8Array, at: number, indexIntervalBytes: number): void {
+    const lastOffset = batchLastOffset(bytes, at)
+    const maxTimestampMs = batchMaxTimestamp(bytes, at)
+    if (maxTimestampMs > this.#maxTimestampMs) {
+      this.#maxTimestampMs = maxTimestampMs
+      this.#offsetOfMaxTimestamp = lastOffset
+    }
+    if (this.#sizeBytes === 0) this.#firstBatchTimestampMs = maxTimestampMs
+    if (this.#bytesSinceIndexEntry > indexIntervalBytes) {
+      this.offsetIndex.append(lastOffset, this.#sizeBytes)
+      this.timeIndex.append(this.#maxTimestampMs, this.#offsetOfMaxTimestamp)
+      this.#bytesSinceIndexEntry = 0
+    }
+    const size = batchSizeBytes(bytes, at)
+    this.#sizeBytes += size
+    this.#bytesSinceIndexEntry += size
+  }
+
+  canHold(lastOffset: number): boolean {
+    return lastOffset - this.baseOffset <= offsetRangeMax
+  }
+
+  isIndexFull(indexBytesMax: number): boolean {
+    return this.offsetIndex.isFull(indexBytesMax) || this.timeIndex.isFull(indexBytesMax)
+  }
+
+  /** Largest timestamp of the first batch; -1 without timestamps, undefined for an empty segment. */
+  firstBatchTimestampMs(): number | undefined {
+    if (this.#firstBatchTimestampMs === undefined && this.#sizeBytes > 0) {
+      this.scanHeaders(0, (bytes, at) => {
+        this.#firstBatchTimestampMs = batchMaxTimestamp(bytes, at)
+        return false
+      })
+    }
+    return this.#firstBatchTimestampMs
+  }
+
+  scanHeaders(from: number, visit: (bytes: Uint8Array, at: number, position: number) => boolean | void): number {
+    return scanBatchHeaders(this.#files, this.logPath, from, this.#sizeBytes, visit)
+  }
+
+  /** The first batch whose last offset is >= `offset`; undefined after the end. */
+  locate(offset: number): BatchLocation | undefined {
+    let found: BatchLocation | undefined
+    this.scanHeaders(this.offsetIndex.positionBefore(offset), (bytes, at, position) => {
+      if (batchLastOffset(bytes, at) < offset) return true
+      found = { position, sizeBytes: batchSizeBytes(bytes, at), baseOffset: batchBaseOffset(bytes, at) }
+      return false
+    })
+    return found
+  }
+
+  /** Position at which a read from `offset` begins. No look-up is needed where a recent read ended. Undefined after the end. */
+  readStart(offset: number): number | undefined {
+    const known = this.#readEnds.findLast(end => end.offset === offset)
+    if (known === undefined) return this.locate(offset)?.position
+    return known.position < this.#sizeBytes ? known.position : undefined
+  }
+
+  noteReadEnd(offset: number, position: number): void {
+    if (this.#readEnds.push({ offset, position }) > readEndsMax) this.#readEnds.shift()
+  }
+
+  read(position: number, sizeBytes: number, allocate?: (sizeBytes: number) => Uint8Array): Uint8Array {
+    const wantedBytes = Math.min(sizeBytes, this.#sizeBytes - position)
+    const bytes = allocate?.(wantedBytes) ?? new Uint8Array(wantedBytes)
+    const read = this.#files.read(this.logPath, bytes, position)
+    return read === bytes.length ? bytes : bytes.subarray(0, read)
+  }
+
+  /** The offset after the last batch. */
+  nextOffset(): number {
+    let next = this.offsetIndex.file.count === 0 ? this.baseOffset : this.offsetIndex.lastOffset() + 1
+    this.scanHeaders(this.offsetIndex.lastPosition(), (bytes, at) => {
+      next = batchLastOffset(bytes, at) + 1
+    })
+    return next
+  }
+
+  /** Removes every batch that contains or follows `offset`. Returns the base offset of the first one removed, or undefined. */
+  truncateTo(offset: number): number | undefined {
+    const start = this.locate(offset)
+    if (start === undefined) return undefined
+    this.cutTo(start.position, start.baseOffset)
+    return start.baseOffset
+  }
+
+  /** Removes everything from `position` on. `nextOffset` is the offset after the last batch that stays. */
+  cutTo(position: number, nextOffset: number): void {
+    this.offsetIndex.truncateTo(nextOffset)
+    this.timeIndex.truncateTo(nextOffset)
+    this.transactionIndex.truncateTo(nextOffset)
+    this.#files.resize(this.logPath, position)
+    this.#sizeBytes = position
+    this.#readEnds = []
+    this.#bytesSinceIndexEntry = 0
+    if (position === 0) this.#firstBatchTimestampMs = undefined
+    this.findMaxTimestamp()
+  }
+
+  /**
+   * Called after loading or truncating an active segment: batches after the last time index entry may have a larger timestamp.
+   */
+  findMaxTimestamp(): void {
+    this.#maxTimestampMs = this.timeIndex.lastTimestampMs
+    this.#offsetOfMaxTimestamp = this.timeIndex.lastOffset()
+    const from = this.timeIndex.file.count === 0 ? 0 : this.offsetIndex.positionBefore(this.#offsetOfMaxTimestamp)
+    this.scanHeaders(from, (bytes, at) => {
+      if (batchMaxTimestamp(bytes, at) <= this.#maxTimestampMs) return
+      this.#maxTimestampMs = batchMaxTimestamp(bytes, at)
+      this.#offsetOfMaxTimestamp = batchLastOffset(bytes, at)
+    })
+  }
+
+  /** For recovery: forgets the content. `noteBatch` then adds the batches again, and `cutTo` removes the rest. */
+  forgetContent(): void {
+    this.offsetIndex.truncateTo(this.baseOffset)
+    this.timeIndex.truncateTo(this.baseOffset)
+    this.offsetIndex.file.truncate(0)
+    this.timeIndex.file.truncate(0)
+    this.transactionIndex.clear()
+    this.#sizeBytes = 0
+    this.#bytesSinceIndexEntry = 0
+    this.#maxTimestampMs = -1
+    this.#offsetOfMaxTimestamp = this.baseOffset
+    this.#firstBatchTimestampMs = undefined
+  }
+
+  activate(indexBytesMax: number): void {
+    this.#isActive = true
+    const floorTo = (entryBytes: number) => Math.floor(indexBytesMax / entryBytes) * entryBytes
+    this.offsetIndex.file.presize(floorTo(offsetIndexEntryBytes))
+    this.timeIndex.file.presize(floorTo(timeIndexEntryBytes))
+  }
+
+  /**
+   * No appends will follow (a new segment, or closing). Writes the final maximum to the time index and cuts the indexes to their
+   * used size.
+   */
+  seal(): void {
+    this.#isActive = false
+    if (this.#maxTimestampMs >= 0) this.timeIndex.append(this.#maxTimestampMs, this.#offsetOfMaxTimestamp)
+    this.offsetIndex.file.seal()
+    this.timeIndex.file.seal()
+    this.transactionIndex.forget()
+  }
+
+  get hasUnwrittenIndexes(): boolean {
+    return this.offsetIndex.file.hasUnwritten || this.timeIndex.file.hasUnwritten
+  }
+
+  /** Index entries are collected in memory. Writes them to their files, where tools look for them. */
+  writeIndexes(): void {
+    this.offsetIndex.file.writeUnlessLocked()
+    this.timeIndex.file.writeUnlessLocked()
+  }
+
+  /** Makes everything appended so far durable. */
+  sync(): void {
+    this.#files.sync(this.logPath)
+    // An index that is too long after a loss of power would be found invalid and rebuilt; an empty one has nothing to lose.
+    if (this.offsetIndex.file.count > 0) this.offsetIndex.file.sync()
+    if (this.timeIndex.file.count > 0) this.timeIndex.file.sync()
+    this.transactionIndex.sync()
+  }
+
+  /** Rejects with DiskError `busy` if one of its files is locked. */
+  async syncInBackground(): Promise<void> {
+    for (const path of this.filePaths)
+      if (this.#files.exists(path)) await this.#files.syncInBackground(path, { toleratesLocks: true })
+  }
+
+  /** Throws DiskError `busy` if one of its files is locked. */
+  open(): void {
+    this.#files.openAll(this.filePaths)
+  }
+
+  close(): void {
+    for (const path of this.filePaths) this.#files.close(path)
+  }
+}

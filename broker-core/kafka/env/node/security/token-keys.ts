@@ -1,0 +1,52 @@
+import { readFile, stat } from 'node:fs/promises'
+import type { KeySet, TokenKeys } from '../../token-keys.ts'
+import { parseFileUrl } from '../disk/file-url.ts'
+
+const keySetBytesMax = 1024 * 1024
+
+export const nodeTokenKeys: TokenKeys = {
+  load: async (url, timeoutMs) =>
+    keySetIn(/^file:/i.test(url) ? await fromFile(parseFileUrl(url)) : await fetched(url, timeoutMs)),
+  async check(token, keys, expected) {
+    // Most brokers never see a token, and do not load the library.
+    const { checkedClaims } = await import('./token-claims.ts')
+    return await checkedClaims(token, keys, expected)
+  },
+}
+
+function keySetIn(text: string): KeySet {
+  let keys: unknown
+  try {
+    keys = (JSON.parse(text) as { readonly keys?: unknown }).keys
+  } catch {
+    throw new Error('the key set is not a JSON object')
+  }
+  if (!Array.isArray(keys)) throw new Error('the key set has no list of keys')
+  return { keys: keys.filter(key => typeof key === 'object' && key !== null && !Array.isArray(key)) }
+}
+
+async function fetched(url: string, timeoutMs: number): Promise<string> {
+  const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs), redirect: 'error' }).catch((error: Error) => {
+    throw new Error(`${url} does not answer: ${(error.cause instanceof Error ? error.cause : error).message}`)
+  })
+  if (response.ok) return await limitedText(response, url)
+  await response.body?.cancel()
+  throw new Error(`${url} answered with status ${response.status}`)
+}
+
+async function fromFile(path: string): Promise<string> {
+  const { size } = await stat(path)
+  if (size > keySetBytesMax) throw new Error(`${path} is larger than ${keySetBytesMax} bytes`)
+  return await readFile(path, 'utf8')
+}
+
+async function limitedText(response: Response, url: string): Promise<string> {
+  const chunks: Uint8Array[] = []
+  let sizeBytes = 0
+  for await (const chunk of response.body ?? []) {
+    chunks.push(chunk)
+    sizeBytes += chunk.length
+    if (sizeBytes > keySetBytesMax) throw new Error(`${url} sent more than ${keySetBytesMax} bytes`)
+  }
+  return Buffer.concat(chunks).toString('utf8')
+}

@@ -1,0 +1,137 @@
+import { createReadStream } from 'node:fs'
+import { stat } from 'node:fs/promises'
+import { ChunkDecoder, type TextEncoding } from '../../shared/text/decode-text.ts'
+import { EncodingDetector } from '../../shared/text/encoding-detector.ts'
+import { badInput, notFound } from '../failures.ts'
+
+export interface TextLine {
+  readonly text: string
+  /** Starts at 1. */
+  readonly number: number
+  /** The approximate position in the file at the end of this line. */
+  readonly bytes: number
+}
+
+/** The longest line that could still be a record. */
+const lineCharsMax = 134_217_728
+
+/**
+ * Yields the lines of a file, including empty ones, with any kind of line end. Throws BAD_INPUT for a line that is too long for a
+ * record.
+ */
+export async function* textLines(file: TextFile): AsyncGenerator<TextLine, void> {
+  const splitter = new LineSplitter()
+  let number = 0
+  let bytes = 0
+  for await (const piece of file.pieces()) {
+    bytes = piece.bytes
+    for (const text of splitter.take(piece.text)) yield { text, number: (number += 1), bytes }
+    if (splitter.openChars > lineCharsMax) throw badInput(`line ${number + 1} is too long for a record`)
+  }
+  const last = splitter.end()
+  if (last !== '') yield { text: last, number: number + 1, bytes }
+}
+
+/** Splits text only at `\n`, `\r\n` and `\r`, because other Unicode line separators may occur inside JSON. */
+export class LineSplitter {
+  /** Parts of the unfinished line. They are joined only once, so that a long line stays cheap. */
+  #open: string[] = []
+  #wasReturn = false
+  openChars = 0
+
+  take(text: string): string[] {
+    if (text === '') return []
+    // Skips the `\n` of a `\r\n` that was split between two pieces.
+    const rest = this.#wasReturn && text.startsWith('\n') ? text.slice(1) : text
+    this.#wasReturn = text.endsWith('\r')
+    const lines = rest.split(rest.includes('\r') ? /\r\n|\r|\n/ : '\n')
+    const last = lines.pop() ?? ''
+    if (lines.length > 0) {
+      lines[0] = this.#open.join('') + (lines[0] ?? '')
+      this.#open = []
+      this.openChars = 0
+    }
+    if (last !== '') this.#open.push(last)
+    this.openChars += last.length
+    return lines
+  }
+
+  /** The text after the last line end. */
+  end(): string {
+    return this.#open.join('')
+  }
+}
+
+/** A text file of any size, which is streamed in chunks. */
+export interface TextFile {
+  readonly path: string
+  readonly sizeBytes: number
+  readonly encoding: TextEncoding
+  /** Yields the text in order, with its original line ends. Can be called more than once. */
+  pieces(): AsyncGenerator<TextPiece, void>
+}
+
+interface TextPiece {
+  readonly text: string
+  /** The position in the file at the end of this piece. */
+  readonly bytes: number
+}
+
+const pieceBytes = 262_144
+
+export interface TextFileOptions {
+  /** The encoding that the user chose. */
+  readonly encoding?: TextEncoding | undefined
+  /** How many bytes are read to detect the encoding. Default: the whole file, because later parts may give another result. */
+  readonly detectBytesMax?: number
+}
+
+/** Opens a file and reads it once to detect its encoding. Throws NOT_FOUND, or BAD_INPUT as `decodeText` does. */
+export async function openTextFile(path: string, options: TextFileOptions = {}): Promise<TextFile> {
+  const sizeBytes = await fileSize(path)
+  const encoding = await findEncoding(path, options)
+  return { path, sizeBytes, encoding, pieces: () => piecesOf(path, encoding) }
+}
+
+async function fileSize(path: string): Promise<number> {
+  const found = await stat(path).catch((error: NodeJS.ErrnoException) => {
+    const reason = error.code === 'EACCES' ? 'permission denied' : 'it does not exist'
+    throw notFound(`${path} cannot be read: ${reason}`)
+  })
+  if (!found.isFile()) throw badInput(`${path} is not a file`)
+  return found.size
+}
+
+async function findEncoding(path: string, { encoding, detectBytesMax }: TextFileOptions): Promise<TextEncoding> {
+  const detector = new EncodingDetector()
+  let seen = 0
+  for await (const bytes of bytesOf(path)) {
+    if (seen >= (detectBytesMax ?? Number.POSITIVE_INFINITY)) return detector.encodingAs(encoding, true)
+    detector.take(bytes)
+    seen += bytes.length
+  }
+  return detector.encodingAs(encoding)
+}
+
+async function* piecesOf(path: string, encoding: TextEncoding): AsyncGenerator<TextPiece, void> {
+  const decoder = new ChunkDecoder(encoding)
+  let bytes = 0
+  for await (const chunk of bytesOf(path)) {
+    bytes += chunk.length
+    yield { text: decoder.take(chunk), bytes }
+  }
+  yield { text: decoder.end(), bytes }
+}
+
+async function* bytesOf(path: string): AsyncGenerator<Uint8Array, void> {
+  const stream = createReadStream(path, { highWaterMark: pieceBytes })
+  const closed = new Promise<void>(resolve => stream.once('close', () => resolve()))
+  try {
+    yield* stream as AsyncIterable<Uint8Array>
+  } catch (error) {
+    throw notFound(`${path} cannot be read: ${(error as Error).message}`)
+  } finally {
+    // The stream closes its file in the background. Until then, Windows would not let the caller remove its folder.
+    await closed
+  }
+}

@@ -1,0 +1,45 @@
+import type { Server } from 'node:http'
+import type { Listener } from '../../../broker-core/kafka/env/network.ts'
+import { isFreeOnIpv6, listen, loopback } from '../../../broker-core/kafka/env/node/network/listen.ts'
+
+export { loopback }
+
+/** Serves HTTP on both loopback addresses. Port 0 chooses a free one. Closing also ends the open connections. */
+export async function listenOnLoopback(server: Server, port: number): Promise<Listener> {
+  const listener = await listen(server, loopback, port, { allowHalfOpen: true, noDelay: true })
+  return {
+    port: listener.port,
+    close() {
+      server.closeAllConnections()
+      return listener.close()
+    },
+  }
+}
+
+/** Says why a port could not be opened. Undefined if the error has another cause. */
+export function describePortError(error: unknown, port: number): string | undefined {
+  const { code } = error as NodeJS.ErrnoException
+  if (code === 'EADDRINUSE') return `port ${port} on ${loopback} is already in use`
+  // Windows reserves whole ranges for Hyper-V, WSL and Docker.
+  return code === 'EACCES' ? `port ${port} on ${loopback} is reserved by the system` : undefined
+}
+
+/** Skips the ports that are reserved, or in use on either loopback address. Returns undefined if none is left. */
+export async function openOnFirstFreePort<Opened>(
+  ports: readonly number[],
+  open: (port: number) => Promise<Opened>,
+): Promise<Opened | undefined> {
+  for (const port of ports)
+    try {
+      if (await isFreeOnIpv6(port)) return await open(port)
+    } catch (error) {
+      if (describePortError(error, port) === undefined) throw error
+    }
+  return undefined
+}
+
+/** `localhost` and `[::1]` are accepted in place of the loopback address. */
+export function isOwnHost(given: string | undefined, own: string): boolean {
+  const port = own.slice(own.lastIndexOf(':'))
+  return given === own || given === `localhost${port}` || given === `[::1]${port}`
+}

@@ -1,0 +1,44 @@
+import { spawn } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { cp, mkdtemp } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { FailureError } from '../../contract/failure.ts'
+import { manualFolder, manualIndex } from '../../shared/wording/manual-links.ts'
+import { ownImage } from './installation.ts'
+
+/**
+ * Returns the `file:` URL of the manual, or of one topic: a page's name or a finding's id. With `opensBrowser`, it also opens that URL.
+ * Throws for an unknown topic.
+ */
+export async function openManual(mainFolder: string, topic: string | undefined, opensBrowser: boolean): Promise<string> {
+  // Browsers cannot read the desktop app's archive, so the installer puts the manual beside it.
+  const installed = join(mainFolder, '..', 'renderer', manualFolder).replace(/([\\/]app\.asar)(?=[\\/])/, '$1.unpacked')
+  const file = topic === undefined ? manualIndex : join('topics', `${topic}.html`)
+  if (topic !== undefined && !(/^[a-z0-9-]+$/.test(topic) && existsSync(join(installed, file)))) {
+    const message = `the manual has no page or finding ${JSON.stringify(topic)}; "brokerbench help manual" opens its index`
+    throw new FailureError({ code: 'NOT_FOUND', message })
+  }
+  const url = pathToFileURL(join(ownImage() === undefined ? installed : await copyOutOfImage(installed), file)).href
+  if (opensBrowser) startBrowser(url)
+  return url
+}
+
+/** An AppImage is unmounted as soon as the command exits. */
+async function copyOutOfImage(folder: string): Promise<string> {
+  const copy = await mkdtemp(join(tmpdir(), 'brokerbench-manual-'))
+  await cp(folder, copy, { recursive: true })
+  return copy
+}
+
+function startBrowser(url: string): void {
+  const { platform, env } = process
+  // Without a display, xdg-open would start a text browser that nobody can see.
+  if (platform === 'linux' && !env['DISPLAY'] && !env['WAYLAND_DISPLAY']) return
+  const opener = platform === 'win32' ? 'explorer.exe' : platform === 'darwin' ? 'open' : 'xdg-open'
+  // If the opener is missing, the user still has the printed URL.
+  spawn(opener, [url], { detached: true, stdio: 'ignore' })
+    .on('error', () => undefined)
+    .unref()
+}

@@ -1,3 +1,0 @@
-import type { Poison } from '../views/records.ts'
-
-export const formatPoison = (part: 'key' | 'value', { problem, basis }: Poison): string => `The ${part} ${problem}. ${basis}`

@@ -1,0 +1,142 @@
+import type { Notice } from '../../contract/views/app.ts'
+import type { BrokerEvent } from './broker-runner.ts'
+import { refusalReason } from '../security/secured-properties.ts'
+
+type BrokerNotice = Pick<Notice, 'level' | 'detail'>
+
+/**
+ * Converts a broker's warning or error to a notice. Returns undefined for routine events, and for a failure to start, which the caller
+ * that started the broker reports.
+ */
+export function toBrokerNotice({ event, level, fields }: BrokerEvent, isStarting: boolean): BrokerNotice | undefined {
+  if (isStarting && event === 'broker.failed' && fields['stack'] === undefined) return undefined
+  if (isStarting && event === 'log-directory.offline' && fields['kind'] === 'no-space')
+    return { level: 'error', detail: `did not start, because ${describeFullDisk(fields)}` }
+  if (event === 'broker.recovering') return { level: 'info', detail: String(fields['detail']) }
+  if (event === 'broker.restarted') return { level: 'info', detail: 'is running again' }
+  if (level !== 'warn' && level !== 'error') return undefined
+  // The event before this one, log-directory.offline, has already given the reason.
+  if (event === 'broker.failed' && fields['kind'] === 'StorageFailure') return undefined
+  return { level: level === 'error' ? 'error' : 'warning', detail: brokerEventText({ event, level, fields }) }
+}
+
+/** True for a rejection that was reported before, or that an injected fault caused. It appears in the timeline, but not as a notice. */
+export const isExpectedRejection = ({ fields }: BrokerEvent): boolean => fields['expected'] === true
+
+const findingsOfEvents: Readonly<Record<string, string>> = {
+  'broker.controller-unavailable': 'no-controller',
+  'raft.majority-lost': 'no-controller',
+  'sign-in.refused': 'sign-in-refused',
+  'access.refused': 'permission-refused',
+}
+
+/** Links a notice to its finding. Every broker reports the same cause but none reports its end, so the UI learns that from the finding. */
+export function noticeCause({ event, fields: { clientId } }: BrokerEvent): Notice['cause'] {
+  const finding = findingsOfEvents[event]
+  return finding === undefined ? undefined : { finding, ...(clientId ? { clientId: String(clientId) } : {}) }
+}
+
+type Fields = BrokerEvent['fields']
+
+const partitionOf = ({ topic, partition }: Fields): string => (topic === undefined ? `${partition}` : `${topic}-${partition}`)
+
+const describeFullDisk = ({ directory }: Fields): string => `the disk with ${directory} is full: free some space`
+
+function deadLetterObstacle({ reason, to }: Fields): string {
+  const texts: Readonly<Record<string, string>> = {
+    unnamed: 'the group no longer has a dead-letter topic',
+    internal: `the name ${to} is reserved, because it begins with __`,
+    prefix: `the name ${to} does not begin with the value of errors.deadletterqueue.topic.name.prefix`,
+    missing: `the topic ${to} does not exist; create it with errors.deadletterqueue.group.enable=true`,
+    'not-enabled': `the topic ${to} needs errors.deadletterqueue.group.enable=true`,
+  }
+  return texts[String(reason)] ?? `the topic ${to} could not be written to (${reason})`
+}
+
+/** Messages for a broker's warnings and errors. They are shown under the broker's name, so they have no subject. */
+const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
+  'access.refused': ({ client, clientId, operation, resource, resourceType, user }) =>
+    `refused ${user}${clientId ? ` (client ${clientId})` : ''} at ${client}: no permission for ${operation} on the ${String(resourceType).toLowerCase()} ${resource}`,
+  'certificate.refused': ({ error, listener }) => `is still using the old certificate of listener ${listener}: ${error}`,
+  'broker.controller-unavailable': ({ error }) => `cannot reach the controller and is retrying: ${error}`,
+  'broker.failed': ({ error, message }) => `has failed: ${message ?? error}`,
+  'broker.heartbeat-refused': ({ error }) => `the controller rejected its heartbeat: ${error}`,
+  'broker.kill-failed': ({ error }) => `did not shut down cleanly: ${error}`,
+  'broker.registration-refused': ({ error }) => `could not register with the controller: ${error}`,
+  'broker.restart-abandoned': ({ attempts }) => `has failed again after ${attempts} restarts, and stays down until you start it`,
+  'broker.restart-pending': ({ cause }) =>
+    `will restart automatically when ${cause === 'disk-full' ? 'the disk has free space' : 'its files are no longer locked'}`,
+  'connection.peer-failed': ({ address, error, listener, node, role }) =>
+    `cannot connect to ${node === undefined ? `a ${role}` : `${role} ${node}`}${address ? ` at ${address}` : ''} on listener ${listener}, and is retrying: ${error}`,
+  'controller.failed': ({ error }) => `its controller has failed: ${error}`,
+  'controller.registration-failed': ({ error }) => `its controller could not register and is retrying: ${error}`,
+  'coordinator.append-failed': fields => `could not write to ${partitionOf(fields)}: ${fields['error']}`,
+  'coordinator.unknown-records': fields =>
+    `skipped ${fields['count']} records of an unknown kind in ${partitionOf(fields)}; a newer version may have written them`,
+  'coordinator.dead-letters-delayed': fields =>
+    `keeps trying to write dead letters for ${partitionOf(fields)}, and the share group ${fields['group']} cannot pass offset ${fields['firstOffset']} until then: ${deadLetterObstacle(fields)}`,
+  'coordinator.dead-letters-lost': fields =>
+    `wrote no dead letters for the records that the share group ${fields['group']} gave up in offsets ${fields['firstOffset']} to ${fields['lastOffset']} of ${partitionOf(fields)}: ${deadLetterObstacle(fields)}`,
+  'replica-directories.refused': ({ error }) => `the controller rejected its choice of log directories: ${error}`,
+  'follower.corrupt-records': fields =>
+    `received damaged records of ${partitionOf(fields)}, and is fetching them again: ${fields['error']}`,
+  'follower.out-of-range': fields => `its replica of ${partitionOf(fields)} did not match the leader’s and was corrected`,
+  'log-directory.close-failed': ({ directory, error }) => `could not close the log directory ${directory} cleanly: ${error}`,
+  'log-directory.file-in-use': ({ path }) =>
+    `is waiting for another program, such as a virus scanner or a backup, to close ${path}, and keeps working meanwhile`,
+  'log-directory.file-locked': ({ path }) =>
+    `cannot read ${path}, because another program, such as a backup, has locked it. Work that needs this file is retried until that program closes it`,
+  'log-directory.start-delayed': ({ path, timeoutMs }) =>
+    `cannot start while another program, such as a backup, has locked ${path}, and is waiting for up to ${Number(timeoutMs) / 1000} s`,
+  'log-directory.open-failed': ({ directory, error }) => `cannot open the log directory ${directory}: ${error}`,
+  'log-directory.offline': ({ directory, error, kind }) =>
+    kind === 'no-space'
+      ? `stopped, because ${describeFullDisk({ directory })}`
+      : `took the log directory ${directory} offline ${kind === 'busy' ? 'because a file is locked or may not be changed' : 'after an error'}: ${error}`,
+  'log.directory-taken': ({ partition, directory }) =>
+    `cannot store ${partition}, because ${directory} is in the way: delete one of two topics whose names differ only in case, or move that directory away and restart the broker`,
+  'log.truncated': ({ partition, offset, directory }) =>
+    `found damage at the end of ${partition} and removed everything from offset ${offset} on${directory === undefined ? '' : `; the removed files were kept in ${directory}`}`,
+  'log.records-missing': ({ partitions, more }) =>
+    `is missing records of ${partitions}${more === 0 ? '' : ` and ${more} more`}, and will fetch them from the other replicas`,
+  'log.refetching': fields =>
+    `is fetching ${partitionOf(fields)} again to fill a gap. The records after the gap were kept in ${fields['directory']}, which may have the only copy if a loss is reported for this partition`,
+  'log.records-lost': fields =>
+    `has lost records of ${partitionOf(fields)} (${fields['offsets']}): their files were missing or damaged, and they could not be fetched from another replica`,
+  'log.committed-records-removed': fields =>
+    `truncated committed records of ${partitionOf(fields)} (${fields['offsets']}), because the new leader lacks them. They were kept in ${fields['directory']}; read them with brokerbench open`,
+  'log-directory.repaired': ({ repair }) => String(repair),
+  'log.uncleanable': ({ partition, error }) => `cannot compact ${partition}: ${error}`,
+  'producer-ids.refused': ({ error }) => `the controller assigned no producer ids: ${error}`,
+  'metadata-log.truncated': ({ file, to }) => `found damage at the end of the metadata log and truncated ${file} to ${to} bytes`,
+  'raft.fetch-refused': ({ from, error }) => `node ${from} did not send the cluster metadata: ${error}`,
+  'raft.majority-lost': () => 'can no longer reach a majority of the controllers',
+  'raft.records-damaged': ({ leader }) => `received damaged cluster metadata from node ${leader}, and is fetching it again`,
+  'raft.snapshot-damaged': ({ leader }) => `received a damaged metadata snapshot from node ${leader}, and is fetching it again`,
+  'log.names-collide': ({ topic, twin }) =>
+    `keeps partitions of the topics ${topic} and ${twin} offline: the names differ only in case, which this file system ignores. Delete one of the two topics. The other then works again, but may start empty; the old records stay on disk, in directories ending in -stray`,
+  'log.set-aside': ({ directory, count }) =>
+    `kept the old records of topics whose names differ only in case in ${directory}${count === 1 ? '' : ` and ${Number(count) - 1} more -stray directories beside it`}. They may belong to either topic; read them with brokerbench open`,
+  'replica-move.corrupt-records': fields =>
+    `cannot move ${partitionOf(fields)} to another log directory, because its records are damaged: ${fields['error']}`,
+  'request.failed': ({ api, peer, error }) => `could not answer a ${api} request from ${peer}: ${error}`,
+  'sign-in.keys-unavailable': ({ error, effect }) => `cannot load the keys of the identity provider, so ${effect}: ${error}`,
+  'sign-in.refused': ({ client, clientId, listener, reason, user }) =>
+    `refused ${user || (clientId ? `client ${clientId}` : 'a client')} at ${client} on listener ${listener}: ${refusalReason(String(listener), String(reason))}`,
+  'sign-in.setting-not-applied': ({ property, advice }) => `has not applied ${property}, because ${advice}`,
+  'sign-in.setting-overridden': ({ property }) =>
+    `uses the dynamic config ${property} instead of its properties file; to use the file, delete the config and restart the broker`,
+  'topic.creation-failed': ({ topic, error }) => `could not create the topic ${topic}: ${error}`,
+  'transaction.markers-fenced': fields =>
+    `could not end the transaction of ${fields['transactionalId']} in ${partitionOf(fields)}: a newer producer or coordinator has taken over`,
+}
+
+/** Strips class names, which mean nothing to a user, from the start of an error message. */
+const plainError = (error: unknown): string => String(error).replace(/^(?:[A-Z][a-z]\w*: )+/, '')
+
+export function brokerEventText({ event, fields }: BrokerEvent): string {
+  const sentence = sentences[event]
+  if (sentence !== undefined) return sentence({ ...fields, ...('error' in fields ? { error: plainError(fields['error']) } : {}) })
+  const details = Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`))
+  return [event, ...details].join(' ')
+}

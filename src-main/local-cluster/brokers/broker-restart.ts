@@ -1,0 +1,144 @@
+import { statfsSync } from 'node:fs'
+import type { CancelTimer, Timers } from '../../../broker-core/kafka/env/clock.ts'
+import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
+import type { LocalBrokerView, RestartState } from '../../contract/views/local-cluster.ts'
+import type { BrokerEvent, FailureCause } from './broker-runner.ts'
+
+const firstDelayMs = 1_000
+const delayMaxMs = 30_000
+export const attemptsMax = 10
+/** After a broker has been running for this long, its attempts are counted from zero again. */
+const stableMs = 60_000
+const spaceCheckMs = 1_000
+const freeBytesMin = 1024 * 1024
+/** The first attempt waits for space only this long: the disk may be full of files that a starting broker deletes. */
+const firstSpaceWaitMs = 30_000
+
+interface BrokerOutage {
+  readonly cause: FailureCause | undefined
+  /** Undefined if an attempt to restart it has failed. */
+  readonly ranForMs: number | undefined
+  /** The restarts since the broker was last stable. */
+  readonly attempts: number
+}
+
+type RestartDecision =
+  | { readonly restart: Exclude<RestartState, 'pending'> }
+  | { readonly restart: 'pending'; readonly attempt: number; readonly delayMs: number; readonly spaceWaitMs: number }
+
+/** Only causes that pass lead to a restart. It would hide a bug, and a broker whose disk was unmounted would come back empty. */
+function decideRestart({ cause, ranForMs, attempts }: BrokerOutage): RestartDecision {
+  if (cause === 'fault') return { restart: 'cancelled' }
+  // A failed attempt to restart is always repeated, because the other voters may only be down still.
+  const hasFailedWhileRunning = ranForMs !== undefined
+  if (cause === undefined && hasFailedWhileRunning) return { restart: 'abandoned' }
+  const counted = (ranForMs ?? 0) >= stableMs ? 0 : attempts
+  if (counted >= attemptsMax) return { restart: 'abandoned' }
+  return {
+    restart: 'pending',
+    attempt: counted + 1,
+    delayMs: Math.min(firstDelayMs * 2 ** counted, delayMaxMs),
+    spaceWaitMs: counted === 0 ? firstSpaceWaitMs : Number.POSITIVE_INFINITY,
+  }
+}
+
+/** Whether so many voters have failed for good that the cluster cannot work again until somebody starts them. */
+export function hasFailedForGood(brokers: readonly Pick<LocalBrokerView, 'isVoter' | 'restart'>[]): boolean {
+  const voters = brokers.filter(broker => broker.isVoter)
+  return voters.filter(voter => voter.restart === 'abandoned').length * 2 >= voters.length
+}
+
+export interface RestartEnv {
+  readonly timers: Pick<Timers, 'after'>
+  /** The free space on the brokers' disk; undefined if unknown. */
+  freeBytes(): number | undefined
+}
+
+export const nodeRestartEnv = (dataDirectory: string): RestartEnv => ({
+  timers: nodeTimers,
+  freeBytes() {
+    try {
+      const { bavail, bsize } = statfsSync(dataDirectory)
+      return bavail * bsize
+    } catch {
+      return undefined
+    }
+  },
+})
+
+interface RestarterOptions {
+  readonly restartEnv: RestartEnv
+  readonly nowMs: () => number
+  readonly onEvent: (event: BrokerEvent) => void
+}
+
+/** Restarts one broker after a failure. The broker reports each change of its state. */
+export class BrokerRestarter {
+  readonly #options: RestarterOptions
+  readonly #start: () => Promise<void>
+  #state: RestartState | undefined
+  #runningSinceMs: number | undefined
+  #attempts = 0
+  #cancelTimer: CancelTimer = () => {}
+
+  constructor(options: RestarterOptions, start: () => Promise<void>) {
+    this.#options = options
+    this.#start = start
+  }
+
+  get state(): RestartState | undefined {
+    return this.#state
+  }
+
+  /** A start by the user replaces the next attempt of a pending restart. */
+  onStarting(): void {
+    this.#cancelTimer()
+    if (this.#state === 'pending') return
+    this.#state = undefined
+    this.#attempts = 0
+  }
+
+  onRunning(): void {
+    if (this.#state === 'pending') this.#options.onEvent({ level: 'info', event: 'broker.restarted', fields: {} })
+    this.#state = undefined
+    this.#runningSinceMs = this.#options.nowMs()
+  }
+
+  /** The broker is to stay down, whether it is running, starting or waiting for its restart. */
+  cancel(): void {
+    this.#cancelTimer()
+    if (this.#state === 'pending' || this.#runningSinceMs !== undefined) this.#state = 'cancelled'
+    this.#runningSinceMs = undefined
+  }
+
+  onStopped(): void {
+    this.cancel()
+    this.#state = undefined
+  }
+
+  /** A broker that has not been running is not restarted: whoever started it gets the error. */
+  onFailed(cause: FailureCause | undefined): void {
+    const { nowMs, onEvent } = this.#options
+    const ranForMs = this.#runningSinceMs === undefined ? undefined : nowMs() - this.#runningSinceMs
+    this.#runningSinceMs = undefined
+    if (ranForMs === undefined && this.#state !== 'pending') return
+    const decision = decideRestart({ cause, ranForMs, attempts: this.#attempts })
+    this.#state = decision.restart
+    if (decision.restart === 'abandoned' && this.#attempts >= attemptsMax)
+      onEvent({ level: 'error', event: 'broker.restart-abandoned', fields: { attempts: this.#attempts } })
+    if (decision.restart !== 'pending') return
+    if (ranForMs !== undefined) onEvent({ level: 'warn', event: 'broker.restart-pending', fields: { cause } })
+    this.#attempts = decision.attempt
+    this.#startAfter(decision.delayMs, decision.spaceWaitMs)
+  }
+
+  #startAfter(delayMs: number, spaceWaitMs: number): void {
+    const { timers, freeBytes } = this.#options.restartEnv
+    this.#cancelTimer = timers.after(delayMs, () => {
+      const isFull = (freeBytes() ?? freeBytesMin) < freeBytesMin
+      if (isFull && spaceWaitMs > 0) return this.#startAfter(spaceCheckMs, spaceWaitMs - spaceCheckMs)
+      // A failure arrives at `onFailed`.
+      this.#start().catch(() => undefined)
+    })
+  }
+}

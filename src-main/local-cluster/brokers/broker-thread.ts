@@ -1,0 +1,215 @@
+import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
+import type { RecoveryProgress } from '../../../broker-core/broker/cluster/broker.ts'
+import { shareFallbackWarning } from '../../../broker-core/kafka/env/node/codecs/fallback-warning.ts'
+import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
+import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
+import { deferred } from '../../base/scheduling/async.ts'
+import { refused } from '../../base/failures.ts'
+import { raiseHeapFloor } from '../../base/process/heap-floor.ts'
+import { postponeForcedExit } from '../../base/process/process-end.ts'
+import { type RpcClient, rpcClient, serveRpc } from '../../base/process/thread-rpc.ts'
+import { resultWithin, startRestartableTimer } from '../../base/scheduling/time.ts'
+import type { FaultCalls, HoldCalls } from './broker-blocking.ts'
+import type { BrokerCalls, BrokerEvent, BrokerExit, BrokerHandle, FailureCause, RunBroker } from './broker-runner.ts'
+import { brokersMax } from '../cluster-shape.ts'
+import type { InternalConnections } from '../security/internal-connections.ts'
+
+export interface BrokerStart {
+  readonly properties: ReadonlyMap<string, string>
+  /** Whether the broker must call `beforeLevels` on the host. */
+  readonly announcesLevels: boolean
+  /** The shared memory of `InternalConnections`. Only test clusters have it. */
+  readonly internalConnections: SharedArrayBuffer | undefined
+}
+
+/** The methods of a broker's thread, implemented in `broker-worker.ts`. */
+export interface BrokerThreadMethods extends BrokerCalls {
+  /** Called once, before any other method. */
+  start(options: BrokerStart, faultPort: MessagePort, holdPort: MessagePort): Promise<void>
+  /** Exits the thread. `handsOver` is false when all brokers stop together. */
+  stop(handsOver: boolean): Promise<void>
+  admitClients(metadataOffset: number): void
+  ping(): true
+}
+
+/** What a broker's thread calls on its host. */
+export interface BrokerHostMethods {
+  ready(metadataOffset: number): void
+  log(event: BrokerEvent): void
+  /** Called before `ready`. A thread that is recovering its logs does not respond to pings. */
+  recovering(progress: RecoveryProgress): void
+  /** The broker waits for this call before it changes feature levels, and leaves them unchanged if it throws. */
+  beforeLevels(levels: ReadonlyMap<string, number>): void
+  /** The last call before the thread exits: the broker could not start, or has failed. Only a bug has a stack trace. */
+  failed(error: {
+    readonly message: string
+    readonly stack: string
+    readonly isPortInUse: boolean
+    readonly cause: FailureCause | undefined
+  }): void
+}
+
+const pingTimeoutMs = 1_000
+
+/** The file name of the thread's entry in the build folder. */
+export const brokerThreadEntry = 'broker-worker.cjs'
+
+/** Runs each broker in a thread of its own. */
+export interface BrokerThreads {
+  readonly run: RunBroker
+  /** Starts up to `count` threads and lets them load their code. The next brokers use these threads and are ready sooner. */
+  prepare(count: number): void
+  /** Terminates the prepared threads that no broker uses. */
+  discard(): void
+}
+
+/** Runs brokers in worker threads; `entryPath` is the file that each thread executes. Only test clusters pass `internal`. */
+export function brokersInThreads(entryPath: string, internal?: InternalConnections, timers: Timers = nodeTimers): BrokerThreads {
+  const prepared = new Set<Worker>()
+  const newThread = () => {
+    // A test cluster starts often and is rarely busy.
+    if (internal === undefined) raiseHeapFloor()
+    shareFallbackWarning()
+    return new Worker(entryPath, { name: 'broker' })
+  }
+  return {
+    run(properties, onEvent, onRecovery, beforeLevels) {
+      const worker = takePrepared(prepared) ?? newThread()
+      const { threadId } = worker
+      worker.once('exit', () => internal?.forgetThread(threadId))
+      const start = { properties, announcesLevels: beforeLevels !== undefined, internalConnections: internal?.memory }
+      return startInThread(worker, start, superviseThread(worker, timers, onEvent, onRecovery, beforeLevels))
+    },
+    prepare(count) {
+      // A count above the limit is reported later, when the cluster is opened.
+      while (prepared.size < Math.min(count, brokersMax)) {
+        const worker = newThread()
+        prepared.add(worker)
+        // Ignore the error: a broker then starts its own thread and reports the same problem.
+        const forget = () => prepared.delete(worker)
+        worker.once('error', forget).once('exit', forget)
+      }
+    },
+    discard() {
+      for (const worker of prepared) void worker.terminate()
+      prepared.clear()
+    },
+  }
+}
+
+function takePrepared(prepared: Set<Worker>): Worker | undefined {
+  const [worker] = prepared
+  if (worker === undefined) return undefined
+  prepared.delete(worker)
+  worker.removeAllListeners('error').removeAllListeners('exit')
+  return worker
+}
+
+interface Supervisor extends Pick<BrokerHandle, 'ready' | 'ended' | 'kill'> {
+  /** Waits for the thread to exit. Terminates it if it makes no progress in closing its logs for `timeoutMs`. */
+  awaitExit(timeoutMs: number): Promise<void>
+}
+
+/** Serves the thread's calls to its host, and tracks when and why the thread exits. */
+function superviseThread(
+  worker: Worker,
+  timers: Timers,
+  onEvent: Parameters<RunBroker>[1],
+  recovering: Parameters<RunBroker>[2],
+  beforeLevels: Parameters<RunBroker>[3] = () => undefined,
+): Supervisor {
+  let failure: string | undefined
+  let failureCause: FailureCause | undefined
+  let startError: Error | undefined
+  let isExitExpected = false
+  let hasLoggedFailure = false
+  const exitTimers: { restart(): void }[] = []
+  const ready = deferred<number>()
+  // Avoids an unhandled rejection: `ended` reports the failure as well.
+  ready.promise.catch(() => undefined)
+  const reportFailure = (message: string, stack: string | undefined) => {
+    failure = message
+    onEvent({ level: 'error', event: 'broker.failed', fields: { message, stack: stack || undefined } })
+  }
+  serveRpc<BrokerHostMethods>(worker, {
+    ready: ready.resolve,
+    recovering,
+    beforeLevels,
+    log(event) {
+      hasLoggedFailure ||= event.event === 'broker.failed'
+      onEvent(event)
+      if (event.event !== 'broker.closing-logs' || exitTimers.length === 0) return
+      for (const timer of exitTimers) timer.restart()
+      postponeForcedExit()
+    },
+    failed({ message, stack, isPortInUse, cause }) {
+      failureCause = cause
+      if (isPortInUse) startError = refused(message, undefined, 'PORT_UNAVAILABLE')
+      // Without a stack trace, there is nothing to add to what the broker has logged.
+      if (hasLoggedFailure && stack === '') failure = message
+      else reportFailure(message, stack)
+    },
+  })
+  worker.on('error', error => failure === undefined && reportFailure(error.message, error.stack))
+  const ended = new Promise<BrokerExit>(resolve => {
+    worker.once('exit', code => {
+      failure ??= isExitExpected ? undefined : `its thread ended unexpectedly (exit code ${code})`
+      ready.reject(new Error(failure ?? 'stopped before it was ready', { cause: startError }))
+      resolve({ failure, cause: failureCause })
+    })
+  })
+  return {
+    ready: ready.promise,
+    ended,
+    async awaitExit(timeoutMs) {
+      isExitExpected = true
+      const timer = startRestartableTimer(timers, timeoutMs, () => void worker.terminate())
+      exitTimers.push(timer)
+      await ended
+      timer.cancel()
+    },
+    async kill() {
+      isExitExpected = true
+      await worker.terminate()
+    },
+  }
+}
+
+function startInThread(worker: Worker, start: BrokerStart, { awaitExit, ...supervisor }: Supervisor): BrokerHandle {
+  const exitReason = supervisor.ended.then(({ failure }) => failure ?? 'the broker was stopped')
+  const thread = rpcClient<BrokerThreadMethods>(worker, exitReason)
+  const [faults, faultPort] = openChannel<FaultCalls>(exitReason)
+  const [holds, holdPort] = openChannel<HoldCalls>(exitReason)
+  thread.notify('start', start, faultPort, holdPort)
+  return {
+    ...supervisor,
+    admitClients: metadataOffset => thread.notify('admitClients', metadataOffset),
+    stop(withinMs, { handsOver }) {
+      thread.notify('stop', handsOver)
+      return awaitExit(withinMs)
+    },
+    async delayMs() {
+      const startMs = performance.now()
+      return (await resultWithin(nodeTimers, pingTimeoutMs, thread.call('ping'))) && performance.now() - startMs
+    },
+    changeSecurity: change => thread.call('changeSecurity', change),
+    continueOffsets: offsets => thread.call('continueOffsets', offsets),
+    maintain: request => thread.call('maintain', request),
+    permissions: learning => thread.call('permissions', learning),
+    place: batches => thread.call('place', batches),
+    queryTraffic: query => thread.call('queryTraffic', query),
+    recordsInFlight: query => thread.call('recordsInFlight', query),
+    releaseLostClients: () => thread.call('releaseLostClients'),
+    settings: replacement => thread.call('settings', replacement),
+    setFaults: update => faults.call('setFaults', update),
+    hold: latch => holds.call('hold', latch),
+  }
+}
+
+/** Returns a client, and the port on which the thread serves it. The channel does not keep the process alive. */
+function openChannel<Methods>(exitReason: Promise<string>): [RpcClient<Methods>, MessagePort] {
+  const { port1, port2 } = new MessageChannel()
+  const client = rpcClient<Methods>(port1, exitReason)
+  port1.unref()
+  return [client, port2]
+}

@@ -1,0 +1,135 @@
+import { type MessagePort, parentPort } from 'node:worker_threads'
+import { type RunningBroker, startBroker } from '../../../broker-core/broker/cluster/broker.ts'
+import { brokerConfig } from '../../../broker-core/broker/config/broker-config.ts'
+import { StorageFailure } from '../../../broker-core/broker/storage/partition-log.ts'
+import type { MaintenanceResult } from '../../../broker-core/broker/storage/directory/requested-maintenance.ts'
+import { InjectedDiskError, isBusy, isDiskFull } from '../../../broker-core/kafka/env/disk.ts'
+import type { Logger } from '../../../broker-core/kafka/env/logger.ts'
+import { NetworkError } from '../../../broker-core/kafka/env/network.ts'
+import { skipDiskSyncs } from '../../../broker-core/kafka/env/node/disk/disk.ts'
+import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
+import { sharedTimers } from '../../../broker-core/kafka/env/node/shared-timers.ts'
+import { tickIntervalMs } from '../../../broker-core/traffic/pause-detector.ts'
+import { runTrafficQuery } from '../../../broker-core/traffic/traffic.ts'
+import { deferred } from '../../base/scheduling/async.ts'
+import { trimHeapRegularly } from '../../base/process/heap-trimmer.ts'
+import { rpcClient, serveRpc } from '../../base/process/thread-rpc.ts'
+import { serveFaults, serveHolds } from './broker-blocking.ts'
+import type { FailureCause, MaintenanceRequest } from './broker-runner.ts'
+import type { BrokerHostMethods, BrokerStart, BrokerThreadMethods } from './broker-thread.ts'
+import { InternalConnections } from '../security/internal-connections.ts'
+
+// The code of a broker's thread. The thread exits when the host stops it, when the broker fails, and on the first uncaught error.
+
+if (parentPort === null) throw new Error('this file runs as a worker thread of Brokerbench')
+const host = rpcClient<BrokerHostMethods>(parentPort)
+
+/** Errors caused by the environment, whose message is enough. Any other error is a bug, so its stack trace is sent as well. */
+const environmentErrors: ReadonlySet<string> = new Set([
+  'ConfigError',
+  'DiskError',
+  'NetworkError',
+  'NewerLevelError',
+  'StorageFailure',
+])
+
+/** Sends events to the host, except debug events that were not explicitly enabled. */
+const logger: Logger = {
+  write(level, event, fields = {}, isAskedFor = false) {
+    if (level !== 'debug' || isAskedFor) host.notify('log', { level, event, fields })
+  },
+}
+
+let broker: RunningBroker | undefined
+/** Pending while the broker opens its directories and ports. */
+let opening: Promise<RunningBroker> | undefined
+let isStopping = false
+const clusterReady = deferred<number>()
+
+const methods: BrokerThreadMethods = {
+  start,
+  stop,
+  maintain,
+  admitClients: clusterReady.resolve,
+  ping: () => true,
+  changeSecurity: async change => await (await opening)?.changeSecurity(change),
+  continueOffsets: offsets => broker?.continueOffsets(offsets),
+  permissions: learning => broker?.permissions(learning),
+  place: batches => broker?.place(batches) ?? 'NOT_LEADER_OR_FOLLOWER',
+  queryTraffic: query => broker && runTrafficQuery(broker.traffic, query),
+  recordsInFlight: query => broker?.recordsInFlight(query) ?? [],
+  releaseLostClients: async () => (await broker?.releaseLostClients()) ?? [],
+  settings: async replacement => await broker?.settings(replacement),
+}
+serveRpc(parentPort, methods, { mayFail: ['changeSecurity'] })
+
+async function start(options: BrokerStart, faultPort: MessagePort, holdPort: MessagePort): Promise<void> {
+  const { properties, announcesLevels, internalConnections } = options
+  if (internalConnections === undefined) trimHeapRegularly()
+  else skipDiskSyncs()
+  try {
+    // The host has already shown the warnings about these properties, once for all brokers.
+    const config = brokerConfig(properties, () => undefined)
+    const servePendingHold = serveHolds(holdPort, () => broker?.readyForCopy() ?? new Map())
+    const env = nodeEnv({ logger, timers: sharedTimers })
+    const network =
+      internalConnections === undefined ? env.network : new InternalConnections(internalConnections).wrap(env.network)
+    const { faults, ready } = serveFaults(faultPort, { ...env, network }, servePendingHold)
+    const observer: Parameters<typeof startBroker>[2] = {
+      onRecovery: progress => host.notify('recovering', progress),
+      beforeLevels: announcesLevels ? levels => host.call('beforeLevels', levels) : undefined,
+      clusterReady: clusterReady.promise,
+    }
+    opening = startBroker(config, faults.env, observer, faults.requests)
+    broker = await opening
+    setInterval(() => broker?.traffic.tick(), tickIntervalMs).unref()
+    if (isStopping) return await broker.stop()
+    void broker.failed.then(error => exitWithFailure(error))
+    await broker.ready
+    host.notify('ready', broker.metadataOffset())
+    ready()
+  } catch (error) {
+    if (!isStopping) exitWithFailure(error)
+  }
+}
+
+/** A disk failure is returned as the result. Any other error is a bug and crashes the thread. */
+async function maintain({ topic, partition, task }: MaintenanceRequest): Promise<MaintenanceResult> {
+  if (broker === undefined) throw new Error('maintenance needs a running broker')
+  try {
+    return await broker.maintainNow(topic, partition, task)
+  } catch (error) {
+    // A broker that is stopping abandons the work. The call is rejected when the thread exits.
+    if (isStopping) return await new Promise<never>(() => {})
+    if (!(error instanceof StorageFailure) && !isDiskFull(error)) throw error
+    return { ok: false, reason: error.message }
+  }
+}
+
+async function stop(handsOver: boolean): Promise<void> {
+  isStopping = true
+  try {
+    await broker?.stop({ handsOver })
+  } finally {
+    process.exit(0)
+  }
+}
+
+function findCause(error: unknown): FailureCause | undefined {
+  if (error instanceof InjectedDiskError) return 'fault'
+  if (isDiskFull(error)) return 'disk-full'
+  if (isBusy(error)) return 'file-locked'
+  return error instanceof Error ? findCause(error.cause) : undefined
+}
+
+function exitWithFailure(error: unknown): void {
+  const { name, message, stack } = error instanceof Error ? error : new Error(String(error))
+  const isPortInUse = error instanceof NetworkError && error.kind === 'address-in-use'
+  host.notify('failed', {
+    message,
+    isPortInUse,
+    cause: findCause(error),
+    stack: environmentErrors.has(name) ? '' : (stack ?? ''),
+  })
+  process.exit(1)
+}

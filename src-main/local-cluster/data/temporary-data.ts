@@ -1,0 +1,72 @@
+import { mkdtempSync } from 'node:fs'
+import { readdir, stat } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { lockFile } from '../../../broker-core/kafka/env/node/disk/disk-lock.ts'
+import { hasReason } from '../../base/failures.ts'
+import { discardPathSync, removePath } from '../../base/files/file-operations.ts'
+import { temporaryClusterPrefix as prefix } from '../../settings/directories.ts'
+
+export interface TemporaryData {
+  readonly folder: string
+  /** Never throws. The next cluster removes what could not be removed here. */
+  remove(): void
+}
+
+/** Creates a temporary data directory. */
+export function temporaryData(): TemporaryData {
+  const folder = mkdtempSync(join(tmpdir(), prefix))
+  return { folder, remove: () => discardPathSync(folder, { recursive: true }) }
+}
+
+/** Another program may take a port between the check that it is free and the start of the broker. */
+const attemptsMax = 5
+
+/** Brokers report a taken port as a failure, and the HTTP servers as Node's own error. */
+const isPortTaken = (error: unknown): boolean =>
+  hasReason(error, 'PORT_UNAVAILABLE') || (error as NodeJS.ErrnoException).code === 'EADDRINUSE'
+
+/** Starts a cluster in a new directory, and again in another one if it has lost a port. The directory of a failed start is removed. */
+export async function startInTemporaryData<Cluster>(start: (data: TemporaryData) => Promise<Cluster>): Promise<Cluster> {
+  for (let attempt = 1; ; attempt += 1) {
+    const data = temporaryData()
+    try {
+      return await start(data)
+    } catch (error) {
+      data.remove()
+      if (attempt === attemptsMax || !isPortTaken(error)) throw error
+    }
+  }
+}
+
+const lockName = '.lock'
+
+/** Locks the folder for a process that runs no brokers, which would otherwise hold the lock. It is released when the process exits. */
+export const lockTemporaryData = ({ folder }: TemporaryData) => lockFile(join(folder, lockName))
+
+/** A folder that is newer than this may belong to a cluster that has not locked it yet. */
+const youngMs = 60_000
+
+/**
+ * Removes the directories of clusters whose process was killed. Directories that a running cluster has locked are kept. Never
+ * rejects.
+ */
+export async function removeOrphanedData(parent = tmpdir()): Promise<void> {
+  const names = await readdir(parent).catch(() => [])
+  for (const name of names.filter(it => it.startsWith(prefix))) await removeIfOrphaned(join(parent, name)).catch(() => undefined)
+}
+
+async function removeIfOrphaned(folder: string): Promise<void> {
+  const { mtimeMs } = await stat(folder)
+  if (Date.now() - mtimeMs < youngMs) return
+  const lock = lockFile(join(folder, lockName))
+  if (lock === undefined) return
+  try {
+    const content = (await readdir(folder)).filter(name => name !== lockName)
+    for (const name of content) await removePath(join(folder, name), { recursive: true, waitMs: 0 })
+  } finally {
+    lock.release()
+  }
+  // The lock file is removed only after the release. On Linux the lock is tied to the inode, which a new lock file of another cluster may reuse.
+  await removePath(folder, { recursive: true, waitMs: 0 })
+}

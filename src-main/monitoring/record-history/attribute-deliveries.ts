@@ -1,0 +1,183 @@
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import { findSpan, type Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
+import { hasDefaultClientId } from '../applications/client-ids.ts'
+import { isOurOwn } from '../diagnosis/libraries.ts'
+import { type GroupConsumer, isOpenAt, isSameProcess, matchConsumers, opensSpareConnections } from './match-consumers.ts'
+import {
+  type FetchConnection,
+  type MemberAtBroker,
+  mergeTraffic,
+  type PartitionTraffic,
+  type SentRecord,
+} from './partition-traffic.ts'
+import type { GroupState, RecordEvidence } from './record-evidence.ts'
+import type { RecordFate } from './record-outcome.ts'
+
+export interface ObservedRecord {
+  readonly evidence: RecordEvidence
+  readonly fate: RecordFate
+  readonly offset: number
+  readonly traffic: PartitionTraffic
+  /** By group. */
+  readonly consumers: ReadonlyMap<string, readonly GroupConsumer[]>
+  /** The connections that started for a known group, or for one of several. */
+  readonly matched: ReadonlySet<FetchConnection>
+}
+
+/** A response that is known to have gone to the group. */
+export interface GroupDelivery extends SentRecord {
+  /** The member that most likely received it. Null for a consumer that assigns partitions itself, or if it is unknown. */
+  readonly member: MemberAtBroker | null
+  /** Null unless that is certain. */
+  readonly memberId: string | null
+}
+
+export interface Attribution {
+  /** Oldest first. */
+  readonly own: readonly GroupDelivery[]
+  /** The responses that may have gone to the group. */
+  readonly doubtful: readonly SentRecord[]
+  /** All responses behind `own` and `doubtful`. One entry of `own` can represent several that are alike. */
+  readonly covered: readonly SentRecord[]
+}
+
+export function observeRecord(evidence: RecordEvidence, fate: RecordFate): ObservedRecord {
+  const offset = evidence.position?.offset ?? 0
+  const traffic = mergeTraffic(evidence, fate, offset)
+  const consumers = matchConsumers(traffic, evidence.asOfMs)
+  const matched = new Set(consumers.flatMap(it => it.candidates))
+  return { evidence, fate, offset, traffic, consumers: groupedBy(consumers, it => it.groupId), matched }
+}
+
+export const listConsumers = (record: ObservedRecord, groupId: string): readonly GroupConsumer[] =>
+  record.consumers.get(groupId) ?? []
+
+/** Decides which responses with the record went to a group. Nothing else assigns a delivery to a group. */
+export function attributeDeliveries(record: ObservedRecord, state: GroupState): Attribution {
+  const { sent } = record.traffic
+  const acquired = sent.filter(it => it.fetcher.share?.groupId === state.group)
+  const ofConsumers = listConsumers(record, state.group).map(it => attributeToConsumer(record, it))
+  const own = [
+    ...acquired.map(it => ({ ...it, member: null, memberId: it.fetcher.share?.memberId ?? null })),
+    ...ofConsumers.flatMap(it => it.own),
+  ]
+  const unmatched = sent.filter(it => mayBelong(record, state, it.fetcher, it.time))
+  const proven = own.length === 0 ? proveByCommit(record, state, unmatched) : []
+  const [first] = proven
+  if (first !== undefined) own.push(withMember(record, state.group, mergeAlike(first, proven), null))
+  return {
+    own: own.sort((one, other) => one.time.fromMs - other.time.fromMs),
+    doubtful: [...ofConsumers.flatMap(it => it.doubtful), ...unmatched.filter(it => it !== first)],
+    covered: [...acquired, ...ofConsumers.flatMap(it => it.covered), ...unmatched],
+  }
+}
+
+/** It does not matter which candidate is the consumer's connection if all of them received the record equally often. */
+function attributeToConsumer(record: ObservedRecord, consumer: GroupConsumer): Attribution {
+  const lists = consumer.candidates.map(fetcher => record.traffic.sent.filter(it => it.fetcher === fetcher))
+  const [first = []] = lists
+  const covered = lists.flat()
+  const isAlike = lists.every(it => it.length === first.length) && haveOneIsolation(covered)
+  if (!isAlike) return { own: [], doubtful: covered, covered }
+  const own = first.map((sent, index) => {
+    const alike = lists.flatMap(list => list[index] ?? [])
+    return withMember(record, consumer.groupId, mergeAlike(sent, alike), consumer.member)
+  })
+  return { own, doubtful: [], covered }
+}
+
+const haveOneIsolation = (sent: readonly SentRecord[]): boolean => new Set(sent.map(it => it.fetcher.isReadCommitted)).size <= 1
+
+/** Returns what is true of whichever of these responses went to the group. */
+const mergeAlike = (first: SentRecord, alike: readonly SentRecord[]): SentRecord => ({
+  ...first,
+  time: {
+    fromMs: alike.reduce((least, it) => Math.min(least, it.time.fromMs), Infinity),
+    toMs: alike.reduce((most, it) => Math.max(most, it.time.toMs), 0),
+  },
+  hadRecord: alike.every(it => it.hadRecord),
+  hasArrived: alike.every(it => it.hasArrived),
+})
+
+function listOwners({ traffic }: ObservedRecord, groupId: string, { fromMs, toMs }: Period): MemberAtBroker[] {
+  return traffic.members.filter(
+    member => member.groupId === groupId && member.ownerships.some(it => it.sinceMs <= toMs && fromMs <= it.untilMs),
+  )
+}
+
+/** `starter` is the member that opened the connection. It may have rejoined under another id since. */
+function withMember(record: ObservedRecord, groupId: string, sent: SentRecord, starter: MemberAtBroker | null): GroupDelivery {
+  const owners = listOwners(record, groupId, sent.time).filter(it => it.client.key === sent.fetcher.client.key)
+  const successor = starter && owners.findLast(it => isSameProcess(it, starter))
+  const member = successor ?? owners.at(-1) ?? starter
+  const isCertain = member !== null && (member === successor || (starter === null && owners.length === 1))
+  return { ...sent, member, memberId: isCertain ? member.memberId : null }
+}
+
+/** Whether a connection that no start has matched may have been fetching for the group at this time. */
+export function mayBelong(record: ObservedRecord, state: GroupState, fetcher: FetchConnection, time: Period): boolean {
+  const { traffic, evidence, matched } = record
+  if (fetcher.share !== null || matched.has(fetcher) || isOwnerConnectedOtherwise(record, state.group, fetcher, time))
+    return false
+  const members = traffic.members.filter(it => it.groupId === state.group)
+  const hasClientId = ({ client }: Pick<MemberAtBroker, 'client'>) => client.clientId === fetcher.client.clientId
+  const wasPresent = ({ firstMs, untilMs }: MemberAtBroker) => firstMs <= time.toMs && (untilMs ?? Infinity) >= fetcher.firstMs
+  if (members.some(it => hasClientId(it) && wasPresent(it))) return true
+  const links = traffic.applications.listGroups(fetcher.client.key)
+  if (links.some(it => it.groupId === state.group && it.evidence === 'commit')) return true
+  if (links.some(it => it.evidence === 'sibling')) return false
+  if (!evidence.observed.knowsAllMembers) return true
+  return isCommittedWithoutFetching(record, state)
+}
+
+/** A member fetches a partition on one connection to its leader. */
+function isOwnerConnectedOtherwise(record: ObservedRecord, groupId: string, fetcher: FetchConnection, time: Period): boolean {
+  if (opensSpareConnections(fetcher.client)) return false
+  const isConcurrent = (other: FetchConnection) =>
+    other.brokerRun === fetcher.brokerRun && isOpenAt(other, fetcher.firstMs) && isOpenAt(other, time.toMs)
+  const connected = listConsumers(record, groupId).flatMap(it => (it.candidates.every(isConcurrent) ? (it.member ?? []) : []))
+  const owners = listOwners(record, groupId, time)
+  return owners.length > 0 && owners.every(owner => connected.some(it => isSameProcess(it, owner)))
+}
+
+/** In Spark, the driver commits what the executors have fetched. */
+function isCommittedWithoutFetching(record: ObservedRecord, { group, committedOffset }: GroupState): boolean {
+  const { offset, traffic } = record
+  const crossings = traffic.moves.filter(it => it.source.groupId === group && findSpan(it, offset) !== undefined)
+  const isOurReset = crossings.length > 0 && crossings.every(it => isOurOwn(it.source.client))
+  const hasFetchedPast = listConsumers(record, group).some(it => it.candidates.every(fetcher => fetcher.fetchOffset > offset))
+  return (committedOffset ?? -1) > offset && !isOurReset && !hasFetchedPast
+}
+
+/**
+ * A consumer that commits past the record has fetched it, unless it jumped. Returns the earlier responses to its client, one of which
+ * went to the group, or nothing if they may all have gone to others.
+ */
+function proveByCommit(record: ObservedRecord, { group }: GroupState, unmatched: readonly SentRecord[]): readonly SentRecord[] {
+  const { traffic, offset, fate, evidence, matched } = record
+  const crossings = traffic.moves.flatMap(run => {
+    const time = findSpan(run, offset)?.time
+    return time === undefined || fate.outcome === 'lost' ? [] : { ...run.source, time }
+  })
+  const commit = crossings.find(it => it.groupId === group)
+  if (commit === undefined) return []
+  const { key, clientId } = commit.client
+  const seesAll = fate.isFullyObserved || evidence.source === 'proxy'
+  const rivalGroups = new Set(crossings.filter(it => it.client.key === key).map(it => it.groupId))
+  if (!seesAll && (hasDefaultClientId(clientId) || traffic.applications.listGroups(key).some(it => it.groupId !== group)))
+    return []
+  const before = unmatched.filter(it => it.fetcher.client.key === key && it.time.fromMs <= commit.time.toMs)
+  const receivers = new Set(traffic.sent.map(it => it.fetcher))
+  const own = new Set(listConsumers(record, group).flatMap(it => it.candidates))
+  const mayHaveJumped = (fetcher: FetchConnection) =>
+    !receivers.has(fetcher) &&
+    fetcher.client.key === key &&
+    fetcher.fetchOffset > offset &&
+    fetcher.firstMs <= commit.time.toMs &&
+    (own.has(fetcher) || (!matched.has(fetcher) && fetcher.firstOffset <= offset))
+  const hasDelivery = (groupId: string) =>
+    listConsumers(record, groupId).some(it => it.candidates.some(one => receivers.has(one)))
+  const unexplainedGroups = [...rivalGroups].filter(it => it === group || !hasDelivery(it)).length
+  const connections = new Set(before.map(it => it.fetcher)).size
+  return connections >= unexplainedGroups && haveOneIsolation(before) && !traffic.fetchers.some(mayHaveJumped) ? before : []
+}

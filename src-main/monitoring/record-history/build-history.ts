@@ -1,0 +1,170 @@
+import { isFailedRead, listGaps, toSentence } from '../../contract/coverage.ts'
+import { formatList } from '../../shared/text/lists.ts'
+import { formatCount, plural } from '../../shared/text/numbers.ts'
+import type { ConsumerHistory, HistoryBasis, HistoryHeadline, RecordHistory } from '../../contract/views/record-history.ts'
+import { joinSentences } from '../diagnosis/wording.ts'
+import { observeRecord } from './attribute-deliveries.ts'
+import { isConsumerOf, type JudgedGroup, judgeGroup, withFinding } from './group-outcome.ts'
+import { groupWordings, recordCauseWordings, recordWordings, type Wording } from './headline-wordings.ts'
+import { listOtherConsumers } from './other-consumers.ts'
+import { createDeadLetterEvent, type RecordEvidence } from './record-evidence.ts'
+import { isInLog, judgeRecord, type RecordFate } from './record-outcome.ts'
+
+const toneRanks: Readonly<Record<HistoryHeadline['tone'], number>> = { bad: 0, warn: 1, info: 2, muted: 2, good: 3 }
+const outcomes = Object.keys(groupWordings)
+
+const mostTroubledFirst = ({ history: one }: JudgedGroup, { history: other }: JudgedGroup): number =>
+  toneRanks[one.tone] - toneRanks[other.tone] ||
+  outcomes.indexOf(one.outcome) - outcomes.indexOf(other.outcome) ||
+  (one.group < other.group ? -1 : 1)
+
+/** Draws every conclusion about a record, and nothing that the evidence does not decide. */
+export function buildRecordHistory(given: RecordEvidence): RecordHistory {
+  const { asOfMs, topic, position, matches } = given
+  const fate = judgeRecord(given)
+  const { outcome, leaderEpoch } = fate
+  const evidence = { ...given, deadLetters: isInLog(outcome) ? given.deadLetters : [] }
+  const record = observeRecord(evidence, fate)
+  const hasConsumers = position !== null && outcome !== 'not-found'
+  const judged = (hasConsumers ? evidence.groups : []).map(state => judgeGroup(record, state)).sort(mostTroubledFirst)
+  const groups = judged.map(it => it.history)
+  const covered = new Set(judged.flatMap(it => it.covered))
+  const consumers = hasConsumers && outcome !== 'marker' ? listOtherConsumers(record, covered) : []
+  const deadLetterEvents = evidence.deadLetters
+    .filter(it => !groups.some(({ group }) => isConsumerOf(group, it.consumer)))
+    .map(createDeadLetterEvent)
+  return {
+    asOfMs,
+    topic,
+    position: position && { ...position, leaderEpoch },
+    row: isInLog(outcome) ? evidence.row : null,
+    headline: chooseHeadline({ evidence, fate, judged, consumers, deadLetter: deadLetterEvents[0]?.text }),
+    basis: describeBasis(evidence, fate),
+    outcome,
+    events: [...fate.events, ...deadLetterEvents],
+    groups,
+    consumers,
+    matches,
+  }
+}
+
+interface Conclusions {
+  readonly evidence: RecordEvidence
+  readonly fate: RecordFate
+  /** The most troubled first. */
+  readonly judged: readonly JudgedGroup[]
+  readonly consumers: readonly ConsumerHistory[]
+  /** Describes a dead-letter record whose headers name none of the groups. */
+  readonly deadLetter: string | undefined
+}
+
+function toHeadline({ tone, main, consequence, fix, setting }: Wording, summary: string, group: string | null = null) {
+  const rest = joinSentences(summary, consequence)
+  return { tone, main, rest, group, fix: fix === undefined ? null : { text: fix, setting: setting ?? null } }
+}
+
+function chooseHeadline(conclusions: Conclusions): HistoryHeadline {
+  const { evidence, fate, judged, deadLetter } = conclusions
+  const worst = judged[0]?.history
+  if (deadLetter !== undefined && worst?.tone !== 'bad') return toHeadline(groupWordings['dead-lettered'], deadLetter)
+  if (fate.outcome !== 'visible' && worst?.outcome !== 'deleted-unread')
+    return toHeadline(chooseRecordWording(fate.outcome, conclusions), describeOutcome(evidence, fate))
+  const headline = chooseConsumerHeadline(conclusions)
+  return toneRanks[headline.tone] > toneRanks.warn && evidence.copies.length > 0 ? describeCopies(evidence, headline) : headline
+}
+
+function chooseRecordWording(outcome: keyof typeof recordWordings, { evidence, fate, judged }: Conclusions): Wording {
+  const wording = recordWordings[outcome]
+  // Deletion and compaction are routine once every group has moved on.
+  if ((outcome === 'deleted' || outcome === 'compacted') && judged.every(it => it.history.deliveries.atMost !== 0))
+    return { tone: 'info', main: wording.main }
+  if (outcome === 'not-found' && evidence.position === null && evidence.matches?.coverage.gaps.length === 0)
+    return recordCauseWordings['no-match']
+  const receivers = judged.filter(it => it.history.deliveries.atLeast > 0).map(it => it.history.group)
+  if (outcome === 'aborted' && receivers.length > 0)
+    return { ...wording, consequence: `${formatList(receivers)} received it with read_uncommitted.` }
+  if (outcome !== 'lost') return wording
+  if (fate.acks !== null) return fate.acks === acksAll ? recordCauseWordings['lost-despite-acks'] : wording
+  const acks = evidence.observed.brokers.flatMap(it => it.acks)
+  return acks.length > 0 && acks.every(it => it === acksAll) ? recordCauseWordings.unacknowledged : wording
+}
+
+const acksAll = -1
+
+function chooseConsumerHeadline({ evidence, judged, consumers }: Conclusions): HistoryHeadline {
+  const [worst] = judged
+  if (worst?.history.tone === 'good' && judged.length > 1)
+    return toHeadline(groupWordings.delivered, `All ${plural(judged.length, 'group')} received and committed it.`)
+  if (worst !== undefined) return toHeadline(worst.wording, worst.history.summary, worst.history.group)
+  const consumer = consumers.find(it => it.outcome === 'started-after') ?? consumers[0]
+  if (consumer !== undefined) return toHeadline(chooseUngroupedWording(consumer), consumer.summary)
+  // A group whose consumers cannot join does not exist, so only the doctor knows of it.
+  const obstacle = evidence.findings.find(it => it.level === 'problem' && it.groups.length > 0 && it.about.kind !== 'group')
+  return toHeadline(withFinding(recordCauseWordings['no-consumer'], obstacle), `No group is known to consume ${evidence.topic}.`)
+}
+
+function chooseUngroupedWording({ outcome, events }: ConsumerHistory): Wording {
+  if (outcome === 'started-after') return recordCauseWordings['no-group-started-after']
+  return recordCauseWordings[events.length > 1 ? 'no-group-repeated' : 'no-group']
+}
+
+/** Each copy is delivered once, so only the log shows why the application sees the record twice. */
+function describeCopies({ copies, findings }: RecordEvidence, { rest, group }: HistoryHeadline): HistoryHeadline {
+  const offsets = copies.map(it => it.offset).sort((one, other) => one - other)
+  const where = `${offsets.length === 1 ? 'offset' : 'offsets'} ${formatList(offsets.map(it => formatCount(it)))}`
+  const summary = `The partition has the same key and value at ${where}.`
+  if (!copies.some(it => it.isLikeRetry)) return toHeadline({ ...recordCauseWordings.copied, consequence: rest }, summary, group)
+  // An application can also send equal records within a millisecond.
+  const tone = findings.some(it => it.id === 'duplicates-written') ? 'warn' : 'info'
+  return toHeadline({ ...recordCauseWordings['retried-send'], tone }, summary)
+}
+
+function describeNoMatch(evidence: RecordEvidence): string {
+  const { topic, matches } = evidence
+  const logStarts = evidence.logStarts ?? []
+  const failed = matches?.coverage.gaps.find(isFailedRead)
+  if (failed !== undefined) return toSentence(failed.message)
+  const result =
+    matches?.coverage.gaps.length === 0 ? `No record in ${topic} matches.` : 'Nothing matches, but the search is incomplete.'
+  const [first] = logStarts
+  if (first === undefined) return result
+  const others =
+    logStarts.length > 1 ? `, and records were deleted from ${plural(logStarts.length - 1, 'other partition')} too` : ''
+  return `${result} It may have been deleted: ${topic}-${first.partition} now starts at offset ${formatCount(first.offset)}${others}.`
+}
+
+function describeOutcome(evidence: RecordEvidence, { outcome, events }: RecordFate): string {
+  const { topic, position, log } = evidence
+  if (outcome === 'marker') return 'Applications never receive it.'
+  if (outcome === 'open-transaction' || outcome === 'behind-transaction')
+    return 'Consumers with read_committed cannot receive it yet.'
+  if (outcome === 'aborted') return 'Consumers with read_committed never receive it.'
+  if (outcome !== 'not-found' && outcome !== 'unknown') return events.at(-1)?.text ?? ''
+  if (position === null) return describeNoMatch(evidence)
+  if (log === null) return 'The partition could not be read.'
+  if (log.content === 'damaged') return 'The log is damaged at this offset.'
+  if (log.content === 'ended' || (log.content === 'committed' && position.offset === log.lastStableOffset))
+    return 'Its transaction has just ended.'
+  if (log.content === 'missing') return 'The log has no record at this offset, for an unknown reason.'
+  if (log.content !== 'outside') return `The record at this offset is from leader epoch ${log.leaderEpoch}.`
+  if (events.some(it => it.kind === 'produced')) return 'A leader has accepted it, but consumers cannot fetch it yet.'
+  return `The high watermark of ${topic}-${position.partition} is ${formatCount(log.highWatermark)}.`
+}
+
+const sourceNotes: Readonly<Record<HistoryBasis['source'], string>> = {
+  requests: 'A delivery means that the client library received the record, not that the application processed it.',
+  proxy: 'Only requests through the proxy are seen, so other deliveries cannot be ruled out.',
+  samples: 'Only the log and the offsets of the groups that you may describe are known. A commit does not prove delivery.',
+}
+
+function describeBasis(evidence: RecordEvidence, { isFullyObserved, outcome }: RecordFate): HistoryBasis {
+  const { source, observed, matches, position } = evidence
+  const isPartial = source === 'requests' && position !== null && outcome !== 'not-found' && !isFullyObserved
+  const partial = isPartial ? ['Not all requests since it was produced are known, so some deliveries may be missing.'] : []
+  const gaps = matches === null ? [] : listGaps(matches.coverage).map(toSentence)
+  return {
+    source,
+    sinceMs: source === 'samples' ? evidence.sampledSinceMs : observed.sinceMs,
+    notes: [sourceNotes[source], ...partial, ...gaps, ...evidence.notes],
+  }
+}

@@ -1,0 +1,42 @@
+import { formatCount, plural } from '../../shared/text/numbers.ts'
+import type { HistoryEvent } from '../../contract/views/record-history.ts'
+import { clientName } from '../diagnosis/libraries.ts'
+import type { FetchConnection, SentRecord } from './partition-traffic.ts'
+import { byClient, createEvent } from './record-evidence.ts'
+
+/** Of more events of one kind, the first ones and the last are listed. */
+const eventsOfKindMax = 50
+
+export function limitEvents(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
+  const last = events.at(-1)
+  if (last === undefined || events.length <= eventsOfKindMax) return events
+  const omitted = plural(events.length - eventsOfKindMax, 'earlier event')
+  return [...events.slice(0, eventsOfKindMax - 1), { ...last, text: `${last.text} Not listed: ${omitted} like this.` }]
+}
+
+export const byTime = (one: HistoryEvent, other: HistoryEvent): number =>
+  (one.time?.fromMs ?? Number.MAX_VALUE) - (other.time?.fromMs ?? Number.MAX_VALUE)
+
+type Certainty = 'delivered' | 'filtered' | 'unconfirmed' | 'unattributed'
+
+export function describeDelivery(certainty: Certainty, sent: SentRecord & { readonly memberId?: string | null }): HistoryEvent {
+  const { fetcher, memberId = null, time, hadRecord } = sent
+  const name = clientName(fetcher.client)
+  const details = { ...byClient(fetcher.client), memberId, time }
+  if (certainty === 'delivered') return createEvent('delivered', `Delivered to ${name}.`, details)
+  if (certainty === 'filtered')
+    return createEvent('filtered', `Sent to ${name}, which uses read_committed and so drops it.`, details)
+  const doubts = {
+    unattributed: `Sent to ${name}, which may or may not have been a consumer of this group.`,
+    unconfirmed: `Sent to ${name}, which has not confirmed the response by fetching again.`,
+  }
+  const text = hadRecord ? doubts[certainty] : `A response to ${name} covered its offset, but may not have contained it.`
+  return createEvent('possibly-delivered', text, details)
+}
+
+/** `circumstance` begins the sentence. */
+export const describeStart = ({ client, firstOffset, firstMs }: FetchConnection, circumstance: string): HistoryEvent =>
+  createEvent('started', `${circumstance}, ${clientName(client)} began to fetch at offset ${formatCount(firstOffset)}.`, {
+    ...byClient(client),
+    time: { fromMs: firstMs, toMs: firstMs },
+  })

@@ -1,0 +1,91 @@
+import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { refused } from '../../base/failures.ts'
+import { searchCalls } from '../../contract/calls/search.ts'
+import type { InputOf, ParsedOf } from '../../contract/contract.ts'
+import { type Coverage, createGap, fullCoverage, toCoverage } from '../../contract/coverage.ts'
+import { listHintMessages } from '../../shared/query/explanation.ts'
+import type { RecordRow } from '../../contract/views/records.ts'
+import type { OffsetRange, ScanItem } from '../../contract/views/search.ts'
+import { mayBeCompacted } from './read-log-state.ts'
+
+export interface SearchSources {
+  readonly client: KafkaClient
+  readonly signal: AbortSignal
+  readonly nowMs: () => number
+  readonly scan: (request: ParsedOf<'records.scan'>, signal: AbortSignal) => AsyncIterable<ScanItem>
+}
+
+type Request = ParsedOf<'records.explain'>
+export type Search = Pick<InputOf<'records.scan'>, 'filter' | 'partitions' | 'ranges'> & { readonly hitsMax: number }
+
+interface Matches {
+  readonly rows: readonly RecordRow[]
+  readonly hasMore: boolean
+  readonly coverage: Coverage
+  /** About the query. */
+  readonly hints: readonly string[]
+}
+
+/** After the newest match, the search for older ones must not delay the history. */
+const otherMatchesMs = 200
+const timeoutMs = 1_000
+const noMatches: Matches = { rows: [], hasMore: false, coverage: fullCoverage, hints: [] }
+
+/** Returns the newest matches, and the offsets that the search has selected. */
+export async function findNewest(
+  request: Request,
+  { scan, nowMs, signal }: SearchSources,
+  search: Search,
+): Promise<Matches & { readonly ranges: readonly OffsetRange[] }> {
+  const reading = { isolation: 'read-uncommitted', start: { kind: 'newest' }, batchFacts: true }
+  const rows: RecordRow[] = []
+  let coverage = fullCoverage
+  let ranges: readonly OffsetRange[] = []
+  let untilMs = Number.POSITIVE_INFINITY
+  for await (const item of scan(searchCalls['records.scan'].input.parse({ ...request, ...reading, ...search }), signal)) {
+    // A search that was cancelled must not pass for one that found nothing.
+    signal.throwIfAborted()
+    if (item.kind === 'hits') rows.push(...item.rows.filter(it => it.damage === undefined))
+    else {
+      coverage = { gaps: item.coverage.gaps.filter(it => it.reason !== 'limit' || rows.length === 0) }
+      ranges = item.partitions
+    }
+    if (item.kind === 'done') {
+      if (item.reason === 'filter-failed' && rows.length === 0) throw refused(item.message ?? 'the filter failed')
+      return { rows, hasMore: item.reason === 'hits-reached', coverage, hints: listHintMessages(item.explanation), ranges }
+    }
+    if (rows.length > 0) untilMs = Math.min(untilMs, nowMs() + otherMatchesMs)
+    if (nowMs() >= untilMs) break
+  }
+  signal.throwIfAborted()
+  return { rows, hasMore: true, coverage, hints: [], ranges }
+}
+
+/**
+ * A search ends at the offsets that the partitions had when it began. Meanwhile, compaction can replace the newest match by a
+ * record after them, so a second search reads what has been appended since.
+ */
+export async function findMatchesUpToNow(request: Request, sources: SearchSources, search: Search): Promise<Matches> {
+  const { topic } = request
+  const { client, signal } = sources
+  const options = { signal, timeoutMs }
+  const { ranges: searched, ...first } = await findNewest(request, sources, search)
+  const queries = searched.map(({ partition }) => ({ topic, partition, at: 'latest' as const }))
+  const ends = await listOffsets(client, queries, options)
+  const failures = ends
+    .filter(it => it.error !== 'NONE')
+    .map(it => createGap('unreachable', { partitions: [it.partition], detail: it.error }))
+  const ranges = searched
+    .map(({ partition, toOffset }, index) => ({ partition, fromOffset: toOffset, toOffset: ends[index]?.offset ?? -1 }))
+    .filter(it => it.fromOffset < it.toOffset)
+  if (ranges.length + failures.length === 0 || !(await mayBeCompacted(client, topic, options))) return first
+  const second = ranges.length === 0 ? noMatches : await findNewest(request, sources, { ...search, ranges })
+  const rows = [...second.rows, ...first.rows]
+  return {
+    rows: rows.slice(0, search.hitsMax),
+    hasMore: first.hasMore || second.hasMore || rows.length > search.hitsMax,
+    coverage: toCoverage(first.coverage.gaps, second.coverage.gaps, failures),
+    hints: second.rows.length === 0 ? first.hints : [],
+  }
+}

@@ -1,0 +1,344 @@
+// Why a consumer that had received a record did not commit it, or fetched it again. The brokers cannot see whether the application had
+// processed the record by then, but they see how the consumer stopped.
+import { findSpan } from '../../../broker-core/traffic/record-history/offset-runs.ts'
+import type { Departure, Eviction } from '../../../broker-core/traffic/members.ts'
+import { formatCount, formatDuration } from '../../shared/text/numbers.ts'
+import { isStreamsThreadClient, parseStreamsClientId } from '../applications/client-ids.ts'
+import { clientName } from '../diagnosis/libraries.ts'
+import { type GroupDelivery, listConsumers, type ObservedRecord } from './attribute-deliveries.ts'
+import type { MemberAtBroker } from './partition-traffic.ts'
+import type { GroupState } from './record-evidence.ts'
+
+/** The most serious comes first. */
+export const interruptionCauses = [
+  'restart-at-end',
+  'late-poll',
+  'missed-heartbeats',
+  'evicted',
+  'commit-rejected',
+  'off-by-one',
+  'crash',
+  'last-record-uncommitted',
+  'never-committed',
+  'exit-without-commit',
+  'concurrent',
+  'offsets-lost',
+  'commit-backwards',
+  'out-of-range-back',
+  'retry',
+  'released',
+  'reset',
+  'replay',
+  'rebalance-without-commit',
+  'last-record-at-clean-exit',
+  'first-prefetched',
+  'seek-back',
+  'prefetch',
+] as const
+
+export type InterruptionCause = (typeof interruptionCauses)[number]
+
+export interface Interruption {
+  readonly cause: InterruptionCause
+  /** One sentence that starts with a client's name. */
+  readonly text: string
+  /** Null if it is unknown. */
+  readonly atMs: number | null
+  readonly delivery: GroupDelivery
+}
+
+/** The time after a delivery, until the next one or until now. */
+interface DeliveryPeriod {
+  readonly record: ObservedRecord
+  readonly group: string
+  readonly findings: GroupState['findings']
+  readonly committedOffset: number | null
+  readonly delivery: GroupDelivery
+  readonly next: GroupDelivery | undefined
+  readonly untilMs: number
+  readonly name: string
+  /** Where the group resumed, or will. Null if it has no committed offset. */
+  readonly resumeOffset: number | null
+}
+
+type Explanation = Omit<Interruption, 'delivery'>
+type Rule = (period: DeliveryPeriod) => Explanation | undefined
+
+/** A consumer that commits as it closes or rebalances does so within this time before. */
+const finalCommitWithinMs = 2_000
+/** A process closes all its connections within this time. */
+const exitWithinMs = 1_000
+/** A library may wait for its last Fetch request after it has left the group. */
+const closeWithinMs = 6_000
+
+/** Explains each repeated delivery and, unless the group has committed the record, what followed the last one. */
+export function listInterruptions(
+  record: ObservedRecord,
+  state: GroupState,
+  deliveries: readonly GroupDelivery[],
+): Interruption[] {
+  const { group, findings, committedOffset = null } = state
+  const isCommitted = (committedOffset ?? -1) > record.offset
+  return deliveries.flatMap((delivery, index) => {
+    const next = deliveries[index + 1]
+    const restart = next === undefined ? explainRestartAtEnd(record, group, delivery) : undefined
+    if (restart !== undefined) return { ...restart, delivery }
+    if (next === undefined && isCommitted) return []
+    const untilMs = next?.time.toMs ?? record.evidence.asOfMs
+    const name = nameConsumer(delivery)
+    const resumeOffset = next?.resumeOffset ?? committedOffset
+    const explanation = explain({ record, group, findings, committedOffset, delivery, next, untilMs, name, resumeOffset })
+    return explanation === undefined ? [] : { ...explanation, delivery }
+  })
+}
+
+/** Later commits are past the record, but only because a successor without a committed offset began after it. */
+function explainRestartAtEnd(record: ObservedRecord, group: string, delivery: GroupDelivery): Explanation | undefined {
+  const { offset, traffic } = record
+  const committedMs = traffic.moves.find(it => it.source.groupId === group && it.endOffset > offset)?.source.atMs ?? Infinity
+  const successor = listConsumers(record, group).find(
+    ({ atMs, committedOffset, candidates }) =>
+      committedOffset === -1 &&
+      atMs > delivery.time.toMs &&
+      atMs <= committedMs &&
+      candidates.every(it => it.firstOffset > offset),
+  )
+  if (successor === undefined) return undefined
+  const restartOffset = formatCount(successor.candidates[0]?.firstOffset)
+  const text = `${nameConsumer(delivery)} stopped without a commit, and the group restarted after the record, at offset ${restartOffset}.`
+  return { cause: 'restart-at-end', atMs: successor.atMs, text }
+}
+
+/** A Fetch request can still be waiting when its consumer closes. The application never sees that response. */
+export function isAfterExit({ member, fetcher, time }: GroupDelivery): boolean {
+  const departure = member?.departures.findLast(it => it.atMs < time.fromMs)
+  return departure?.how === 'left' && (fetcher.connection.closedMs ?? Infinity) - departure.atMs < closeWithinMs
+}
+
+/** The client id of a stream thread contains a UUID, which would fill the headline. */
+function nameConsumer({ fetcher: { client } }: GroupDelivery): string {
+  const thread = parseStreamsClientId(client.clientId)?.thread ?? null
+  return thread === null ? clientName(client) : `Stream thread ${thread}`
+}
+
+function explain(period: DeliveryPeriod): Explanation | undefined {
+  const rules = [explainRelease, explainRewind, explainEviction, explainRejection, explainExit, explainRebalance, explainRefetch]
+  for (const rule of rules) {
+    const explanation = rule(period)
+    if (explanation !== undefined) return explanation
+  }
+  return undefined
+}
+
+const isDuring = ({ delivery, untilMs }: DeliveryPeriod, atMs: number | null): atMs is number =>
+  atMs !== null && atMs >= delivery.time.fromMs && atMs <= untilMs
+
+const listMoves = ({ record, group }: DeliveryPeriod) => record.traffic.moves.filter(it => it.source.groupId === group)
+
+const listLookups = (period: DeliveryPeriod) =>
+  period.record.traffic.lookups.filter(
+    it => it.groupId === period.group && it.atMs > period.delivery.time.fromMs && isDuring(period, it.atMs),
+  )
+
+const explainRelease: Rule = ({ delivery, next, name }) =>
+  delivery.fetcher.share === null || next === undefined
+    ? undefined
+    : { cause: 'released', atMs: null, text: `${name} released it, or its lock expired.` }
+
+/** The group had committed the record, and went back nevertheless. */
+const explainRewind: Rule = period => {
+  const { record, next, name } = period
+  const { offset } = record
+  const moves = listMoves(period)
+  const rewind = moves.find(
+    ({ source, firstOffset }) => (source.previous ?? -1) > offset && firstOffset <= offset && isDuring(period, source.atMs),
+  )
+  const lookups = listLookups(period)
+  if (rewind !== undefined) {
+    const { client, memberId, atMs } = rewind.source
+    const text = `${clientName(client)} moved the committed offset back to ${formatCount(rewind.firstOffset)}.`
+    // A member that seeks back commits its new position, and needs no lookup to fetch from there.
+    const isAccident = memberId !== '' && lookups.some(it => it.atMs > atMs)
+    return { cause: isAccident ? 'commit-backwards' : 'reset', atMs, text }
+  }
+  const committedMs = moves.flatMap(run => findSpan(run, offset)?.time.toMs ?? [])
+  if (next === undefined || !committedMs.some(atMs => isDuring(period, atMs) && atMs < next.time.fromMs)) return undefined
+  const lost = lookups.find(it => it.offset < 0)
+  const from = `offset ${formatCount(next.resumeOffset)}`
+  if (lost !== undefined)
+    return {
+      cause: 'offsets-lost',
+      atMs: lost.atMs,
+      text: `${name} found the committed offset gone, and started over at ${from}.`,
+    }
+  if (next.fetcher.outOfRange?.to === next.resumeOffset)
+    return { cause: 'out-of-range-back', atMs: null, text: `${name} was at an offset out of range, and started over at ${from}.` }
+  return { cause: 'replay', atMs: null, text: `${name} went back to ${from}, although the group had committed past it.` }
+}
+
+const findDeparture = (period: DeliveryPeriod): Departure | undefined =>
+  period.delivery.member?.departures.find(it => it.atMs >= period.delivery.time.fromMs)
+
+/** A member that exits also leaves without a reason, but then disconnects. */
+function confirmEviction({ disconnectedMs }: MemberAtBroker, { eviction, atMs }: Departure): Eviction | null {
+  const hasExited = disconnectedMs !== null && disconnectedMs - atMs < exitWithinMs
+  return eviction?.isInferred === true && hasExited ? null : eviction
+}
+
+const explainEviction: Rule = period => {
+  const { delivery, next, name } = period
+  const { member } = delivery
+  if (member === null) return undefined
+  const departure = findDeparture(period)
+  const isTakenOver = next !== undefined && next.member !== null && next.member.memberId !== member.memberId
+  // A blocked member learns of its eviction only later, when another one already has the partition.
+  const isInTime = departure !== undefined && (isDuring(period, departure.atMs) || (isTakenOver && !wasRevoked(period)))
+  const eviction = isInTime ? confirmEviction(member, departure) : null
+  const atMs = isInTime ? Math.min(departure.atMs, period.untilMs) : null
+  const evicted = `${name} was ${eviction?.isInferred === true ? 'probably ' : ''}evicted before it committed`
+  const limit = eviction?.limitMs ? ` of ${formatDuration(eviction.limitMs)}` : ''
+  if (eviction?.limit === 'poll-interval')
+    return { cause: 'late-poll', atMs, text: `${evicted}, because it exceeded its max.poll.interval.ms${limit}.` }
+  if (eviction?.limit === 'session-timeout')
+    return {
+      cause: 'missed-heartbeats',
+      atMs,
+      text: `${evicted}, because it sent no heartbeat within its session timeout${limit}.`,
+    }
+  const isSilent = isTakenOver && departure === undefined && member.disconnectedMs === null && !wasRevoked(period)
+  const isExpelled = isInTime && departure.how === 'expelled'
+  return isExpelled || isSilent ? { cause: 'evicted', atMs, text: `${evicted}, because it did not respond in time.` } : undefined
+}
+
+/** True if the member has accepted an assignment without the partition since the delivery. */
+function wasRevoked(period: DeliveryPeriod): boolean {
+  return period.delivery.member?.ownerships.some(it => it.isRevoked && it.untilMs >= period.delivery.time.fromMs) === true
+}
+
+const explainRejection: Rule = period => {
+  const { record, group, name, next } = period
+  const rejected = record.traffic.rejectedCommits.find(it => it.source.groupId === group && isDuring(period, it.lastMs))
+  // Libraries retry a commit, so a rejection matters only once the record has come back.
+  if (rejected === undefined || next === undefined) return undefined
+  const text = `${name} tried to commit past it, but the coordinator responded with ${rejected.source.error}.`
+  return { cause: 'commit-rejected', atMs: rejected.lastMs, text }
+}
+
+interface Exit {
+  readonly atMs: number
+  /** True if a member that would leave its group when it closes has only disconnected. */
+  readonly isCrash: boolean
+}
+
+/** Static members and Kafka Streams close without leaving their group. */
+const leavesOnClose = ({ instanceId, client }: MemberAtBroker): boolean =>
+  instanceId === null && !isStreamsThreadClient(client.clientId)
+
+function findExit(period: DeliveryPeriod): Exit | undefined {
+  const { member, fetcher } = period.delivery
+  const { closedMs } = fetcher.connection
+  const departure = findDeparture(period)
+  if (departure !== undefined && isDuring(period, departure.atMs)) return { atMs: departure.atMs, isCrash: false }
+  if (!isDuring(period, closedMs) || fetcher.share !== null) return undefined
+  if (member === null) return { atMs: closedMs, isCrash: false }
+  const hasExited = member.disconnectedMs !== null && Math.abs(member.disconnectedMs - closedMs) < exitWithinMs
+  return hasExited && departure === undefined ? { atMs: closedMs, isCrash: leavesOnClose(member) } : undefined
+}
+
+const explainExit: Rule = period => {
+  const exit = findExit(period)
+  if (exit === undefined) return undefined
+  const { name, resumeOffset, record, findings } = period
+  const { atMs } = exit
+  const isNext = resumeOffset === record.offset
+  const committed = resumeOffset === null ? 'committed' : `committed offset ${formatCount(resumeOffset)}`
+  if (isNext && findings.some(it => it.id === 'commit-off-by-one'))
+    return {
+      cause: 'off-by-one',
+      atMs,
+      text: `${name} ${committed}, the record’s own offset instead of offset + 1, and stopped.`,
+    }
+  if (exit.isCrash) return { cause: 'crash', atMs, text: `${name} crashed or was killed before it committed.` }
+  const isClean = hasCommittedAt(period, atMs)
+  if (isNext && isLastReceived(period)) {
+    const text = `${name} received no later record, ${committed}, which is the record’s own, and stopped.`
+    return { cause: isClean ? 'last-record-at-clean-exit' : 'last-record-uncommitted', atMs, text }
+  }
+  if (isClean) return { cause: isNext ? 'first-prefetched' : 'prefetch', atMs, text: `${name} ${committed} and stopped cleanly.` }
+  // Kafka Streams always commits, unless it fails.
+  if (!hasEverCommitted(period) && !isStreamsThreadClient(period.delivery.fetcher.client.clientId))
+    return { cause: 'never-committed', atMs, text: `${name} stopped, and has never committed an offset.` }
+  return { cause: 'exit-without-commit', atMs, text: `${name} stopped without committing it.` }
+}
+
+const hasEverCommitted = ({ record, group, committedOffset }: DeliveryPeriod): boolean =>
+  committedOffset !== null || record.traffic.lastCommits.some(it => it.groupId === group)
+
+/** The consumer received nothing after the record, and then committed everything before it. */
+function isLastReceived(period: DeliveryPeriod): boolean {
+  const { record, delivery } = period
+  const isCommittedSince = listMoves(period).some(run => isDuring(period, findSpan(run, record.offset - 1)?.time.toMs ?? null))
+  return delivery.endOffset === record.offset + 1 && isCommittedSince
+}
+
+/** Whether the consumer committed just before this time. It commits only the partitions in which it has processed records. */
+function hasCommittedAt(period: DeliveryPeriod, atMs: number): boolean {
+  const { record, group, delivery, resumeOffset } = period
+  const lastCommits = record.traffic.lastCommits.filter(it => it.groupId === group)
+  // With transactions, whatever was not committed has had no effect.
+  if (lastCommits.some(it => it.isTransactional && it.atMs >= delivery.fetcher.firstMs)) return true
+  const isOwn = ({ memberId, client }: (typeof lastCommits)[number]) =>
+    client.key === delivery.fetcher.client.key && memberId === (delivery.member?.memberId ?? '')
+  const commits = listMoves(period).filter(it => it.source.memberId !== null)
+  const times = [
+    ...lastCommits.filter(isOwn).map(it => it.atMs),
+    ...commits.map(it => it.lastMs),
+    ...commits.flatMap(run => findSpan(run, (resumeOffset ?? 0) - 1)?.time.toMs ?? []),
+  ]
+  return times.some(it => it <= atMs && atMs - it <= finalCommitWithinMs && it >= delivery.fetcher.firstMs)
+}
+
+const explainRebalance: Rule = period => {
+  const { delivery, next, name } = period
+  if (next === undefined || delivery.member === null) return undefined
+  const revokedMs = delivery.member.ownerships.find(it => it.isRevoked && isDuring(period, it.untilMs))?.untilMs
+  const atMs = revokedMs ?? listLookups(period)[0]?.atMs
+  if (atMs === undefined) return undefined
+  const text = `${name} went through a rebalance, after which the group resumed at offset ${formatCount(next.resumeOffset)}.`
+  return { cause: hasCommittedAt(period, atMs) ? 'prefetch' : 'rebalance-without-commit', atMs, text }
+}
+
+const explainRefetch: Rule = ({ record, delivery, next, name }) => {
+  if (next === undefined) return undefined
+  const isOtherConnection = next.fetcher !== delivery.fetcher && next.fetcher.brokerRun === delivery.fetcher.brokerRun
+  if (isOtherConnection && delivery.member === null && (delivery.fetcher.connection.closedMs ?? Infinity) > next.time.toMs)
+    return { cause: 'concurrent', atMs: null, text: `${name} was fetching the partition at the same time as another consumer.` }
+  if (next.resumeOffset === record.offset && next.fetcher === delivery.fetcher)
+    return { cause: 'retry', atMs: null, text: `${name} went back to this record, as it would to retry it.` }
+  return { cause: 'seek-back', atMs: null, text: `${name} went back to offset ${formatCount(next.resumeOffset)}.` }
+}
+
+/**
+ * An automatic commit can come before the application has finished with a record. Describes the stop of a consumer for which this record
+ * was among the last that it committed.
+ */
+export function findStopAfterCommit(record: ObservedRecord, delivery: GroupDelivery): string | undefined {
+  const { member, fetcher } = delivery
+  if (member === null || !leavesOnClose(member)) return undefined
+  const commits = record.traffic.moves.findLast(
+    it => it.source.groupId === member.groupId && it.source.memberId === member.memberId,
+  )
+  const commit = commits && findSpan(commits, record.offset)
+  if (commit === undefined || commit.endOffset !== commits?.endOffset) return undefined
+  const name = clientName(fetcher.client)
+  const departure = member.departures.find(it => it.atMs >= commit.time.fromMs)
+  const { disconnectedMs, rebalanceTimeoutMs } = member
+  if (disconnectedMs === null || fetcher.connection.closedMs === null) return undefined
+  // No handler takes longer than the poll interval without an eviction.
+  if (departure === undefined && disconnectedMs - commit.time.toMs < (rebalanceTimeoutMs ?? 0))
+    return `${name} crashed or was killed after this commit, which was its last.`
+  const hasStoppedAtRecord = commit.endOffset === record.offset + 1 && delivery.endOffset > commit.endOffset
+  return departure !== undefined && hasStoppedAtRecord
+    ? `${name} stopped right after this record, with later ones waiting.`
+    : undefined
+}

@@ -1,0 +1,171 @@
+// A Fetch request names no group, and most applications share their library's default client id. What ties a connection to a group is
+// that it begins to fetch a partition right after one of the group's consumers has been assigned it, at the offset that it was told.
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import type { Author } from '../../../broker-core/traffic/record-history/authors.ts'
+import type { Ownership } from '../../../broker-core/traffic/members.ts'
+import type { ApplicationModel } from '../applications/application-model.ts'
+import { hasDefaultClientId } from '../applications/client-ids.ts'
+import type { FetchConnection, Lookup, MemberAtBroker, PartitionTraffic } from './partition-traffic.ts'
+
+/** A moment at which a consumer of a group was about to fetch the partition. */
+interface ConsumerStart {
+  readonly groupId: string
+  readonly client: Author
+  /** Null for a consumer that assigns partitions itself. */
+  readonly member: MemberAtBroker | null
+  readonly atMs: number
+  /** When it gave up the partition or started anew; Infinity if it has not. */
+  readonly untilMs: number
+  /** What OffsetFetch returned: -1 if the group had no offset. Undefined if no request was seen. */
+  readonly committedOffset: number | undefined
+}
+
+export interface GroupConsumer extends ConsumerStart {
+  /** One of these is its connection. There are several if consumers with one identity started together. */
+  readonly candidates: readonly FetchConnection[]
+}
+
+/** Enough to look up an offset, connect to the leader and fetch. A later start needs other evidence. */
+const firstFetchWithinMs = 3_000
+/** Some libraries close their connection to the leader when a rebalance begins. */
+const rebalanceMs = 5_000
+
+/** Returns the consumers whose connections are known, oldest first. */
+export function matchConsumers(traffic: PartitionTraffic, nowMs: number): GroupConsumer[] {
+  const fetchers = traffic.fetchers.filter(it => it.share === null)
+  const starts = [...listMemberStarts(traffic, nowMs), ...listStandaloneStarts(traffic)].sort(byTime)
+  const started = resolveSharedCandidates(narrowCandidates(findCandidates(starts, fetchers)), traffic.applications)
+  const matched = new Set(started.flatMap(it => it.candidates))
+  const named = fetchers.filter(it => !matched.has(it)).flatMap(it => matchByClientId(it, traffic) ?? [])
+  return [...started, ...named].sort(byTime)
+}
+
+const byTime = (one: ConsumerStart, other: ConsumerStart): number => one.atMs - other.atMs
+
+/** A consumer keeps its connection to the coordinator when it rejoins under a new member id. */
+export const isSameProcess = (one: MemberAtBroker | Lookup, other: MemberAtBroker | Lookup): boolean =>
+  one.connectionId === other.connectionId && one.brokerRun === other.brokerRun && one.groupId === other.groupId
+
+export const isOpenAt = ({ connection, firstMs }: FetchConnection, atMs: number): boolean =>
+  firstMs <= atMs && (connection.closedMs ?? Infinity) > atMs
+
+function listMemberStarts({ members, lookups }: PartitionTraffic, nowMs: number): ConsumerStart[] {
+  const lookupsByGroup = groupedBy(lookups, it => it.groupId)
+  return members.flatMap(member =>
+    member.ownerships.flatMap(ownership => {
+      const { groupId, client } = member
+      const own = findLookups(member, ownership, lookupsByGroup.get(groupId) ?? [])
+      const endMs = ownership.untilMs > nowMs ? Infinity : ownership.untilMs
+      const moments = own.length > 0 ? own : [{ atMs: ownership.sinceMs, offset: undefined }]
+      return moments.map(({ atMs, offset }, index) => {
+        const untilMs = moments[index + 1]?.atMs ?? endMs
+        return { groupId, client, member, atMs, untilMs, committedOffset: offset }
+      })
+    }),
+  )
+}
+
+/** Most libraries use the member's own connection. For the others, the first lookup after the assignment counts. */
+function findLookups(member: MemberAtBroker, { sinceMs, untilMs }: Ownership, lookups: readonly Lookup[]): readonly Lookup[] {
+  const alike = lookups.filter(it => it.atMs >= sinceMs && it.atMs <= untilMs && it.client.key === member.client.key)
+  const own = alike.filter(it => isSameProcess(it, member))
+  return own.length > 0 ? own : alike.filter(it => it.atMs - sinceMs <= firstFetchWithinMs).slice(0, 1)
+}
+
+/** While a member has the partition, a script that borrows the group id does not consume for the group. */
+function listStandaloneStarts({ members, lookups }: PartitionTraffic): ConsumerStart[] {
+  const membersByGroup = groupedBy(members, it => it.groupId)
+  const isAssigned = ({ groupId, atMs }: Lookup) =>
+    membersByGroup.get(groupId)?.some(member => member.ownerships.some(it => it.sinceMs <= atMs && atMs <= it.untilMs)) === true
+  return lookups
+    .filter(it => !isAssigned(it))
+    .map(({ groupId, client, atMs, offset }) => {
+      return { groupId, client, member: null, atMs, untilMs: atMs + firstFetchWithinMs, committedOffset: offset }
+    })
+}
+
+function findCandidates(starts: readonly ConsumerStart[], fetchers: readonly FetchConnection[]): GroupConsumer[] {
+  const consumers: GroupConsumer[] = []
+  for (const start of starts) {
+    const { member } = start
+    const earlier = consumers.findLast(it => member !== null && it.member !== null && isSameProcess(it.member, member))
+    const isAlreadyConnected = ({ brokerRun, firstMs }: FetchConnection) =>
+      earlier?.candidates.some(it => it.brokerRun === brokerRun && isOpenAt(it, firstMs)) === true
+    const candidates = fetchers.filter(it => beginsAt(it, start) && !isAlreadyConnected(it))
+    if (candidates.length > 0) consumers.push({ ...start, candidates })
+  }
+  return consumers
+}
+
+function beginsAt(fetcher: FetchConnection, { client, atMs, untilMs, committedOffset = -1 }: ConsumerStart): boolean {
+  const isInTime = fetcher.firstMs >= atMs && fetcher.firstMs <= Math.min(untilMs, atMs + firstFetchWithinMs)
+  const isAtOffset = committedOffset < 0 || fetcher.firstOffset === committedOffset
+  return isInTime && isAtOffset && fetcher.client.key === client.key && !isClosedBefore(fetcher, untilMs)
+}
+
+/** A script exits when it has read what it wanted, while the member carries on. */
+const isClosedBefore = ({ connection: { closedMs } }: FetchConnection, untilMs: number): boolean =>
+  closedMs !== null && closedMs + rebalanceMs < untilMs
+
+/** A connection that is the only candidate of one consumer is not that of another. */
+function narrowCandidates(consumers: readonly GroupConsumer[]): readonly GroupConsumer[] {
+  const taken = new Set(consumers.flatMap(it => (it.candidates.length === 1 ? it.candidates : [])))
+  const narrowed = consumers.map(consumer => {
+    const candidates = consumer.candidates.filter(it => !taken.has(it))
+    return candidates.length > 0 && candidates.length < consumer.candidates.length ? { ...consumer, candidates } : consumer
+  })
+  return narrowed.every((it, index) => it === consumers[index]) ? consumers : narrowCandidates(narrowed)
+}
+
+/** Consumers that share candidates each have one of them only if there are enough. Otherwise one may be paused, and none is matched. */
+function resolveSharedCandidates(consumers: readonly GroupConsumer[], applications: ApplicationModel): GroupConsumer[] {
+  const claims = groupedBy(
+    consumers.flatMap(consumer => consumer.candidates.map(fetcher => ({ consumer, fetcher }))),
+    it => it.fetcher,
+  )
+  const listClaimants = (fetcher: FetchConnection) => claims.get(fetcher)?.map(it => it.consumer) ?? []
+  return consumers.flatMap(consumer => {
+    const { client, groupId, candidates } = consumer
+    const rivals = [...new Set(candidates.flatMap(listClaimants))]
+    const connections = new Set(rivals.flatMap(it => it.candidates)).size
+    const ofOwnGroup = rivals.filter(it => it.groupId === groupId).length
+    const hasAll = connections <= rivals.length || (opensSpareConnections(client) && isExclusive(client, applications))
+    if (ofOwnGroup === rivals.length && hasAll)
+      return candidates.filter(it => listClaimants(it).at(-1) === consumer).map(it => ({ ...consumer, candidates: [it] }))
+    return ofOwnGroup === 1 && connections >= rivals.length && !opensSpareConnections(client) ? [consumer] : []
+  })
+}
+
+/** Other libraries fetch on one connection to each broker. Ours opens another while a Fetch request is waiting. */
+export const opensSpareConnections = ({ software }: Author): boolean => software?.name === 'brokerbench'
+
+/** True if the application has chosen the client id, and only one group uses it. */
+const isExclusive = ({ key, clientId }: Author, applications: ApplicationModel): boolean =>
+  !hasDefaultClientId(clientId) && new Set(applications.listGroups(key).map(it => it.groupId)).size === 1
+
+/**
+ * A consumer also connects without an assignment: to a new leader, or after it has restored its state. Such a connection is known by a
+ * client id that only one group uses, if it has no rival and stays for as long as the member does.
+ */
+function matchByClientId(fetcher: FetchConnection, traffic: PartitionTraffic): GroupConsumer | undefined {
+  const { client, firstMs } = fetcher
+  if (!isExclusive(client, traffic.applications)) return undefined
+  const present = traffic.members.filter(
+    it => it.client.key === client.key && it.topics?.length !== 0 && it.firstMs <= firstMs && (it.untilMs ?? Infinity) >= firstMs,
+  )
+  const member = present.findLast(it => !isClosedBefore(fetcher, it.untilMs ?? Infinity))
+  const isRival = (other: FetchConnection) =>
+    other !== fetcher &&
+    other.client.key === client.key &&
+    other.brokerRun === fetcher.brokerRun &&
+    (isOpenAt(other, firstMs) || isOpenAt(fetcher, other.firstMs))
+  if (member === undefined || (!opensSpareConnections(client) && traffic.fetchers.some(isRival))) return undefined
+  const start = {
+    groupId: member.groupId,
+    client,
+    atMs: firstMs,
+    untilMs: member.untilMs ?? Infinity,
+    committedOffset: undefined,
+  }
+  return { ...start, member: present.length === 1 ? member : null, candidates: [fetcher] }
+}

@@ -1,0 +1,77 @@
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import { formatCount } from '../../shared/text/numbers.ts'
+import type { ConsumerHistory } from '../../contract/views/record-history.ts'
+import { clientName } from '../diagnosis/libraries.ts'
+import { formatTimes } from '../diagnosis/wording.ts'
+import { listConsumers, mayBelong, type ObservedRecord } from './attribute-deliveries.ts'
+import { byTime, describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
+import type { FetchConnection, SentRecord } from './partition-traffic.ts'
+
+/** Lists the clients that fetched the partition for none of the listed groups. `covered` are the responses that those account for. */
+export function listOtherConsumers(record: ObservedRecord, covered: ReadonlySet<SentRecord>): ConsumerHistory[] {
+  const sent = record.traffic.sent.filter(it => !covered.has(it))
+  const byClient = groupedBy(sent, it => it.fetcher.client.key)
+  const late = groupedBy(
+    listUngrouped(record).filter(it => !byClient.has(it.client.key)),
+    it => it.client.key,
+  )
+  return [
+    ...[...byClient.values()].flatMap(it => describeReceiver(record, it)),
+    ...[...late.values()].flatMap(it => describeLateStart(record, it)),
+  ]
+}
+
+function listUngrouped(record: ObservedRecord): FetchConnection[] {
+  const { groups } = record.evidence
+  const grouped = new Set(groups.flatMap(({ group }) => listConsumers(record, group).flatMap(it => it.candidates)))
+  const mayBeGrouped = (fetcher: FetchConnection) =>
+    groups.some(state => mayBelong(record, state, fetcher, { fromMs: fetcher.firstMs, toMs: fetcher.firstMs }))
+  return record.traffic.fetchers.filter(it => it.share === null && !grouped.has(it) && !mayBeGrouped(it))
+}
+
+/** The restore consumer and the global consumer of Kafka Streams fetch outside their application's group. */
+function introduce({ traffic }: ObservedRecord, { client }: FetchConnection): string {
+  const application = traffic.applications.listGroups(client.key).find(it => it.evidence === 'sibling')?.groupId
+  return `${clientName(client)}, ${application === undefined ? 'without a known group' : `a part of ${application}`},`
+}
+
+function describeReceiver(record: ObservedRecord, sent: readonly SentRecord[]): ConsumerHistory[] {
+  const { fate } = record
+  const fetcher = sent[0]?.fetcher
+  if (fetcher === undefined) return []
+  const isDropped = (it: SentRecord) => fate.outcome === 'aborted' && it.fetcher.isReadCommitted
+  const mayBeDropped = (it: SentRecord) => it.fetcher.isReadCommitted && fate.outcome.endsWith('-transaction')
+  const isCertain = (it: SentRecord) => it.hadRecord && it.hasArrived && !mayBeDropped(it)
+  const possible = sent.filter(it => !isDropped(it))
+  const events = sent.map(it => describeDelivery(isDropped(it) ? 'filtered' : isCertain(it) ? 'delivered' : 'unconfirmed', it))
+  const fetched = possible.every(it => it.hadRecord) ? 'fetched it' : 'may have fetched it'
+  const action = possible.length > 0 ? `${fetched} ${formatTimes(possible.length)}` : 'uses read_committed, which hides it'
+  const history = {
+    clientKey: fetcher.client.key,
+    clientId: fetcher.client.clientId,
+    outcome: possible.length > 0 ? 'delivered' : 'filtered',
+    tone: possible.length > 0 ? 'info' : 'muted',
+    summary: `${introduce(record, fetcher)} ${action}.`,
+    deliveries: { atLeast: possible.filter(isCertain).length, atMost: fate.isFullyObserved ? possible.length : null },
+    events: limitEvents(events.sort(byTime)),
+  } as const
+  return [history]
+}
+
+/** The consumer has missed the record if its latest connection began after it. An earlier one may have ended before it was produced. */
+function describeLateStart(record: ObservedRecord, fetchers: readonly FetchConnection[]): ConsumerHistory[] {
+  const { fate, offset } = record
+  const byStart = fetchers.toSorted((one, other) => one.firstMs - other.firstMs)
+  const first = byStart[byStart.findLastIndex(it => it.firstOffset <= offset) + 1]
+  if (first === undefined || !fate.isFullyObserved || fate.outcome !== 'visible') return []
+  const history = {
+    clientKey: first.client.key,
+    clientId: first.client.clientId,
+    outcome: 'started-after',
+    tone: 'warn',
+    summary: `${introduce(record, first)} started after it, at offset ${formatCount(first.firstOffset)}.`,
+    deliveries: { atLeast: 0, atMost: 0 },
+    events: [describeStart(first, 'Without a known group')],
+  } as const
+  return [history]
+}

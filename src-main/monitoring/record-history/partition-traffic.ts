@@ -1,0 +1,134 @@
+import type { LastCommit } from '../../../broker-core/traffic/commits.ts'
+import type { Delivery, PartitionFetcher } from '../../../broker-core/traffic/record-history/deliveries.ts'
+import type { OffsetLookup, OffsetMove, RejectedCommit } from '../../../broker-core/traffic/record-history/offset-moves.ts'
+import { findSpan, type Period, type Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
+import type { ObservedMembership } from '../../../broker-core/traffic/members.ts'
+import { isLoopbackName } from '../../local-cluster/security/host-name.ts'
+import { ApplicationModel } from '../applications/application-model.ts'
+import { isOurOwn } from '../diagnosis/libraries.ts'
+import type { RecordEvidence } from './record-evidence.ts'
+import { isInLog, type RecordFate } from './record-outcome.ts'
+
+/** Connection ids are unique only within one run of a broker. */
+interface AtBroker {
+  /** The index of that run in `observed.brokers`. */
+  readonly brokerRun: number
+}
+
+export type FetchConnection = PartitionFetcher & AtBroker
+export type MemberAtBroker = ObservedMembership & AtBroker
+/** `offset` is -1 if the group had none. */
+export type Lookup = OffsetLookup & AtBroker & { readonly offset: number }
+
+/** A fetch response whose range of offsets included the record. */
+export interface SentRecord {
+  readonly fetcher: FetchConnection
+  readonly time: Period
+  /** Where the connection had begun or resumed before it reached the record. */
+  readonly resumeOffset: number
+  /** Where it then stopped or went elsewhere. */
+  readonly endOffset: number
+  /** False if the response may have had a gap or another record at this offset. */
+  readonly hadRecord: boolean
+  /** True if the response is known to have reached the client. */
+  readonly hasArrived: boolean
+}
+
+/** What all brokers have seen of the record's partition. Brokerbench's own consumers are left out. */
+export interface PartitionTraffic {
+  readonly fetchers: readonly FetchConnection[]
+  /** Oldest first, like the lookups and the moves. */
+  readonly sent: readonly SentRecord[]
+  readonly lookups: readonly Lookup[]
+  readonly moves: readonly Run<OffsetMove>[]
+  readonly rejectedCommits: readonly Run<RejectedCommit>[]
+  readonly lastCommits: readonly LastCommit[]
+  readonly members: readonly MemberAtBroker[]
+  readonly applications: ApplicationModel
+}
+
+const readWithinMs = 1_000
+
+export function mergeTraffic(evidence: RecordEvidence, fate: RecordFate, offset: number): PartitionTraffic {
+  const { brokers } = evidence.observed
+  // A proxy cannot tell a recreated topic from its predecessor.
+  const notBeforeMs = evidence.source === 'proxy' ? evidence.createdMs : 0
+  const lookups = brokers
+    .flatMap((broker, brokerRun) => broker.offsetLookups.map(run => ({ ...run.source, offset: run.firstOffset, brokerRun })))
+    .filter(it => it.atMs >= notBeforeMs && !isOurOwn(it.client))
+  const moves = brokers.flatMap(it => it.offsetMoves).filter(it => it.source.atMs >= notBeforeMs)
+  const traffic = {
+    ...listDeliveries(evidence, fate, offset),
+    lookups: lookups.sort((one, other) => one.atMs - other.atMs),
+    moves: moves.sort((one, other) => one.source.atMs - other.source.atMs),
+    rejectedCommits: brokers.flatMap(it => it.rejectedCommits),
+    lastCommits: brokers.flatMap(it => it.lastCommits),
+    members: brokers.flatMap((broker, brokerRun) => broker.members.map(it => ({ ...it, brokerRun }))),
+  }
+  return { ...traffic, applications: modelApplications(traffic) }
+}
+
+function listDeliveries(evidence: RecordEvidence, fate: RecordFate, offset: number): Pick<PartitionTraffic, 'fetchers' | 'sent'> {
+  const { brokers } = evidence.observed
+  const memberClients = new Set(brokers.flatMap(it => it.members.map(member => member.client.key)))
+  const fetchers = new Map<PartitionFetcher, FetchConnection>()
+  const sent: SentRecord[] = []
+  for (const [brokerRun, { brokerId, deliveries }] of brokers.entries())
+    for (const run of deliveries) {
+      const { client, share } = run.source.fetcher
+      if (isOurOwn(client) && share === null && !memberClients.has(client.key)) continue
+      const fetcher = fetchers.get(run.source.fetcher) ?? { ...run.source.fetcher, brokerRun }
+      fetchers.set(run.source.fetcher, fetcher)
+      const delivery = judgeDelivery(run, { evidence, fate, offset, brokerId })
+      if (delivery !== undefined) sent.push({ ...delivery, fetcher })
+    }
+  return { fetchers: [...fetchers.values()], sent: sent.sort((one, other) => one.time.fromMs - other.time.fromMs) }
+}
+
+interface RecordAtBroker {
+  readonly evidence: RecordEvidence
+  readonly fate: RecordFate
+  readonly offset: number
+  readonly brokerId: number
+}
+
+/** Returns undefined if the run is known not to contain the record. */
+function judgeDelivery(run: Run<Delivery>, record: RecordAtBroker): Omit<SentRecord, 'fetcher'> | undefined {
+  const { evidence, fate, offset, brokerId } = record
+  const { lostEpochs, row, source, log } = evidence
+  const { fetcher, leaderEpoch, isDoubtful, denseOffset, plainOffset, request, responseOffset } = run.source
+  const time = findSpan(run, offset)?.time
+  const knowsEpochs = leaderEpoch >= 0 && fate.leaderEpoch !== null
+  if (time === undefined || (knowsEpochs && leaderEpoch !== fate.leaderEpoch)) return undefined
+  const notBeforeMs = source === 'proxy' ? Math.max(evidence.createdMs, row?.timestampMs ?? 0) : 0
+  const isSameRecord = (knowsEpochs || lostEpochs.length === 0) && time.toMs >= notBeforeMs
+  const isAcquiredGap = fetcher.share !== null && fate.outcome === 'aborted'
+  // Each replica is compacted on its own schedule, so the log vouches only for earlier responses of the same broker.
+  const isUncompacted = offset >= denseOffset || (brokerId === log?.leaderId && time.toMs <= log.readAtMs)
+  const wasAtOffset = isInLog(fate.outcome) ? isUncompacted : offset >= plainOffset
+  return {
+    time,
+    resumeOffset: run.firstOffset,
+    endOffset: run.endOffset,
+    hadRecord: isSameRecord && !isDoubtful && !isAcquiredGap && wasAtOffset,
+    hasArrived:
+      offset < responseOffset || fetcher.connection.count > request || hasStayedConnected(fetcher, time, evidence.asOfMs),
+  }
+}
+
+/** A client that is busy with a record does not fetch again. On this computer, no network can lose what its open connection was sent. */
+const hasStayedConnected = ({ client, connection }: PartitionFetcher, { toMs }: Period, nowMs: number): boolean =>
+  isLoopbackName(client.host) && (connection.closedMs ?? nowMs) - toMs >= readWithinMs
+
+function modelApplications({ fetchers, members, moves, lookups }: Omit<PartitionTraffic, 'applications'>): ApplicationModel {
+  const commits = moves.flatMap(({ source }) => (source.memberId === null ? [] : { ...source, memberId: source.memberId }))
+  const consumers = members.filter(it => it.topics?.length !== 0 || it.ownerships.length > 0)
+  const withKey = <Row extends Pick<PartitionFetcher, 'client'>>(row: Row) => ({ ...row, client: row.client.key })
+  return new ApplicationModel({
+    clients: [...fetchers, ...members, ...commits].map(it => it.client),
+    members: consumers.map(withKey),
+    commits: commits.map(withKey),
+    lookups: lookups.map(withKey),
+    fetchers: new Set(fetchers.map(it => it.client.key)),
+  })
+}

@@ -1,0 +1,79 @@
+import type { ValueTest } from '../../shared/query/query-node.ts'
+import { formatOperand } from '../../shared/query/query-text.ts'
+import { formatField } from '../../shared/fields/record-field.ts'
+import { zoneOffsetMs } from '../../shared/time/time-zone.ts'
+import { decimalOf } from '../search/exact-compare.ts'
+import { isDate, parseBound, type QuerySettings } from '../search/value-test.ts'
+import type { Term } from './query-terms.ts'
+
+/** Says in plain words how a term was understood, such as `status is PAID`. */
+export function describeTerm(term: Term, settings: QuerySettings): string {
+  switch (term.kind) {
+    case 'word':
+      return `text “${term.word}”`
+    case 'regex':
+      return `text matches /${term.pattern}/`
+    case 'poison':
+      return 'poison'
+    case 'condition':
+      return `${formatField(term.field)} ${describeTest(term.test, settings)}`
+  }
+}
+
+export const formatLocalTime = (timeMs: number, timeZone: string): string =>
+  new Date(timeMs + zoneOffsetMs(timeMs, timeZone)).toISOString().slice(0, 19).replace('T', ' ')
+
+function describeTest(test: ValueTest, settings: QuerySettings): string {
+  switch (test.kind) {
+    case 'exists':
+      return 'has a value'
+    case 'absent':
+      return 'has no value'
+    case 'match':
+      return describePieces(test.pieces)
+    case 'like':
+      return `matches ${test.pieces.map(characters => characters.map(it => it ?? '_').join('')).join('*')}`
+    case 'regex':
+      return `matches /${test.pattern}/`
+    case 'compare':
+      return describeComparison(test, settings)
+    case 'all': {
+      const bounds = test.tests.length > 1 ? test.tests.filter(it => it.kind !== 'exists') : test.tests
+      return bounds.map(it => describeTest(it, settings)).join(' and ')
+    }
+    case 'any':
+      return describeList(test.tests.map(it => describeTest(it, settings)))
+    case 'none': {
+      const described = describeTest(test.test, settings)
+      if (test.test.kind === 'all') return `is not (${described})`
+      return /^(?:is|=) /.test(described)
+        ? described.replace(/^\S+/, 'is not')
+        : described.replace(/^(\w+?)(?:(?<=ch)e)?s /, 'does not $1 ')
+    }
+  }
+}
+
+function describePieces(pieces: readonly string[]): string {
+  const [first = '', second = '', third] = pieces
+  if (pieces.length === 1) return `is ${isDate(first) ? 'on ' : ''}${formatOperand(first)}`
+  if (pieces.length === 2 && second === '') return `starts with ${formatOperand(first)}`
+  if (pieces.length === 2 && first === '') return `ends with ${formatOperand(second)}`
+  if (pieces.length === 3 && first === '' && third === '') return `contains ${formatOperand(second)}`
+  return `matches ${pieces.join('*')}`
+}
+
+function describeComparison({ operator, operand }: Extract<ValueTest, { kind: 'compare' }>, settings: QuerySettings): string {
+  if (operator === '=') return `= ${formatOperand(operand)}`
+  if (decimalOf(operand) !== undefined) return `${operator} ${operand}`
+  const timeMs = parseBound(operator, operand, settings)
+  return `${operator} ${timeMs === undefined ? `“${operand}” as text` : formatLocalTime(timeMs, settings.timeZone)}`
+}
+
+/** Turns `is A`, `is B` into `is A or B`. The whole list as one value, which the parser adds at the end, is left out. */
+function describeList(described: readonly string[]): string {
+  const verb = /^(?:is|=) /.exec(described[0] ?? '')?.[0]
+  if (verb === undefined || !described.every(it => it.startsWith(verb))) return described.join(' or ')
+  const items = described.map(it => it.slice(verb.length))
+  const endsWithWhole = items.at(-1) === formatOperand(items.slice(0, -1).join(','))
+  return verb + (endsWithWhole && items.length > 2 ? items.slice(0, -1) : items).join(' or ')
+}

@@ -1,0 +1,189 @@
+import { replaceField } from '../../shared/query/query-text.ts'
+import { formatField } from '../../shared/fields/record-field.ts'
+import type { FieldHint, QueryExplanation, QueryFix, QueryHint, TermShare } from '../../contract/views/search.ts'
+import { describeTerm } from './describe-term.ts'
+import { diagnoseCombination } from './diagnose-combination.ts'
+import { diagnoseCondition } from './diagnose-condition.ts'
+import { diagnoseWord } from './diagnose-word.ts'
+import { flattenQuery, type ListedTerm, type Term } from './query-terms.ts'
+import type { QueryWatch, WatchedQuery } from './query-watch.ts'
+import { SampledValues } from './sampled-values.ts'
+import { findSyntaxHint } from './syntax-hint.ts'
+import type { TermDiagnosis } from './term-diagnosis.ts'
+import type { WatchedTerm } from './watched-term.ts'
+
+export interface ScanStage {
+  /** Until then, a term without matches gets a hint only if there is a correction. */
+  readonly isDone: boolean
+  readonly hasTimeRange: boolean
+}
+
+export interface ExplanationSources extends ScanStage {
+  readonly watch: QueryWatch
+  /** Whether the filter is nothing but one query. */
+  readonly isOnlyQuery: boolean
+  readonly fieldHints: readonly FieldHint[]
+  /** The fields of the first records, each with the JSON of one value. */
+  readonly fields: ReadonlyMap<string, string>
+}
+
+interface DiagnosedTerm extends ListedTerm {
+  readonly watched: WatchedTerm
+  readonly text: string
+  readonly diagnosis: TermDiagnosis | undefined
+}
+
+const termHintsMax = 3
+
+/** Says how the queries of a filter were understood, and what was probably not intended. */
+export function explainQueries(given: ExplanationSources): QueryExplanation {
+  const { watch } = given
+  const fieldHints = given.fieldHints.filter(hint => !isPlainList(hint, watch.queries))
+  const sources = { ...given, fieldHints }
+  const terms: TermShare[] = []
+  const hints: QueryHint[] = []
+  for (const query of watch.queries) {
+    const diagnosed = diagnoseTerms(query, sources)
+    const shares = diagnosed.map(term => toShare(term, query, sources))
+    // All queries of a filter must match.
+    terms.push(
+      ...shares.map((share, index) =>
+        index === 0 && terms.length > 0 ? { ...share, before: `and ${share.before}`.trim() } : share,
+      ),
+    )
+    const syntaxHint = findSyntaxHint(query, sources.fields)
+    hints.push(...(syntaxHint === undefined ? listTermHints(query, diagnosed, sources).slice(0, termHintsMax) : [syntaxHint]))
+  }
+  const isTranslated = hints.some(hint => hint.kind === 'syntax' && hint.fix !== null)
+  const aboutFields = fieldHints.filter(hint => !isTranslated || hint.kind !== 'missing')
+  return { terms, hints: [...aboutFields.map(hint => toQueryHint(hint, watch.queries)), ...hints] }
+}
+
+/** The counts of a filter's only term are exact, because no other term keeps records from it. */
+const isOnlyTerm = (query: WatchedQuery, { isOnlyQuery }: ExplanationSources): boolean => isOnlyQuery && query.terms.length === 1
+
+function diagnoseTerms(query: WatchedQuery, sources: ExplanationSources): DiagnosedTerm[] {
+  const { watch, fields, fieldHints } = sources
+  const listed = flattenQuery(query.root)
+  const names = listed.map(({ term }) => (term.kind === 'condition' ? formatField(term.field) : undefined))
+  const diagnose = ({ term, isNegated }: ListedTerm, watched: WatchedTerm, index: number) => {
+    const isKnown = watch.isComplete || (isOnlyTerm(query, sources) && !watched.hasMatched)
+    const recordNoun = isKnown ? 'scanned record' : 'sampled record'
+    const name = names[index] ?? ''
+    if (watch.weight === 0 || fieldHints.some(hint => hint.field === name)) return undefined
+    if (term.kind === 'word') return diagnoseWord({ ...term, watched, query, fields, recordNoun })
+    if (term.kind !== 'condition')
+      return watched.hasMatched ? undefined : { summary: `${formatTerm(term)} matches no ${recordNoun}.`, isSuspicious: false }
+    const isFieldRepeated = names.some((other, at) => at !== index && other !== undefined && `${name}.`.startsWith(`${other}.`))
+    return diagnoseCondition({ condition: term, watched, query, isNegated, isFieldRepeated, fields, recordNoun })
+  }
+  return listed.map((one, index) => {
+    const watched = query.terms[index] as WatchedTerm
+    return { ...one, watched, text: describeTerm(one.term, query.settings), diagnosis: diagnose(one, watched, index) }
+  })
+}
+
+const formatTerm = (term: Extract<Term, { kind: 'regex' | 'poison' }>): string =>
+  term.kind === 'regex' ? `/${term.pattern}/` : 'is:poison'
+
+function toShare(
+  { before, after, text, watched, diagnosis }: DiagnosedTerm,
+  query: WatchedQuery,
+  sources: ExplanationSources,
+): TermShare {
+  const { watch } = sources
+  const note = diagnosis === undefined ? null : [diagnosis.summary, diagnosis.detail].filter(Boolean).join(' ')
+  if (watch.weight === 0) return { before, text, after, share: null, isEstimate: false, note }
+  if (isOnlyTerm(query, sources))
+    return { before, text, after, share: watched.scanMatches / watch.recordCount, isEstimate: false, note }
+  // The scan may have met a match or a mismatch that the sample lacks.
+  const oneRecord = 1 / watch.recordCount
+  const lowest = watched.hasMatched ? Math.max(1, watched.scanMatches) * oneRecord : 0
+  const share = Math.min(Math.max(watched.matchedWeight / watch.weight, lowest), watched.hasFailed ? 1 - oneRecord : 1)
+  return { before, text, after, share, isEstimate: !watch.isComplete, note }
+}
+
+function listTermHints(query: WatchedQuery, terms: readonly DiagnosedTerm[], sources: ExplanationSources): QueryHint[] {
+  const { watch, isDone, fieldHints } = sources
+  const suspicious = terms.flatMap(({ text, diagnosis }) => {
+    const isShown = diagnosis?.isSuspicious === true && (isDone || diagnosis.correction !== undefined)
+    return isShown ? toTermHint(query, text, diagnosis) : []
+  })
+  const isEmpty = isDone && watch.matchCount === 0
+  if (suspicious.length > 0 || !isEmpty) return suspicious
+  const combination = diagnoseCombination(query)
+  if (combination !== undefined) return [toTermHint(query, query.text, combination)]
+  return fieldHints.some(hint => hint.kind === 'missing') ? [] : explainEmptyResult(query, terms, sources)
+}
+
+/** Names the terms that rule out every record, although nothing seems to be wrong with them. */
+function explainEmptyResult(query: WatchedQuery, terms: readonly DiagnosedTerm[], sources: ExplanationSources): QueryHint[] {
+  // The other terms may have ruled out a rare match before this one was applied.
+  const caveat = sources.watch.isComplete || isOnlyTerm(query, sources) ? [] : 'To be sure, search for this term alone.'
+  return terms
+    .filter(term => rulesOutAll(term) && !isSelfEvident(term, query))
+    .flatMap(({ text, diagnosis }) => {
+      if (diagnosis === undefined) return []
+      const detail = [diagnosis.detail ?? [], caveat].flat().join(' ')
+      return toTermHint(query, text, { ...diagnosis, detail }, sources.hasTimeRange)
+    })
+}
+
+/** `status:200,404` is a list beyond doubt if the field has few values, and 200 is one of them. */
+function isPlainList({ kind, field }: FieldHint, queries: readonly WatchedQuery[]): boolean {
+  const isListOfValues = (query: WatchedQuery, { term }: ListedTerm, index: number) => {
+    if (term.kind !== 'condition' || term.ambiguity === undefined || formatField(term.field) !== field) return false
+    const values = new SampledValues(query.terms[index]?.values ?? new Map(), term.field, query.settings)
+    const items = query.text.slice(term.source.operandFrom, term.source.to).split(',')
+    return values.isEnum && values.texts.includes(items[0] ?? '') && !values.texts.includes(items.join(''))
+  }
+  return (
+    kind === 'ambiguous' &&
+    queries.some(query => flattenQuery(query.root).some((term, index) => isListOfValues(query, term, index)))
+  )
+}
+
+const rulesOutAll = ({ isNegated, watched }: DiagnosedTerm): boolean => (isNegated ? !watched.hasFailed : !watched.hasMatched)
+
+/** An empty result already says that the only word, pattern or label was not found. */
+const isSelfEvident = ({ term, isNegated }: DiagnosedTerm, { terms, settings }: WatchedQuery): boolean =>
+  terms.length === 1 &&
+  !isNegated &&
+  term.kind !== 'condition' &&
+  !settings.caseSensitive &&
+  (term.kind !== 'word' || /^[\p{L}\p{N}][\p{L}\p{N} _.:@/-]*$/u.test(term.word))
+
+function toTermHint(
+  { text }: WatchedQuery,
+  subject: string,
+  { summary, detail, correction, isSuspicious }: TermDiagnosis,
+  hasTimeRange = false,
+): QueryHint {
+  const fix: QueryFix | null =
+    correction === undefined
+      ? null
+      : {
+          label: correction.label,
+          query: text,
+          corrected: text.slice(0, correction.from) + correction.text + text.slice(correction.to),
+        }
+  const widensRange = hasTimeRange && fix === null
+  const advice = fix === null ? widensRange && 'A wider time range may have matches.' : `Did you mean ${fix.label}?`
+  return {
+    kind: 'term',
+    subject,
+    summary,
+    message: [summary, detail, advice].filter(Boolean).join(' '),
+    fix,
+    ...(!isSuspicious && { isRoutine: true }),
+    ...(widensRange && { widensRange }),
+  }
+}
+
+function toQueryHint({ kind, field, suggestion, message }: FieldHint, queries: readonly WatchedQuery[]): QueryHint {
+  const fixes = queries.flatMap(({ text }): QueryFix[] => {
+    const corrected = suggestion === null ? text : replaceField(text, field, suggestion)
+    return suggestion === null || corrected === text ? [] : [{ label: suggestion, query: text, corrected }]
+  })
+  return { kind, subject: field, summary: message, message, fix: fixes.at(-1) ?? null }
+}

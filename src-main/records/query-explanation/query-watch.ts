@@ -1,0 +1,105 @@
+import type { QueryNode } from '../../shared/query/query-node.ts'
+import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
+import type { RecordFilter } from '../search/combine-filters.ts'
+import type { JsonReader } from '../search/record-field.ts'
+import type { QuerySettings } from '../search/value-test.ts'
+import { findForeignSyntax, type ForeignSyntax } from './foreign-syntax.ts'
+import { ThinningSampler } from './thinning-sampler.ts'
+import { WatchedTerm } from './watched-term.ts'
+
+/** A rare match may be missing from the sample, so this many are also checked for text that looks like another language. */
+const checkedMatchesMax = 1_000
+
+/** What the terms of one query have done so far. */
+export class WatchedQuery {
+  readonly text: string
+  readonly root: QueryNode
+  readonly settings: QuerySettings
+  /** From left to right. */
+  readonly terms: WatchedTerm[] = []
+  /** If a record contains such an excerpt, it was meant as text. */
+  readonly excerpts: readonly { readonly syntax: ForeignSyntax; readonly asText: WatchedTerm }[]
+
+  constructor(text: string, root: QueryNode, settings: QuerySettings, compilePhrase: (phrase: string) => RecordFilter) {
+    this.text = text
+    this.root = root
+    this.settings = settings
+    this.excerpts = findForeignSyntax(text).map(syntax => ({ syntax, asText: new WatchedTerm(compilePhrase(syntax.excerpt)) }))
+  }
+
+  /** Call it for each term from left to right, and use the result instead of `filter`. */
+  track(filter: RecordFilter, read?: JsonReader): RecordFilter {
+    const term = new WatchedTerm(filter, read)
+    this.terms.push(term)
+    return term.filter
+  }
+
+  checkExcerpts(partition: number, record: LogRecord): void {
+    for (const { asText } of this.excerpts) if (!asText.hasMatched) asText.sample(partition, record, 0)
+  }
+}
+
+/**
+ * Applies every term to a sample of the scanned records. Those that are ruled out by their raw bytes have a sampler of their own, so that the few
+ * others are well represented.
+ */
+export class QueryWatch {
+  readonly queries: WatchedQuery[] = []
+  /** The matches of the whole filter. */
+  matchCount = 0
+  /** The number of records that the sample stands for. */
+  weight = 0
+  readonly #passed = new ThinningSampler()
+  readonly #ruledOut = new ThinningSampler()
+  /** The weights of the records that `claim` has chosen and that have not arrived yet, by offset and partition. */
+  readonly #claimed = new Map<number, Map<number, number>>()
+
+  get recordCount(): number {
+    return this.#passed.count + this.#ruledOut.count
+  }
+
+  /** Whether the sample has every record. */
+  get isComplete(): boolean {
+    return this.#passed.isComplete && this.#ruledOut.isComplete
+  }
+
+  /** Call it for each record that is ruled out by its raw bytes. If it returns true, `claim` the record. */
+  isClaimDue(): boolean {
+    return this.#ruledOut.isDue()
+  }
+
+  /** Adds such a record to the sample. It must be passed to `observe` later. */
+  claim(partition: number, offset: number, sizeBytes: number): void {
+    const weights = this.#claimed.get(offset) ?? new Map<number, number>()
+    this.#claimed.set(offset, weights.set(partition, this.#ruledOut.choose(sizeBytes)))
+  }
+
+  /** Returns false for a record that was only claimed, and so cannot match. */
+  observe(partition: number, record: LogRecord): boolean {
+    const claimedWeight = this.#claimed.size === 0 ? undefined : this.#takeClaim(partition, record.offset)
+    if (claimedWeight !== undefined) this.#sample(partition, record, claimedWeight)
+    else if (this.#passed.isDue()) this.#sample(partition, record, this.#passed.choose(sizeOf(record)))
+    return claimedWeight === undefined
+  }
+
+  noteMatch(partition: number, record: LogRecord): void {
+    this.matchCount += 1
+    if (this.matchCount <= checkedMatchesMax) for (const query of this.queries) query.checkExcerpts(partition, record)
+  }
+
+  #takeClaim(partition: number, offset: number): number | undefined {
+    const weights = this.#claimed.get(offset)
+    const weight = weights?.get(partition)
+    weights?.delete(partition)
+    if (weights?.size === 0) this.#claimed.delete(offset)
+    return weight
+  }
+
+  #sample(partition: number, record: LogRecord, weight: number): void {
+    this.weight += weight
+    for (const query of this.queries) {
+      for (const term of query.terms) term.sample(partition, record, weight)
+      query.checkExcerpts(partition, record)
+    }
+  }
+}

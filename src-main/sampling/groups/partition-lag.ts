@@ -1,0 +1,180 @@
+import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import { type Lag, sumLags, toLag, unknownLag } from '../../contract/lag.ts'
+import type { PastEnd } from '../../contract/views/groups.ts'
+import type { OffsetHistory } from '../offset-history.ts'
+import { findFirstFrom, PartitionRows } from './partition-rows.ts'
+import type { Committed } from '../polling/probe.ts'
+
+export interface PartitionLag extends Committed {
+  readonly endOffset: number | null
+  /** The number of unconsumed records that still exist. Null if the start or end offset is unknown, or if the commit is past the end. */
+  readonly lag: number | null
+  /** False if the lag consists of transaction markers. */
+  readonly isBehind: boolean
+  readonly lagMs: number | null
+  readonly recordsPastEnd: number
+  /** Unread records that retention has removed. */
+  readonly removed: number
+}
+
+/** What is known about the logs that a group consumes. */
+export interface Ends {
+  /** Must have been read after the committed offsets. An older end offset would make the lag too small. */
+  end(at: TopicPartition): number | undefined
+  history(at: TopicPartition): (Pick<OffsetHistory, 'appendedAtMs'> & Partial<Pick<OffsetHistory, 'contradicts'>>) | undefined
+  readonly partitionCount?: ((topic: string) => number) | undefined
+  /** Returns the object to keep for a partition. */
+  readonly share?: (at: TopicPartition) => TopicPartition
+  /** Without it, all logs start at offset 0. */
+  readonly unread?: UnreadOffsets
+}
+
+export interface UnreadOffsets {
+  /** The log start offset. Undefined while unknown. */
+  startOffset(at: TopicPartition): number | undefined
+  /** The time of the record at this offset, if it has been read. */
+  timestampMs(at: TopicPartition, offset: number): number | undefined
+  /** The offset itself, or a later one if only transaction markers are known to lie between them. */
+  pastMarkers(at: TopicPartition, offset: number): number
+}
+
+/** `appendedAtMs` is the time of the group's next record, if an earlier sample has found it. */
+export function computePartitionLag(atMs: number, committed: Committed, ends: Ends, appendedAtMs?: number): PartitionLag {
+  const { topic, partition, offset, shareLag } = committed
+  const endOffset = ends.end(committed) ?? null
+  const startOffset = ends.unread === undefined || offset >= (endOffset ?? 0) ? 0 : ends.unread.startOffset(committed)
+  const next = Math.max(offset, startOffset ?? 0)
+  // Without the start offset, deleted records would count as lag.
+  const isKnown = endOffset !== null && endOffset >= offset && startOffset !== undefined
+  const lag = isKnown ? Math.max(0, Math.min(endOffset - next, shareLag ?? Number.POSITIVE_INFINITY)) : null
+  const hasLag = lag !== null && lag > 0
+  const firstRecord = hasLag ? (ends.unread?.pastMarkers(committed, next) ?? next) : next
+  const isBehind = hasLag && firstRecord < (endOffset ?? 0)
+  const sinceMs = isBehind
+    ? findAppendedAtMs(committed, ends, { next, firstRecord }, firstRecord === offset ? appendedAtMs : undefined)
+    : undefined
+  return {
+    topic,
+    partition,
+    offset,
+    metadata: null,
+    ...(shareLag !== undefined && { shareLag }),
+    endOffset,
+    lag,
+    isBehind,
+    lagMs: lag !== null && !isBehind ? 0 : sinceMs === undefined ? null : Math.max(0, atMs - sinceMs),
+    recordsPastEnd: Math.max(0, offset - (endOffset ?? offset)),
+    removed: endOffset === null ? 0 : Math.max(0, Math.min(next, endOffset) - offset),
+  }
+}
+
+/** A time in the future would make a stuck group look as if its records had just arrived, so it counts as unknown. */
+function findAppendedAtMs(
+  at: TopicPartition,
+  ends: Ends,
+  { next, firstRecord }: { readonly next: number; readonly firstRecord: number },
+  earlierMs: number | undefined,
+): number | undefined {
+  const history = ends.history(at)
+  const sampledMs = history?.appendedAtMs(at.partition, firstRecord)
+  if (sampledMs !== undefined) return sampledMs
+  const timestampMs = ends.unread?.timestampMs(at, next) ?? earlierMs
+  return timestampMs !== undefined && history?.contradicts?.(at.partition, firstRecord, timestampMs) === true
+    ? undefined
+    : timestampMs
+}
+
+const column = { offset: 0, endOffset: 1, lag: 2, lagMs: 3, removed: 4, isBehind: 5, shareLag: 6 } as const
+type Column = (typeof column)[keyof typeof column]
+const columnCount = Object.keys(column).length
+
+/** The lags of a group's partitions in one sample, stored compactly. */
+export class PartitionLags {
+  readonly #rows: PartitionRows<Column>
+
+  /** Both lists have the same order, which is sorted. */
+  constructor(partitions: readonly TopicPartition[], lags: readonly PartitionLag[]) {
+    const rows = new PartitionRows<Column>(partitions, columnCount)
+    for (const [row, it] of lags.entries()) {
+      rows.set(row, column.offset, it.offset)
+      rows.set(row, column.endOffset, it.endOffset)
+      rows.set(row, column.lag, it.lag)
+      rows.set(row, column.lagMs, it.lagMs)
+      rows.set(row, column.removed, it.removed)
+      rows.set(row, column.isBehind, Number(it.isBehind))
+      rows.set(row, column.shareLag, it.shareLag ?? null)
+    }
+    this.#rows = rows
+  }
+
+  get partitions(): readonly TopicPartition[] {
+    return this.#rows.partitions
+  }
+
+  list(): PartitionLag[] {
+    return this.partitions.map((_, row) => this.#read(row))
+  }
+
+  listTopic(topic: string): PartitionLag[] {
+    const lags: PartitionLag[] = []
+    for (let row = findFirstFrom(this.partitions, { topic, partition: 0 }); this.partitions[row]?.topic === topic; row++)
+      lags.push(this.#read(row))
+    return lags
+  }
+
+  find(partition: TopicPartition, likelyRow?: number): PartitionLag | undefined {
+    const row = this.#rows.find(partition, likelyRow)
+    return row === -1 ? undefined : this.#read(row)
+  }
+
+  #read(row: number): PartitionLag {
+    const rows = this.#rows
+    const { topic, partition } = rows.partitions[row] as TopicPartition
+    const offset = rows.get(row, column.offset) as number
+    const endOffset = rows.get(row, column.endOffset)
+    const shareLag = rows.get(row, column.shareLag)
+    const lag = {
+      topic,
+      partition,
+      offset,
+      metadata: null,
+      endOffset,
+      lag: rows.get(row, column.lag),
+      isBehind: rows.get(row, column.isBehind) === 1,
+      lagMs: rows.get(row, column.lagMs),
+      recordsPastEnd: Math.max(0, offset - (endOffset ?? offset)),
+      removed: rows.get(row, column.removed) as number,
+    }
+    return shareLag === null ? lag : { ...lag, shareLag }
+  }
+}
+
+/** The partitions without a commit in the topics that a group has committed to, unless they are known to be empty. `committed` is sorted. */
+export function findUncommitted(
+  committed: readonly TopicPartition[],
+  ends: Pick<Ends, 'end' | 'partitionCount'> & { readonly unread?: Pick<UnreadOffsets, 'startOffset'> },
+): TopicPartition[] {
+  const uncommitted: TopicPartition[] = []
+  let index = 0
+  while (index < committed.length) {
+    const { topic } = committed[index] as TopicPartition
+    const count = ends.partitionCount?.(topic) ?? 0
+    for (let partition = 0; partition < count; partition++) {
+      if (committed[index]?.topic === topic && committed[index]?.partition === partition) index += 1
+      else uncommitted.push({ topic, partition })
+    }
+    while (committed[index]?.topic === topic) index += 1
+  }
+  return uncommitted.filter(it => ends.end(it) !== (ends.unread?.startOffset(it) ?? 0))
+}
+
+export const sumGroupLag = (committed: readonly PartitionLag[], uncommitted: readonly TopicPartition[]): Lag =>
+  sumLags([...committed.map(it => toLag(it.lag)), ...(uncommitted.length > 0 ? [unknownLag] : [])])
+
+/** Summarizes the committed offsets that are past the end of their partition. */
+export function pastEndOf(partitions: readonly (TopicPartition & { readonly recordsPastEnd: number })[]): PastEnd | null {
+  const past = partitions.filter(it => it.recordsPastEnd > 0)
+  if (past.length === 0) return null
+  const { topic, partition, recordsPastEnd } = past.reduce((most, it) => (it.recordsPastEnd > most.recordsPastEnd ? it : most))
+  return { topic, partition, records: recordsPastEnd, partitionCount: past.length }
+}

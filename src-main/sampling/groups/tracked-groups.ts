@@ -1,0 +1,154 @@
+import { liveHistoryMs } from '../../contract/limits.ts'
+import { GroupLagTracker } from './group-lag.ts'
+import type { Committed, ProbedGroup, ListedGroups, SampledGroup } from '../polling/probe.ts'
+
+export const pollIntervalMs = 1_000
+export const liveSamplesMax = liveHistoryMs / pollIntervalMs
+
+/** A group that the cluster lists, with its lag and what the scheduler needs to know about it. Only the sampler changes it. */
+export class TrackedGroup implements SampledGroup {
+  readonly group: string
+  state = ''
+  type = ''
+  protocolType = ''
+  coordinatorId: number | null = null
+  error: string | null = null
+  readonly lag: GroupLagTracker
+  /** Increases with every change, so that callers can skip unchanged groups. */
+  revision = 0
+  /** The number of samples, including failed ones. */
+  sampleCount = 0
+  /** When it was last sampled, on the monotonic clock. */
+  sampledAtMs = Number.NEGATIVE_INFINITY
+  /** A request with a lower number has been overtaken by the last sample. */
+  requestNumber = 0
+  /** The number of committed offsets; undefined until a response has shown it. */
+  committedCount: number | undefined
+  /** True if another sample in a few seconds would tell the age of its lag. */
+  needsRecheck = false
+  /** True if the findings are waiting for its next sample. */
+  isAwaited = false
+  /** The topics in its members' assignments that the cluster's metadata did not have. */
+  hiddenTopics: readonly string[] | undefined
+  /** True if the last sample may have records whose timestamps should be read. */
+  needsTimes = false
+
+  constructor(group: string) {
+    this.group = group
+    this.lag = new GroupLagTracker(group, liveSamplesMax)
+  }
+
+  get topics(): readonly string[] {
+    return this.lag.now.topics
+  }
+
+  get committed(): readonly Committed[] {
+    return this.lag.now.lags.list()
+  }
+
+  update({ state, type, protocolType, coordinatorId }: Omit<ProbedGroup, 'group'>): void {
+    if (state === this.state && type === this.type && protocolType === this.protocolType && coordinatorId === this.coordinatorId)
+      return
+    this.state = state
+    this.type = type
+    this.protocolType = protocolType
+    this.coordinatorId = coordinatorId
+    this.revision += 1
+  }
+}
+
+const byName = (a: TrackedGroup, b: TrackedGroup): number => (a.group < b.group ? -1 : 1)
+
+/** All groups of a cluster, by name and by topic. */
+export class TrackedGroups {
+  readonly #byName = new Map<string, TrackedGroup>()
+  readonly #byTopic = new Map<string, Set<TrackedGroup>>()
+  #all: readonly TrackedGroup[] = []
+  readonly #sampled = new Map<string, GroupLagTracker>()
+  readonly #removed: string[] = []
+
+  /** Sorted by name. The array keeps its identity until a group comes or goes. */
+  get all(): readonly TrackedGroup[] {
+    return this.#all
+  }
+
+  get(group: string): TrackedGroup | undefined {
+    return this.#byName.get(group)
+  }
+
+  /** The groups with committed offsets in a topic, sorted by name. */
+  listConsumers(topic: string): TrackedGroup[] {
+    return [...(this.#byTopic.get(topic) ?? [])].sort(byName)
+  }
+
+  /** The known groups that the listing lacks, although their coordinator has responded. */
+  findMissing({ groups, silent }: ListedGroups): TrackedGroup[] {
+    const listed = new Set(groups.map(it => it.group))
+    return this.#all.filter(it => !listed.has(it.group) && !silent.has(it.coordinatorId ?? -1))
+  }
+
+  /** Keeps the groups whose coordinator did not respond. */
+  applyListing(listing: ListedGroups): void {
+    const missing = this.findMissing(listing)
+    for (const group of missing) this.#remove(group)
+    let isChanged = missing.length > 0
+    for (const listed of listing.groups) {
+      const known = this.#byName.get(listed.group)
+      const group = known ?? new TrackedGroup(listed.group)
+      group.update(listed)
+      if (known !== undefined) continue
+      this.#byName.set(group.group, group)
+      isChanged = true
+    }
+    if (isChanged) this.#all = [...this.#byName.values()].sort(byName)
+  }
+
+  /** Lets `addSample` add a sample to a group's lag, unless the group has been removed meanwhile. */
+  sample(group: TrackedGroup, monotonicMs: number, addSample: (lag: GroupLagTracker) => void): void {
+    if (this.#byName.get(group.group) !== group) return
+    const { topics } = group
+    addSample(group.lag)
+    if (group.topics !== topics) {
+      this.#unlink(group, topics)
+      for (const topic of group.topics) this.#byTopic.set(topic, (this.#byTopic.get(topic) ?? new Set()).add(group))
+    }
+    group.sampledAtMs = monotonicMs
+    group.sampleCount += 1
+    group.revision += 1
+    this.#sampled.set(group.group, group.lag)
+  }
+
+  /** The groups with a sample that `takeChanges` has not returned yet. */
+  get sampledCount(): number {
+    return this.#sampled.size
+  }
+
+  /** Returns what has happened since the last call. Groups beyond `sampledMax` are left for the next one. */
+  takeChanges(sampledMax = Infinity): {
+    readonly sampled: ReadonlyMap<string, GroupLagTracker>
+    readonly removed: readonly string[]
+  } {
+    const sampled = new Map<string, GroupLagTracker>()
+    for (const [group, lag] of this.#sampled) {
+      if (sampled.size === sampledMax) break
+      sampled.set(group, lag)
+      this.#sampled.delete(group)
+    }
+    return { sampled, removed: this.#removed.splice(0) }
+  }
+
+  #remove(group: TrackedGroup): void {
+    this.#byName.delete(group.group)
+    this.#unlink(group, group.topics)
+    this.#sampled.delete(group.group)
+    this.#removed.push(group.group)
+  }
+
+  #unlink(group: TrackedGroup, topics: readonly string[]): void {
+    for (const topic of topics) {
+      const consumers = this.#byTopic.get(topic)
+      consumers?.delete(group)
+      if (consumers?.size === 0) this.#byTopic.delete(topic)
+    }
+  }
+}

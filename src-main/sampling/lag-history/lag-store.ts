@@ -1,0 +1,73 @@
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import type { Lag } from '../../contract/lag.ts'
+import { lagLinesMax, liveHistoryMs } from '../../contract/limits.ts'
+import type { GroupLagLine, LagHistory, Stall } from '../../contract/views/groups.ts'
+import type { TimelineLag } from '../../contract/views/timeline.ts'
+import type { GroupLagTracker } from '../groups/group-lag.ts'
+import { createStallTracker } from '../groups/stall-tracker.ts'
+import { HistoryFolder, type HistoryOptions } from './history-folder.ts'
+import { type LagSegments, readGroupHistory, readLines, readStalls, readTotals } from './lag-queries.ts'
+import { createLagRecorder } from './lag-recorder.ts'
+import { buildLine, type LagPeriod, sortByTime, type LagTimeRange } from './lag-series.ts'
+import { createTopGroups } from './top-groups.ts'
+
+/** The lag history of one connection. It keeps the total of every group at any size, and thins only the partitions. */
+export interface LagStore {
+  /** Called after each poll, with the groups that it has sampled and those that no longer exist. */
+  add(atMs: number, groups: ReadonlyMap<string, GroupLagTracker>, total: Lag, removed: readonly string[]): void
+  read(group: string, range: LagTimeRange): Promise<LagHistory>
+  /** The lag of one group or of all groups. */
+  total(group: string | null, period: LagPeriod): Promise<TimelineLag['samples']>
+  /** The lines of the groups with the highest lag in the period. */
+  lines(period: LagPeriod): Promise<readonly GroupLagLine[]>
+  /** The same for the live history, which only the trackers have. */
+  liveLines(max: number, findTracker: (group: string) => Pick<GroupLagTracker, 'listTotals'> | undefined): readonly GroupLagLine[]
+  /** The stalls of one group or of all groups that overlap the range, in the order of their end. */
+  stalls(group: string | null, range: LagTimeRange): Promise<Stall[]>
+  /** The partitions in which a group currently has lag and is not advancing, by `keyOf`. */
+  currentWaits(group: string): ReadonlyMap<string, Stall>
+  /** Resolves when the background work that is due has finished. */
+  settled(): Promise<void>
+  close(): void
+}
+
+export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly nowMs: () => number }): LagStore {
+  const folder = new HistoryFolder(options)
+  const recorder = createLagRecorder()
+  const stallTracker = createStallTracker()
+  const query = <T>(run: (history: LagSegments) => Promise<T>) => folder.read(segments => run({ segments, pause: options.pause }))
+  const startMs = nowMs()
+  folder.write(startMs, segment => segment.addRestart(startMs))
+  return {
+    add(atMs, groups, total, removed) {
+      const ended = stallTracker.add(groups, removed)
+      for (const group of removed) recorder.forget(group)
+      folder.write(atMs, segment => {
+        for (const [group, tracker] of groups) {
+          const sample = recorder.recordGroup(group, tracker)
+          if (sample !== undefined) segment.addSample(group, sample)
+        }
+        const sample = recorder.recordTotal(atMs, total)
+        if (sample !== undefined) segment.addSample(null, sample)
+        for (const [group, stalls] of groupedBy(ended, it => it.group)) segment.addStalls(group, stalls)
+      })
+    },
+    read: (group, range) => query(history => readGroupHistory(history, group, range)),
+    total: (group, period) => query(history => readTotals(history, group, period)),
+    lines: period => query(history => readLines(history, period, lagLinesMax)),
+    liveLines(max, findTracker) {
+      const toMs = nowMs()
+      const top = createTopGroups(lagLinesMax)
+      for (const group of recorder.listRecentPeaks(toMs)) if (top.accepts(group) && findTracker(group.key)) top.offer(group)
+      const period = { fromMs: toMs - liveHistoryMs, toMs, max }
+      return top.markLimit(top.list().map(group => buildLine(group, sortByTime(findTracker(group)?.listTotals() ?? []), period)))
+    },
+    stalls(group, range) {
+      const ongoing = group === null ? [] : stallTracker.stalls(group)
+      return query(history => readStalls(history, { ...range, group, ongoing }))
+    },
+    currentWaits: stallTracker.now,
+    settled: () => folder.settled(),
+    close: () => folder.close(),
+  }
+}

@@ -1,0 +1,343 @@
+import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import { pauseUnlessAborted, type Time } from '../../base/scheduling/time.ts'
+import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
+import { feed, watched } from '../../base/scheduling/watch.ts'
+import type { Failure } from '../../contract/failure.ts'
+import { knownRecords, type Lag, unknownLag } from '../../contract/lag.ts'
+import type { ClusterEvent, RateSample } from '../../contract/views/cluster.ts'
+import { BatchReader } from './batch-reader.ts'
+import { clusterStopped, diffCluster } from '../cluster-changes.ts'
+import { ClusterOffsets } from '../cluster-offsets.ts'
+import {
+  type ClusterSample,
+  type ConsumeRates,
+  describeProgress,
+  emptySample,
+  noConsumeRates,
+  sumClusterLag,
+  sumConsumeRates,
+} from '../cluster-sample.ts'
+import { FollowUps } from './follow-ups.ts'
+import { type GroupLagTracker, isGap } from '../groups/group-lag.ts'
+import { GroupLister } from './group-lister.ts'
+import type { NoticedReset } from '../groups/offset-resets.ts'
+import { type OnScreen, ShownNames } from './on-screen.ts'
+import { describePollFailure, describeSilentCoordinators, pollTimeoutMs, tooSlow } from './poll-failure.ts'
+import { PollingBudget } from './polling-budget.ts'
+import type { ListedTopics, Probe } from './probe.ts'
+import { gapAlwaysMs } from '../rate-window.ts'
+import { createRebalanceTracker } from '../groups/rebalance-tracker.ts'
+import { type Batch, foregroundOffsetsMax, listedOffsetBytes, Schedule } from './schedule.ts'
+import { untilStandstill } from './standstill.ts'
+import { liveSamplesMax, pollIntervalMs, type TrackedGroup, TrackedGroups } from '../groups/tracked-groups.ts'
+import { UnreadRecords } from '../groups/unread-records.ts'
+
+const eventsMax = 1_000
+/** If the live histories would hold more numbers than this, those of the groups that are not on screen are thinned. */
+const liveNumbersMax = 4_000_000
+/** The memory of a sample besides the lags of its partitions, in numbers. */
+const sampleNumbers = 27
+/** In a large cluster, each poll requests the metadata of an open topic, unless it has more partitions. */
+const currentPartitionsMax = 200
+/** Often enough for the rows of a list, and to notice a broker that has gone. */
+const quietIntervalMaxMs = 6_000
+const groupsPerSlice = 50
+/** A slow broker may take this long for its part of a turn. */
+const turnTimeoutMs = 60_000
+
+export interface PollerOptions extends Time {
+  readonly probe: Probe
+  /** The one to which the probe charges its traffic. */
+  readonly budget?: PollingBudget
+  /** True while the user has stopped the cluster, so that its silence is expected. */
+  readonly isStopped?: () => boolean
+}
+
+/** `sampled` has the groups with a new sample, which are all of them in a small cluster. */
+export type OnSample = (
+  atMs: number,
+  sampled: ReadonlyMap<string, GroupLagTracker>,
+  total: Lag,
+  removed: readonly string[],
+) => void
+
+/** Owns everything that is known about a cluster's topics and groups, and updates it with each poll. */
+export class ClusterPoller {
+  readonly now = watched(emptySample)
+  readonly rates = feed<RateSample>(liveSamplesMax)
+  readonly events = feed<ClusterEvent>(eventsMax)
+  readonly resets = feed<NoticedReset>(eventsMax)
+  readonly rebalances = createRebalanceTracker()
+  readonly groups = new TrackedGroups()
+  readonly offsets = new ClusterOffsets()
+  readonly listeners = new Set<OnSample>()
+  readonly onScreen: OnScreen
+  readonly budget: PollingBudget
+  readonly #reader: BatchReader
+  readonly #options: PollerOptions
+  readonly #stopped: AbortSignal
+  readonly #schedule: Schedule
+  readonly #lister: GroupLister
+  readonly #followUps: FollowUps
+  /** The start of the current run of successful polls without a gap. */
+  #watchedSinceMs = 0
+  #areHistoriesLarge = false
+  #isTakingTurns = false
+  #surveyedAtMs = Number.NEGATIVE_INFINITY
+
+  constructor(options: PollerOptions, stopped: AbortSignal) {
+    const { probe, clock, timers, budget = new PollingBudget(clock) } = options
+    const { groups, offsets, rebalances, resets } = this
+    const onScreen = { groups: new ShownNames(clock), topics: new ShownNames(clock) }
+    const unread = new UnreadRecords(offsets)
+    this.#options = options
+    this.#stopped = stopped
+    this.onScreen = onScreen
+    this.budget = budget
+    this.#schedule = new Schedule({ groups, offsets, onScreen, budget, clock })
+    this.#lister = new GroupLister(probe, groups, budget)
+    this.#followUps = new FollowUps({ probe, budget, groups, offsets, onScreen, rebalances, unread, stopped, clock, timers })
+    this.#reader = new BatchReader({
+      groups,
+      offsets,
+      unread,
+      resets,
+      clock,
+      timers,
+      wasQueuedSince: asOfMs => budget.isLimited && asOfMs >= this.#watchedSinceMs && !this.#isAfterGap(),
+      isThinned: ({ group }) => this.#areHistoriesLarge && !onScreen.groups.has(group),
+    })
+  }
+
+  get surveyIntervalMs(): number {
+    return this.#schedule.surveyIntervalMs
+  }
+
+  /** The shortest time between the starts of two polls. A large cluster needs frequent ones only for a group or topic that is open. */
+  get intervalMs(): number {
+    const { groups, topics } = this.onScreen
+    return groups.hasOpen || topics.hasOpen
+      ? pollIntervalMs
+      : Math.min(quietIntervalMaxMs, Math.max(pollIntervalMs, this.#schedule.surveyIntervalMs))
+  }
+
+  /** Polls the cluster once, and publishes the result or the failure. */
+  async poll(): Promise<void> {
+    await this.#untilStandstill(pollTimeoutMs, async signal => {
+      try {
+        await this.#readAndPublish(signal)
+      } catch (error) {
+        if (this.#stopped.aborted) return
+        const isStopped = this.#options.isStopped?.() === true
+        this.#publishFailure(isStopped ? clusterStopped : signal.aborted ? tooSlow : describePollFailure(error))
+      }
+    })
+  }
+
+  async readStarts(partitions: readonly TopicPartition[]): Promise<void> {
+    const { probe } = this.#options
+    this.#schedule.moveCharge('details', partitions.length * listedOffsetBytes)
+    await this.#reader.readStarts(partitions, {
+      probe: this.budget.isLimited ? probe.inBackground : probe,
+      signal: this.#stopped,
+    })
+  }
+
+  async #readAndPublish(signal: AbortSignal): Promise<void> {
+    const { probe, clock } = this.#options
+    const wasLimited = this.budget.isLimited
+    const metadata = this.#readMetadata(signal)
+    const listing = wasLimited
+      ? undefined
+      : this.#lister.list(metadata, signal, () => this.#publishEarly({ groups: this.groups.all }))
+    // The cluster can be reached if its metadata arrives, even if other responses then take too long.
+    const unlessTooSlow = (error: unknown): undefined => {
+      if (!signal.aborted || this.#stopped.aborted) throw error
+    }
+    const [cluster, controllerId] = await Promise.all([metadata, probe.controllerId(signal), listing?.catch(unlessTooSlow)])
+    if (this.#isAfterGap()) this.#watchedSinceMs = clock.nowMs()
+    const { asOfMs: previousMs, failure: previousFailure } = this.now.value
+    this.offsets.setMetadata(cluster, wasLimited || previousMs === 0 || previousFailure !== null ? undefined : previousMs)
+    const isSurvey = this.#startSurveyIfDue()
+    if (isSurvey) this.#adaptTo(cluster)
+    if (wasLimited) this.#lister.listInBackground(cluster, this.#stopped)
+    const { batch, unreadable } = this.#splitOffUnreadable(this.#schedule.planPoll(isSurvey))
+    const offsetsMax = this.budget.isLimited ? foregroundOffsetsMax : Number.POSITIVE_INFINITY
+    const result = signal.aborted ? undefined : await this.#reader.read(batch, { probe, signal, offsetsMax }).catch(unlessTooSlow)
+    const atMs = result?.atMs ?? clock.nowMs()
+    // A large cluster keeps its older figures, because it shows the age of each.
+    this.#reader.fail(result === undefined && !this.budget.isLimited ? this.groups.all : unreadable, atMs)
+    const silent = new Map([
+      ...(result?.silent.map(brokerId => [brokerId, 'it is silent'] as const) ?? []),
+      ...this.#lister.silent,
+    ])
+    const groupsFailure = result === undefined ? tooSlow : (this.#lister.failure ?? describeSilentCoordinators(silent))
+    this.#publishSample({ atMs, cluster, controllerId, groupsFailure, hasOffsets: result !== undefined, isSurvey })
+    if (this.#lister.failure === null || this.budget.isLimited)
+      this.#followUps.start(atMs, { isSurvey, isMeasuring: this.#schedule.isMeasuring })
+    if (!this.budget.isLimited || this.#isTakingTurns) return
+    this.#isTakingTurns = true
+    void this.#takeTurns().finally(() => (this.#isTakingTurns = false))
+  }
+
+  async #readMetadata(signal: AbortSignal): Promise<ListedTopics> {
+    const { groups, topics } = this.onScreen
+    groups.expire()
+    topics.expire()
+    const countPartitions = (name: string) =>
+      this.offsets.topics.get(name)?.metadata.partitions.length ?? Number.POSITIVE_INFINITY
+    const current = topics.list().filter(name => topics.isOpen(name) && countPartitions(name) <= currentPartitionsMax)
+    const cluster = await this.#options.probe.metadata(signal, { isLimited: this.budget.isLimited, current })
+    this.#publishEarly({ cluster })
+    return cluster
+  }
+
+  #startSurveyIfDue(): boolean {
+    const nowMs = this.#options.clock.monotonicMs()
+    const { failure, groupsFailure } = this.now.value
+    // Polls don't start exactly on time.
+    const isDue = nowMs - this.#surveyedAtMs >= this.#schedule.surveyIntervalMs - pollIntervalMs
+    if (!isDue && failure === null && groupsFailure !== tooSlow) return false
+    this.#surveyedAtMs = nowMs
+    return true
+  }
+
+  #adaptTo(cluster: ListedTopics): void {
+    this.#schedule.adaptTo(cluster)
+    const numbers = this.groups.all.reduce((sum, group) => sum + sampleNumbers + (group.committedCount ?? 0), 0)
+    this.#areHistoriesLarge = numbers * liveSamplesMax > liveNumbersMax
+  }
+
+  /** If this poll could not list a group, its offsets are not requested either. */
+  #splitOffUnreadable(planned: Batch): { readonly batch: Batch; readonly unreadable: readonly TrackedGroup[] } {
+    const { failure, silent } = this.#lister
+    const isUnreadable = ({ coordinatorId }: TrackedGroup) =>
+      !this.budget.isLimited && (failure !== null || silent.has(coordinatorId ?? -1))
+    return {
+      batch: { groups: planned.groups.filter(it => !isUnreadable(it)), topics: planned.topics },
+      unreadable: planned.groups.filter(isUnreadable),
+    }
+  }
+
+  /** Reads what is due in the background, batch by batch. The polls publish the results. */
+  async #takeTurns(): Promise<void> {
+    const { probe, clock, timers } = this.#options
+    while (!this.#stopped.aborted && this.now.value.failure === null) {
+      const batch = this.#schedule.planTurn()
+      if (batch === undefined) return
+      const startMs = clock.monotonicMs()
+      const read = (signal: AbortSignal) => this.#reader.read(batch, { probe: probe.inBackground, signal, isLong: true })
+      // The polls report a cluster that cannot be reached. The batch is planned again after the next one.
+      if ((await this.#untilStandstill(turnTimeoutMs, read).catch(() => undefined)) === undefined) return
+      await this.#notifyInSlices()
+      // Leaves a third of the link and of the CPU time to the user.
+      await pauseUnlessAborted(timers, (clock.monotonicMs() - startMs) / 2, this.#stopped)
+    }
+  }
+
+  /** The listeners do some work for each partition, which would block the process for a whole batch at once. */
+  async #notifyInSlices(): Promise<void> {
+    const pauseIfDue = createTimeSlicer(this.#options)
+    while (this.groups.sampledCount > 0 && !this.#stopped.aborted) {
+      await pauseIfDue()
+      this.#notifyListeners(this.now.value.asOfMs, this.now.value.lag, groupsPerSlice)
+    }
+  }
+
+  #notifyListeners(atMs: number, total: Lag, sampledMax?: number): void {
+    const { sampled, removed } = this.groups.takeChanges(sampledMax)
+    for (const listener of this.listeners) listener(atMs, sampled, total, removed)
+  }
+
+  #untilStandstill<T>(timeoutMs: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const { probe, timers } = this.#options
+    return untilStandstill({ timers, timeoutMs, countBytes: () => probe.transferredBytes() }, this.#stopped, work)
+  }
+
+  /** Whether the last successful poll is so long ago that the sampler has not been watching, for example during sleep. */
+  #isAfterGap(): boolean {
+    return Math.abs(this.#options.clock.nowMs() - this.now.value.asOfMs) > gapAlwaysMs
+  }
+
+  /** The first poll is slow with thousands of topics or groups, so their names are published as soon as they arrive. */
+  #publishEarly(part: Partial<ClusterSample>): void {
+    const { value } = this.now
+    if (value.asOfMs === 0 && value.failure === null) this.now.set({ ...value, ...part })
+  }
+
+  #publishSample(result: PollResult): void {
+    const { atMs, cluster, controllerId, groupsFailure, isSurvey } = result
+    const { brokers, ...totals } = isSurvey ? this.#sumUp(result) : { brokers: this.rates.items.at(-1)?.brokers ?? [] }
+    this.#publish(atMs, brokers, {
+      ...this.now.value,
+      ...totals,
+      asOfMs: atMs,
+      failure: null,
+      cluster,
+      controllerId: controllerId ?? cluster.controllerId,
+      groups: this.groups.all,
+      groupsFailure,
+    })
+  }
+
+  #sumUp({ atMs, cluster, controllerId, groupsFailure, hasOffsets }: PollResult): Totals {
+    const groups = this.groups.all
+    // A cluster hides the topics that its user may not describe, and then also its controller.
+    const isBlind = !this.offsets.hasAnyEnd() && (cluster.topics.size > 0 || controllerId === -1)
+    // The rates of some topics or groups would pass for those of the whole cluster.
+    const isPartial = this.#schedule.isMeasuring || !hasOffsets
+    const produced = isBlind || isPartial ? { total: null, brokers: [] } : this.offsets.sumRates(atMs)
+    return {
+      brokers: produced.brokers,
+      lag: sumClusterLag(groups, groupsFailure === null),
+      recordsInPerSecond: produced.total,
+      ...(isPartial ? noConsumeRates : sumConsumeRates(groups.map(it => it.lag.now))),
+      progress: this.budget.isLimited ? describeProgress(groups, cluster.asOfMs ?? atMs) : null,
+    }
+  }
+
+  #publishFailure(failure: Failure): void {
+    const atMs = this.#options.clock.nowMs()
+    if (!this.budget.isLimited) this.#reader.fail(this.groups.all, atMs)
+    this.#publish(atMs, [], { ...this.now.value, failure, lag: unknownLag, ...noConsumeRates })
+  }
+
+  #publish(atMs: number, brokers: RateSample['brokers'], next: ClusterSample): void {
+    const before = this.now.value
+    if (next.asOfMs > 0) this.#recordTotals(atMs, brokers, next)
+    // The first poll has nothing to compare with, so it creates no events.
+    if (before.asOfMs > 0)
+      for (const change of diffCluster(before, next)) {
+        const sinceMs = change.kind.startsWith('broker-') ? before.asOfMs : (before.progress?.topicsAsOfMs ?? before.asOfMs)
+        this.events.push({ id: this.events.pushed + 1, atMs, sinceMs, ...change })
+      }
+    this.now.set(next)
+  }
+
+  #recordTotals(
+    atMs: number,
+    brokers: RateSample['brokers'],
+    { lag, recordsOutPerSecond, recordsReadPerSecond }: ClusterSample,
+  ): void {
+    this.#notifyListeners(atMs, lag)
+    const { items } = this.rates
+    const lastMs = items.at(-1)?.atMs ?? atMs
+    // Without a sample of unknown values, charts would draw a line across the gap.
+    if (isGap(atMs - lastMs, lastMs - (items.at(-2)?.atMs ?? lastMs)))
+      this.rates.push({ atMs: lastMs + 1, lag: unknownLag, lagTotal: null, brokers: [], ...noConsumeRates })
+    this.rates.push({ atMs, lag, lagTotal: knownRecords(lag), brokers, recordsOutPerSecond, recordsReadPerSecond })
+  }
+}
+
+interface PollResult {
+  readonly atMs: number
+  readonly cluster: ListedTopics
+  readonly controllerId: number | undefined
+  readonly groupsFailure: Failure | null
+  /** False if the totals of the previous poll are to be kept. */
+  readonly isSurvey: boolean
+  /** False if they took too long. */
+  readonly hasOffsets: boolean
+}
+
+type Totals = Pick<RateSample, 'brokers'> & Pick<ClusterSample, 'lag' | 'recordsInPerSecond' | 'progress' | keyof ConsumeRates>

@@ -1,0 +1,211 @@
+import { describeQuorum } from '../../../broker-core/client/admin/cluster.ts'
+import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
+import { committedOffsets, committedOffsetsAt, type CommittedOffset } from '../../../broker-core/client/admin/group-offsets.ts'
+import { listGroups, type GroupType } from '../../../broker-core/client/admin/groups.ts'
+import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
+import { shareOffsets } from '../../../broker-core/client/admin/share-offsets.ts'
+import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
+import { isUnsupported } from '../../../broker-core/client/unsupported-api.ts'
+import { groupValues } from '../../../broker-core/kafka/base/grouped-by.ts'
+import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import { reasonOf } from '../../base/failures.ts'
+import { mapConcurrently } from '../../base/scheduling/async.ts'
+import { isDenial } from '../../base/missing-permission.ts'
+import { timeOfNextRecord } from '../../records/reading/next-record-time.ts'
+import { withSend } from '../../base/with-send.ts'
+import { fetchAllTopics, findTopicsAsOfMs, paceAllTopics } from '../topics/all-topics.ts'
+import type { PollingBudget, Purpose } from './polling-budget.ts'
+import { connectionFor } from './polling-client.ts'
+import type { Committed, CommittedResult, DescribedGroup, ProbedGroup, OffsetProbe, Probe } from './probe.ts'
+import { createDenialCache, type DenialCache } from './denial-cache.ts'
+import { type CircuitBreaker, createCircuitBreaker } from './circuit-breaker.ts'
+
+/** How many groups are requested at the same time. */
+const groupsAtOnce = 16
+/** How many groups are in one request to their coordinator. */
+const groupsPerRequest = 200
+/** A broker that sends nothing for this long is skipped. In a large cluster, the sampler's other requests may be filling the link. */
+const silenceMs = { small: 1_000, large: 10_000 }
+/** Errors reveal a leader that has moved, so its metadata need not be requested again before each ListOffsets. */
+const metadataMaxAgeMs = 3_600_000
+
+/** Uses only the Kafka protocol, so that it works with every cluster. The traffic is charged to the budget. */
+export function createKafkaProbe(
+  baseClient: () => KafkaClient,
+  denials: DenialCache = createDenialCache(() => baseClient().env.clock.nowMs()),
+  budget?: PollingBudget,
+): Probe {
+  const findSilenceMs = () => (budget?.isLimited === true ? silenceMs.large : silenceMs.small)
+  const breaker = createCircuitBreaker(findSilenceMs)
+  const backgroundBreaker = createCircuitBreaker(findSilenceMs)
+  const metered = (purpose: Purpose) => budget?.meter(baseClient(), purpose) ?? baseClient()
+  const within = (usualMs: number, signal: AbortSignal) => ({ signal, timeoutMs: breaker.retryForMs(baseClient(), usualMs) })
+  // On the shared connection, a large response to somebody else would make a broker look unresponsive.
+  const foreground = () => (budget?.isLimited === true ? onConnection(metered('turn'), 'foreground') : metered('turn'))
+  let leaderId = -1
+  return {
+    ...createOffsetProbe(foreground, breaker, findSilenceMs),
+    inBackground: createOffsetProbe(() => onConnection(metered('turn'), 'background'), backgroundBreaker, findSilenceMs),
+    transferredBytes: () => baseClient().metadataBytes() + breaker.receivedBytes + backgroundBreaker.receivedBytes,
+    async metadata(signal, { isLimited, current } = { isLimited: false, current: [] }) {
+      const client = baseClient()
+      paceAllTopics(client, isLimited)
+      const cluster = await fetchAllTopics(client, { signal, timeoutMs: 10_000, current })
+      return isLimited ? { ...cluster, asOfMs: findTopicsAsOfMs(client) } : cluster
+    },
+    timeOfNext: (position, signal) =>
+      denials.guard(`Fetch ${position.topic}`, () => timeOfNextRecord(metered('ages'), position, signal)),
+    async controllerId(signal) {
+      try {
+        leaderId = (await describeQuorum(breaker.skipping(baseClient()), within(1_500, signal))).leaderId
+      } catch (error) {
+        if (isUnsupported(error)) return undefined
+        // After other errors, keep the last leader so that the next response can be compared with it.
+        if (isDenial(error)) leaderId = -1
+      }
+      return leaderId
+    },
+    describeGroup: (group, signal) => describedGroup(metered('members'), group, signal),
+    async groups(signal) {
+      const client =
+        budget?.isLimited === true
+          ? backgroundBreaker.skipping(onConnection(metered('listing'), 'background'))
+          : breaker.skipping(metered('listing'))
+      const { groups, silentBrokers } = await listGroups(client, within(5_000, signal))
+      return {
+        groups: groups.map(({ groupId, state, type, protocolType, coordinatorId }) => ({
+          group: groupId,
+          state,
+          type,
+          protocolType,
+          coordinatorId,
+        })),
+        silent: new Map(silentBrokers.map(it => [it.brokerId, reasonOf(it.error)])),
+      }
+    },
+  }
+}
+
+/** Keeps the requests apart by their kind, as the polling client does. */
+const onConnection = (client: KafkaClient, name: string): KafkaClient =>
+  withSend(client, (api, body, to, options) =>
+    client.send(api, body, to, { ...options, connectionName: `${name} ${connectionFor(api.name) ?? 'offsets'}` }),
+  )
+
+function createOffsetProbe(baseClient: () => KafkaClient, breaker: CircuitBreaker, findSilenceMs: () => number): OffsetProbe {
+  const client = () => breaker.skipping(baseClient())
+  const within = (usualMs: number, signal: AbortSignal) => ({ signal, timeoutMs: breaker.retryForMs(baseClient(), usualMs) })
+  return {
+    ends: (partitions, signal) => offsetsAt('latest', client(), partitions, within(1_500, signal)),
+    starts: (partitions, signal) => offsetsAt('earliest', client(), partitions, within(1_500, signal)),
+    async committed(groups, signal) {
+      const batched = await batchedOffsets(client(), groups, { signal, timeoutMs: 3 * findSilenceMs() })
+      return await mapConcurrently(groups, groupsAtOnce, async (group): Promise<CommittedResult> => {
+        const known = batched.get(group.group)
+        if (known !== undefined) return { kind: 'offsets', committed: toCommitted(known) }
+        if (breaker.hasCoordinator(group.coordinatorId ?? -1)) return { kind: 'silent' }
+        return await fetchCommitted(client(), group, within(3_000, signal))
+      })
+    },
+  }
+}
+
+async function offsetsAt(
+  at: 'earliest' | 'latest',
+  client: KafkaClient,
+  partitions: readonly TopicPartition[],
+  options: RetryOptions,
+): Promise<readonly number[]> {
+  if (partitions.length === 0) return []
+  const queries = partitions.map(({ topic, partition }) => ({ topic, partition, at }))
+  const results = await listOffsets(client, queries, { ...options, metadataMaxAgeMs })
+  return results.map(result => (result.error === 'NONE' ? result.offset : Number.NaN))
+}
+
+async function describedGroup(client: KafkaClient, group: ProbedGroup, signal: AbortSignal): Promise<DescribedGroup | undefined> {
+  if (group.state === 'Empty') return { state: group.state, epoch: null, members: [] }
+  const found = await describeGroup(client, group.group, { type: group.type as GroupType, signal, timeoutMs: 1_500 }).catch(
+    () => undefined,
+  )
+  if (found === undefined) return undefined
+  return {
+    state: found.state,
+    epoch: found.groupEpoch < 0 ? null : found.groupEpoch,
+    members: found.members.map(({ memberId, instanceId, clientId, host, assignment, restoring }) => ({
+      memberId,
+      instanceId,
+      clientId,
+      host: host.replace(/^\//, ''),
+      assignment,
+      ...(restoring && { restoring }),
+    })),
+  }
+}
+
+/**
+ * Reads the committed offsets of many groups with one request, because thousands of groups would otherwise need thousands of
+ * requests each second. Groups without a response are missing from the result.
+ */
+async function batchedOffsets(
+  client: KafkaClient,
+  groups: readonly ProbedGroup[],
+  options: RetryOptions & { readonly signal: AbortSignal },
+): Promise<ReadonlyMap<string, readonly CommittedOffset[]>> {
+  const withOffsets = groups.filter(it => it.type !== 'share')
+  const byCoordinator = groupValues(
+    withOffsets,
+    it => it.coordinatorId ?? -1,
+    it => it.group,
+  )
+  const found = new Map<string, readonly CommittedOffset[]>()
+  const requestAll = async ([coordinatorId, ids]: [number, string[]]) => {
+    for (let at = 0; at < ids.length; at += groupsPerRequest) {
+      const some = ids.slice(at, at + groupsPerRequest)
+      const reported = await committedOffsetsAt(client, coordinatorId, some, options).catch(() => undefined)
+      options.signal.throwIfAborted()
+      // The broker is too old for such requests, or gone. Its groups are then requested one by one.
+      if (reported === undefined) return
+      for (const [groupId, offsets] of reported) found.set(groupId, offsets)
+    }
+  }
+  await Promise.all([...byCoordinator].map(requestAll))
+  return found
+}
+
+/** Fetches a share group's start offsets in the shape of committed offsets. Partitions without an acknowledged record are omitted. */
+export async function fetchShareOffsets(
+  client: KafkaClient,
+  group: string,
+  options: RetryOptions,
+): Promise<readonly Committed[]> {
+  const offsets = await shareOffsets(client, group, options)
+  return offsets
+    .filter(it => it.startOffset >= 0)
+    .map(({ topic, partition, startOffset: offset, lag }) => ({
+      topic,
+      partition,
+      offset,
+      metadata: null,
+      ...(lag < 0 ? {} : { shareLag: lag }),
+    }))
+}
+
+async function fetchCommitted(
+  client: KafkaClient,
+  { group, type }: ProbedGroup,
+  options: RetryOptions & { readonly signal: AbortSignal },
+): Promise<CommittedResult> {
+  try {
+    const committed =
+      type === 'share'
+        ? await fetchShareOffsets(client, group, options)
+        : toCommitted(await committedOffsets(client, group, options))
+    return { kind: 'offsets', committed }
+  } catch (error) {
+    options.signal.throwIfAborted()
+    return { kind: 'error', reason: reasonOf(error) }
+  }
+}
+
+const toCommitted = (offsets: readonly CommittedOffset[]): readonly Committed[] =>
+  offsets.filter(it => it.error === 'NONE' && it.offset >= 0)

@@ -1,0 +1,63 @@
+import type { Clock } from '../../../broker-core/kafka/env/clock.ts'
+
+/** A caller repeats its request for as long as it shows something. */
+const shownForMs = 12_000
+const openIntervalMs = 0
+const listedIntervalMs = 5_000
+
+export interface ShowRequest {
+  readonly groups?: readonly string[]
+  readonly topics?: readonly string[]
+  /** True for the rows of a list, which are sampled every few seconds. Otherwise a page is about them, and each poll samples them. */
+  readonly isListed?: boolean
+}
+
+/** The names of the groups, or of the topics, that are on screen. */
+export class ShownNames {
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #openUntilMs = new Map<string, number>()
+  readonly #listedUntilMs = new Map<string, number>()
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock
+  }
+
+  add(names: readonly string[], isListed: boolean): void {
+    const untilMs = this.#clock.monotonicMs() + shownForMs
+    const shown = isListed ? this.#listedUntilMs : this.#openUntilMs
+    for (const name of names) shown.set(name, untilMs)
+  }
+
+  /** Call it once per poll. */
+  expire(): void {
+    const nowMs = this.#clock.monotonicMs()
+    for (const shown of [this.#openUntilMs, this.#listedUntilMs])
+      for (const [name, untilMs] of shown) if (untilMs < nowMs) shown.delete(name)
+  }
+
+  get hasOpen(): boolean {
+    return this.#openUntilMs.size > 0
+  }
+
+  has(name: string): boolean {
+    return this.#openUntilMs.has(name) || this.#listedUntilMs.has(name)
+  }
+
+  isOpen(name: string): boolean {
+    return this.#openUntilMs.has(name)
+  }
+
+  /** Those with a page of their own come first. */
+  list(): string[] {
+    return [...new Set([...this.#openUntilMs.keys(), ...this.#listedUntilMs.keys()])]
+  }
+
+  findIntervalMs(name: string): number {
+    return this.isOpen(name) ? openIntervalMs : listedIntervalMs
+  }
+}
+
+export interface OnScreen {
+  readonly groups: ShownNames
+  readonly topics: ShownNames
+}

@@ -1,0 +1,102 @@
+import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+
+/** The requests that the sampler sends to a cluster. They join no group and change nothing. */
+export interface Probe extends OffsetProbe {
+  /** All topics. If `isLimited`, only those in `current` are sure to be up to date. */
+  metadata(
+    signal: AbortSignal,
+    request?: { readonly isLimited: boolean; readonly current: readonly string[] },
+  ): Promise<ListedTopics>
+  /** The time of the first record at or after `offset`; null if it is unknown. */
+  timeOfNext(
+    position: TopicPartition & { readonly offset: number; readonly endOffset: number },
+    signal: AbortSignal,
+  ): Promise<number | null | 'no record'>
+  /**
+   * Queries the quorum, because in KRaft the cluster metadata names an arbitrary broker as the controller. Returns undefined if there is
+   * no quorum, and -1 if its leader is unknown, for example to a user who may not describe it.
+   */
+  controllerId(signal: AbortSignal): Promise<number | undefined>
+  groups(signal: AbortSignal): Promise<ListedGroups>
+  /** Undefined if the coordinator does not respond. */
+  describeGroup(group: ProbedGroup, signal: AbortSignal): Promise<DescribedGroup | undefined>
+  /** Has its own connections, so that large responses do not delay what is on screen. */
+  readonly inBackground: OffsetProbe
+  /** The traffic so far. It grows while a large response is arriving. */
+  transferredBytes(): number
+}
+
+export interface OffsetProbe {
+  /** The results are in the order of the groups. */
+  committed(groups: readonly ProbedGroup[], signal: AbortSignal): Promise<readonly CommittedResult[]>
+  /** Returns high watermarks in the order of the partitions, with NaN for those without a response. */
+  ends(partitions: readonly TopicPartition[], signal: AbortSignal): Promise<readonly number[]>
+  /** Returns log start offsets, like `ends`. */
+  starts(partitions: readonly TopicPartition[], signal: AbortSignal): Promise<readonly number[]>
+}
+
+export type CommittedResult =
+  | { readonly kind: 'offsets'; readonly committed: readonly Committed[] }
+  | { readonly kind: 'error'; readonly reason: string }
+  /** The coordinator is not responding. */
+  | { readonly kind: 'silent' }
+
+export const keyOf = (topic: string, partition: number): string => `${topic}/${partition}`
+
+export interface ListedTopics extends ClusterMetadata {
+  /** When the cluster last listed all its topics. Absent if that has just happened. */
+  readonly asOfMs?: number | undefined
+}
+
+export interface ListedGroups {
+  readonly groups: readonly ProbedGroup[]
+  /** Brokers that did not respond to ListGroups, with the reason. */
+  readonly silent: ReadonlyMap<number, string>
+}
+
+export interface ProbedGroup {
+  readonly group: string
+  readonly state: string
+  readonly type: string
+  readonly protocolType: string
+  readonly coordinatorId: number | null
+}
+
+export interface SampledGroup extends ProbedGroup {
+  /** The topics with committed offsets, sorted. */
+  readonly topics: readonly string[]
+  /** The sampler builds this on each access, so avoid reading it for all groups. */
+  readonly committed: readonly Committed[]
+  /** Why the committed offsets could not be read. */
+  readonly error: string | null
+}
+
+/** The members of a group and their partitions. */
+export interface DescribedGroup {
+  readonly state: string
+  /** Null for classic groups. */
+  readonly epoch: number | null
+  readonly members: readonly DescribedMember[]
+}
+
+export interface DescribedMember {
+  readonly memberId: string
+  /** Set for static members. */
+  readonly instanceId?: string | null
+  readonly clientId: string
+  readonly host: string
+  readonly assignment: readonly TopicPartition[]
+  /** In a streams group, the partitions whose task is restoring its state. */
+  readonly restoring?: readonly TopicPartition[]
+}
+
+export interface Committed extends TopicPartition {
+  readonly offset: number
+  readonly metadata: string | null
+  /**
+   * Only for share groups, whose `offset` is the first unfinished record. Later records may be finished, so only the broker knows the
+   * lag. Older brokers don't report it.
+   */
+  readonly shareLag?: number
+}

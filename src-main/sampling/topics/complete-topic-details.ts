@@ -1,0 +1,148 @@
+import { describeLogDirectories, type DescribedLogDir } from '../../../broker-core/client/admin/log-directories.ts'
+import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import { reasonOf } from '../../base/failures.ts'
+import { resultWithin, type Time } from '../../base/scheduling/time.ts'
+import {
+  describeDeniedConfigs,
+  fetchConfigs,
+  findConfig,
+  type SampledLogDirectory,
+  sumDirectory,
+  type TopicConfigs,
+  type TopicDetails,
+  type Topics,
+} from './topic-details.ts'
+import type { TransactionalTopics } from './transactional-topics.ts'
+
+/** Values are cached for at least this multiple of the request time, so that a slow cluster is queried less often. */
+const pauseFactor = 19
+
+export interface CompleteDetailsSources extends Time {
+  readonly client: KafkaClient
+  readonly transactional: TransactionalTopics
+  /** False for an opened log directory. */
+  readonly hasConfigs: boolean
+}
+
+/** Reads the details of all topics of a small cluster at once. */
+export class CompleteTopicDetails implements TopicDetails {
+  missing: readonly string[] = []
+  readonly #sources: CompleteDetailsSources
+  #starts: ByPartition = new Map()
+  #sizes = new Map<number, ByPartition>()
+  #configs = new Map<string, TopicConfigs>()
+  #directories: readonly SampledLogDirectory[] | undefined
+  #responseCount = 0
+  #tookMs = 0
+  #requestedAtMs = Number.NEGATIVE_INFINITY
+  #running: Promise<void> | undefined
+
+  constructor(sources: CompleteDetailsSources) {
+    this.#sources = sources
+  }
+
+  startOffset(topic: string, partition: number): number | undefined {
+    return this.#starts.get(topic)?.[partition]
+  }
+
+  sizeBytes(topic: string, partition: number, leaderId: number): number | undefined {
+    return this.#sizes.get(leaderId)?.get(topic)?.[partition]
+  }
+
+  config(topic: string, name: string): string | null | undefined {
+    return findConfig(this.#configs.get(topic), name)
+  }
+
+  directories(): readonly SampledLogDirectory[] | undefined {
+    return this.#directories
+  }
+
+  mayHaveTransactions(topic: TopicMetadata): boolean {
+    return this.#sources.transactional.has(topic)
+  }
+
+  asOfMs(): undefined {
+    return undefined
+  }
+
+  revision(topic: TopicMetadata): number {
+    return this.#responseCount + Number(this.mayHaveTransactions(topic))
+  }
+
+  async refresh(topics: Topics, maxAgeMs: number, withinMs: number): Promise<void> {
+    const { clock, timers } = this.#sources
+    const isNew = [...topics.keys()].some(name => !this.#configs.has(name))
+    if (!isNew && clock.nowMs() - this.#requestedAtMs <= Math.max(maxAgeMs, this.#tookMs * pauseFactor)) return
+    this.#running ??= this.#request([...topics.values()]).finally(() => (this.#running = undefined))
+    await resultWithin(timers, withinMs, this.#running)
+  }
+
+  expire(): void {
+    this.#requestedAtMs = Number.NEGATIVE_INFINITY
+  }
+
+  async #request(topics: readonly TopicMetadata[]): Promise<void> {
+    const { client, clock, transactional, hasConfigs } = this.#sources
+    const startMs = clock.monotonicMs()
+    const problems: string[] = []
+    // Not awaited: an unresponsive leader must not delay the more important values.
+    void transactional.poll(client, topics)
+    const collectFailure = async (what: string, action: () => Promise<void>) => {
+      await action().catch((error: unknown) => problems.push(`${what} (${reasonOf(error)})`))
+      this.#responseCount += 1
+    }
+    await Promise.all([
+      collectFailure('start offsets', async () => {
+        this.#starts = await fetchStarts(client, topics)
+      }),
+      collectFailure('sizes', async () => {
+        const directories = await describeLogDirectories(client, { timeoutMs: 5_000 })
+        this.#directories = directories.map(sumDirectory)
+        this.#sizes = indexSizes(directories)
+      }),
+      collectFailure('configurations', async () => {
+        if (!hasConfigs) return
+        this.#configs = await fetchConfigs(client, topics)
+        problems.push(...describeDeniedConfigs([...this.#configs].flatMap(([name, { isDenied }]) => (isDenied ? name : []))))
+      }),
+    ])
+    this.missing = problems
+    this.#tookMs = clock.monotonicMs() - startMs
+    this.#requestedAtMs = clock.nowMs()
+  }
+}
+
+/** Numbers by topic and partition. Every open window looks them all up after each poll, and a concatenated key would be slower. */
+type ByPartition = Map<string, number[]>
+
+function put(numbers: ByPartition, { topic, partition }: TopicPartition, value: number): void {
+  const ofTopic = numbers.get(topic) ?? []
+  ofTopic[partition] = value
+  numbers.set(topic, ofTopic)
+}
+
+async function fetchStarts(client: KafkaClient, topics: readonly TopicMetadata[]): Promise<ByPartition> {
+  const queries = topics.flatMap(topic =>
+    topic.partitions
+      .filter(it => it.leaderId >= 0)
+      .map(it => ({ topic: topic.name, partition: it.partition, at: 'earliest' as const })),
+  )
+  if (queries.length === 0) return new Map()
+  const results = await listOffsets(client, queries, { timeoutMs: 5_000 })
+  const starts: ByPartition = new Map()
+  for (const result of results) if (result.error === 'NONE') put(starts, result, result.offset)
+  return starts
+}
+
+function indexSizes(directories: readonly DescribedLogDir[]): Map<number, ByPartition> {
+  const sizes = new Map<number, ByPartition>()
+  for (const { brokerId, replicas } of directories) {
+    const ofBroker = sizes.get(brokerId) ?? new Map<string, number[]>()
+    sizes.set(brokerId, ofBroker)
+    for (const replica of replicas) if (!replica.isFuture) put(ofBroker, replica, replica.sizeBytes)
+  }
+  return sizes
+}

@@ -1,0 +1,65 @@
+import {
+  type ClusterMetadata,
+  isElsewhere,
+  type PartitionMetadata,
+  type TopicMetadata,
+} from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { isInternal } from '../../base/internal-topics.ts'
+import { oncePer } from '../../base/once.ts'
+
+interface BrokerCounts {
+  leaderCount: number
+  soleLeaderCount: number
+  replicaCount: number
+  inSyncCount: number
+}
+
+export const noReplicas: Readonly<BrokerCounts> = { leaderCount: 0, soleLeaderCount: 0, replicaCount: 0, inSyncCount: 0 }
+
+export interface ReplicaCounts {
+  /** Every broker that has a replica, even if it is down. */
+  readonly brokers: ReadonlyMap<number, Readonly<BrokerCounts>>
+  readonly topicCount: number
+  readonly internalTopicCount: number
+  readonly partitionCount: number
+  readonly underReplicated: number
+  readonly offline: number
+  readonly notPreferred: number
+  readonly underReplicatedTopics: readonly TopicMetadata[]
+}
+
+/** Walks the partitions only once for as long as no topic changes. */
+export const countReplicas = oncePer((topics: ClusterMetadata['topics']): ReplicaCounts => {
+  const brokers = new Map<number, BrokerCounts>()
+  const counts = { topicCount: 0, internalTopicCount: 0, partitionCount: 0, underReplicated: 0, offline: 0, notPreferred: 0 }
+  const underReplicatedTopics: TopicMetadata[] = []
+  for (const topic of topics.values()) {
+    const underReplicatedBefore = counts.underReplicated
+    counts[isInternal(topic) ? 'internalTopicCount' : 'topicCount'] += 1
+    counts.partitionCount += topic.partitions.length
+    for (const partition of topic.partitions) {
+      addToBrokers(brokers, partition)
+      if (isElsewhere(partition)) continue
+      if (partition.isr.length < partition.replicas.length) counts.underReplicated += 1
+      if (partition.leaderId < 0) counts.offline += 1
+      else if (partition.leaderId !== partition.replicas[0]) counts.notPreferred += 1
+    }
+    if (counts.underReplicated > underReplicatedBefore) underReplicatedTopics.push(topic)
+  }
+  return { ...counts, brokers, underReplicatedTopics }
+})
+
+function addToBrokers(brokers: Map<number, BrokerCounts>, { leaderId, replicas, isr }: PartitionMetadata): void {
+  for (const brokerId of replicas) {
+    let counts = brokers.get(brokerId)
+    if (counts === undefined) {
+      counts = { ...noReplicas }
+      brokers.set(brokerId, counts)
+    }
+    counts.replicaCount += 1
+    if (isr.includes(brokerId)) counts.inSyncCount += 1
+    if (brokerId !== leaderId) continue
+    counts.leaderCount += 1
+    if (isr.length < 2) counts.soleLeaderCount += 1
+  }
+}

@@ -1,0 +1,201 @@
+import { describeLogDirectories, type DescribedLogDir } from '../../../broker-core/client/admin/log-directories.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import { reasonOf } from '../../base/failures.ts'
+import { withSend } from '../../base/with-send.ts'
+import type { ClusterSampler } from '../cluster-sampler.ts'
+import type { CompleteDetailsSources } from './complete-topic-details.ts'
+import { listedOffsetBytes } from '../polling/schedule.ts'
+import { fetchConfigs, type SampledLogDirectory, sumDirectory, type TopicConfigs, type Topics } from './topic-details.ts'
+
+const requestTimeoutMs = 5_000
+/** The sizes of all replicas of a broker may take this long to cross a slow link. */
+const brokerTimeoutMs = 120_000
+const never = Number.NEGATIVE_INFINITY
+
+export interface DetailsSources extends CompleteDetailsSources {
+  readonly sampler: ClusterSampler
+}
+
+type Purpose = 'shown' | 'details'
+
+/** What is known about a topic of a large cluster. Its start offsets are in the sampler. */
+export class TopicEntry {
+  metadata: TopicMetadata
+  revision = 0
+  configs: TopicConfigs | undefined
+  /** The size of each partition's leader, and when it was read. */
+  readonly sizes: number[] = []
+  readonly sizesAtMs: number[] = []
+  /** When these were last requested, even if the response had an error for this topic. */
+  configsAtMs = never
+  startsAtMs = never
+  producersAtMs = never
+  /** When everything was last requested, because the topic was on screen. */
+  shownAtMs = never
+
+  constructor(metadata: TopicMetadata) {
+    this.metadata = metadata
+  }
+}
+
+/** Sends the requests for the details of a large cluster's topics, and stores the results. No method rejects. */
+export class TopicDetailsReader {
+  readonly entries = new Map<string, TopicEntry>()
+  /** The reason why the last request for the sizes or configurations failed. */
+  readonly failures = new Map<'sizes' | 'configurations', string>()
+  /** The topics whose configs the user may not describe. */
+  readonly denied = new Set<string>()
+  readonly #sources: DetailsSources
+  readonly #clients: Readonly<Record<Purpose, KafkaClient>>
+  #topics: Topics | undefined
+  #volumes: readonly DescribedLogDir[] | undefined
+  readonly #usages = new Map<number, { readonly atMs: number; readonly directories: readonly SampledLogDirectory[] }>()
+
+  constructor(sources: DetailsSources) {
+    // Each has its own connections, so that a large response delays neither the polls nor what is on screen.
+    const createClient = (purpose: Purpose) => {
+      const metered = sources.sampler.budget.meter(sources.client, purpose)
+      return withSend(metered, (api, body, to, options) =>
+        metered.send(api, body, to, { ...options, connectionName: `topic ${purpose}` }),
+      )
+    }
+    this.#sources = sources
+    this.#clients = { shown: createClient('shown'), details: createClient('details') }
+  }
+
+  setTopics(topics: Topics): void {
+    if (topics === this.#topics) return
+    this.#topics = topics
+    for (const [name, { metadata }] of this.entries) {
+      if (topics.get(name)?.topicId === metadata.topicId) continue
+      this.entries.delete(name)
+      this.denied.delete(name)
+    }
+    for (const [name, metadata] of topics) {
+      const entry = this.entries.get(name) ?? new TopicEntry(metadata)
+      entry.metadata = metadata
+      this.entries.set(name, entry)
+    }
+  }
+
+  listDirectories(): SampledLogDirectory[] | undefined {
+    return this.#volumes?.map(({ replicas: _none, ...volume }) => {
+      const usage = this.#usages.get(volume.brokerId)
+      const logBytes = usage?.directories.find(it => it.path === volume.path)?.logBytes ?? null
+      return { ...volume, logBytes, ...(usage && logBytes !== null && { logBytesAsOfMs: usage.atMs }) }
+    })
+  }
+
+  /** The brokers that have described their volumes, with the time at which the sizes of all their replicas were read. */
+  listBrokers(): { readonly brokerId: number; readonly atMs: number }[] {
+    const brokerIds = new Set(this.#volumes?.map(it => it.brokerId))
+    return [...brokerIds].map(brokerId => ({ brokerId, atMs: this.#usages.get(brokerId)?.atMs ?? never }))
+  }
+
+  /** Reads the state and free space of all log directories. That is cheap, because no replicas are listed. */
+  async readVolumes(): Promise<void> {
+    const options = { partitions: [], timeoutMs: requestTimeoutMs, signal: this.#sources.sampler.stopped }
+    this.#volumes = (await this.#noteFailure('sizes', describeLogDirectories(this.#clients.shown, options))) ?? this.#volumes
+  }
+
+  /** Reads the sizes of all replicas of a broker with one request, so that its disk usage is never a partial sum. */
+  async readBroker(brokerId: number): Promise<boolean> {
+    const { clock, sampler } = this.#sources
+    const options = { brokerIds: [brokerId], timeoutMs: brokerTimeoutMs, signal: sampler.stopped }
+    const directories = await describeLogDirectories(this.#clients.details, options).catch(() => undefined)
+    if (directories === undefined) return false
+    this.#usages.set(brokerId, { atMs: clock.nowMs(), directories: directories.map(sumDirectory) })
+    this.#storeSizes(directories)
+    return true
+  }
+
+  /** Reads the sizes of topics on screen from their leaders. */
+  async readSizes(entries: readonly TopicEntry[]): Promise<void> {
+    const options = { timeoutMs: requestTimeoutMs, signal: this.#sources.sampler.stopped }
+    await Promise.all(
+      [...groupedBy(listLedPartitions(entries), it => it.leaderId)].map(async ([leaderId, partitions]) => {
+        const request = describeLogDirectories(this.#clients.shown, { ...options, brokerIds: [leaderId], partitions })
+        this.#storeSizes(await request.catch(() => []))
+      }),
+    )
+  }
+
+  async readConfigs(entries: readonly TopicEntry[], purpose: Purpose): Promise<boolean> {
+    const { clock, hasConfigs } = this.#sources
+    const topics = hasConfigs ? entries.map(it => it.metadata) : []
+    const found = await this.#noteFailure('configurations', fetchConfigs(this.#clients[purpose], topics))
+    if (found === undefined) return false
+    for (const entry of entries) {
+      const { name } = entry.metadata
+      entry.configs = found.get(name)
+      entry.configsAtMs = clock.nowMs()
+      entry.revision += 1
+      if (entry.configs?.isDenied === true) this.denied.add(name)
+      else this.denied.delete(name)
+    }
+    return true
+  }
+
+  async readStarts(entries: readonly TopicEntry[], purpose: Purpose): Promise<void> {
+    const { clock, sampler } = this.#sources
+    const partitions = listLedPartitions(entries)
+    // The sampler charges the offsets to `details`, and the names of their topics to `turn`.
+    const offsetBytes = partitions.length * listedOffsetBytes
+    const nameBytes = entries.reduce((sum, entry) => sum + this.estimateNameBytes(entry), 0)
+    sampler.budget.charge(purpose, offsetBytes + nameBytes)
+    sampler.budget.charge('details', -offsetBytes)
+    sampler.budget.charge('turn', -nameBytes)
+    await sampler.readStarts(partitions)
+    for (const entry of entries) {
+      entry.startsAtMs = clock.nowMs()
+      entry.revision += 1
+    }
+  }
+
+  async readProducers(entries: readonly TopicEntry[]): Promise<void> {
+    const { clock, transactional } = this.#sources
+    await transactional.check(
+      this.#clients.shown,
+      entries.map(it => it.metadata),
+    )
+    for (const entry of entries) {
+      entry.producersAtMs = clock.nowMs()
+      entry.revision += 1
+    }
+  }
+
+  /** Each leader's request and response repeat the name of the topic. */
+  estimateNameBytes({ metadata: { name, partitions } }: TopicEntry): number {
+    return 2 * (name.length + 4) * Math.min(partitions.length, this.#sources.client.cluster().brokers.size)
+  }
+
+  #storeSizes(directories: readonly DescribedLogDir[]): void {
+    const atMs = this.#sources.clock.nowMs()
+    for (const { brokerId, replicas } of directories)
+      for (const { topic, partition, sizeBytes, isFuture } of replicas) {
+        const entry = this.entries.get(topic)
+        if (isFuture || entry?.metadata.partitions[partition]?.leaderId !== brokerId) continue
+        entry.sizes[partition] = sizeBytes
+        entry.sizesAtMs[partition] = atMs
+        entry.revision += 1
+      }
+  }
+
+  async #noteFailure<T>(what: 'sizes' | 'configurations', request: Promise<T>): Promise<T | undefined> {
+    try {
+      const result = await request
+      this.failures.delete(what)
+      return result
+    } catch (error) {
+      this.failures.set(what, reasonOf(error))
+      return undefined
+    }
+  }
+}
+
+const listLedPartitions = (entries: readonly TopicEntry[]) =>
+  entries.flatMap(({ metadata: { name, partitions } }) =>
+    partitions.filter(it => it.leaderId >= 0).map(({ partition, leaderId }) => ({ topic: name, partition, leaderId })),
+  )

@@ -1,0 +1,130 @@
+import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import { OffsetHistory } from '../offset-history.ts'
+import { RateWindow } from '../rate-window.ts'
+
+const rateWindowMs = 3_000
+
+export interface EndsSample {
+  readonly atMs: number
+  /** By partition, with NaN for those without a response. */
+  readonly ends: readonly number[]
+  /** True if the sampler has served others since the topic's previous sample. */
+  readonly wasQueued: boolean
+  /** True if the offsets may have grown without anything being produced. */
+  readonly isGrowthIgnored: boolean
+}
+
+export const toKnownOffset = (offset: number | undefined): number | undefined => (Number.isNaN(offset) ? undefined : offset)
+
+/** The offsets of one topic's partitions, and the rates at which they grow. However many groups consume it, they are stored only here. */
+export class TopicOffsets {
+  metadata: TopicMetadata
+  readonly history = new OffsetHistory()
+  /** Increases with every change, so that callers can skip unchanged topics. */
+  revision = 0
+  /** Increases when a log was truncated or replaced, so that its offsets now name other records. */
+  truncations = 0
+  /** When the end offsets were last requested, and how often. */
+  asOfMs: number | null = null
+  sampleCount = 0
+  /** Like `asOfMs`, but on the monotonic clock. */
+  sampledAtMs = Number.NEGATIVE_INFINITY
+  /** The number of the request that `add` has last applied. */
+  requestNumber = 0
+  /** Records per second. Null while unknown, or if the last sample has no partition. */
+  rate: number | null = null
+  /**
+   * The records of each partition since the first sample. A plain sum of end offsets would jump when a partition is reported late, and fall
+   * when a log is replaced.
+   */
+  #appended: number[] = []
+  readonly #rates = new RateWindow(rateWindowMs)
+  #partitionRates: readonly number[] = []
+  #ends: readonly number[] = []
+  #lastKnownEnds: readonly number[] = []
+  #starts: number[] = []
+  #startsAtMs: number[] = []
+  readonly #partitions: TopicPartition[] = []
+
+  /** `createdAfterMs` is set for a topic that did not exist at that time, so that all its records count as growth. */
+  constructor(metadata: TopicMetadata, createdAfterMs?: number) {
+    this.metadata = metadata
+    if (createdAfterMs === undefined) return
+    this.#lastKnownEnds = metadata.partitions.map(() => 0)
+    this.#rates.add(createdAfterMs, this.#lastKnownEnds)
+  }
+
+  /** Returns the one object that all groups and members use for this partition. */
+  partition(partition: number): TopicPartition {
+    while (this.#partitions.length <= partition)
+      this.#partitions.push({ topic: this.metadata.name, partition: this.#partitions.length })
+    return this.#partitions[partition] as TopicPartition
+  }
+
+  /** Undefined unless the last sample has it. */
+  end(partition: number): number | undefined {
+    return toKnownOffset(this.#ends[partition])
+  }
+
+  lastKnownEnd(partition: number): number | undefined {
+    return toKnownOffset(this.#lastKnownEnds[partition])
+  }
+
+  /** The log start offset; undefined if it is unknown, or was read before `sinceMs`. */
+  start(partition: number, sinceMs = Number.NEGATIVE_INFINITY): number | undefined {
+    return (this.#startsAtMs[partition] ?? Number.NaN) >= sinceMs ? toKnownOffset(this.#starts[partition]) : undefined
+  }
+
+  startAsOfMs(partition: number): number | undefined {
+    return toKnownOffset(this.#startsAtMs[partition])
+  }
+
+  setStart(partition: number, offset: number, atMs: number): void {
+    while (this.#starts.length <= partition) {
+      this.#starts.push(Number.NaN)
+      this.#startsAtMs.push(Number.NaN)
+    }
+    if (this.#starts[partition] !== offset) this.revision += 1
+    this.#starts[partition] = offset
+    this.#startsAtMs[partition] = atMs
+  }
+
+  /** The records that were produced since the first sample. */
+  get appended(): number {
+    return this.#appended.reduce((sum, records) => sum + records, 0)
+  }
+
+  /** Records per second, also if the last sample has no partition; empty while unknown. */
+  get partitionRates(): readonly number[] {
+    return this.#partitionRates
+  }
+
+  add({ atMs, ends, wasQueued, isGrowthIgnored }: EndsSample): void {
+    const before = this.#lastKnownEnds
+    this.#appended = ends.map((end, partition) => {
+      // The first end offset of a partition does not show any growth yet.
+      const grown = end - (before[partition] ?? Number.NaN)
+      return (this.#appended[partition] ?? 0) + (grown > 0 && !isGrowthIgnored ? grown : 0)
+    })
+    for (const [partition, end] of ends.entries()) if (end < (before[partition] ?? 0)) this.#forgetLog(partition)
+    const isComplete = !ends.some(Number.isNaN)
+    this.#ends = ends
+    this.#lastKnownEnds = isComplete ? ends : ends.map((end, partition) => toKnownOffset(end) ?? before[partition] ?? Number.NaN)
+    this.history.add(atMs, ends)
+    this.#rates.add(atMs, this.#appended, wasQueued)
+    this.#partitionRates =
+      this.#rates.perSecond(0) === null ? [] : ends.map((_, partition) => this.#rates.perSecond(partition) ?? 0)
+    const isKnown = this.#partitionRates.length > 0 && !ends.every(Number.isNaN)
+    this.rate = isKnown ? this.#partitionRates.reduce((sum, rate) => sum + rate, 0) : null
+    this.asOfMs = atMs
+    this.sampleCount += 1
+    this.revision += 1
+  }
+
+  #forgetLog(partition: number): void {
+    this.history.forget(partition)
+    this.setStart(partition, Number.NaN, Number.NaN)
+    this.truncations += 1
+  }
+}

@@ -1,0 +1,60 @@
+import type { RecordRow } from '../../contract/views/records.ts'
+
+/** The span in which a record was produced. */
+export interface TraceSpan {
+  readonly id: string
+  /** The parent span, if a header names it. */
+  readonly parentId: string | null
+}
+
+/** Headers that carry a span id, in their common spellings. */
+export const spanHeaders = [
+  'traceparent',
+  'b3',
+  'X-B3-SpanId',
+  'x-b3-spanid',
+  'X-B3-ParentSpanId',
+  'x-b3-parentspanid',
+  'uber-trace-id',
+] as const
+
+/** `00-TRACE-SPAN-FLAGS` */
+const traceparent = /^[0-9a-f]{2}-([0-9a-f]{32})-([0-9a-f]{16})-/i
+/** `TRACE-SPAN`, optionally followed by `-SAMPLED-PARENT` */
+const b3 = /^([0-9a-f]{16}|[0-9a-f]{32})-([0-9a-f]{16})(?:-[01d])?(?:-([0-9a-f]{16}))?$/i
+/** `TRACE:SPAN:PARENT:FLAGS` */
+const jaeger = /^([0-9a-f]{1,32}):([0-9a-f]{1,16}):([0-9a-f]{1,16}):[0-9a-f]{1,2}$/i
+
+/** `values` are the values of `spanHeaders`, in that order. Returns null if no header names a span. */
+export function parseTraceSpan(values: readonly (string | null)[]): TraceSpan | null {
+  const named = new Map(
+    spanHeaders.map((name, index) => [name.toLowerCase(), values[index] ?? null] as const).filter(([, text]) => text !== null),
+  )
+  const w3c = traceparent.exec(named.get('traceparent') ?? '')
+  const single = b3.exec(named.get('b3') ?? '')
+  const uber = jaeger.exec(named.get('uber-trace-id') ?? '')
+  const id = w3c?.[2] ?? single?.[2] ?? named.get('x-b3-spanid') ?? uber?.[2]
+  if (id === undefined || id === null) return null
+  const parentId = single?.[3] ?? named.get('x-b3-parentspanid') ?? uber?.[3] ?? null
+  return { id, parentId: parentId === null || /^0+$/.test(parentId) ? null : parentId }
+}
+
+/** Extracts the trace id from a tracing header. Returns undefined for other headers. */
+export function parseTraceId(name: string, text: string): string | undefined {
+  switch (name.toLowerCase()) {
+    case 'traceparent':
+      return traceparent.exec(text)?.[1]
+    case 'b3':
+      return b3.exec(text)?.[1]
+    case 'uber-trace-id':
+      return jaeger.exec(text)?.[1]
+    case 'x-b3-traceid':
+      return text === '' ? undefined : text
+    default:
+      return undefined
+  }
+}
+
+/** Returns the trace id in the first tracing header of a row. */
+export const findTraceId = ({ headers }: Pick<RecordRow, 'headers'>): string | undefined =>
+  headers.flatMap(({ name, value }) => parseTraceId(name, value?.text ?? '') ?? [])[0]

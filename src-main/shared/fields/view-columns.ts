@@ -1,0 +1,82 @@
+import type { RecordRow } from '../../contract/views/records.ts'
+import { formatColumnTitle, toColumnPath } from './column-path.ts'
+import { formatPath, tryParsePath } from './field-path.ts'
+import { formatField, resolveField } from './record-field.ts'
+import { formatRecordTime } from '../time/record-time.ts'
+import { formatHeader } from '../text/text-search.ts'
+
+/** The columns of the Messages table without their appearance, for everything that stores, prints or exports a view. */
+
+export type Cell = string | number | null
+
+interface BuiltInColumn {
+  /** The id in the table, which is part of stored layouts. */
+  readonly id: string
+  readonly title: string
+  readonly cell: (row: RecordRow, timeZone: string) => Cell
+}
+
+/** By their names in a view, which are those of queries. Only `producerSequence` cannot be queried. */
+export const builtInColumns = {
+  timestamp: { id: 'time', title: 'Time', cell: (row, timeZone) => formatRecordTime(row.timestampMs, timeZone) },
+  partition: { id: 'partition', title: 'Partition', cell: row => row.partition },
+  offset: { id: 'offset', title: 'Offset', cell: row => row.offset },
+  key: { id: 'key', title: 'Key', cell: row => row.key?.text ?? null },
+  value: { id: 'value', title: 'Value', cell: row => row.value?.text ?? null },
+  headers: { id: 'headers', title: 'Headers', cell: formatHeaders },
+  size: { id: 'size', title: 'Size', cell: row => row.sizeBytes },
+  leaderEpoch: {
+    id: 'leaderEpoch',
+    title: 'Leader epoch',
+    cell: ({ batch }) => (batch === null || batch.leaderEpoch < 0 ? null : batch.leaderEpoch),
+  },
+  producerId: {
+    id: 'producer',
+    title: 'Producer / epoch',
+    cell: ({ batch }) => (batch === null || batch.producerId < 0 ? null : `${batch.producerId}/${batch.producerEpoch}`),
+  },
+  producerSequence: {
+    id: 'sequence',
+    title: 'Sequence',
+    cell: ({ batch }) => (batch === null || batch.sequence < 0 ? null : batch.sequence),
+  },
+  compression: { id: 'compression', title: 'Compression', cell: row => row.batch?.compression ?? null },
+} as const satisfies Record<string, BuiltInColumn>
+
+type BuiltInName = keyof typeof builtInColumns
+export const builtInColumnNames = Object.keys(builtInColumns) as readonly BuiltInName[]
+
+export function formatHeaders(row: RecordRow): string | null {
+  if (row.headerCount === 0) return null
+  const shown = row.headers.map(header => formatHeader(header.name, header.value?.text)).join(' ')
+  return row.headerCount > row.headers.length ? `${shown} +${row.headerCount - row.headers.length}` : shown
+}
+
+/** Whether any cell of the row shows only the start of its text. */
+export const isTruncated = ({ key, value, headers, headerCount, fields }: RecordRow): boolean =>
+  fields.some(text => text?.endsWith('…') === true) ||
+  headerCount > headers.length ||
+  [key, value, ...headers.map(header => header.value)].some(part => part?.truncated === true)
+
+/** `path` is spelled as in the contract's `fields`. */
+export type ColumnSource = { readonly builtIn: BuiltInName } | { readonly path: string }
+
+/** Returns undefined if the text names nothing that can have a column. */
+export function findColumnSource(column: string): ColumnSource | undefined {
+  if (column === 'producerSequence') return { builtIn: column }
+  const steps = tryParsePath(column)
+  if (typeof steps === 'number' || steps.length === 0) return undefined
+  const field = resolveField(steps)
+  const path = toColumnPath(field)
+  if (path !== undefined) return { path }
+  const builtIn = builtInColumnNames.find(name => name === formatField(field))
+  return builtIn === undefined ? undefined : { builtIn }
+}
+
+/** Converts the id of a table column to its name in a view. */
+export function toViewColumn(id: string): string {
+  const [, kind, name = ''] = /^(first|field|query) (.*)$/s.exec(id) ?? []
+  if (kind === undefined) return builtInColumnNames.find(builtIn => builtInColumns[builtIn].id === id) ?? id
+  const title = formatColumnTitle(kind === 'first' ? formatPath([name]) : name)
+  return title === 'producerSequence' ? `value.${title}` : title
+}

@@ -1,0 +1,145 @@
+import type { InputOf, ParsedOf } from '../../contract/contract.ts'
+import { FailureError } from '../../contract/failure.ts'
+import { tryParsePath } from '../fields/field-path.ts'
+import { parseString } from '../json/json-scanner.ts'
+import { formatField, type RecordField, resolveField } from '../fields/record-field.ts'
+import { type SearchScope, splitWords } from '../text/text-search.ts'
+import { needsEscape, type ParsedQuery, parseQuery } from './parse-query.ts'
+
+/** Writes queries, and converts them from and to the filters of the contract. */
+
+type Filter = InputOf<'records.scan'>['filter']
+type QueryFilter = Extract<Filter, { kind: 'query' }>
+export type QueryOptions = Omit<QueryFilter, 'kind' | 'text'>
+
+/** Returns the BAD_INPUT error for an invalid query, with its position. */
+export function createQueryFailure(text: string, { message, from, to }: NonNullable<ParsedQuery['error']>): FailureError {
+  const excerpt = text.slice(Math.max(0, from), Math.min(to, from + 40))
+  return new FailureError({ code: 'BAD_INPUT', message: `invalid query at character ${from + 1} (${excerpt}): ${message}` })
+}
+
+/**
+ * Returns the filter for a query that the user typed, or null if it is empty. Throws BAD_INPUT. A `query` filter never runs code, so the
+ * text after `js:` becomes a filter of its own. Don't call this for text from a link.
+ */
+export function queryToFilter(text: string, options: QueryOptions = {}): ParsedOf<'records.scan'>['filter'] | null {
+  const { root, script, error } = parseQuery(text)
+  if (error !== null) throw createQueryFailure(text, error)
+  const query = root && ({ kind: 'query', text: removeScript(text), ...options } as const)
+  if (script === null) return query
+  const javascript = { kind: 'javascript', expression: script.expression } as const
+  return query === null ? javascript : { kind: 'all', filters: [query, javascript] }
+}
+
+/** Returns a query without `js:` and the code after it. */
+export function removeScript(text: string): string {
+  const { script, tokens } = parseQuery(text)
+  if (script === null) return text.trim()
+  const last = tokens.findLast(token => token.to <= script.from)
+  const isAnd = last?.kind === 'keyword' && text.slice(last.from, last.to) === 'AND'
+  return text.slice(0, isAnd ? last.from : script.from).trim()
+}
+
+/** Returns a query that also requires `term`. An invalid query is only extended, so that the user can still correct it. */
+export function addTerm(text: string, term: string): string {
+  const { root, script, tokens } = parseQuery(text)
+  const terms = removeScript(text)
+  const last = tokens.findLast(token => token.to <= (script?.from ?? text.length))
+  const needsParentheses = root?.kind === 'or' || last?.kind === 'operator'
+  return [needsParentheses ? `(${terms})` : terms, term, script && `js: ${script.expression}`].filter(Boolean).join(' ')
+}
+
+/** Returns the shortest spelling of a field token, or the token itself if it is not a path. */
+export function normalizeField(token: string): string {
+  const name = parseString(token)
+  const steps = name === undefined ? tryParsePath(token) : ['value', name]
+  return typeof steps === 'number' ? token : formatField(resolveField(steps))
+}
+
+/** Replaces a field in all conditions of a query, however it is spelled there. */
+export function replaceField(text: string, field: string, replacement: string): string {
+  return parseQuery(text)
+    .tokens.filter(({ kind, from, to }) => kind === 'field' && normalizeField(text.slice(from, to)) === field)
+    .reduceRight((result, { from, to }) => result.slice(0, from) + replacement + result.slice(to), text)
+}
+
+/** Quotes a value if a query would otherwise read it as syntax. */
+export const formatOperand = (value: string): string =>
+  /^[\p{L}\p{N}_@#+-][\p{L}\p{N}\p{M}_@#+.:-]*$/u.test(value) && !/\.\.|^(?:AND|OR|NOT)$|^js:/.test(value)
+    ? value
+    : JSON.stringify(value)
+
+/** Returns a condition for exactly this value: the text of a string, or the JSON of anything else. */
+export const formatEquals = (field: RecordField, value: string): string => `${formatField(field)}=${formatOperand(value)}`
+
+function formatWord(word: string): string {
+  if (/\s/.test(word)) return /^[^"]*$/.test(word) ? `"${word}"` : `/${escapeRegExp(word)}/`
+  return needsEscape(word) ? `\\${word}` : word
+}
+
+export const escapeRegExp = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`)
+
+const scopeFields = { key: ['key'], value: ['value'], headers: ['headers', 'header.*'] } as const
+
+function inScope(scope: Exclude<SearchScope, 'any'>, operand: string): string {
+  const terms = scopeFields[scope].map(field => `${field}:${operand}`)
+  return terms.length > 1 ? `(${terms.join(' OR ')})` : terms.join('')
+}
+
+const containing = (text: string): string => `*${formatOperand(text)}*`
+
+export interface QueryDraft {
+  readonly text: string
+  readonly caseSensitive: boolean
+}
+
+/**
+ * Rewrites a filter from a link or a saved search of an earlier release as a query. Returns undefined for those that no query can express.
+ */
+export function filterToQuery(filter: Filter): QueryDraft | undefined {
+  const caseSensitive = 'caseSensitive' in filter && filter.caseSensitive === true
+  const draft = (text: string, isSensitive = caseSensitive): QueryDraft => ({ text, caseSensitive: isSensitive })
+  switch (filter.kind) {
+    case 'query':
+      return draft(filter.text)
+    case 'text': {
+      const scope = filter.in ?? 'any'
+      if (filter.isWhole === true && scope === 'any') return undefined
+      if (filter.isWhole === true && scope !== 'any') return draft(inScope(scope, formatOperand(filter.text)))
+      const words = filter.byWords === true ? splitWords(filter.text) : [filter.text]
+      return draft(words.map(word => (scope === 'any' ? formatWord(word) : inScope(scope, containing(word)))).join(' '))
+    }
+    case 'regex': {
+      const literal = `/${filter.pattern.replaceAll(/\\.|\//gs, part => (part === '/' ? '\\/' : part))}/`
+      return draft(filter.in === undefined || filter.in === 'any' ? literal : inScope(filter.in, literal))
+    }
+    case 'header': {
+      const field = formatField({ root: 'header', name: filter.name })
+      const value = filter.value ?? ''
+      return draft(value === '' ? `headers=${formatOperand(filter.name)}` : `${field}:${containing(value)}`, value !== '')
+    }
+    case 'path':
+      return pathToQuery(filter)
+    case 'javascript':
+      return draft(`js: ${filter.expression}`)
+    case 'key':
+      return draft(`key:${formatOperand(filter.text)}`, true)
+    case 'exactKey':
+    case 'field':
+    case 'all':
+      return undefined
+  }
+}
+
+function pathToQuery({ path, operator, operand = '' }: Extract<Filter, { kind: 'path' }>): QueryDraft | undefined {
+  const steps = tryParsePath(path)
+  if (typeof steps === 'number' || steps.length === 0) return undefined
+  // The path used to start inside the value. A leading `value.` is either that prefix or a field with this name.
+  const paths = steps[0] === 'value' && steps.length > 1 ? [steps.slice(1), steps] : [steps]
+  const terms = paths.flatMap(it => {
+    const field = formatField({ root: 'value', steps: it })
+    if (operator === 'exists' || (operator === 'contains' && operand === '')) return [`${field}:*`, `${field}=null`]
+    return operator === 'contains' ? `${field}:${containing(operand)}` : `${field}${operator}${formatOperand(operand)}`
+  })
+  return { text: terms.join(' OR '), caseSensitive: operator === 'contains' }
+}

@@ -1,0 +1,117 @@
+/** Parses and formats durations and sizes, for the UI, the CLI and messages of the main process. */
+
+import { dayMs, hourMs, minuteMs } from '../time/time-units.ts'
+import { parseDecimal, type ParsedNumber, type PointRule, splitSign } from './typed-number.ts'
+
+/** Creates the format on first use, because loading locale data would slow down the start of every cluster and command. */
+function lazyFormat(options: Intl.NumberFormatOptions): (value: number) => string {
+  let format: Intl.NumberFormat | undefined
+  return value => (format ??= new Intl.NumberFormat('en-US', options)).format(value)
+}
+
+export const formatWhole = lazyFormat({ maximumFractionDigits: 0 })
+export const formatOneDigit = lazyFormat({ maximumFractionDigits: 1 })
+/** For the number before a unit. It could have a fraction, so a thousands separator would be ambiguous when it is typed again. */
+export const formatUngrouped = lazyFormat({ maximumFractionDigits: 0, useGrouping: false })
+
+const byteUnits = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const
+
+/** For example `1.5 kB`: in decimal units, with at most three digits. */
+export function bytesText(bytes: number): string {
+  const power = Math.min(byteUnits.length - 1, Math.max(0, Math.floor(Math.log10(Math.max(1, Math.abs(bytes))) / 3)))
+  const value = bytes / 1_000 ** power
+  return `${power === 0 || Math.abs(value) >= 100 ? formatUngrouped(value) : formatOneDigit(value)} ${byteUnits[power]}`
+}
+
+const durationUnits = [
+  ['d', dayMs],
+  ['h', hourMs],
+  ['min', minuteMs],
+  ['s', 1_000],
+] as const
+
+/**
+ * For example `4 min 12 s`, in the two largest units. Durations under ten seconds have one decimal, and those under one second are in
+ * milliseconds.
+ */
+export function durationText(ms: number): string {
+  if (ms < 0) return `−${durationText(-ms)}`
+  if (ms < 1_000) return `${formatUngrouped(ms)} ms`
+  if (ms < 10_000) return `${formatOneDigit(ms / 1_000)} s`
+  const seconds = Math.round(ms / 1_000) * 1_000
+  const first = durationUnits.findIndex(([, size]) => seconds >= size)
+  const [unit, size] = durationUnits[first] ?? ['s', 1_000]
+  const rest = durationUnits[first + 1]
+  const major = Math.floor(seconds / size)
+  const minor = rest === undefined ? 0 : Math.floor((seconds % size) / rest[1])
+  return minor === 0 || rest === undefined ? `${major} ${unit}` : `${major} ${unit} ${minor} ${rest[0]}`
+}
+
+type Units = readonly (readonly [name: RegExp, size: number])[]
+
+const durationSuffixes: Units = [
+  [/^(ms|millis(econds?)?)$/, 1],
+  [/^(s|secs?|seconds?)$/, 1_000],
+  [/^(m|mins?|minutes?)$/, minuteMs],
+  [/^(h|hrs?|hours?)$/, hourMs],
+  [/^(d|days?)$/, dayMs],
+  [/^(w|weeks?)$/, 7 * dayMs],
+]
+/** A bare `M` or `G` is a power of two, as in Java and Kafka. */
+const sizeSuffixes: Units = [
+  [/^(b|bytes?)$/, 1],
+  [/^(k|kb)$/, 1e3],
+  [/^mb$/, 1e6],
+  [/^gb$/, 1e9],
+  [/^tb$/, 1e12],
+  [/^pb$/, 1e15],
+  [/^kib?$/, 1_024],
+  [/^(m|mib?)$/, 1_024 ** 2],
+  [/^(g|gib?)$/, 1_024 ** 3],
+  [/^(t|tib?)$/, 1_024 ** 4],
+]
+
+/** Parses `15m`, `1h 30m`, `1 day 12 hours` or `PT15M` into milliseconds. */
+export function parseDurationMs(text: string, pointRule?: PointRule): ParsedNumber {
+  const isoMs = parseIsoDurationMs(text)
+  return isoMs === undefined ? sumAmounts(text, durationSuffixes, pointRule) : { value: isoMs }
+}
+
+/** Parses `512 kB` or `1.5 GiB` into bytes. */
+export const parseSizeBytes = (text: string, pointRule?: PointRule): ParsedNumber => sumAmounts(text, sizeSuffixes, pointRule)
+
+const amountWithUnit = /(\d[^a-z]*)([a-z]+)(?: ?, | )?/gy
+
+function sumAmounts(text: string, units: Units, pointRule: PointRule | undefined): ParsedNumber {
+  const { isNegative, unsigned } = splitSign(text.toLowerCase().replace(/\s+/g, ' '))
+  const parts = [...unsigned.matchAll(amountWithUnit)]
+  if (parts.length === 0 || parts.map(([part]) => part).join('') !== unsigned) return {}
+  let total = 0
+  for (const [, amountText = '', unit = ''] of parts) {
+    const size = units.find(([name]) => name.test(unit))?.[1]
+    if (size === undefined) return {}
+    const amount = parseDecimal(amountText, pointRule)
+    if (amount.value === undefined) return amount
+    total += amount.value * size
+  }
+  const rounded = Math.round(total)
+  return Number.isSafeInteger(rounded) ? { value: isNegative ? 0 - rounded : rounded } : {}
+}
+
+const isoNumber = String.raw`([+-]?\d+)`
+const isoPattern = new RegExp(
+  `^([+-]?)P(?:${isoNumber}W)?(?:${isoNumber}D)?(?:T(?:${isoNumber}H)?(?:${isoNumber}M)?(?:([+-]?\\d+(?:\\.\\d{0,9})?)S)?)?$`,
+  'i',
+)
+const isoUnitsMs = [7 * dayMs, dayMs, hourMs, minuteMs, 1_000]
+
+/**
+ * Parses an ISO 8601 duration such as `P1DT2H30M`, as used by Java and Kafka's tools. It may be negative. Returns undefined for other
+ * text.
+ */
+export function parseIsoDurationMs(text: string): number | undefined {
+  const [isFound, sign, ...parts] = isoPattern.exec(text.trim()) ?? []
+  if (isFound === undefined || parts.every(part => part === undefined)) return undefined
+  const total = parts.reduce((sum, part, index) => sum + Number(part ?? 0) * (isoUnitsMs[index] ?? 0), 0)
+  return Math.round(sign === '-' ? -total : total)
+}

@@ -1,0 +1,194 @@
+import { dayMs, hourMs, minuteMs } from './time-units.ts'
+import { parseDurationMs } from '../text/amounts.ts'
+import { parseCalendarDate, type DateOrder } from './parse-date.ts'
+import { isTimeZone, resolveLocalTime, zoneOffsetMs } from './time-zone.ts'
+
+/** A parsed time, or the reason why the input is invalid. */
+export type ParsedTime =
+  | {
+      readonly timestampMs: number
+      /** A note for the user, or null. */
+      readonly note: string | null
+    }
+  /** `isUnclear` is set if the date is ambiguous. */
+  | { readonly problem: string; readonly isUnclear?: true }
+
+export interface TimeParseOptions {
+  /** For times without a time zone. */
+  readonly timeZone: string
+  /** The current time, for inputs such as `14:03` and `-15m`. Null if a full date is required, as in files. */
+  readonly nowMs: number | null
+  /** For dates such as 03/04/2024, which are rejected without it. */
+  readonly dateOrder?: DateOrder | null
+}
+
+const latestMs = 8_640_000_000_000_000
+const examples = '2026-11-20 14:03:00, 20.11.2026 14:03'
+
+/**
+ * Parses a time in any common format: ISO 8601 and variants, `13.08.2024 11:42`, `8/13/2024 11:42 AM`, `13 Aug 2024 11:42`, the
+ * output of JavaScript, Java and web servers, a number since 1970, or a relative time such as `-15m`, `1 hour ago` or `yesterday 13:30`. Ambiguous dates are
+ * rejected. A local time that a clock change skips is moved forward by the length of the gap. If it occurs twice, the first one is
+ * used.
+ */
+export function parseTime(text: string, options: TimeParseOptions): ParsedTime {
+  const typed = resolveDayName(stripRedundantParts(text), options)
+  if (typed === '') return { problem: 'enter a time, such as 2026-11-20 14:03, 14:03 or -15m' }
+  const found =
+    parseIsoTimestamp(typed) ?? parseRelativeTime(typed, options.nowMs) ?? parseEpochTime(typed) ?? parseDateTime(typed, options)
+  if ('problem' in found) return found
+  if (found.timestampMs < 0 || found.timestampMs > latestMs) return { problem: 'outside the range of valid times' }
+  return { ...found, timestampMs: Math.round(found.timestampMs) }
+}
+
+/**
+ * Parses a time that follows `from`, the start of a range as it was typed. A time of day alone is on the day that the start names, or after
+ * the following midnight. A start such as `-2d` names no day.
+ */
+export function parseTimeAfter(text: string, options: TimeParseOptions, from: string): ParsedTime {
+  const { nowMs, timeZone } = options
+  const start = parseTime(from, options)
+  const isTimeOfDay = clock.exec(text.trim())?.index === 0
+  const isRelative = parseRelativeTime(from.trim(), nowMs) !== undefined
+  if (nowMs === null || 'problem' in start || isRelative || !isTimeOfDay) return parseTime(text, options)
+  const fromMs = start.timestampMs
+  const sameDay = parseTime(text, { ...options, nowMs: fromMs })
+  if ('problem' in sameDay || sameDay.timestampMs > fromMs) return sameDay
+  const nextMidnightMs = fromMs - ((fromMs + zoneOffsetMs(fromMs, timeZone)) % dayMs) + dayMs
+  // If the next day has not begun, the ends are probably swapped.
+  if (nowMs < nextMidnightMs) return sameDay
+  // Its noon is on that day even if the clocks change.
+  return parseTime(text, { ...options, nowMs: nextMidnightMs + dayMs / 2 })
+}
+
+/** Parses the exclusive end of a range. A date without a time includes that day, so the range ends at the following midnight. */
+export function parseEndTime(text: string, options: TimeParseOptions, from = ''): ParsedTime {
+  const parsed = parseTimeAfter(text, options, from)
+  const date = parseCalendarDate(resolveDayName(stripRedundantParts(text), options), options.dateOrder ?? null)
+  return 'problem' in parsed || !('asUtc' in date) ? parsed : resolveLocalTime(date.asUtc + dayMs, options.timeZone)
+}
+
+/** Removes redundant parts: extra spaces, the weekday, and the name of a time zone after its offset. */
+const stripRedundantParts = (text: string): string =>
+  text
+    .replaceAll(/\s+/g, ' ')
+    .trim()
+    .replace(/^(?:CreateTime|LogAppendTime):/, '')
+    .replace(/^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? /i, '')
+    .replace(/ ?(?:\([^()]*\)|\[[A-Za-z_+\-/0-9]+\]|Uhr)$/, '')
+
+/** Replaces `today` or `yesterday` with its date. */
+function resolveDayName(text: string, { nowMs, timeZone }: TimeParseOptions): string {
+  if (nowMs === null) return text
+  return text.replace(/^(?:today|(yesterday))\b(?: at\b)?/i, (_all, yesterday: string | undefined) => {
+    const localMs = nowMs + zoneOffsetMs(nowMs, timeZone) - (yesterday === undefined ? 0 : dayMs)
+    return new Date(localMs).toISOString().slice(0, 10)
+  })
+}
+
+/** A fast path for the most common format, because a file may contain a million timestamps. */
+function parseIsoTimestamp(text: string): ParsedTime | undefined {
+  if (!/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{3})?Z$/.test(text)) return undefined
+  const timestampMs = Date.parse(text)
+  return Number.isNaN(timestampMs) ? undefined : { timestampMs, note: null }
+}
+
+function parseRelativeTime(text: string, nowMs: number | null): ParsedTime | undefined {
+  if (nowMs === null) return undefined
+  if (text.toLowerCase() === 'now') return { timestampMs: nowMs, note: null }
+  const ago = /^(.+) ago$/i.exec(text)?.[1]?.replace(/^an? /i, '1 ')
+  const duration = ago ?? /^(?:now ?)?-(\s*\d+(?:\.\d+)?\s*[a-z]+)$/i.exec(text)?.[1]
+  const beforeMs = duration === undefined ? undefined : parseDurationMs(duration, 'decimal').value
+  return beforeMs === undefined ? undefined : { timestampMs: nowMs - beforeMs, note: null }
+}
+
+/** The number of digits determines the unit. Fourteen digits are a date and time without separators. */
+const epochUnits = [
+  { digitsMin: 9, digitsMax: 10, perMs: 0.001, note: null },
+  { digitsMin: 11, digitsMax: 13, perMs: 1, note: null },
+  { digitsMin: 15, digitsMax: 16, perMs: 1_000, note: 'read as microseconds' },
+  { digitsMin: 18, digitsMax: 19, perMs: 1_000_000, note: 'read as nanoseconds' },
+] as const
+
+function parseEpochTime(text: string): ParsedTime | undefined {
+  const match = /^(\d{9,19})(\.\d+)?$/.exec(text)
+  const [, whole = '', fraction = ''] = match ?? []
+  const unit = epochUnits.find(({ digitsMin, digitsMax }) => whole.length >= digitsMin && whole.length <= digitsMax)
+  if (match === null || unit === undefined) return undefined
+  return { timestampMs: Math.floor(Number(`${whole}${fraction}`) / unit.perMs + 1e-6), note: unit.note }
+}
+
+const clock =
+  /(?:^|[T ,:]+)(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,:](\d{1,9}))?)? ?(am\b|pm\b|a\.m\.|p\.m\.)? ?([A-Za-z+\-−][\w+\-−:/]*)?$/i
+
+function parseDateTime(typed: string, options: TimeParseOptions): ParsedTime {
+  const text = normalizeOrder(typed)
+  const match = clock.exec(text)
+  const date = parseCalendarDate(match === null ? text : text.slice(0, match.index), options.dateOrder ?? null)
+  if ('problem' in date) return date.problem === '' ? notUnderstood(options) : date
+  const asUtc = date.isMissing ? todayAsUtc(match, options) : date.asUtc
+  const timeMs = match === null ? 0 : timeOfDay(match)
+  if (asUtc === undefined || timeMs === undefined) return notUnderstood(options)
+  return inZone(asUtc + timeMs, match?.[6], options)
+}
+
+const notUnderstood = ({ nowMs }: TimeParseOptions): ParsedTime => ({
+  problem:
+    nowMs === null ? `not a valid time: use a format such as ${examples}` : `not a valid time: try ${examples}, 14:03 or -15m`,
+})
+
+/** Reorders `20240813T114207Z`, and `Aug 13 11:42:07 CEST 2024` as printed by Java and `date`. */
+const normalizeOrder = (text: string): string =>
+  text
+    .replace(
+      /^(\d{8})T?(\d\d)(\d\d)(\d\d)?(?=$|[Z+.-])/,
+      (_all, day, hour, minute, second = '00') => `${day} ${hour}:${minute}:${second}`,
+    )
+    .replace(/^([a-z]{3} \d{1,2}) (\d\d:\d\d:\d\d)( [a-z]{3,5})? (\d{4})$/i, '$1 $4 $2$3')
+
+function todayAsUtc(match: RegExpExecArray | null, { nowMs, timeZone }: TimeParseOptions): number | undefined {
+  if (match === null || nowMs === null) return undefined
+  const localMs = nowMs + zoneOffsetMs(nowMs, timeZone)
+  return localMs - (localMs % dayMs)
+}
+
+function timeOfDay([, hourText, minute, second = '0', fraction = '', half]: RegExpExecArray): number | undefined {
+  const isTwelve = half !== undefined
+  const typedHour = Number(hourText)
+  if (isTwelve ? typedHour < 1 || typedHour > 12 : typedHour > 23) return undefined
+  if (Number(minute) > 59 || Number(second) > 59) return undefined
+  const hour = isTwelve ? (typedHour % 12) + (/^p/i.test(half) ? 12 : 0) : typedHour
+  return ((hour * 60 + Number(minute)) * 60 + Number(second)) * 1_000 + Number(fraction.slice(0, 3).padEnd(3, '0'))
+}
+
+/** The offsets of time zone abbreviations in hours, as in e-mail and JavaScript. Ambiguous ones are rejected. */
+const zoneHours: Readonly<Record<string, number>> = {
+  Z: 0,
+  UTC: 0,
+  GMT: 0,
+  EST: -5,
+  EDT: -4,
+  CST: -6,
+  CDT: -5,
+  MST: -7,
+  MDT: -6,
+  PST: -8,
+  PDT: -7,
+  CET: 1,
+  CEST: 2,
+  EET: 2,
+  EEST: 3,
+}
+
+function inZone(asUtc: number, zone: string | undefined, { timeZone }: TimeParseOptions): ParsedTime {
+  if (zone === undefined) return resolveLocalTime(asUtc, timeZone)
+  const offset = /^(?:UTC|GMT)?([+\-−])(\d{1,2}):?(\d\d)?$/i.exec(zone)
+  if (offset !== null) {
+    const minutes = Number(offset[2]) * 60 + Number(offset[3] ?? 0)
+    return { timestampMs: asUtc - (offset[1] === '+' ? minutes : -minutes) * minuteMs, note: null }
+  }
+  const hours = zoneHours[zone.toUpperCase()]
+  if (hours !== undefined) return { timestampMs: asUtc - hours * hourMs, note: null }
+  if (zone.includes('/') && isTimeZone(zone)) return resolveLocalTime(asUtc, zone)
+  return { problem: `unknown time zone “${zone}”: use +01:00 or Europe/Berlin, for example` }
+}

@@ -1,0 +1,3 @@
+import type { Poison } from '../../contract/views/records.ts'
+
+export const formatPoison = (part: 'key' | 'value', { problem, basis }: Poison): string => `The ${part} ${problem}. ${basis}`

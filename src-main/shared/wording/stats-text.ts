@@ -1,0 +1,128 @@
+import type { FieldStats, FieldValue, Grouping, GroupStats, NumberStats } from '../../contract/views/stats.ts'
+import { formatCount, plural } from '../text/numbers.ts'
+import { listGaps, toSentence } from '../../contract/coverage.ts'
+
+/** The wording of field statistics, shared by the UI and the CLI. */
+
+/** Adds thousands separators without converting to a floating-point number. */
+export const groupDigits = (decimal: string): string => decimal.replace(/\d+/, whole => whole.replace(/\B(?=(?:\d{3})+$)/g, ','))
+
+/** Pads numbers with zeros to the same number of decimals, so that they line up in a column. Other text stays as it is. */
+export function alignDecimals(texts: readonly string[]): string[] {
+  const numbers = texts.map(text => /^(-?[\d,]+)(?:\.(\d+))?$/.exec(text))
+  const decimals = Math.max(0, ...numbers.map(number => number?.[2]?.length ?? 0))
+  return texts.map((text, index) => {
+    const [, whole, fraction = ''] = numbers[index] ?? []
+    return whole === undefined || decimals === 0 ? text : `${whole}.${fraction.padEnd(decimals, '0')}`
+  })
+}
+
+/** Quotes a string that is blank, or that could be mistaken for a value of another type. */
+export function formatFieldValue({ type, value }: FieldValue, types: FieldStats['types'] = {}): string {
+  const needsQuotes = value === '' || value !== value.trim() || Object.keys(types).length > 1
+  return type === 'string' && needsQuotes ? `"${value}"` : value
+}
+
+export const formatShare = (count: number, total: number): string =>
+  count > 0 && count * 1_000 < total ? '<0.1%' : `${((count / total) * 100).toFixed(1)}%`
+
+/** For example `1,200 records read, 30 matching`. */
+export function describeRecordsRead({ recordsRead, recordsMatched, state, latest }: FieldStats): string {
+  const counted = latest === undefined ? `${formatCount(recordsMatched)} matching` : plural(recordsMatched, 'latest value')
+  const matching = recordsMatched === recordsRead ? '' : `, ${counted}`
+  return `${plural(recordsRead, 'record')} read${state === 'running' ? ' so far' : ''}${matching}`
+}
+
+export interface StatsFigure {
+  readonly name: string
+  readonly text: string
+  readonly isEstimate?: boolean
+}
+
+export function listCounts({ values, distinct, missing, undecodable, estimates }: FieldStats): StatsFigure[] {
+  return [
+    { name: 'Values', text: formatCount(values) },
+    { name: 'Distinct', text: formatCount(distinct), isEstimate: estimates.includes('distinct') },
+    { name: 'Missing', text: formatCount(missing) },
+    ...(undecodable === 0 ? [] : [{ name: 'Not decoded', text: formatCount(undecodable) }]),
+  ]
+}
+
+type Figures = Pick<FieldStats, 'numbers' | 'numericStrings' | 'dates' | 'estimates'>
+
+/** The figures of a field's numbers and dates. */
+export function listFigures(figures: Figures): StatsFigure[] {
+  const { numbers, dates } = figures
+  const range = dates && [
+    { name: 'Earliest', text: dates.earliest },
+    { name: 'Latest', text: dates.latest },
+  ]
+  return [...(numbers === null ? [] : listNumberFigures(numbers, figures)), ...(range ?? [])]
+}
+
+export const listGroupFigures = (group: GroupStats): StatsFigure[] => [
+  { name: 'Records', text: formatCount(group.records) },
+  { name: 'Values', text: formatCount(group.values) },
+  { name: 'Distinct', text: `${group.estimates.includes('distinct') ? '≥' : ''}${formatCount(group.distinct)}` },
+  ...listFigures(group),
+]
+
+/** Strings are quoted if they could be mistaken for another group. */
+export function formatGroup({ group }: GroupStats, { groups }: Grouping): string {
+  if (group === null) return '(missing)'
+  const isAmbiguous = group.value === '(missing)' || groups.some(it => it.group !== null && it.group.type !== group.type)
+  return isAmbiguous && group.type === 'string' ? `"${group.value}"` : formatFieldValue(group)
+}
+
+function listNumberFigures(numbers: NumberStats, { estimates, numericStrings }: Figures): StatsFigure[] {
+  const isEstimate = estimates.includes('percentiles')
+  const percentiles = Object.entries(numbers.percentiles).map(([name, value]) => ({
+    name: name === 'p50' ? 'Median' : `${name.slice(1)}th percentile`,
+    text: groupDigits(value),
+    isEstimate,
+  }))
+  return [
+    { name: 'Sum', text: groupDigits(numbers.sum) },
+    ...(numericStrings ? [{ name: 'Sum with strings', text: groupDigits(numericStrings.sumWithNumbers) }] : []),
+    { name: 'Mean', text: groupDigits(numbers.mean) },
+    { name: 'Minimum', text: groupDigits(numbers.min) },
+    ...percentiles,
+    { name: 'Maximum', text: groupDigits(numbers.max) },
+  ]
+}
+
+/** Explains each estimate, and lists the types of a field that has several. The gaps of the coverage are shown separately. */
+export function listNotes(stats: FieldStats): string[] {
+  const { estimates, types, notes, coverage } = stats
+  const gaps = listGaps(coverage)
+  const typeCounts = Object.entries(types).map(([type, count]) => plural(count, type))
+  return [
+    ...(typeCounts.length > 1 ? [`Mixed types: ${typeCounts.join(', ')}.`] : []),
+    ...notes.filter(note => !gaps.includes(note)).map(toSentence),
+    ...listScopeNotes(stats).filter(note => typeof note === 'string'),
+    ...estimates.map(estimate => estimateNotes[estimate]),
+  ]
+}
+
+function listScopeNotes({ values, numericStrings, dates, latest, grouping }: FieldStats) {
+  const groupEstimates = grouping?.groups.flatMap(group => group.estimates) ?? []
+  return [
+    numericStrings &&
+      `The sum leaves out ${plural(numericStrings.count, 'number')} in strings, and would be ${groupDigits(numericStrings.sumWithNumbers)} with them.`,
+    numericStrings && grouping && 'The groups include the numbers in strings.',
+    dates?.areNumbers && 'For the earliest and latest date, the numbers were read as milliseconds since 1970.',
+    dates && dates.count < values && `The range of dates covers ${formatCount(dates.count)} of ${plural(values, 'value')}.`,
+    latest && latest.deletedKeys > 0 && `Not counted: ${plural(latest.deletedKeys, 'key')} with a tombstone.`,
+    latest && latest.recordsWithoutKey > 0 && `Not counted: ${plural(latest.recordsWithoutKey, 'record')} without a key.`,
+    grouping?.overlaps && 'Some records are in several groups, so the groups add up to more than the total.',
+    groupEstimates.includes('distinct') &&
+      'The groups have too many distinct values to count. Counts marked ≥ may be much higher.',
+    groupEstimates.includes('percentiles') && 'Percentiles marked ≈ are estimates.',
+  ]
+}
+
+const estimateNotes = {
+  distinct: 'The number of distinct values is an estimate, usually within 2%.',
+  top: 'There are too many distinct values to count them all. Counts marked ≥ may be higher, and rare values may be missing.',
+  percentiles: 'Percentiles are estimates.',
+}

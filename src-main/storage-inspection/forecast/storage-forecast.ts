@@ -1,0 +1,185 @@
+import type { ParsedOf } from '../../contract/contract.ts'
+import type {
+  ReplicaForecast,
+  StorageForecast,
+  RollForecast,
+  CompactionOutlook,
+  SegmentForecast,
+} from '../../contract/views/forecast.ts'
+import { checkpointsOf } from '../segments/partition-storage.ts'
+import { listStoredFiles } from '../segments/stored-segments.ts'
+import {
+  fetchCleanerSettings,
+  fetchLiveOffsets,
+  noGroupOffsets,
+  groupOffsetsByPartition,
+  replicaFor,
+  loadTopicSettings,
+  type ForecastSources,
+} from './forecast-sources.ts'
+import {
+  type ForecastGroupOffset,
+  type ReplicaLog,
+  dueAfter,
+  type ReplicaSegment,
+  readTimes,
+  storedReplica,
+} from './stored-replica.ts'
+import { logConfigOf, shownSettings, applyProposedChange, type TopicSettings } from './topic-settings.ts'
+import type { LogConfig } from '../../../broker-core/broker/storage/log-config.ts'
+import { rollAgeMs } from '../../../broker-core/broker/storage/segments/segment-roll.ts'
+import { forecastDeletion, forecastSegmentDeletions } from './deletion.ts'
+import { judgeCleanable, type CleanableLog } from '../../../broker-core/broker/storage/compaction/cleanable.ts'
+
+const readersMax = 1_000
+
+interface ForecastInputs {
+  readonly config: LogConfig
+  /** The groups that consume this partition. */
+  readonly readers: readonly ForecastGroupOffset[]
+  readonly nowMs: number
+}
+
+/** Predicts what happens to a log under the given config if no more records arrive. */
+export function forecastReplica(log: ReplicaLog, inputs: ForecastInputs): Omit<ReplicaForecast, 'settings'> {
+  const { config, nowMs } = inputs
+  const segments = forecastSegmentDeletions(log, config, nowMs)
+  const cleanable = config.compact ? cleanableLog(log, config) : undefined
+  const compactions = cleanable === undefined ? undefined : segmentCompactions(cleanable, nowMs)
+  const oldestMs = log.segments[0]?.firstBatchTimestampMs ?? -1
+  return {
+    ...(oldestMs < 0 ? {} : { oldestMs }),
+    segments: compactions === undefined ? segments : segments.map((one, index) => ({ ...one, ...compactions[index] })),
+    deletion: forecastDeletion(log, inputs),
+    roll: rollForecast(log.segments.at(-1) as ReplicaSegment, config, nowMs),
+    compaction: cleanable === undefined ? null : compactionOutlook(cleanable, nowMs),
+    readers: inputs.readers
+      .filter(({ offset }) => offset < log.highWatermark)
+      .sort((a, b) => a.offset - b.offset)
+      .slice(0, readersMax),
+  }
+}
+
+function rollForecast(active: ReplicaSegment, config: LogConfig, nowMs: number): RollForecast {
+  const freeBytes = Math.max(0, config.segmentBytes - active.sizeBytes)
+  const firstMs = active.sizeBytes === 0 ? -1 : active.firstBatchTimestampMs
+  const ageMs = firstMs < 0 ? 0 : nowMs - firstMs
+  const bytesPerSecond = ageMs <= 0 ? null : (active.sizeBytes * 1_000) / ageMs
+  return {
+    dueMs: firstMs < 0 ? null : dueAfter(firstMs + rollAgeMs(config)),
+    freeBytes,
+    bytesPerSecond,
+    fullMs: bytesPerSecond === null ? null : Math.round(nowMs + (freeBytes * 1_000) / bytesPerSecond),
+  }
+}
+
+const cleanableLog = (log: ReplicaLog, config: LogConfig): CleanableLog => ({
+  ...log,
+  minCompactionLagMs: config.minCompactionLagMs,
+  maxCompactionLagMs: config.maxCompactionLagMs,
+  minCleanableDirtyRatio: config.minCleanableDirtyRatio,
+})
+
+/** Determines whether a compaction is due, and if not, when it will be. */
+function compactionOutlook(log: CleanableLog, nowMs: number): CompactionOutlook {
+  const { firstUncleanableOffset, ...judged } = judgeCleanable(log, nowMs)
+  return {
+    ...judged,
+    dirtyRatioMin: log.minCleanableDirtyRatio,
+    endOffset: firstUncleanableOffset,
+    dueMs: judged.isDue ? nowMs : nextDueMs(log, nowMs),
+  }
+}
+
+/**
+ * Without new records, the cleaner's decision changes only when a segment reaches one of the two compaction lags. Once a pass is
+ * due it stays due, so the first such time is found by binary search.
+ */
+function nextDueMs(log: CleanableLog, nowMs: number): number | null {
+  const { segments, minCompactionLagMs, maxCompactionLagMs } = log
+  const times = [
+    ...(minCompactionLagMs > 0 ? segments.map(segment => Math.ceil(segment.newestMs + minCompactionLagMs)) : []),
+    ...(isLimit(maxCompactionLagMs) ? segments.map(segment => segment.firstBatchTimestampMs + maxCompactionLagMs + 1) : []),
+  ]
+    .filter(time => time > nowMs && isLimit(time))
+    .sort((a, b) => a - b)
+  let low = 0
+  let high = times.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (judgeCleanable(log, times[middle] as number).isDue) high = middle
+    else low = middle + 1
+  }
+  return times[low] ?? null
+}
+
+/** False for the largest value, which in Kafka means that there is no limit. */
+const isLimit = (ms: number): boolean => ms < Number.MAX_SAFE_INTEGER
+
+type SegmentOutlook = Pick<SegmentForecast, 'compaction' | 'cleanableMs'>
+
+/** Evaluates the cleaner's rules a second time without the minimum lag, to see what else holds a segment back. */
+function segmentCompactions(log: CleanableLog, nowMs: number): SegmentOutlook[] {
+  const now = judgeCleanable(log, nowMs)
+  const withoutLag = judgeCleanable({ ...log, minCompactionLagMs: 0 }, nowMs)
+  let cleanableMs = 0
+  return log.segments.map((segment, index): SegmentOutlook => {
+    const next = log.segments[index + 1]
+    const state = (compaction: SegmentOutlook['compaction']) => ({ compaction, cleanableMs: null })
+    if (next !== undefined && next.baseOffset <= now.firstDirtyOffset) return state('clean')
+    if (segment.baseOffset < now.firstUncleanableOffset) return state('dirty')
+    if (next === undefined) return state('active')
+    if (segment.baseOffset >= withoutLag.firstUncleanableOffset) return state('open')
+    cleanableMs = Math.max(cleanableMs, Math.ceil(segment.newestMs + log.minCompactionLagMs))
+    return { compaction: 'young', cleanableMs }
+  })
+}
+
+/** Predicts the next deletions and compactions of one replica, under the current and the proposed settings. */
+export async function forecastStorage(request: ParsedOf<'storage.forecast'>, sources: ForecastSources): Promise<StorageForecast> {
+  const { client, signal, nowMs } = sources
+  const { topic, partition } = request
+  const [found, { settings, hasBroker }] = await Promise.all([replicaFor(request, sources), loadTopicSettings(topic, sources)])
+  const tried = applyProposedChange(settings, request)
+  if ('reason' in found) return { ...withoutFiles, asOfMs: nowMs(), reason: found.reason }
+  const { brokerId, directory } = found
+  const { segments } = await listStoredFiles(directory)
+  // Read the log end before the high watermark. Otherwise, records that arrive meanwhile look as if they were not replicated.
+  const active = segments.at(-1)
+  if (active !== undefined) void sources.times.segment(active).endOffset
+  const [live, readers, { retentionMs, cleanerMs }] = await Promise.all([
+    hasBroker ? fetchLiveOffsets(client, request, signal) : undefined,
+    hasBroker ? groupOffsetsByPartition(sources, topic) : noGroupOffsets,
+    fetchCleanerSettings(client, brokerId, signal),
+  ])
+  const log = storedReplica(segments, {
+    times: sources.times,
+    live,
+    checkpoints: checkpointsOf(directory, topic, partition),
+  })
+  const state = { readers: readers.get(partition) ?? [], nowMs: nowMs(), signal }
+  return {
+    asOfMs: state.nowMs,
+    brokerId,
+    reason: null,
+    checks: { retentionMs, cleanerMs },
+    now: await forecastUnder(settings, log, state),
+    tried: tried === undefined ? null : await forecastUnder(tried, log, state),
+  }
+}
+
+const withoutFiles = { brokerId: null, now: null, tried: null, checks: { retentionMs: null, cleanerMs: null } }
+
+interface ForecastState {
+  readonly readers: readonly ForecastGroupOffset[]
+  readonly nowMs: number
+  readonly signal: AbortSignal
+}
+
+async function forecastUnder(settings: TopicSettings, log: ReplicaLog, state: ForecastState): Promise<ReplicaForecast> {
+  const config = logConfigOf(settings)
+  const needsNewest = (config.delete && config.retentionMs >= 0) || (config.compact && config.minCompactionLagMs > 0)
+  const needsFirst = config.compact && config.maxCompactionLagMs < Number.MAX_SAFE_INTEGER
+  await readTimes(log, { needsNewest, needsFirst }, state.signal)
+  return { settings: shownSettings(settings), ...forecastReplica(log, { config, ...state }) }
+}

@@ -1,0 +1,109 @@
+import { closeSync, openSync, readSync } from 'node:fs'
+import { CompressionError } from '../../../broker-core/kafka/env/codec.ts'
+import { nodeCompression } from '../../../broker-core/kafka/env/node/codecs/compression.ts'
+import {
+  batchBaseOffset,
+  batchBaseTimestamp,
+  batchHeaderBytes,
+  batchIsLogAppendTime,
+  batchMaxTimestamp,
+  batchSizeBytes,
+} from '../../../broker-core/kafka/records/batch-header.ts'
+import { CorruptRecords, openRecords, type RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
+import { createYielder } from '../../base/scheduling/async.ts'
+import type { StoredRecord } from '../../contract/views/storage.ts'
+import { notFound } from '../../base/failures.ts'
+import { fileSizeOf, type SegmentFile } from '../../log-files/batch-spans.ts'
+import { checksumOf } from '../../log-files/find-valid-batch.ts'
+
+/** Larger batches are not opened, since the main process serves all windows. Their header and checksum are still read. */
+const openedBytesMax = 16_777_216
+const bytesPerTurn = 33_554_432
+/** The checksum covers everything from the attributes on. */
+const checkedFrom = 21
+
+export interface StoredBatch {
+  readonly header: Uint8Array
+  readonly sizeBytes: number
+  /** Whether the file ends before the batch does. */
+  readonly isCut: boolean
+  readonly computedCrc: number
+}
+
+/** Throws NOT_FOUND if no batch starts there any more. */
+export async function storedBatch({ path }: SegmentFile, position: number): Promise<StoredBatch> {
+  const left = fileSizeOf(path) - position
+  const header = left < batchHeaderBytes ? new Uint8Array(0) : bytesAt(path, position, batchHeaderBytes)
+  if (header.length < batchHeaderBytes || batchSizeBytes(header, 0) < batchHeaderBytes)
+    throw notFound(`no batch begins at byte ${position}`)
+  const sizeBytes = Math.min(batchSizeBytes(header, 0), left)
+  const isCut = sizeBytes < batchSizeBytes(header, 0)
+  return { header, sizeBytes, isCut, computedCrc: await checksumAt(path, position + checkedFrom, position + sizeBytes) }
+}
+
+/** A damaged length can claim up to 2 GB, so this yields to the event loop between chunks. */
+async function checksumAt(path: string, from: number, to: number): Promise<number> {
+  const pause = createYielder()
+  let sum: number | undefined
+  for (let at = from; at < to || sum === undefined; at += bytesPerTurn) {
+    await pause()
+    sum = withFile(path, file => checksumOf(file, at, Math.min(to, at + bytesPerTurn), sum))
+  }
+  return sum
+}
+
+function withFile<T>(path: string, read: (file: number) => T): T {
+  const file = openSync(path, 'r')
+  try {
+    return read(file)
+  } finally {
+    closeSync(file)
+  }
+}
+
+export const bytesAt = (path: string, position: number, length: number): Uint8Array =>
+  withFile(path, file => {
+    const bytes = new Uint8Array(length)
+    return bytes.subarray(0, readSync(file, bytes, 0, length, position))
+  })
+
+/** Calls `visit` for each record until it returns false. Returns why the records could not be read to the end, or null. */
+export function visitRecords(
+  { path }: SegmentFile,
+  position: number,
+  visit: (record: StoredRecord, cursor: RecordCursor) => boolean,
+): string | null {
+  const { sizeBytes, isCut } = storedBatchSize(path, position)
+  if (isCut) return 'the file ends before the batch does'
+  if (sizeBytes > openedBytesMax) return `the batch has ${sizeBytes} bytes; batches over ${openedBytesMax} cannot be opened here`
+  try {
+    const batch = bytesAt(path, position, sizeBytes)
+    const cursor = openRecords(batch, 0, nodeCompression, openedBytesMax)
+    for (let index = 0; cursor.next(); index += 1) if (!visit(recordAt(batch, cursor, index), cursor)) break
+    return null
+  } catch (error) {
+    if (error instanceof CorruptRecords || error instanceof CompressionError) return error.message
+    throw error
+  }
+}
+
+function storedBatchSize(path: string, position: number): { readonly sizeBytes: number; readonly isCut: boolean } {
+  const header = bytesAt(path, position, batchHeaderBytes)
+  const sizeBytes = header.length < batchHeaderBytes ? Number.POSITIVE_INFINITY : batchSizeBytes(header, 0)
+  return { sizeBytes, isCut: position + sizeBytes > fileSizeOf(path) }
+}
+
+function recordAt(batch: Uint8Array, cursor: RecordCursor, index: number): StoredRecord {
+  const { start, end, offsetDelta, timestampDelta, keyLength, valueLength, headerCount } = cursor
+  const timestampMs = batchIsLogAppendTime(batch, 0) ? batchMaxTimestamp(batch, 0) : batchBaseTimestamp(batch, 0) + timestampDelta
+  return {
+    index,
+    offset: batchBaseOffset(batch, 0) + offsetDelta,
+    timestampMs,
+    at: start,
+    sizeBytes: end - start,
+    keyBytes: keyLength < 0 ? null : keyLength,
+    valueBytes: valueLength < 0 ? null : valueLength,
+    headerCount,
+  }
+}

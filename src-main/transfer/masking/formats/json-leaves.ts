@@ -1,0 +1,209 @@
+import { isUtf8 } from 'node:buffer'
+import {
+  afterBlanks,
+  afterScalar,
+  afterValue,
+  backslash,
+  closeBrace,
+  closeBracket,
+  colon,
+  comma,
+  openBrace,
+  openBracket,
+  quote,
+} from '../../../formats/json/json-bytes.ts'
+import { checkDepth, Unmaskable, type FieldNode } from '../survey/field-node.ts'
+import { parseConnectSchema, type JsonType } from '../survey/json-schemas.ts'
+
+const failed = -1
+/** The pseudonym of a name takes 0.1 ms, and masking cannot be stopped within a record. */
+const maskedNamesMax = 100_000
+const letterN = 0x6e
+const recordSeparator = 0x1e
+const isPlainAscii = Uint8Array.from({ length: 256 }, (_, byte) =>
+  Number(byte >= 0x20 && byte < 0x80 && byte !== quote && byte !== backslash),
+)
+
+/** Returns the position of the first quote, backslash, control character or byte beyond ASCII. */
+export function afterPlainAscii(bytes: Buffer, from: number): number {
+  let at = from
+  while (at < bytes.length && isPlainAscii[bytes[at] as number] === 1) at += 1
+  return at
+}
+
+/** Returns the position of the first byte that is not whitespace, a byte order mark or the separator of RFC 7464. */
+export function findJsonStart(bytes: Buffer, from: number): number {
+  const hasByteOrderMark = bytes[from] === 0xef && bytes[from + 1] === 0xbb && bytes[from + 2] === 0xbf
+  const at = afterBlanks(bytes, hasByteOrderMark ? from + 3 : from)
+  return bytes[at] === recordSeparator ? afterBlanks(bytes, at + 1) : at
+}
+
+const opensContainer = (byte: number | undefined): boolean => byte === openBrace || byte === openBracket
+
+/**
+ * Validates a JSON document in one pass, and notes the position and field of each value and map key, except null. The arrays are reused
+ * for the next document.
+ */
+export class JsonLeaves {
+  count = 0
+  readonly nodes: FieldNode[] = []
+  readonly types: (JsonType | undefined)[] = []
+  readonly starts: number[] = []
+  readonly ends: number[] = []
+  /** False for a string with escapes or other characters than ASCII. */
+  readonly isPlain: boolean[] = []
+  #needsUtf8Check = false
+  #wasPlain = true
+
+  /** Accepts several objects or arrays in a row, as in JSON Lines. Returns false if the JSON is invalid. Throws Unmaskable. */
+  scan(bytes: Buffer, start: number, node: FieldNode, depth: number, type: JsonType | undefined): boolean {
+    this.count = 0
+    this.#needsUtf8Check = false
+    let at = findJsonStart(bytes, start)
+    const mayContinue = type === undefined && opensContainer(bytes[at])
+    for (;;) {
+      const end = this.#document(bytes, at, node, depth, type)
+      if (end === failed) return false
+      at = mayContinue ? findJsonStart(bytes, end) : afterBlanks(bytes, end)
+      if (at === bytes.length) return !this.#needsUtf8Check || isUtf8(bytes.subarray(start))
+      if (!mayContinue || !opensContainer(bytes[at])) return false
+    }
+  }
+
+  /** Like the methods below, returns the position after what it has read, or `failed`. */
+  #document(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
+    const envelope = type === undefined ? findEnvelope(bytes, from) : undefined
+    if (envelope === undefined) return this.#value(bytes, from, node, depth, type)
+    this.#needsUtf8Check = true
+    const end = this.#value(bytes, envelope.payloadAt, node.payload(), depth + 1, envelope.payloadType)
+    return end === failed ? failed : envelope.end
+  }
+
+  #value(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
+    checkDepth(depth)
+    if (from >= bytes.length) return failed
+    const first = bytes[from]
+    if (first === openBrace) return this.#object(bytes, from, node, depth, type)
+    if (first === openBracket) return this.#array(bytes, from, node.element(), depth, type)
+    this.#wasPlain = true
+    const end = first === quote ? this.#string(bytes, from) : afterScalar(bytes, from)
+    if (first !== letterN) this.#add(node, type, from, end)
+    return end
+  }
+
+  #string(bytes: Buffer, from: number): number {
+    const at = afterPlainAscii(bytes, from + 1)
+    this.#wasPlain = bytes[at] === quote
+    if (this.#wasPlain) return at + 1
+    this.#needsUtf8Check = true
+    return afterScalar(bytes, from)
+  }
+
+  #array(bytes: Buffer, from: number, element: FieldNode, depth: number, type: JsonType | undefined): number {
+    let at = afterBlanks(bytes, from + 1)
+    if (bytes[at] === closeBracket) return at + 1
+    for (let index = 0; ; index += 1) {
+      const end = this.#value(bytes, at, element, depth + 1, type?.item(index))
+      if (end === failed) return failed
+      at = afterBlanks(bytes, end)
+      if (bytes[at] !== comma) return bytes[at] === closeBracket ? at + 1 : failed
+      at = afterBlanks(bytes, at + 1)
+    }
+  }
+
+  #object(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
+    let at = afterBlanks(bytes, from + 1)
+    if (bytes[at] === closeBrace) return at + 1
+    node.stats.objects += 1
+    let previous: FieldNode | undefined
+    for (let members = 1; ; members += 1) {
+      // Most objects have the same names in the same order as the one before, so a comparison replaces decoding and a lookup.
+      const expected = previous === undefined ? node.firstMember : previous.nextMember
+      const isExpected = expected !== undefined && hasBytesAt(bytes, at, expected.quotedName)
+      const nameEnd = isExpected ? at + expected.quotedName.length : bytes[at] === quote ? this.#string(bytes, at) : failed
+      const valueAt = findValue(bytes, nameEnd)
+      if (valueAt === failed) return failed
+      const name = isExpected ? expected.name : decodeString(bytes, at, nameEnd, this.#wasPlain)
+      const declared = type?.field(name)
+      const member = isExpected && type === undefined ? expected : findMember(node, name, declared, type)
+      if (member === undefined) this.#addKey(node, name, at, nameEnd, this.#wasPlain && !isExpected)
+      else if (previous === undefined) previous = node.firstMember = member
+      else previous = previous.nextMember = member
+      const field = member ?? node.entry(name)
+      if (!field.isReviewed) node.tree.recordNames?.add(name)
+      if (members > maskedNamesMax && node.isMasked) throw new Unmaskable('has more than 100,000 names in one object')
+      field.countOccurrence(bytes[valueAt] as number)
+      if (members > node.stats.membersMax) node.stats.membersMax = members
+      const end = this.#value(bytes, valueAt, field, depth + 1, declared ?? type?.entries)
+      if (end === failed) return failed
+      at = afterBlanks(bytes, end)
+      if (bytes[at] !== comma) return bytes[at] === closeBrace ? at + 1 : failed
+      at = afterBlanks(bytes, at + 1)
+    }
+  }
+
+  #addKey(map: FieldNode, name: string, from: number, to: number, isPlain: boolean): void {
+    if (!map.sharedMapKeys.has(name)) this.#add(map.entryKey(), undefined, from, to, isPlain)
+  }
+
+  #add(node: FieldNode, type: JsonType | undefined, from: number, to: number, isPlain = this.#wasPlain): void {
+    const index = this.count++
+    this.nodes[index] = node
+    this.types[index] = type
+    this.starts[index] = from
+    this.ends[index] = to
+    this.isPlain[index] = isPlain
+  }
+}
+
+/** Undefined if the name is a map key. */
+function findMember(node: FieldNode, name: string, declared: JsonType | undefined, type: JsonType | undefined) {
+  if (declared !== undefined) return node.member(name)
+  return type?.entries === undefined ? node.jsonMember(name) : undefined
+}
+
+function hasBytesAt(bytes: Buffer, at: number, expected: Uint8Array): boolean {
+  if (at + expected.length > bytes.length) return false
+  for (let index = 0; index < expected.length; index += 1) if (bytes[at + index] !== expected[index]) return false
+  return true
+}
+
+/** Skips the colon after a name. */
+function findValue(bytes: Buffer, nameEnd: number): number {
+  const at = nameEnd === failed ? failed : afterBlanks(bytes, nameEnd)
+  return at !== failed && bytes[at] === colon ? afterBlanks(bytes, at + 1) : failed
+}
+
+export const decodeString = (bytes: Buffer, from: number, to: number, isPlain: boolean): string =>
+  isPlain ? bytes.toString('latin1', from + 1, to - 1) : (JSON.parse(bytes.toString('utf8', from, to)) as string)
+
+const schemaName = Buffer.from('"schema"')
+const payloadName = Buffer.from('"payload"')
+const connectSchemas = new Map<string, JsonType | undefined>()
+const connectSchemasMax = 100
+
+/** Detects Kafka Connect's `{"schema":…,"payload":…}`. Its schema describes the fields, and has to stay as it is. */
+function findEnvelope(bytes: Buffer, from: number) {
+  if (bytes[from] !== openBrace) return undefined
+  const firstAt = afterBlanks(bytes, from + 1)
+  const isSchemaFirst = hasBytesAt(bytes, firstAt, schemaName)
+  const first = findEnvelopePart(bytes, firstAt, isSchemaFirst ? schemaName : payloadName, comma)
+  const second = first && findEnvelopePart(bytes, first.next, isSchemaFirst ? payloadName : schemaName, closeBrace)
+  if (first === undefined || second === undefined) return undefined
+  const { start, end } = isSchemaFirst ? first : second
+  const schema = bytes.toString('utf8', start, end)
+  if (!connectSchemas.has(schema)) {
+    if (connectSchemas.size === connectSchemasMax) connectSchemas.clear()
+    connectSchemas.set(schema, parseConnectSchema(JSON.parse(schema)))
+  }
+  const payloadType = connectSchemas.get(schema)
+  if (payloadType === undefined && schema !== 'null') return undefined
+  return { payloadType, payloadAt: (isSchemaFirst ? second : first).start, end: second.next }
+}
+
+function findEnvelopePart(bytes: Buffer, at: number, name: Buffer, separator: number) {
+  const start = hasBytesAt(bytes, at, name) ? findValue(bytes, at + name.length) : failed
+  const end = start === failed ? failed : afterValue(bytes, start)
+  if (end === failed || bytes[afterBlanks(bytes, end)] !== separator) return undefined
+  return { start, end, next: afterBlanks(bytes, afterBlanks(bytes, end) + 1) }
+}

@@ -1,0 +1,370 @@
+import { everyMember, tryParsePath } from '../../../shared/fields/field-path.ts'
+import type { PseudonymKind } from '../../../contract/views/masking.ts'
+import { SurveyedFieldStats } from './field-stats.ts'
+import { isClearlyData, signOfName } from './private-fields.ts'
+import { detach, type Domain, type DomainPseudonyms, type LeafType } from '../pseudonyms/pseudonyms.ts'
+import type { Splices } from '../formats/splices.ts'
+
+/** Why a record cannot be masked. The message completes "left out because its value …", and never quotes the record. */
+export class Unmaskable extends Error {
+  override readonly name = 'Unmaskable'
+}
+
+/** What a JSON Schema demands of a value. */
+export interface Constraint {
+  accepts(text: string): boolean
+  /** Generates a value from pseudorandom bytes. It may not be acceptable. */
+  generate(random: Buffer): string | undefined
+}
+
+export type AsciiType = Extract<LeafType, 'text' | 'number'>
+
+/** One pass over records. The walker of each format reports every value to it, and writes back what it returns. */
+export interface FieldVisitor {
+  /** Returns the replacement, or undefined to keep the value. May throw Unmaskable. */
+  leaf(node: FieldNode, text: string, type: LeafType, constraint?: Constraint): string | undefined
+  /** Whether a boolean or a symbol is replaced by `first`: with so few values, any other pseudonym could be guessed. */
+  choice(node: FieldNode, text: string, first: string): boolean
+  /**
+   * The fast path for a value in ASCII without quotes, backslashes and controls. Returns true if it has done all that `leaf` would do,
+   * without decoding the value, and has put any replacement into `splices`.
+   */
+  ascii?(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean
+  /** Called for bytes that stay unchanged because they cannot be decoded, or because they name a schema. */
+  opaque(node: FieldNode, bytes: Uint8Array, isSchemaId?: boolean): void
+  /** Called for a Protobuf field that is removed because its schema doesn't describe it. */
+  removed?(): void
+  /** Called for a value that is masked as text, although it may have a structure. */
+  plainText?(): void
+}
+
+export interface FieldRule {
+  readonly field: string
+  readonly isKept: boolean
+  readonly kind?: PseudonymKind | null
+  readonly domain?: string | undefined
+  /** Whether the rule applies to all topics. Its field then has the same domain in each. */
+  readonly isShared?: boolean
+  /** Called when a record or its schema has the field. */
+  readonly onMatch: () => void
+}
+
+/** A rule, with the part of its path that remains to be matched. */
+interface PendingRule {
+  readonly rule: FieldRule
+  readonly rest: string
+}
+
+/** `firstName` also matches `first_name`, and `items.note` matches `items[].note`. */
+export const normalizeName = (name: string): string =>
+  name
+    .normalize()
+    .toLowerCase()
+    .replace(/_|\[\]/g, '')
+
+/**
+ * Returns the dotted names that a rule matches. Array steps are dropped, so an index masks every element. The text of the rule also
+ * matches literally, because flattened JSON has names such as `user[email]` or `items[0].note`.
+ */
+function dottedNames(field: string): readonly string[] {
+  const steps = tryParsePath(field)
+  if (typeof steps === 'number') return [normalizeName(field)]
+  const names = steps.map(step => (step === everyMember ? '*' : step)).filter(step => typeof step === 'string')
+  return [...new Set([normalizeName(field), normalizeName(names.join('.'))])]
+}
+
+/** A name may have dots, and then takes several steps. `*` matches any name. */
+function advance({ rule, rest }: PendingRule, name: string): PendingRule[] {
+  if (rest === '*' || name === rest || (!rule.isKept && name.startsWith(`${rest}.`))) return [{ rule, rest: '' }]
+  if (rest.startsWith(`${name}.`)) return [{ rule, rest: rest.slice(name.length + 1) }]
+  return rest.startsWith('*.') ? [{ rule, rest: rest.slice(2) }] : []
+}
+
+/** What is masked where no rule applies. */
+export type Default = 'everything' | 'private fields' | 'nothing'
+
+/** Beyond these limits, further names are treated as map keys. */
+const nodesMax = 100_000
+/** The fields of schemas are added only up to this many nodes, because reused types multiply. */
+export const declaredNodesMax = 10_000
+const membersMax = 5_000
+const jsonMembersMax = 2_000
+const countedMapKeysMax = 200
+const replacedNamesMax = 100
+const nameCharsMax = 200
+
+/** The number of records that have a name, at any position. */
+export class NameCount {
+  records = 0
+  #lastRecord = -1
+
+  see(record: number): void {
+    if (record !== this.#lastRecord) this.records += 1
+    this.#lastRecord = record
+  }
+}
+
+/** The fields of one topic. It grows as records are walked. */
+export class FieldTree {
+  readonly topic: string
+  readonly masks: Default
+  readonly root: FieldNode
+  visitor!: FieldVisitor
+  /** In masked objects of plain JSON, only these names stay. Undefined if nobody has reviewed the names. */
+  readonly confirmedNames: ReadonlySet<string> | undefined
+  /** While true, names in JSON are only counted. `decideNames` then decides which of them are map keys. */
+  isSurveying = true
+  /** Set while records outside of the selection are surveyed. */
+  isSampling = false
+  /** While it is set, the walkers add the unreviewed names of the current record. */
+  recordNames: Set<string> | undefined
+  /** The names that equal a masked value of their record, and would give it away. */
+  readonly repeatedNames = new Set<string>()
+  /** The names that are replaced although many records have them, as with the fields of one of several event types. */
+  readonly recurringNames = new Set<string>()
+  /** The number of records that were surveyed, including the current one. */
+  surveyedRecords = 0
+  readonly nameCounts = new Map<string, NameCount>()
+  nodeCount = 0
+
+  constructor(topic: string, rules: readonly FieldRule[], masks: Default, confirmedNames?: ReadonlySet<string>) {
+    this.topic = topic
+    this.masks = masks
+    this.confirmedNames = confirmedNames
+    const pending = rules.flatMap(rule => dottedNames(rule.field).map(rest => ({ rule, rest })))
+    this.root = new FieldNode(this, '', pending, undefined)
+  }
+
+  /** Undefined if too many names are counted already. */
+  findNameCount(name: string): NameCount | undefined {
+    if (!this.nameCounts.has(name) && this.nameCounts.size < nodesMax) this.nameCounts.set(detach(name), new NameCount())
+    return this.nameCounts.get(name)
+  }
+
+  /** Runs `walk` with a visitor. Walks may be nested. */
+  visit<T>(visitor: FieldVisitor, walk: (root: FieldNode) => T): T {
+    const outer = this.visitor
+    this.visitor = visitor
+    try {
+      return walk(this.root)
+    } finally {
+      this.visitor = outer
+    }
+  }
+}
+
+/** The counts of one field in the records that were written. */
+export interface FieldTally {
+  masked: number
+  kept: number
+  /** Judges the kept values. */
+  readonly stats: SurveyedFieldStats
+  /** Set if every value of the field gets the pseudonym of its domain. */
+  readonly pseudonyms: DomainPseudonyms | undefined
+}
+
+const noName = new Uint8Array()
+
+/** A position in the keys, values or headers of a topic. */
+export class FieldNode {
+  readonly tree: FieldTree
+  /** As a rule names it: `value.items[].note`, or `value.visits.*` for the values of a map. */
+  readonly path: string
+  /** The innermost rule for this field or one that contains it. */
+  readonly rule: FieldRule | undefined
+  /** Whether a rule masks a field inside of this one. */
+  readonly leadsOn: boolean
+  readonly members = new Map<string, FieldNode>()
+  readonly stats = new SurveyedFieldStats()
+  isMasked: boolean
+  /** The name of a member, and its JSON. */
+  name = ''
+  quotedName: Uint8Array = noName
+  /** False for a name in plain JSON that no rule mentions and nobody has confirmed. It may be data. */
+  isReviewed = true
+  /** Set for an unreviewed name. */
+  nameCount: NameCount | undefined
+  /** Set for an unreviewed name that stays although nothing shows it to be a field name. */
+  isDoubtful = false
+  /** Set for an unreviewed name that would count as data if fewer records had it. */
+  staysAsShared = false
+  isOnlyInSample: boolean
+  /** Set for a JSON object with more names than are tracked. */
+  isFull = false
+  /** Some of the names in this JSON object that count as map keys, with the reason. */
+  readonly replacedNames = new Map<string, 'data' | 'unconfirmed'>()
+  /** How many of these JSON objects had each of the first map keys. Numbers and the like get no member, because most are ids. */
+  readonly mapKeyCounts = new Map<string, number>()
+  /** The map keys that stay because most objects have them, as with status codes. Their values are still entries of a map. */
+  readonly sharedMapKeys = new Set<string>()
+  /** The member that came first in this JSON object last time, and the one that followed this member. */
+  firstMember: FieldNode | undefined
+  nextMember: FieldNode | undefined
+  /** What the second pass has written. */
+  tally: FieldTally | undefined
+  /** Set for the keys of a map, which have the path of the map itself. */
+  isEntryKey = false
+  /** Assigned when the first value is masked. */
+  domain: Domain | undefined
+  /** The children that have no name of their own: array elements, map keys and values, and the payload of Connect's envelope. */
+  readonly inner: Partial<Record<'element' | 'entryKey' | 'entry' | 'payload', FieldNode>> = {}
+  readonly #pending: readonly PendingRule[]
+
+  constructor(tree: FieldTree, path: string, pending: readonly PendingRule[], rule: FieldRule | undefined) {
+    this.tree = tree
+    this.path = path
+    this.rule = rule
+    this.#pending = pending
+    this.leadsOn = pending.some(it => !it.rule.isKept)
+    const isProposed = () => tree.masks === 'private fields' && signOfName(path) !== undefined
+    this.isMasked = rule === undefined ? tree.masks === 'everything' || isProposed() : !rule.isKept
+    this.isOnlyInSample = tree.isSampling
+    tree.nodeCount += 1
+  }
+
+  /** Whether bytes that cannot be decoded here may hold something that has to be masked. */
+  get mayHoldMasked(): boolean {
+    return this.isMasked || this.leadsOn || (this.tree.masks === 'private fields' && this.rule === undefined)
+  }
+
+  /** The field with a name that a schema declares, or that is known not to be data. */
+  member(name: string): FieldNode {
+    const known = this.members.get(name)
+    if (known === undefined) return this.#hasRoom(name, membersMax) ? this.#addMember(name, true) : this.#anyEntry()
+    known.isReviewed = true
+    return known
+  }
+
+  /** The field with this name in a JSON object without a schema. Undefined if the name is a map key. */
+  jsonMember(name: string): FieldNode | undefined {
+    const known = this.members.get(name)
+    if (known !== undefined) return known
+    const isReviewed = this.#isReviewed(name)
+    if (this.isNamedByRule(name) || (isReviewed && this.#hasRoom(name, membersMax))) return this.#addMember(name, isReviewed)
+    if (!this.tree.isSurveying) return undefined
+    if (!isClearlyData(name) && this.#hasRoom(name, jsonMembersMax)) return this.#addMember(name, false)
+    this.isFull ||= this.members.size >= jsonMembersMax
+    if (name.length <= nameCharsMax) this.countMapKey(name, 1)
+    if (this.mapKeyCounts.has(name)) this.tree.findNameCount(name)?.see(this.tree.surveyedRecords)
+    this.noteReplaced(name, 'data')
+    return undefined
+  }
+
+  /** Counts an occurrence of this member. `firstByte` is that of its value in JSON. */
+  countOccurrence(firstByte: number): void {
+    this.stats.addMember(firstByte)
+    this.nameCount?.see(this.tree.surveyedRecords)
+  }
+
+  /** The member that takes the place of one from another entry of the same map. */
+  adopt(name: string, other: FieldNode): FieldNode {
+    const isNew = !this.members.has(name)
+    if (isNew && this.members.size >= membersMax && !this.isNamedByRule(name)) return this.#anyEntry()
+    const member = this.members.get(name) ?? this.#addMember(name, other.isReviewed)
+    member.isOnlyInSample = other.isOnlyInSample && (isNew || member.isOnlyInSample)
+    return member
+  }
+
+  countMapKey(name: string, objects: number): void {
+    const count = this.mapKeyCounts.get(name)
+    if (count !== undefined) this.mapKeyCounts.set(name, count + objects)
+    else if (this.mapKeyCounts.size < countedMapKeysMax) this.mapKeyCounts.set(detach(name), objects)
+  }
+
+  noteReplaced(name: string, reason: 'data' | 'unconfirmed'): void {
+    if (this.replacedNames.size < replacedNamesMax) this.replacedNames.set(detach(name.slice(0, nameCharsMax)), reason)
+  }
+
+  /** The value of a map's entry. Its key is a leaf of `entryKey()`. */
+  entry(key: string): FieldNode {
+    if (!this.isNamedByRule(key)) return this.#anyEntry()
+    return this.members.get(key) ?? this.#addMember(key, this.#isReviewed(key))
+  }
+
+  entryKey(): FieldNode {
+    return (this.inner.entryKey ??= Object.assign(new FieldNode(this.tree, this.path, [], this.rule), { isEntryKey: true }))
+  }
+
+  element(): FieldNode {
+    return (this.inner.element ??= new FieldNode(this.tree, `${this.path}[]`, this.#pending, this.rule))
+  }
+
+  /** Rules name the fields of Connect's envelope with or without `payload`. */
+  payload(): FieldNode {
+    return (this.inner.payload ??= this.#child('payload', this.path, this.#pending))
+  }
+
+  leaf(text: string, type: LeafType, constraint?: Constraint): string | undefined {
+    if (text === '') return undefined
+    this.#assertScalarAllowed()
+    return this.tree.visitor.leaf(this, text, type, constraint)
+  }
+
+  choice(text: string, first: string): boolean {
+    this.#assertScalarAllowed()
+    return this.tree.visitor.choice(this, text, first)
+  }
+
+  isNamedByRule(name: string): boolean {
+    if (this.#pending.length === 0) return false
+    const normal = normalizeName(name)
+    return this.#pending.some(it => !it.rest.startsWith('*') && advance(it, normal).length > 0)
+  }
+
+  /** Whether a rule such as `value.visits.*` masks all members, which declares this to be a map. */
+  isDeclaredMap(): boolean {
+    return this.isMasked && this.#pending.some(({ rule, rest }) => rest === '*' && !rule.isKept)
+  }
+
+  /** This node and all nodes inside of it. */
+  *descendants(): Generator<FieldNode> {
+    yield this
+    for (const child of [...this.members.values(), ...Object.values(this.inner)]) yield* child.descendants()
+  }
+
+  #assertScalarAllowed(): void {
+    if (this.leadsOn && !this.isMasked) throw new Unmaskable('has a single value where a rule expects fields')
+  }
+
+  /** A rule also matches longer names with dots, whose rest the user has not seen. */
+  #isReviewed(name: string): boolean {
+    if (this.tree.confirmedNames?.has(name) === true && !this.isDeclaredMap()) return true
+    return this.#pending.some(({ rest }) => `${rest}.`.startsWith(`${normalizeName(name)}.`))
+  }
+
+  #hasRoom(name: string, limit: number): boolean {
+    return (
+      (this.members.size < limit && this.tree.nodeCount < nodesMax && name.length <= nameCharsMax) || this.isNamedByRule(name)
+    )
+  }
+
+  #addMember(name: string, isReviewed: boolean): FieldNode {
+    const own = detach(name)
+    const node = this.#child(own, this.path === '' ? own : `${this.path}.${own}`)
+    node.name = own
+    node.quotedName = new TextEncoder().encode(JSON.stringify(own))
+    node.isReviewed = isReviewed
+    if (!isReviewed) node.nameCount = this.tree.findNameCount(own)
+    this.members.set(own, node)
+    return node
+  }
+
+  #anyEntry(): FieldNode {
+    return (this.inner.entry ??= this.#child('*', `${this.path}.*`))
+  }
+
+  #child(name: string, path: string, others: readonly PendingRule[] = []): FieldNode {
+    const advanced = this.#pending.flatMap(it => advance(it, normalizeName(name)))
+    const matched = advanced.filter(it => it.rest === '').map(it => it.rule)
+    for (const rule of matched) rule.onMatch()
+    const pending = [...advanced.filter(it => it.rest !== ''), ...others]
+    // A field that is both masked and kept is masked.
+    return new FieldNode(this.tree, path, pending, matched.findLast(it => !it.isKept) ?? matched.at(-1) ?? this.rule)
+  }
+}
+
+const depthMax = 200
+
+export function checkDepth(depth: number): void {
+  if (depth > depthMax) throw new Unmaskable(`is nested more than ${depthMax} levels deep`)
+}

@@ -1,0 +1,36 @@
+import { useEffect } from 'react'
+import { useConnection } from '../../common/cluster/connections.ts'
+import { entryOf, plainRoute, worksOn } from '../../navigation/entries.ts'
+import { pageOf, type PageKind, type Route } from '../../navigation/pages.ts'
+import { switchPage, useActiveRoute } from '../../navigation/tabs.ts'
+import { Title } from '../../widgets/layout/layout.tsx'
+import { SubTabs } from '../../widgets/controls/tabs.tsx'
+import styles from '../app.module.css'
+
+/** The title and tabs of the active page's sidebar entry. They are outside the page, so that they keep the focus when it changes. */
+export function EntryTabs() {
+  const route = useActiveRoute()
+  const connection = useConnection(route !== undefined && 'connection' in route ? route.connection : '')
+  // In earlier releases, the Snapshots page of every other cluster was where slices were taken.
+  const isOldSlicesLink = route?.kind === 'snapshots' && connection !== undefined && connection.kind !== 'local'
+  useEffect(() => {
+    if (isOldSlicesLink) switchPage({ kind: 'slices', connection: connection.id })
+  }, [isOldSlicesLink, connection])
+  const entry = route && entryOf(route.kind)
+  if (route === undefined || connection === undefined || entry === undefined || entry.tabs.length === 1) return null
+  // A link can open a page that doesn't work on this connection. The page then explains why.
+  const tabs = entry.tabs
+    .filter(kind => kind === route.kind || worksOn(kind, connection.kind))
+    .map(kind => ({ value: kind, label: pageOf(kind).tabLabel ?? pageOf(kind).title }))
+  const show = (kind: PageKind) => switchPage(keepClients(route, plainRoute(kind, connection.id)))
+  return (
+    <div className={styles.entryTabs}>
+      <Title>{entry.title}</Title>
+      <SubTabs label={entry.title} tabs={tabs} value={route.kind} onChange={kind => kind !== route.kind && show(kind)} />
+    </div>
+  )
+}
+
+/** Findings and Requests share the selection of clients. */
+const keepClients = (from: Route, to: Route): Route =>
+  'clients' in from && (to.kind === 'findings' || to.kind === 'wire') ? { ...to, clients: from.clients } : to

@@ -1,0 +1,38 @@
+import { useState } from 'react'
+import { useConnection } from '../../common/cluster/connections.ts'
+import { useFaults } from '../../common/faults/fault-state.ts'
+import { ScenarioList } from '../../features/scenarios/scenario-list.tsx'
+import { RunTools, ScenarioRun } from '../../features/scenarios/scenario-run.tsx'
+import { texts } from '../../features/scenarios/texts.ts'
+import { usePageAction } from '../../navigation/page-actions.ts'
+import { Button } from '../../widgets/controls/button.tsx'
+import { Bar, Grow, Page, Stack } from '../../widgets/layout/layout.tsx'
+import { EmptyState } from '../../widgets/display/states.tsx'
+
+/** Shows the current or last scenario run, or else the list of scenarios. */
+export function ScenariosPage({ connection }: { readonly connection: string }) {
+  const { run: lastRun } = useFaults(connection)
+  const [isRunClosed, setRunClosed] = useState(false)
+  if (isRunClosed && lastRun?.phase !== 'ended') setRunClosed(false)
+  const run = isRunClosed ? undefined : lastRun
+  usePageAction({ kind: 'scenarios', connection }, 'choose-scenario', () => setRunClosed(true))
+  if (useConnection(connection)?.kind !== 'local') return <EmptyState title="Scenarios run only on the local cluster" />
+  return (
+    <Page label={texts.choose}>
+      {run === undefined ? (
+        <ScenarioList>{isRunClosed && <Button onClick={() => setRunClosed(false)}>{texts.last}</Button>}</ScenarioList>
+      ) : (
+        <>
+          <Bar isOpen>
+            <span className="muted cut">{texts.named(run.title)}</span>
+            <Grow />
+            <RunTools run={run} onClose={() => setRunClosed(true)} />
+          </Bar>
+          <Stack>
+            <ScenarioRun run={run} />
+          </Stack>
+        </>
+      )}
+    </Page>
+  )
+}

@@ -1,0 +1,146 @@
+import type { SampleShopView } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalBrokerView, LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
+import type { ListedSnapshot } from '../../../src-main/contract/views/snapshots.ts'
+import { bridge } from '../../bridge/bridge.ts'
+import { endFaults } from '../../common/faults/fault-state.ts'
+import { brokerActions, unavailableReason } from '../../features/overview/broker-actions.ts'
+import { showClientCode } from '../../features/overview/use-first-steps.ts'
+import { editConnection } from '../../navigation/page-actions.ts'
+import { actionTexts as words } from './action-texts.ts'
+import { callAction, onlyIf, navigateAction, pageAction, type Action, type Target } from './palette-actions.ts'
+
+/** The state that determines which actions a cluster currently offers. */
+export interface ClusterContext extends Target {
+  /** Undefined for every cluster but the local one. */
+  readonly local: LocalClusterView | undefined
+  /** Whether the local cluster has TLS and authentication enabled. Undefined until that has loaded. */
+  readonly isSecured: boolean | undefined
+  readonly hasConnect: boolean
+  readonly hasRegistry: boolean
+  readonly shop: Pick<SampleShopView, 'state' | 'isReading' | 'topics'> | undefined
+  /** Of the local cluster, newest first. */
+  readonly snapshots: readonly Pick<ListedSnapshot, 'name'>[]
+}
+
+/** The most common actions, which the palette lists before the user types. */
+export function commonActions({ connection, isWritable, hasConnect, local, shop }: ClusterContext): Action[] {
+  const startShop = () => bridge.call('sampleShop.start', { connection })
+  return [
+    ...onlyIf(isWritable, pageAction(words.createTopic, { kind: 'topics', connection }, 'create-topic')),
+    ...onlyIf(isWritable && hasConnect, pageAction(words.addConnector, { kind: 'connect', connection }, 'add-connector')),
+    ...onlyIf(
+      local !== undefined && shop?.state !== 'running',
+      callAction(words.startShop, { kind: 'overview', connection }, startShop),
+    ),
+    { ...words.clientCode, run: () => showClientCode(connection) },
+    { ...words.editConnection, run: () => editConnection(connection) },
+  ]
+}
+
+/** All other cluster-wide actions. Destructive ones open their page's confirmation dialog. */
+export function otherActions(context: ClusterContext): Action[] {
+  const { connection, isWritable, hasRegistry, local } = context
+  if (!isWritable) return [...faultActions(context), ...snapshotActions(context)]
+  return [
+    ...faultActions(context),
+    ...snapshotActions(context),
+    ...(local === undefined ? [] : [...localActions(connection, local), ...securityActions(context)]),
+    ...shopActions(context),
+    ...accessActions(connection),
+    pageAction(words.electLeaders, { kind: 'overview', connection }, 'elect-leaders'),
+    pageAction(words.newGroup, { kind: 'groups', connection }, 'new-group'),
+    ...onlyIf(hasRegistry, pageAction(words.addSchema, { kind: 'schemas', connection }, 'add-schema')),
+    pageAction(words.abortTransaction, { kind: 'transactions', connection }, 'abort-transaction'),
+  ]
+}
+
+/** Offered for read-only connections too, because their faults affect only the proxy's clients. */
+function faultActions({ connection, local }: ClusterContext): Action[] {
+  const page = { kind: 'faults', connection } as const
+  return [
+    pageAction(words.addFault, page, 'add-fault'),
+    { ...words.endFaults, run: () => endFaults(connection) },
+    ...onlyIf(local !== undefined, pageAction(words.runScenario, { kind: 'scenarios', connection }, 'choose-scenario')),
+  ]
+}
+
+function snapshotActions({ connection, local, snapshots }: ClusterContext): Action[] {
+  const page = { kind: 'snapshots', connection } as const
+  const slices = { kind: 'slices', connection } as const
+  const ofLocal = [
+    pageAction(words.saveState, page, 'save-state'),
+    pageAction(words.restoreLatest, page, 'restore-snapshot'),
+    ...snapshots.map(({ name }) => pageAction(words.restore(name), page, 'restore-snapshot', name)),
+    pageAction(words.openBundle, slices, 'open-bundle'),
+  ]
+  return [pageAction(words.takeSlice, slices, 'take-slice'), ...onlyIf(local !== undefined, ...ofLocal)]
+}
+
+function localActions(connection: string, local: LocalClusterView): Action[] {
+  const overview = { kind: 'overview', connection } as const
+  const hasStopped = local.brokers.some(({ state }) => state === 'stopped' || state === 'failed')
+  return [
+    ...local.brokers.flatMap(broker => singleBrokerActions(connection, broker)),
+    ...onlyIf(
+      hasStopped,
+      callAction(words.startCluster, overview, () => bridge.call('local.start', undefined)),
+    ),
+    ...onlyIf(
+      local.state === 'running',
+      pageAction(words.addBroker, overview, 'add-broker'),
+      pageAction(words.stopCluster, overview, 'stop-cluster'),
+    ),
+    pageAction(words.resetCluster, { kind: 'settings' }, 'reset-cluster'),
+    { ...navigateAction(words.serverProperties, { kind: 'settings' }), region: 'Server properties' },
+  ]
+}
+
+function singleBrokerActions(connection: string, { brokerId, state, isVoter }: LocalBrokerView): Action[] {
+  const overview = { kind: 'overview', connection } as const
+  return [
+    ...brokerActions
+      .filter(({ verb }) => unavailableReason(verb, brokerId, state) === undefined)
+      .map(({ verb, hint }) =>
+        pageAction({ label: words.onBroker(verb, brokerId), hint }, overview, 'control-broker', `${verb} ${brokerId}`),
+      ),
+    ...onlyIf(!isVoter, pageAction(words.retire(brokerId), overview, 'retire-broker', String(brokerId))),
+    pageAction(words.emptyDisk(brokerId), overview, 'empty-broker', String(brokerId)),
+  ]
+}
+
+function shopActions({ connection, shop }: ClusterContext): Action[] {
+  if (shop === undefined) return []
+  const overview = { kind: 'overview', connection } as const
+  const read = () => bridge.call('sampleShop.read', { connection, isReading: !shop.isReading })
+  return [
+    ...onlyIf(shop.state === 'running', callAction(shop.isReading ? words.pauseShop : words.resumeShop, overview, read)),
+    ...onlyIf(shop.topics.length > 0, pageAction(words.deleteShop, overview, 'delete-shop')),
+  ]
+}
+
+/** Until the cluster is secured, the actions that need security open the page that offers to secure it. */
+function securityActions({ connection, isSecured }: ClusterContext): Action[] {
+  const access = { kind: 'access', connection } as const
+  if (isSecured === undefined) return []
+  if (!isSecured)
+    return [
+      pageAction(words.secure, access, 'secure-cluster'),
+      ...[words.learn, words.securityFault].map(({ label }) => navigateAction({ label, hint: words.secureFirst }, access)),
+    ]
+  return [
+    pageAction(words.learn, access, 'learn'),
+    pageAction(words.securityFault, { kind: 'faults', connection }, 'add-security-fault'),
+    pageAction(words.secureSettings, access, 'show-client-settings'),
+    pageAction(words.plainListener, access, 'toggle-plaintext'),
+  ]
+}
+
+function accessActions(connection: string): Action[] {
+  const access = { kind: 'access', connection } as const
+  return [
+    pageAction(words.addAcl, access, 'add-acl'),
+    pageAction(words.addUser, access, 'add-user'),
+    pageAction(words.addQuota, access, 'add-quota'),
+    pageAction(words.addToken, access, 'add-token'),
+  ]
+}

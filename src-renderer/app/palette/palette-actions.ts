@@ -1,0 +1,191 @@
+import type { SavedFileState } from '../../../src-main/contract/calls/saved.ts'
+import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
+import type { ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
+import { bridge, failureOf } from '../../bridge/bridge.ts'
+import { setFavourite } from '../../common/topics/topic-marks.ts'
+import { summarizeView, toViewRoute } from '../../features/messages/views/view-route.ts'
+import { copyLink } from '../../navigation/copy-link.ts'
+import { addConnection, openWithAction, type PageAction } from '../../navigation/page-actions.ts'
+import { pageNames, plainRoute } from '../../navigation/entries.ts'
+import type { Route } from '../../navigation/pages.ts'
+import { pageTitle } from '../../navigation/route.ts'
+import { openPage, useTabs } from '../../navigation/tabs.ts'
+import { topicViews } from '../../navigation/topic-address.ts'
+import { setPreferences } from '../../preferences/preferences.ts'
+import { openManual } from '../../widgets/display/manual-link.tsx'
+import { toast } from '../../widgets/dialogs/toasts.ts'
+import { actionTexts as words, type ActionName } from './action-texts.ts'
+import { openShortcutHelp } from '../overlays.ts'
+import type { LinkedPage } from '../pages/page-links.ts'
+import { texts } from '../texts.ts'
+
+export interface Action extends ActionName {
+  readonly run: () => void
+  readonly isFavourite?: boolean
+  /** The label of the part of the opened page that gets the focus. */
+  readonly region?: string
+}
+
+/** The cluster that an action applies to. */
+export interface Target {
+  readonly connection: string
+  /** If false, actions that change the cluster are left out. */
+  readonly isWritable: boolean
+}
+
+export const navigateAction = (name: ActionName, route: Route): Action => ({ ...name, run: () => openPage(route) })
+export const pageAction = (name: ActionName, route: Route, action: PageAction, subject = ''): Action => ({
+  ...name,
+  run: () => openWithAction(route, action, subject),
+})
+export const onlyIf = (isOffered: boolean, ...actions: Action[]): Action[] => (isOffered ? actions : [])
+
+/** An action that opens the page that shows its result, and then makes a call. */
+export const callAction = (name: ActionName, route: Route, call: () => Promise<unknown>): Action => ({
+  ...name,
+  run() {
+    openPage(route)
+    call().catch((error: unknown) => toast({ level: 'error', title: name.label, detail: failureOf(error).message }))
+  },
+})
+
+function copyActiveLink(): void {
+  const { tabs, activeId } = useTabs.getState()
+  const route = tabs.find(tab => tab.id === activeId)?.route
+  if (route === undefined) toast({ level: 'info', title: texts.noTab, detail: texts.noTabDetail })
+  else copyLink(route)
+}
+
+export const linkAction = ({ route, connectionName = '', isElsewhere }: LinkedPage): Action =>
+  navigateAction(
+    {
+      label: texts.palette.openLink(pageTitle(route)),
+      hint: isElsewhere ? texts.palette.linkElsewhere(connectionName) : connectionName,
+    },
+    route,
+  )
+
+export const pageLinks = (connection: Pick<ConnectionView, 'id' | 'kind'> | undefined): Action[] =>
+  pageNames(connection?.kind).map(({ page, ...name }) => navigateAction(name, plainRoute(page, connection?.id ?? '')))
+
+export const appActions: readonly Action[] = [
+  { ...words.copyLink, run: copyActiveLink },
+  { ...words.addConnection, run: addConnection },
+  { label: texts.tools.lightTheme, hint: '', run: () => setPreferences({ theme: 'light' }) },
+  { label: texts.tools.darkTheme, hint: '', run: () => setPreferences({ theme: 'dark' }) },
+  { label: texts.tools.systemTheme, hint: '', run: () => setPreferences({ theme: 'system' }) },
+  { label: texts.keys.title, hint: '?', run: openShortcutHelp },
+  { ...words.manual, run: openManual },
+]
+
+/** Listed only once the user has started typing. */
+export const rareAppActions: readonly Action[] = [
+  pageAction(words.pasteSettings, { kind: 'connections' }, 'paste-connection'),
+  { ...navigateAction(words.schemaFolder, { kind: 'settings' }), region: 'Schemas' },
+  { ...navigateAction(words.addDecoder, { kind: 'settings' }), region: 'Custom decoders' },
+  { ...navigateAction(words.savedFile, { kind: 'settings' }), region: 'Saved records and views' },
+  pageAction(words.notices, { kind: 'settings' }, 'show-notices'),
+  navigateAction(words.producerLab, { kind: 'labs', lab: 'producer' }),
+  navigateAction(words.consumerLab, { kind: 'labs', lab: 'consumer' }),
+]
+
+export function topicPaletteActions({ connection, isWritable }: Target, topic: string, isFavourite: boolean): Action[] {
+  const route = { kind: 'topic', connection, topic, view: 'messages' } as const
+  const partitions = { ...route, view: 'partitions' } as const
+  return [
+    ...onlyIf(isWritable, navigateAction(words.produceTo(topic), { kind: 'produce', connection, topic })),
+    ...topicViews
+      .filter(view => view !== 'messages' && view !== 'dead-letters')
+      .map(view => navigateAction(words.viewOf(texts.topic.views[view], topic, words.viewHints[view]), { ...route, view })),
+    { ...words.favourite(topic, isFavourite), run: () => setFavourite(connection, topic, !isFavourite) },
+    pageAction(words.noteOn(topic), route, 'edit-note'),
+    pageAction(words.exportOf(topic), route, 'export-topic'),
+    pageAction(words.compare(topic), route, 'compare-topic'),
+    pageAction(words.sliceOf(topic), { kind: 'slices', connection }, 'take-slice', topic),
+    ...onlyIf(
+      isWritable,
+      pageAction(words.importInto(topic), route, 'import-records'),
+      pageAction(words.addPartitions(topic), partitions, 'add-partitions'),
+      pageAction(words.reassign(topic), partitions, 'reassign'),
+      pageAction(words.clone(topic), route, 'clone-topic'),
+      pageAction(words.empty(topic), route, 'empty-topic'),
+      pageAction(words.deleteTopic(topic), route, 'delete-topic'),
+    ),
+  ]
+}
+
+/** The views of the cluster's topics. Those without a topic are listed while one is open. */
+export function savedViewActions(
+  saved: SavedFileState | undefined,
+  connection: string,
+  topics: readonly string[],
+  active: Route | undefined,
+): Action[] {
+  const known = new Set(saved?.views.length ? topics : [])
+  return (saved?.views ?? []).flatMap(view => {
+    const name = { label: view.name, hint: texts.palette.view(summarizeView(view)) }
+    if (view.topic === null) return active?.kind === 'topic' ? [navigateAction(name, toViewRoute(view, active))] : []
+    return onlyIf(known.has(view.topic), navigateAction(name, toViewRoute(view, { connection, topic: view.topic })))
+  })
+}
+
+export function groupActions({ connection, isWritable }: Target, group: string): Action[] {
+  const route = { kind: 'group', connection, group } as const
+  return [
+    navigateAction(words.lagOf(group), route),
+    pageAction(words.resetOf(group), route, 'reset-offsets'),
+    ...onlyIf(
+      isWritable,
+      pageAction(words.deleteOffsetsOf(group), route, 'delete-offsets'),
+      pageAction(words.deleteGroup(group), route, 'delete-group'),
+    ),
+  ]
+}
+
+export function subjectActions({ connection, isWritable }: Target, subject: string): Action[] {
+  const route = { kind: 'subject', connection, subject } as const
+  return [
+    pageAction(words.changeSchema(subject), route, 'change-schema'),
+    ...onlyIf(isWritable, pageAction(words.deleteSubject(subject), route, 'delete-subject')),
+  ]
+}
+
+export function connectorActions({ connection, isWritable }: Target, { name: connector, state }: ConnectorSummary): Action[] {
+  const route = { kind: 'connector', connection, connector, view: 'tasks' } as const
+  const control = (action: 'pause' | 'resume' | 'restart') =>
+    callAction(words.control(action, connector), route, () => bridge.call('connect.control', { connection, connector, action }))
+  return [
+    navigateAction(words.offsetsOf(connector), { ...route, view: 'offsets' }),
+    ...onlyIf(
+      isWritable,
+      pageAction(words.control('edit', connector, words.editHint), route, 'edit-connector'),
+      ...(state === 'PAUSED' || state === 'STOPPED' ? [control('resume')] : [control('pause'), control('restart')]),
+      pageAction(words.control('stop', connector), route, 'stop-connector'),
+      pageAction(words.control('delete', connector), route, 'delete-connector'),
+    ),
+  ]
+}
+
+/** Collects the open page's buttons and tabs from the DOM by their accessible names, so that pages need not register them. */
+export function pageButtons(): Action[] {
+  const all = document.querySelectorAll<HTMLButtonElement>('main button:enabled:not([role=combobox], [role=row] *)')
+  const named = [...all]
+    .filter(button => button.checkVisibility())
+    .map(button => [(button.ariaLabel ?? button.innerText).trim().split('\n')[0] ?? '', button] as const)
+  return [...new Map(named.toReversed())]
+    .toReversed()
+    .flatMap(([label, button]) => onlyIf(label !== '', { label, hint: '', run: () => press(button) }))
+}
+
+/**
+ * Presses a button once the palette has closed and returned the focus. Menus get a key press, because they do not open on a click
+ * event.
+ */
+function press(button: HTMLButtonElement): void {
+  setTimeout(() => {
+    button.focus()
+    if (button.ariaHasPopup === 'menu') button.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }))
+    else button.click()
+  }, pressAfterMs)
+}
+const pressAfterMs = 50

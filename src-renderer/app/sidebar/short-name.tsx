@@ -1,0 +1,63 @@
+import { useCallback, useMemo, useState } from 'react'
+import { flushSync } from 'react-dom'
+import { classes } from '../../widgets/classes.ts'
+import { type NameParts, shortenToFit } from '../../widgets/display/short-names.ts'
+import styles from './tree.module.css'
+
+interface ShortNameProps {
+  /** The full name, which screen readers get. */
+  readonly label: string
+  readonly name: NameParts
+}
+
+/** Fills the rest of its row with as much of a name as fits. */
+export function ShortName({ label, name }: ShortNameProps) {
+  const [box, widthPx] = useObservedWidth()
+  const shown = useMemo(() => shortenToFit(name, text => widthPx === 0 || measureText(text) < widthPx), [name, widthPx])
+  return (
+    <div ref={box} className={classes('cut', styles.name)}>
+      {shown === label ? (
+        label
+      ) : (
+        <>
+          <span aria-hidden>{shown}</span>
+          <span className="visually-hidden">{label}</span>
+        </>
+      )}
+    </div>
+  )
+}
+
+/** Unlike `useWidth`, forces no layout, so the browser can skip the rows that are out of view. Their width is 0 until they come near. */
+function useObservedWidth() {
+  const [widthPx, setWidthPx] = useState(0)
+  const box = useCallback((element: HTMLDivElement) => {
+    // Synchronous, so that the name is shortened before it is painted.
+    const observer = new ResizeObserver(([entry]) => flushSync(() => setWidthPx(Math.floor(entry?.contentRect.width ?? 0))))
+    observer.observe(element)
+    return () => observer.disconnect()
+  }, [])
+  return [box, widthPx] as const
+}
+
+const characterWidths = new Map<string, number>()
+
+/** Adds up cached character widths, since hundreds of names are measured at once. */
+function measureText(text: string): number {
+  let widthPx = 0
+  for (const character of text) widthPx += characterWidths.get(character) ?? measureCharacter(character)
+  return widthPx
+}
+
+let context: CanvasRenderingContext2D | null = null
+
+function measureCharacter(character: string): number {
+  context ??= document.createElement('canvas').getContext('2d')
+  if (context === null) return 0
+  const { fontSize, fontFamily } = getComputedStyle(document.body)
+  context.font = `${fontSize} ${fontFamily}`
+  const { width } = context.measureText(character)
+  // Until the font has loaded, the width is that of a fallback font.
+  if (document.fonts.check(context.font, character)) characterWidths.set(character, width)
+  return width
+}

@@ -1,0 +1,320 @@
+import { memo, useCallback, useDeferredValue, useEffect, useMemo, useRef, useState, type KeyboardEvent } from 'react'
+import { formatCount } from '../../../src-main/shared/text/numbers.ts'
+import { useConnection } from '../../common/cluster/connections.ts'
+import { prepareWorker } from '../../common/records/prepare-worker.ts'
+import { setFavourite, useTopicMarks } from '../../common/topics/topic-marks.ts'
+import { useGroup, useGroupNamesAndTypes } from '../../bridge/use-groups.ts'
+import { useLatestValue } from '../../bridge/use-latest-value.ts'
+import { useTopicOutlines } from '../../bridge/use-topics.ts'
+import { isStringList, useRemembered } from '../../preferences/use-remembered.ts'
+import { openWithAction } from '../../navigation/page-actions.ts'
+import { pageOf, type RouteOf } from '../../navigation/pages.ts'
+import { openPage, previewPage, useActiveRoute } from '../../navigation/tabs.ts'
+import { levelTones } from '../../common/monitoring/group-findings.tsx'
+import { useCurrentConnection } from '../current-connection.ts'
+import { isSameData } from '../same-data.ts'
+import { ShortName } from './short-name.tsx'
+import { compareNames, type NameParts } from '../../widgets/display/short-names.ts'
+import { formatBadge, itemKeyOf, treeItems, type TreeItem } from './tree-items.ts'
+import { useVisibleItems } from './use-visible-items.ts'
+import styles from './tree.module.css'
+import { texts } from '../texts.ts'
+import { ChevronDown, ChevronRight, Plus, Search, Star, StickyNote } from 'lucide-react'
+import { focusMainControl } from '../../widgets/input/focus.ts'
+import { toggledMark } from '../../widgets/table/row-marks.ts'
+
+/** The fixed entries, topics and groups of the current connection, favourites first. Internal topics are hidden by default. */
+export function SideTree() {
+  const connection = useCurrentConnection()
+  return connection === null ? null : <Tree connection={connection} />
+}
+
+/** Deferred, so that React renders hundreds of new rows in slices. Never returns the names of an earlier connection. */
+function useDeferredNames(connection: string) {
+  const topics = useTopicOutlines(connection)
+  const groups = useGroupNamesAndTypes(connection)
+  const latest = useMemo(() => ({ connection, topics, groups }), [connection, topics, groups])
+  const deferred = useDeferredValue(latest)
+  return deferred.connection === connection ? deferred : latest
+}
+
+function Tree({ connection }: { readonly connection: string }) {
+  const { topics, groups } = useDeferredNames(connection)
+  const { favourites, notes } = useTopicMarks(connection)
+  const [closed, setClosed] = useRemembered('tree.closed', noNames, isStringList)
+  const [showInternal, setShowInternal] = useState(false)
+  const [expanded, setExpanded] = useState<ReadonlySet<string>>(new Set())
+  const connectionKind = useConnection(connection)?.kind ?? 'foreign'
+  const route = useActiveRoute()
+  const currentKey = route && itemKeyOf(route)
+  const items = useMemo(
+    () =>
+      treeItems({ connection, topics, groups, favourites, notes, showInternal, closed, expanded, connectionKind, currentKey }),
+    [connection, topics, groups, favourites, notes, showInternal, closed, expanded, connectionKind, currentKey],
+  )
+  const fold = (part: string) => setClosed(closed.includes(part) ? closed.filter(one => one !== part) : [...closed, part])
+  const run = (item: TreeItem) => {
+    if (item.kind === 'internal') setShowInternal(!showInternal)
+    else if (item.kind === 'application') setExpanded(toggledMark(expanded, item.key))
+    else previewPage(item.route)
+  }
+  return (
+    <TreeList
+      connection={connection}
+      items={items}
+      currentKey={currentKey}
+      run={run}
+      onFold={fold}
+      onFavourite={topic => setFavourite(connection, topic, !favourites.has(topic))}
+    />
+  )
+}
+
+const noNames: string[] = []
+
+interface TreeListProps {
+  readonly connection: string
+  readonly items: readonly TreeItem[]
+  readonly currentKey: string | undefined
+  readonly run: (item: TreeItem) => void
+  readonly onFold: (part: string) => void
+  readonly onFavourite: (topic: string) => void
+}
+
+function TreeList({ connection, items, currentKey, run, onFold, onFavourite }: TreeListProps) {
+  const tree = useRef<HTMLDivElement>(null)
+  useVisibleItems(connection, tree, items)
+  const topicNames = useNameParts(items.filter(item => item.kind !== 'group' && item.application === undefined))
+  const nestedNames = useNameParts(items.filter(item => item.application !== undefined))
+  const groupNames = useNameParts(items.filter(item => item.kind === 'group'))
+  const isCurrentListed = items.some(item => item.key === currentKey)
+  useEffect(() => {
+    if (isCurrentListed) tree.current?.querySelector(':scope > [aria-selected=true]')?.scrollIntoView({ block: 'nearest' })
+  }, [currentKey, isCurrentListed])
+  const [focusedKey, setFocusedKey] = useState<string | null>(null)
+  const at = Math.max(
+    0,
+    items.findIndex(item => item.key === (focusedKey ?? currentKey)),
+  )
+  const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
+    const item = items[at]
+    const step = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0
+    if (step !== 0) {
+      const next = Math.max(0, Math.min(items.length - 1, at + step))
+      setFocusedKey(items[next]?.key ?? null)
+      event.currentTarget.querySelectorAll('[role=treeitem]')[next]?.scrollIntoView({ block: 'nearest' })
+    } else if (item !== undefined && (event.key === 'Enter' || event.key === ' ')) run(item)
+    else if (item?.kind === 'heading' && isFoldKey(event, item)) onFold(item.key)
+    else if (item?.kind === 'application' && isFoldKey(event, item)) run(item)
+    else return
+    event.preventDefault()
+  }
+  const actions = {
+    onRun: useStableCallback((item: TreeItem) => {
+      setFocusedKey(item.key)
+      run(item)
+    }),
+    onFold: useStableCallback(onFold),
+    onFavourite: useStableCallback(onFavourite),
+  }
+  const toRow = (item: TreeItem) => (
+    <TreeRow
+      key={item.key}
+      connection={connection}
+      item={item}
+      name={(item.kind === 'group' ? groupNames : item.application === undefined ? topicNames : nestedNames).get(
+        formatName(item) ?? '',
+      )}
+      isSelected={item.key === currentKey}
+      isFocused={item.key === items[at]?.key}
+      {...actions}
+    />
+  )
+  const onApproach = items.some(item => item.kind === 'topic') ? prepareWorker : undefined
+  return (
+    <div
+      ref={tree}
+      role="tree"
+      aria-label={texts.tree.label}
+      tabIndex={0}
+      className={styles.tree}
+      onKeyDown={onKeyDown}
+      onPointerEnter={onApproach}
+      onFocus={onApproach}
+    >
+      <div className={styles.entries}>{items.filter(item => item.kind === 'entry').map(toRow)}</div>
+      {items.filter(item => item.kind !== 'entry').map(toRow)}
+    </div>
+  )
+}
+
+function useStableCallback<T>(callback: (value: T) => void): (value: T) => void {
+  const latest = useLatestValue(callback)
+  return useCallback(value => latest.current(value), [latest])
+}
+
+const isFoldKey = ({ key }: KeyboardEvent, { isOpen }: { readonly isOpen: boolean }): boolean =>
+  key === (isOpen ? 'ArrowLeft' : 'ArrowRight')
+
+/** The text of a row that shows a name from the cluster. A nested topic does not repeat its application's ID. */
+function formatName({ kind, label, application }: TreeItem): string | undefined {
+  if (kind !== 'topic' && kind !== 'group' && kind !== 'application') return undefined
+  return application === undefined ? label : label.slice(application.length + 1)
+}
+
+/** Keeps its result while the names stay the same, so that a refresh shortens none of them again. */
+function useNameParts(items: readonly TreeItem[]): ReadonlyMap<string, NameParts> {
+  const names = JSON.stringify(items.flatMap(item => formatName(item) ?? []))
+  return useMemo(() => compareNames(JSON.parse(names) as string[]), [names])
+}
+
+interface TreeRowProps {
+  readonly connection: string
+  readonly item: TreeItem
+  readonly name: NameParts | undefined
+  readonly isSelected: boolean
+  readonly isFocused: boolean
+  readonly onRun: (item: TreeItem) => void
+  readonly onFold: (part: string) => void
+  readonly onFavourite: (topic: string) => void
+}
+
+/** Compared by content, because all items are rebuilt whenever one of them changes. */
+const TreeRow = memo(function TreeRow({
+  connection,
+  item,
+  name,
+  isSelected,
+  isFocused,
+  onRun,
+  onFold,
+  onFavourite,
+}: TreeRowProps) {
+  const isHeading = item.kind === 'heading'
+  const note = item.kind === 'topic' ? item.note : undefined
+  const label = item.kind === 'application' ? texts.tree.application(item.label, item.count) : item.label
+  return (
+    <div
+      role="treeitem"
+      aria-level={isHeading || item.kind === 'entry' ? 1 : item.application === undefined ? 2 : 3}
+      aria-selected={isSelected}
+      {...('isOpen' in item ? { 'aria-expanded': item.isOpen } : {})}
+      data-focused={isFocused}
+      title={note === undefined ? label : `${label}\n${note}`}
+      className={isHeading ? styles.heading : styles.item}
+      onClick={() => onRun(item)}
+      onDoubleClick={() => !isHeading && 'route' in item && openPage(item.route)}
+    >
+      {isHeading ? null : <item.icon size={15} strokeWidth={1.75} aria-hidden className={styles.icon} />}
+      {name === undefined ? <span className="cut">{label}</span> : <ShortName label={label} name={name} />}
+      {item.kind === 'application' && (
+        <span className={styles.count} aria-hidden>
+          {formatCount(item.count)}
+        </span>
+      )}
+      {note !== undefined && <StickyNote size={11} aria-hidden className={styles.icon} />}
+      {isHeading && <HeadingTools item={item} onFold={onFold} />}
+      {item.kind === 'topic' && <Favourite topic={item.label} isOn={item.isFavourite} onFavourite={onFavourite} />}
+      {item.kind === 'group' && <GroupMark connection={connection} group={item.label} />}
+    </div>
+  )
+}, isSameData)
+
+type Heading = Extract<TreeItem, { kind: 'heading' }>
+
+const HeadingTools = ({ item, onFold }: { readonly item: Heading; readonly onFold: (part: string) => void }) => (
+  <>
+    <span className={styles.showAll} aria-hidden>
+      {texts.tree.showAll}
+    </span>
+    <Fold item={item} onFold={onFold} />
+    {item.route.kind === 'topics' && <SearchTopics connection={item.route.connection} />}
+    {item.route.kind === 'topics' && <CreateTopic route={item.route} />}
+  </>
+)
+
+const SearchTopics = ({ connection }: { readonly connection: string }) => (
+  <button
+    type="button"
+    tabIndex={-1}
+    className={styles.create}
+    title={pageOf('trace').title}
+    onClick={event => {
+      event.stopPropagation()
+      openPage({ kind: 'trace', connection })
+      focusMainControl()
+    }}
+  >
+    <Search size={14} aria-hidden />
+  </button>
+)
+
+function CreateTopic({ route }: { readonly route: RouteOf<'topics'> }) {
+  if (useConnection(route.connection)?.readOnly !== false) return null
+  return (
+    <button
+      type="button"
+      tabIndex={-1}
+      className={styles.create}
+      title={texts.tree.create}
+      onClick={event => {
+        event.stopPropagation()
+        openWithAction(route, 'create-topic')
+      }}
+    >
+      <Plus size={14} aria-hidden />
+    </button>
+  )
+}
+
+function Fold({ item, onFold }: { readonly item: Heading; readonly onFold: (part: string) => void }) {
+  const Icon = item.isOpen ? ChevronDown : ChevronRight
+  return (
+    <button
+      type="button"
+      tabIndex={-1}
+      className={styles.fold}
+      data-open={item.isOpen}
+      aria-label={item.isOpen ? texts.tree.fold(item.label) : texts.tree.unfold(item.label)}
+      onClick={event => {
+        event.stopPropagation()
+        onFold(item.key)
+      }}
+    >
+      <Icon size={13} aria-hidden />
+    </button>
+  )
+}
+
+interface FavouriteProps {
+  readonly topic: string
+  readonly isOn: boolean
+  readonly onFavourite: (topic: string) => void
+}
+
+const Favourite = ({ topic, isOn, onFavourite }: FavouriteProps) => (
+  <button
+    type="button"
+    tabIndex={-1}
+    className={styles.star}
+    aria-pressed={isOn}
+    aria-label={texts.tree.favourite(topic)}
+    onClick={event => {
+      event.stopPropagation()
+      onFavourite(topic)
+    }}
+  >
+    <Star size={12} fill={isOn ? 'currentColor' : 'none'} aria-hidden />
+  </button>
+)
+
+function GroupMark({ connection, group }: { readonly connection: string; readonly group: string }) {
+  const listed = useGroup(connection, group)
+  return (
+    listed?.finding?.hasBadge === true && (
+      <span className={styles.lag} data-tone={levelTones[listed.finding.level]} title={listed.finding.sentence}>
+        {formatBadge(listed.lag)}
+      </span>
+    )
+  )
+}

@@ -1,0 +1,191 @@
+import { type LucideIcon, ChevronDown, ChevronRight, Ellipsis, Eye, EyeOff, Sheet, Split } from 'lucide-react'
+import { findStreamsApplication } from '../../../src-main/shared/streams-topics.ts'
+import { isShareGroup } from '../../../src-main/shared/wording/member-name.ts'
+import type { TopicOutline } from '../../bridge/use-topics.ts'
+import type { GroupName } from '../../bridge/group-list.ts'
+import { entriesFor, entryOf, plainRoute } from '../../navigation/entries.ts'
+import { type ConnectionKind, pageOf, type Route } from '../../navigation/pages.ts'
+import { formatLag, knownRecords, type Lag } from '../../../src-main/contract/lag.ts'
+import { texts } from '../texts.ts'
+
+const words = texts.tree
+
+/** How many topics, and how many groups, are listed. A final row says how many more there are. */
+export const namesMax = 200
+
+interface Common {
+  readonly key: string
+  readonly label: string
+  /** The Streams application that the item is nested under. */
+  readonly application?: string
+}
+export type TreeItem =
+  /** The heading of a part of the tree. Its route opens the full list of that part. */
+  | (Common & { readonly kind: 'heading'; readonly route: Route; readonly isOpen: boolean })
+  | (Common & { readonly kind: 'entry' | 'more'; readonly icon: LucideIcon; readonly route: Route })
+  | (Common & {
+      readonly kind: 'topic'
+      readonly icon: LucideIcon
+      readonly route: Route
+      readonly isFavourite: boolean
+      readonly note: string | undefined
+    })
+  | (Common & { readonly kind: 'group'; readonly icon: LucideIcon; readonly route: Route })
+  /** The internal topics of a Streams application. */
+  | (Common & { readonly kind: 'application'; readonly icon: LucideIcon; readonly isOpen: boolean; readonly count: number })
+  | (Common & { readonly kind: 'internal'; readonly icon: LucideIcon })
+
+export interface TreeInput {
+  readonly connection: string
+  readonly topics: readonly TopicOutline[] | undefined
+  readonly groups: readonly GroupName[] | undefined
+  readonly favourites: ReadonlySet<string>
+  readonly notes: ReadonlyMap<string, string>
+  readonly showInternal: boolean
+  /** The keys of the collapsed sections. */
+  readonly closed: readonly string[]
+  /** The keys of the expanded applications. */
+  readonly expanded: ReadonlySet<string>
+  readonly connectionKind: ConnectionKind
+  /** The key of the current page's item, which is listed even if it would be collapsed, hidden or beyond the limit. */
+  readonly currentKey: string | undefined
+}
+
+/** Returns the key of the item that represents a page. */
+export function itemKeyOf(route: Route): string | undefined {
+  if ('topic' in route) return `topic ${route.topic}`
+  if (route.kind === 'group') return `group ${route.group}`
+  if (route.kind === 'topics' || route.kind === 'trace') return 'topics'
+  if (route.kind === 'groups') return 'groups'
+  return entryOf(route.kind === 'subject' ? 'schemas' : route.kind === 'connector' ? 'connect' : route.kind)?.title
+}
+
+const parseItemName = (kind: 'topic' | 'group', key: string | undefined): string | undefined =>
+  key?.startsWith(`${kind} `) === true ? key.slice(kind.length + 1) : undefined
+
+/** The lines of the tree, from top to bottom. */
+export function treeItems(input: TreeInput): TreeItem[] {
+  const { connection } = input
+  const section = (key: 'topics' | 'groups', items: TreeItem[]): TreeItem[] => {
+    const isOpen = !input.closed.includes(key)
+    return [
+      { kind: 'heading', key, label: pageOf(key).title, isOpen, route: { kind: key, connection } },
+      ...items.filter(item => isOpen || item.key === input.currentKey),
+    ]
+  }
+  return [...entryItems(input), ...section('topics', topicItems(input)), ...section('groups', groupItems(input))]
+}
+
+const entryItems = ({ connection, connectionKind }: TreeInput): TreeItem[] =>
+  entriesFor(connectionKind).map(({ title, icon, tabs: [first = 'overview'] }) => ({
+    kind: 'entry',
+    key: title,
+    label: title,
+    icon,
+    route: plainRoute(first, connection),
+  }))
+
+function topicItems(input: TreeInput): TreeItem[] {
+  const { connection, topics = [], favourites, showInternal, currentKey } = input
+  const own = topics.filter(topic => !topic.internal)
+  const internal = topics.filter(topic => topic.internal)
+  const others = own.filter(topic => !favourites.has(topic.name))
+  const rows = [...own.filter(topic => favourites.has(topic.name)), ...foldApplications(others, input.groups ?? [])]
+  const listTopics = (row: TopicOutline | Application) => ('topics' in row ? row.topics : [row])
+  const currentTopic = parseItemName('topic', currentKey)
+  const isCurrent = ({ name }: TopicOutline) => name === currentTopic
+  const listed = rows.filter((row, at) => at < namesMax || listTopics(row).some(isCurrent))
+  return [
+    ...listed.flatMap(row => ('topics' in row ? applicationItems(row, input) : [topicItem(row, input)])),
+    ...more(own.length - listed.flatMap(listTopics).length, { kind: 'topics', connection }),
+    ...(internal.length === 0 ? [] : [internalSwitch(internal.length, showInternal)]),
+    ...internal.filter(topic => showInternal || isCurrent(topic)).map(topic => topicItem(topic, input)),
+  ]
+}
+
+const topicItem = ({ name, cleanupPolicy }: TopicOutline, { connection, favourites, notes }: TreeInput): TreeItem => ({
+  kind: 'topic',
+  key: `topic ${name}`,
+  label: name,
+  icon: cleanupPolicy?.includes('compact') === true ? Sheet : pageOf('topic').icon,
+  isFavourite: favourites.has(name),
+  note: notes.get(name),
+  route: { kind: 'topic', connection, topic: name, view: 'messages' },
+})
+
+/** A Streams application and its internal topics. */
+interface Application {
+  readonly id: string
+  readonly topics: readonly TopicOutline[]
+}
+
+/** Replaces each Streams application's internal topics with one row, at the position of the first. A single topic stays as it is. */
+function foldApplications(topics: readonly TopicOutline[], groups: readonly GroupName[]): (TopicOutline | Application)[] {
+  const ids = findApplicationIds(groups)
+  const topicsById = new Map<string, TopicOutline[]>()
+  const rows: (TopicOutline | Application)[] = []
+  for (const topic of topics) {
+    const id = findStreamsApplication(topic.name, ids)
+    if (id === undefined) rows.push(topic)
+    else if (topicsById.has(id)) topicsById.get(id)?.push(topic)
+    else {
+      const own = [topic]
+      topicsById.set(id, own)
+      rows.push({ id, topics: own })
+    }
+  }
+  return rows.map(row => ('topics' in row && row.topics.length === 1 ? (row.topics[0] ?? row) : row))
+}
+
+const cachedIds = new WeakMap<readonly GroupName[], ReadonlySet<string>>()
+
+/** The groups that may be Streams applications, which use neither share groups nor the consumer protocol of KIP-848. */
+function findApplicationIds(groups: readonly GroupName[]): ReadonlySet<string> {
+  const ids =
+    cachedIds.get(groups) ??
+    new Set(groups.filter(({ type }) => type !== 'share' && type !== 'consumer').map(({ group }) => group))
+  cachedIds.set(groups, ids)
+  return ids
+}
+
+function applicationItems({ id, topics }: Application, input: TreeInput): TreeItem[] {
+  const key = `application ${id}`
+  const isOpen = input.expanded.has(key)
+  const listed = topics.filter(({ name }, at) => (isOpen && at < namesMax) || `topic ${name}` === input.currentKey)
+  const children = [
+    ...listed.map(topic => topicItem(topic, input)),
+    ...(isOpen ? more(topics.length - listed.length, { kind: 'topics', connection: input.connection }, key) : []),
+  ]
+  return [
+    { kind: 'application', key, label: id, icon: isOpen ? ChevronDown : ChevronRight, isOpen, count: topics.length },
+    ...children.map(item => ({ ...item, application: id })),
+  ]
+}
+
+function groupItems({ connection, groups = [], currentKey }: TreeInput): TreeItem[] {
+  const currentGroup = parseItemName('group', currentKey)
+  const listed = groups.filter(({ group }, at) => at < namesMax || group === currentGroup)
+  const items = listed.map(
+    (group): TreeItem => ({
+      kind: 'group',
+      key: `group ${group.group}`,
+      label: group.group,
+      icon: isShareGroup(group) ? Split : pageOf('group').icon,
+      route: { kind: 'group', connection, group: group.group },
+    }),
+  )
+  return [...items, ...more(groups.length - listed.length, { kind: 'groups', connection })]
+}
+
+/** The badge of a group that has a finding. */
+export const formatBadge = (lag: Lag): string => ((knownRecords(lag) ?? 0) > 0 ? formatLag(lag, 'short') : '!')
+
+const internalSwitch = (count: number, isShown: boolean): TreeItem => ({
+  kind: 'internal',
+  key: 'internal',
+  icon: isShown ? EyeOff : Eye,
+  label: isShown ? words.hideInternal(count) : words.showInternal(count),
+})
+
+const more = (count: number, route: Route, parentKey: string = route.kind): TreeItem[] =>
+  count === 0 ? [] : [{ kind: 'more', key: `more ${parentKey}`, label: words.more(count), icon: Ellipsis, route }]

@@ -1,0 +1,238 @@
+import { useEffect, useRef, useState, type ReactNode } from 'react'
+import { ActiveTab, useIsActiveTab } from '../../bridge/active.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { useStream } from '../../bridge/use-stream.ts'
+import { Inspector } from '../../features/inspector/inspector.tsx'
+import { RowStepper, type StepRow } from '../../features/messages/grid/list-frame.ts'
+import { findTabState } from '../../features/messages/reading/tab-state.ts'
+import { MessagesView } from '../../features/messages/messages-view.tsx'
+import type { SidePane } from '../../features/messages/use-messages.ts'
+import { StorageView } from '../../features/storage/storage-view.tsx'
+import { ConfigView } from '../../features/topics/config/config-view.tsx'
+import { ConsumersView } from '../../features/topics/consumers-view.tsx'
+import { PartitionsView } from '../../features/topics/partitions/partitions-view.tsx'
+import { TopicNote } from '../../features/topics/topic-note.tsx'
+import { createGroupsBadge, TopicHeadline } from '../../features/topics/topic-headline.tsx'
+import { TopicClients } from '../../features/topics/topic-clients.tsx'
+import { useTopicMarks } from '../../common/topics/topic-marks.ts'
+import { routeId } from '../../navigation/route.ts'
+import type { Route, RouteOf } from '../../navigation/pages.ts'
+import { changeTopicPage, closeTab } from '../../navigation/tabs.ts'
+import { RecentStrip } from '../../timeline/recent-strip.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
+import { Page } from '../../widgets/layout/layout.tsx'
+import { Banner } from '../../widgets/display/states.tsx'
+import { TopicHead } from './topic-head.tsx'
+import { TopicKeys, TopicDeadLetters } from './topic-views.tsx'
+import { InspectorSplit } from './inspector-split.tsx'
+import { texts } from '../texts.ts'
+import styles from '../app.module.css'
+import type { TopicDetail } from '../../../src-main/contract/views/topics.ts'
+import { clearScan, scanKey } from '../../features/messages/scan/scan-runs.ts'
+import { FileExport } from '../../features/messages/transfer/file-export.tsx'
+import { ImportDialog } from '../../features/messages/transfer/import-dialog.tsx'
+import { usePageAction } from '../../navigation/page-actions.ts'
+
+type TopicRoute = Extract<Route, { kind: 'topic' }>
+
+const words = texts.topic
+/** The title bar of a topic and one of its views. */
+export function TopicPage({ route }: { readonly route: TopicRoute }) {
+  const { connection, topic, view } = route
+  const detail = useCall('topics.detail', { connection, topic }, { refreshMs: 5_000 })
+  const recreated = useRecreated(connection, topic, detail.data)
+  return (
+    <Page label={topic}>
+      <TopicHeader route={route} detail={detail.data} isGone={detail.failure?.code === 'NOT_FOUND'} />
+      <TopicTransfer route={route} />
+      {(view === 'partitions' || view === 'consumers') && <TopicClients connection={connection} topic={topic} />}
+      {(view === 'messages' || view === 'keys') && <ScanCache connection={connection} topic={topic} />}
+      <KeepMounted key={`messages ${recreated}`} isShown={view === 'messages'}>
+        <Messages route={route} isRecreated={recreated > 0} />
+      </KeepMounted>
+      <KeepMounted key={`keys ${recreated}`} isShown={view === 'keys'}>
+        <TopicKeys route={route} />
+      </KeepMounted>
+      <KeepMounted key={`letters ${recreated}`} isShown={view === 'dead-letters'}>
+        <TopicDeadLetters connection={connection} topic={topic} />
+      </KeepMounted>
+      {(view === 'partitions' || view === 'config') && <RecentStrip connection={connection} filter={{ topic }} />}
+      {view === 'partitions' && <PartitionsView connection={connection} topic={topic} partition={route.part?.partition} />}
+      {view === 'consumers' && <ConsumersView connection={connection} topic={topic} />}
+      {view === 'storage' && (
+        <StorageView
+          key={JSON.stringify(route.seek ?? null)}
+          connection={connection}
+          topic={topic}
+          seek={route.seek}
+          part={route.part}
+        />
+      )}
+      {view === 'config' && <ConfigView connection={connection} topic={topic} />}
+    </Page>
+  )
+}
+
+interface TopicHeaderProps {
+  readonly route: TopicRoute
+  readonly detail: TopicDetail | undefined
+  readonly isGone: boolean
+}
+
+/** Polls the diagnosis apart from the page, so that a response does not render the views again. */
+function TopicHeader({ route, detail, isGone }: TopicHeaderProps) {
+  const { connection, topic, view } = route
+  const diagnosis = useCall('findings.topic', { connection, topic }, { refreshMs: 2_000 }).data
+  const note = useTopicMarks(connection).notes.get(topic)
+  return (
+    <>
+      <TopicHead route={route} detail={detail} groupsBadge={diagnosis && createGroupsBadge(diagnosis)} />
+      {note !== undefined && <TopicNote route={route} note={note} />}
+      {isGone && <TopicGone route={route} />}
+      {diagnosis !== undefined && (
+        <TopicHeadline connection={connection} diagnosis={diagnosis} onlyTrouble={!['partitions', 'consumers'].includes(view)} />
+      )}
+    </>
+  )
+}
+
+/**
+ * Keeps what searches, statistics and Keys have fetched, until the user leaves the page. It precedes those views, so that its stream opens
+ * before a search that they start when they mount.
+ */
+function ScanCache({ connection, topic }: Pick<TopicRoute, 'connection' | 'topic'>) {
+  useStream('records.cacheScans', { connection, topic }, () => undefined)
+  return null
+}
+
+/** Shown if the topic does not exist: it was deleted, or the link is out of date. */
+const TopicGone = ({ route }: { readonly route: TopicRoute }) => (
+  <Banner tone="bad" actions={<Button onClick={() => closeTab(routeId(route))}>{words.closeTab}</Button>}>
+    {words.gone(route.topic)}
+  </Banner>
+)
+
+interface MessagesProps {
+  readonly route: TopicRoute
+  readonly isRecreated: boolean
+}
+
+/** Stays mounted while another view is shown, so that scroll position and selection are still there on return. */
+function KeepMounted({ isShown, children }: { readonly isShown: boolean; readonly children: ReactNode }) {
+  const isInFront = useIsActiveTab()
+  const [wasShown, setShown] = useState(isShown)
+  if (isShown && !wasShown) setShown(true)
+  if (!wasShown) return null
+  return (
+    <div hidden={!isShown} className={styles.keptView}>
+      <ActiveTab value={isInFront && isShown}>{children}</ActiveTab>
+    </div>
+  )
+}
+
+type Shown = NonNullable<TopicRoute['shown']>
+
+/** The view states that the message list itself wrote to the URL, as opposed to those that came from links. */
+const writtenByList = new WeakSet<Shown>()
+
+/** Keeps the message list and the URL in sync: remounts the list when a link specifies another state, and writes changes to the URL. */
+function useUrlState(route: TopicRoute): readonly [number, (shown: Shown | undefined) => void] {
+  const { shown, view } = route
+  const [known, setKnown] = useState({ shown, opened: 0 })
+  if (view === 'messages' && shown !== undefined && shown !== known.shown) {
+    const isSame = writtenByList.has(shown) || JSON.stringify(shown) === JSON.stringify(known.shown)
+    setKnown({ shown, opened: known.opened + (isSame ? 0 : 1) })
+  }
+  // Restore the state in the URL after returning from another view, whose URL does not include it.
+  useEffect(() => {
+    if (view === 'messages' && shown === undefined && known.shown !== undefined) changeTopicPage(route, { shown: known.shown })
+  }, [view, shown, known.shown, route])
+  const writeToUrl = (next: Shown = {}) => {
+    writtenByList.add(next)
+    changeTopicPage(route, { shown: next })
+  }
+  return [known.opened, writeToUrl]
+}
+
+function Messages({ route, isRecreated }: MessagesProps) {
+  const { connection, topic, at } = route
+  const [mountCount, onShown] = useUrlState(route)
+  const [record, setRecord] = useState<{ partition: number; offset: number } | null>(() => {
+    const saved = findTabState({ connection, topic, at, isRecreated })
+    return saved?.isInspecting === true ? saved.selected : null
+  })
+  const stepper = useRef<StepRow>(null)
+  const withInspector = (list: ReactNode, { highlight, panel, onStats }: SidePane) => (
+    <InspectorSplit
+      list={list}
+      inspector={
+        record === null ? (
+          panel
+        ) : (
+          <Inspector
+            connection={connection}
+            topic={topic}
+            record={record}
+            highlight={highlight}
+            onStep={step => stepper.current?.(step)}
+            onStats={onStats}
+            onClose={() => setRecord(null)}
+          />
+        )
+      }
+    />
+  )
+  return (
+    <RowStepper value={stepper}>
+      <MessagesView
+        key={`${JSON.stringify(at ?? null)} ${mountCount}`}
+        connection={connection}
+        topic={topic}
+        at={at}
+        isRecreated={isRecreated}
+        shown={route.shown}
+        onShown={onShown}
+        onInspect={setRecord}
+        isInspecting={record !== null}
+        withInspector={withInspector}
+      />
+    </RowStepper>
+  )
+}
+
+/** Counts how often the topic was recreated while its tab was open, so that the old topic's records are not shown for the new one. */
+function useRecreated(connection: string, topic: string, detail: TopicDetail | undefined): number {
+  const [seen, setSeen] = useState({ detail, times: 0 })
+  if (detail !== undefined && detail !== seen.detail)
+    setSeen({ detail, times: seen.times + (seen.detail !== undefined && isRecreated(seen.detail, detail) ? 1 : 0) })
+  const { times } = seen
+  useEffect(() => {
+    if (times > 0) clearScan(scanKey(connection, topic))
+  }, [times, connection, topic])
+  return times
+}
+
+/** Compares topic ids. On clusters without them, checks for a lower partition count or end offset, which never happens within one topic. */
+function isRecreated(before: TopicDetail, now: TopicDetail): boolean {
+  if (before.topicId !== null && now.topicId !== null) return before.topicId !== now.topicId
+  const ends = new Map(before.partitions.map(({ partition, endOffset }) => [partition, endOffset ?? 0]))
+  return (
+    now.partitionCount < before.partitionCount ||
+    now.partitions.some(({ partition, endOffset }) => endOffset !== null && endOffset < (ends.get(partition) ?? 0))
+  )
+}
+
+/** The export and import dialogs for a whole topic, opened from the palette. Partial exports are in the Messages view's menu. */
+function TopicTransfer({ route }: { readonly route: RouteOf<'topic'> }) {
+  const { connection, topic } = route
+  const [dialog, setDialog] = useState<'export' | 'import' | null>(null)
+  usePageAction(route, 'export-topic', () => setDialog('export'))
+  usePageAction(route, 'import-records', () => setDialog('import'))
+  const onClose = () => setDialog(null)
+  if (dialog === 'import') return <ImportDialog connection={connection} topic={topic} onClose={onClose} />
+  return dialog === null ? null : (
+    <FileExport request={{ connection, topic }} onClose={onClose}>
+      <p className="muted">{texts.topic.wholeExport}</p>
+    </FileExport>
+  )
+}

@@ -1,0 +1,303 @@
+import type { InputOf } from '../../../../src-main/contract/contract.ts'
+import { type ConnectionSecurity, type ConnectionView, listTokenFiles } from '../../../../src-main/contract/views/app.ts'
+import { tunnelSecretNames } from '../../../../src-main/contract/views/tunnels.ts'
+import { dialogTexts } from './dialog-texts.ts'
+import {
+  type GlueDraft,
+  type RegistryOauthDraft,
+  createRegistryOauthDraft,
+  createGlueDraft,
+  buildGlueSettings,
+  createServiceDraft,
+  buildServiceSettings,
+  validateServices,
+  services,
+  serviceSecrets,
+  type ServiceDraft,
+} from './service-draft.ts'
+import {
+  type TunnelDraft,
+  createTunnelDraft,
+  buildTunnelOptions,
+  validateTunnel,
+  type TunnelProblems,
+  listUsedTunnelSecrets,
+} from './tunnel-draft.ts'
+import { createOauthDraft, hasOptionalClient, usesOauthSecret } from '../security/oauth-draft.ts'
+import {
+  acceptsPassword,
+  blankSaslDraft,
+  needsPassword,
+  createSaslDraft,
+  validateSasl,
+  buildSaslSettings,
+  type SaslDraft,
+} from '../security/sasl-draft.ts'
+import { texts } from '../texts.ts'
+
+const { signIn, tls } = dialogTexts
+
+export type Protocol = ConnectionSecurity['protocol']
+export type Mechanism = NonNullable<ConnectionSecurity['mechanism']>
+
+/** The connection dialog's raw input. */
+export interface Draft extends SaslDraft, ServiceDraft, RegistryOauthDraft, GlueDraft, TunnelDraft {
+  readonly name: string
+  readonly bootstrap: string
+  readonly protocol: Protocol
+  readonly mechanism: Mechanism
+  readonly username: string
+  readonly caPem: string
+  readonly certificatePem: string
+  readonly serverName: string
+  readonly verify: boolean
+  readonly verifyName: boolean
+  readonly colour: string | null
+  readonly readOnly: boolean
+  readonly backgroundLagHistory: boolean
+  readonly password: SecretDraft
+  readonly keyPem: SecretDraft
+  /** Decrypts the entered private key. Never stored. */
+  readonly keyPassword: string
+  readonly sessionToken: SecretDraft
+  readonly registryClientSecret: SecretDraft
+  /** For a schema registry in Confluent Cloud. */
+  readonly logicalCluster: string
+  readonly identityPool: string
+}
+
+/** Stored secrets are never displayed. Empty text keeps the stored secret, and `isForgotten` deletes it. */
+export interface SecretDraft {
+  readonly text: string
+  readonly isForgotten: boolean
+}
+
+type DraftField = keyof Draft
+export type DraftProblems = Partial<Record<DraftField, string>> & TunnelProblems
+
+const noSecret: SecretDraft = { text: '', isForgotten: false }
+
+export const blankDraft: Draft = {
+  ...blankSaslDraft,
+  ...createServiceDraft({}),
+  ...createRegistryOauthDraft(undefined),
+  ...createGlueDraft(null),
+  ...createTunnelDraft(null),
+  name: '',
+  bootstrap: '',
+  protocol: 'plaintext',
+  mechanism: 'PLAIN',
+  username: '',
+  caPem: '',
+  certificatePem: '',
+  serverName: '',
+  verify: true,
+  verifyName: true,
+  colour: null,
+  readOnly: true,
+  backgroundLagHistory: false,
+  password: noSecret,
+  keyPem: noSecret,
+  keyPassword: '',
+  sessionToken: noSecret,
+  registryClientSecret: noSecret,
+  logicalCluster: '',
+  identityPool: '',
+}
+
+export function createConnectionDraft(view: ConnectionView): Draft {
+  const { security } = view
+  const savedTokenFrom = security?.oauth ? createOauthDraft(security.oauth).tokenFrom : null
+  return {
+    ...blankDraft,
+    name: view.name,
+    bootstrap: view.bootstrap.join(', '),
+    colour: view.colour,
+    readOnly: view.readOnly,
+    backgroundLagHistory: view.backgroundLagHistory === true,
+    logicalCluster: view.registry?.logicalCluster ?? '',
+    identityPool: view.registry?.identityPool ?? '',
+    protocol: security?.protocol ?? 'plaintext',
+    mechanism: security?.mechanism ?? 'PLAIN',
+    username: security?.username ?? '',
+    caPem: security?.caPem ?? '',
+    certificatePem: security?.certificatePem ?? '',
+    serverName: security?.serverName ?? '',
+    verify: security?.verify ?? true,
+    verifyName: security?.verifyName ?? true,
+    // A saved connection without AWS settings has always meant a profile.
+    ...(security?.mechanism === 'AWS_MSK_IAM' ? { awsCredentials: 'profile' } : {}),
+    ...createSaslDraft(security ?? {}),
+    savedTokenFrom,
+    allowedCommand: savedTokenFrom,
+    allowedFiles: listTokenFiles(security?.oauth),
+    ...createRegistryOauthDraft(view.registry?.oauth),
+    ...createServiceDraft(view),
+    ...createGlueDraft(view.glue),
+    ...createTunnelDraft(view.route),
+  }
+}
+
+export const draftUsesTls = (draft: Pick<Draft, 'protocol'>): boolean => draft.protocol === 'tls' || draft.protocol === 'sasl-tls'
+export const draftUsesSasl = (draft: Pick<Draft, 'protocol'>): boolean =>
+  draft.protocol === 'sasl-plaintext' || draft.protocol === 'sasl-tls'
+
+/** Splits an address list at whitespace, commas and semicolons. Drops the `LISTENER://` prefixes that Kafka's tools print. */
+export const parseAddresses = (text: string): string[] =>
+  text
+    .split(/[\s,;]+/)
+    .filter(part => part !== '')
+    .map(part => part.replace(/^[A-Za-z][A-Za-z0-9_]*:\/\//, ''))
+
+const hostAndPort = /^(\[[0-9A-Fa-f:.]+\]|[^\s:,/]+):(\d{1,5})$/
+const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
+
+/** Returns the validation errors by field. Secrets that are already stored don't have to be entered again. */
+export function validateDraft(draft: Draft, storedSecrets: ConnectionView['secretsKept'] | undefined): DraftProblems {
+  const problems: { [Field in DraftField]?: string } = {}
+  const bootstrap = validateBootstrap(draft.bootstrap)
+  if (bootstrap !== undefined) problems.bootstrap = bootstrap
+  if (draftUsesSasl(draft) && needsPassword(draft)) {
+    const { user, password } = credentialLabels(draft.mechanism)
+    if (draft.username === '') problems.username = signIn.required(user)
+    const isStored = storedSecrets?.password === true && !draft.password.isForgotten
+    if (draft.password.text === '' && !isStored) problems.password = signIn.required(password)
+  }
+  if (draftUsesSasl(draft)) Object.assign(problems, validateSasl(draft, storedSecrets?.oauthSecret === true))
+  if (draftUsesTls(draft)) Object.assign(problems, validatePem(draft, storedSecrets?.key === true && !draft.keyPem.isForgotten))
+  return { ...problems, ...validateTunnel(draft), ...validateServices(draft, storedSecrets) }
+}
+
+/** Returns the labels of the two credential fields, which depend on the SASL mechanism. */
+export function credentialLabels(mechanism: Mechanism): { readonly user: string; readonly password: string } {
+  if (mechanism === 'OAUTHBEARER') return { user: signIn.clientId, password: signIn.clientSecret }
+  return mechanism === 'AWS_MSK_IAM'
+    ? { user: signIn.accessKey, password: signIn.secretAccessKey }
+    : { user: signIn.user, password: signIn.password }
+}
+
+const isEncrypted = (pem: string): boolean => /BEGIN ENCRYPTED PRIVATE KEY|Proc-Type:\s*4,ENCRYPTED/.test(pem)
+export const needsKeyPassword = (draft: Draft): boolean => draftUsesTls(draft) && isEncrypted(draft.keyPem.text)
+
+function validateBootstrap(text: string): string | undefined {
+  const addresses = parseAddresses(text)
+  if (addresses.length === 0) return texts.bootstrapMissing
+  const bad = addresses.find(address => {
+    const port = Number(hostAndPort.exec(address)?.[2] ?? 0)
+    return port < 1 || port > 65_535
+  })
+  return bad === undefined ? undefined : texts.bootstrapError(bad)
+}
+
+function validatePem(draft: Draft, isKeyStored: boolean): DraftProblems {
+  const problems: { [Field in DraftField]?: string } = {}
+  const text = tls.notPem
+  if (draft.caPem !== '' && !pemStart.test(draft.caPem)) problems.caPem = text
+  if (draft.certificatePem !== '' && !pemStart.test(draft.certificatePem)) problems.certificatePem = text
+  if (draft.keyPem.text !== '' && !pemStart.test(draft.keyPem.text)) problems.keyPem = text
+  else if (draft.certificatePem !== '' && draft.keyPem.text === '' && !isKeyStored) problems.keyPem = tls.keyMissing
+  if (needsKeyPassword(draft) && draft.keyPassword === '') problems.keyPassword = tls.keyPasswordMissing
+  return problems
+}
+
+type SecurityInput = NonNullable<InputOf<'connections.add'>['security']>
+type SecretsInput = NonNullable<InputOf<'connections.add'>['secrets']>
+
+function buildSecurity(draft: Draft): SecurityInput | null {
+  if (draft.protocol === 'plaintext') return null
+  const isTls = draftUsesTls(draft)
+  const isSasl = draftUsesSasl(draft)
+  return {
+    protocol: draft.protocol,
+    mechanism: isSasl ? draft.mechanism : null,
+    username: isSasl && (needsPassword(draft) || hasOptionalClient(draft)) && draft.username !== '' ? draft.username : null,
+    caPem: isTls ? orNull(draft.caPem) : null,
+    certificatePem: isTls ? orNull(draft.certificatePem) : null,
+    serverName: isTls ? orNull(draft.serverName.trim()) : null,
+    verify: isTls ? draft.verify : true,
+    ...(isTls && !draft.verifyName ? { verifyName: false } : {}),
+    ...(isSasl ? buildSaslSettings(draft) : {}),
+  }
+}
+
+/** Returns only the secrets that changed; null deletes one. Secrets that the selected protocol does not use are omitted. */
+export function buildSecrets(draft: Draft): SecretsInput | null {
+  const secrets: { [Name in keyof SecretsInput]: SecretsInput[Name] } = {}
+  const isUsed: Partial<Record<DraftField, boolean>> = {
+    password: draftUsesSasl(draft) && acceptsPassword(draft),
+    oauthSecret: draftUsesSasl(draft) && draft.mechanism === 'OAUTHBEARER' && usesOauthSecret(draft.tokenFrom),
+    keyPem: draftUsesTls(draft),
+    ...Object.fromEntries(
+      services.flatMap(it => serviceSecrets(it).map(name => [name, draft[`${it}Url`].trim() !== ''] as const)),
+    ),
+    registryClientSecret: draft.registryUrl.trim() !== '' && draft.registryTokenUrl.trim() !== '',
+    sessionToken: draft.mechanism === 'AWS_MSK_IAM' && draft.awsCredentials === 'keys',
+    ...Object.fromEntries(listUsedTunnelSecrets(draft).map(name => [name, true])),
+  }
+  for (const name of [
+    'password',
+    'keyPem',
+    'sessionToken',
+    'oauthSecret',
+    'registryClientSecret',
+    ...services.flatMap(serviceSecrets),
+    ...tunnelSecretNames,
+  ] as const) {
+    const { text, isForgotten } = draft[name]
+    if (text !== '' && isUsed[name]) secrets[name] = text
+    else if (isForgotten) secrets[name] = null
+  }
+  if (draft.savedTokenFrom !== null && usesOauthSecret(draft.savedTokenFrom) && draft.savedTokenFrom !== draft.tokenFrom)
+    secrets.oauthSecret ??= null
+  if (typeof secrets.keyPem === 'string' && needsKeyPassword(draft)) secrets.keyPassword = draft.keyPassword
+  return Object.keys(secrets).length === 0 ? null : secrets
+}
+
+/** The name defaults to the first bootstrap address. */
+const nameOf = (draft: Draft): string => (draft.name.trim() || (parseAddresses(draft.bootstrap)[0] ?? '')).slice(0, 100)
+
+const buildServices = (draft: Draft) => ({
+  registry: buildServiceSettings('registry', draft),
+  connect: buildServiceSettings('connect', draft),
+  glue: buildGlueSettings(draft),
+})
+
+export const buildAddInput = (draft: Draft): InputOf<'connections.add'> => ({
+  name: nameOf(draft),
+  bootstrap: parseAddresses(draft.bootstrap),
+  colour: draft.colour,
+  readOnly: draft.readOnly,
+  backgroundLagHistory: draft.backgroundLagHistory,
+  security: buildSecurity(draft),
+  secrets: buildSecrets(draft),
+  route: buildTunnelOptions(draft),
+  ...buildServices(draft),
+})
+
+/** The local cluster's addresses are fixed. For a log directory, only the name and color can change. */
+export function buildUpdateInput(draft: Draft, view: ConnectionView): InputOf<'connections.update'> {
+  const secrets = buildSecrets(draft)
+  const appearance = { connection: view.id, name: nameOf(draft), colour: draft.colour }
+  if (view.kind === 'directory') return appearance
+  const shared = { ...appearance, ...buildServices(draft), ...(secrets === null ? {} : { secrets }) }
+  if (view.kind === 'local') return shared
+  return {
+    ...shared,
+    bootstrap: parseAddresses(draft.bootstrap),
+    security: buildSecurity(draft),
+    route: buildTunnelOptions(draft),
+    readOnly: draft.readOnly,
+    backgroundLagHistory: draft.backgroundLagHistory,
+  }
+}
+
+export const buildTestInput = (draft: Draft, connection: string | null): InputOf<'connections.test'> => ({
+  bootstrap: parseAddresses(draft.bootstrap),
+  security: buildSecurity(draft),
+  secrets: buildSecrets(draft),
+  connection,
+  route: buildTunnelOptions(draft),
+  ...buildServices(draft),
+})
+
+const orNull = (text: string): string | null => (text.trim() === '' ? null : text)

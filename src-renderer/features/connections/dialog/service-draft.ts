@@ -1,0 +1,160 @@
+import type { InputOf } from '../../../../src-main/contract/contract.ts'
+import type { ConnectionView, RegistrySettings, GlueSettings } from '../../../../src-main/contract/views/app.ts'
+import { dialogTexts } from './dialog-texts.ts'
+import type { Draft, DraftProblems, SecretDraft } from './draft.ts'
+import { usesAwsProfile } from '../security/sasl-draft.ts'
+
+/** The raw input for the AWS Glue Schema Registry. An empty region disables it. */
+export interface GlueDraft {
+  readonly glueRegion: string
+  readonly glueCredentials: GlueSettings['credentials']
+  readonly glueProfile: string
+  readonly glueEndpoint: string
+}
+
+export const createGlueDraft = (glue: GlueSettings | null | undefined): GlueDraft => ({
+  glueRegion: glue?.region ?? '',
+  glueCredentials: glue?.credentials ?? 'default',
+  glueProfile: glue?.profile ?? '',
+  glueEndpoint: glue?.endpoint ?? '',
+})
+
+export function buildGlueSettings({
+  glueRegion,
+  glueCredentials: credentials,
+  glueProfile,
+  glueEndpoint,
+}: GlueDraft): GlueSettings | null {
+  const region = glueRegion.trim()
+  const profile = usesAwsProfile(credentials) ? glueProfile.trim() || null : null
+  return region === '' ? null : { region, credentials, profile, endpoint: glueEndpoint.trim() || null }
+}
+
+function validateGlue(draft: GlueDraft): Partial<Record<keyof GlueDraft, string>> {
+  const glue = buildGlueSettings(draft)
+  if (glue === null) return {}
+  const isEndpoint = glue.endpoint === null || /^https?:\/\/[^\s/?#@,]+\/?$/.test(glue.endpoint)
+  return {
+    ...(/^[a-z0-9-]{1,50}$/.test(glue.region) ? {} : { glueRegion: dialogTexts.glue.regionError }),
+    ...(isEndpoint ? {} : { glueEndpoint: dialogTexts.glue.endpointError }),
+  }
+}
+
+/** The raw input for the registry's OAuth login, except its secret. An empty endpoint disables it. */
+export interface RegistryOauthDraft {
+  readonly registryTokenUrl: string
+  readonly registryClientId: string
+  readonly registryScope: string
+}
+
+export const createRegistryOauthDraft = (oauth: RegistrySettings['oauth']): RegistryOauthDraft => ({
+  registryTokenUrl: oauth?.tokenUrl ?? '',
+  registryClientId: oauth?.clientId ?? '',
+  registryScope: oauth?.scope ?? '',
+})
+
+function buildRegistryOauth(draft: RegistryOauthDraft): RegistrySettings['oauth'] {
+  const tokenUrl = orNull(draft.registryTokenUrl)
+  return tokenUrl === null ? undefined : { tokenUrl, clientId: draft.registryClientId.trim(), scope: orNull(draft.registryScope) }
+}
+
+function validateRegistryOauth(draft: Draft, storedSecrets: StoredSecrets): DraftProblems {
+  const oauth = buildRegistryOauth(draft)
+  if (oauth === undefined || draft.registryUrl.trim() === '') return {}
+  const { required, clientId, clientSecret, endpointError } = dialogTexts.signIn
+  const { text, isForgotten } = draft.registryClientSecret
+  const hasSecret = text !== '' || (storedSecrets?.registryClientSecret === true && !isForgotten)
+  return {
+    ...(/^https?:\/\/[^\s#]+$/.test(oauth.tokenUrl) ? {} : { registryTokenUrl: endpointError }),
+    ...(oauth.clientId === '' ? { registryClientId: required(clientId) } : {}),
+    ...(hasSecret ? {} : { registryClientSecret: required(clientSecret) }),
+  }
+}
+
+/** The REST services that accompany a cluster. They have the same fields, prefixed with the service name. */
+export const services = ['registry', 'connect'] as const
+export type Service = (typeof services)[number]
+
+const secretParts = ['Password', 'Token', 'KeyPem', 'ProxyPassword'] as const
+export type ServiceTextField = 'Url' | 'Username' | 'CaPem' | 'CertificatePem' | 'ProxyUrl' | 'ProxyUsername'
+export type SecretPart = (typeof secretParts)[number]
+
+/** The raw input for both services. `…Url` may contain several addresses. */
+export type ServiceDraft = Readonly<
+  Record<`${Service}${ServiceTextField}`, string> &
+    Record<`${Service}Verify`, boolean> &
+    Record<`${Service}${SecretPart}`, SecretDraft>
+>
+
+export const serviceSecrets = (service: Service) => secretParts.map(part => `${service}${part}` as const)
+
+const createServiceFields = (service: Service, settings: RegistrySettings | null | undefined) => ({
+  [`${service}Url`]: settings?.url ?? '',
+  [`${service}Username`]: settings?.username ?? '',
+  [`${service}CaPem`]: settings?.caPem ?? '',
+  [`${service}CertificatePem`]: settings?.certificatePem ?? '',
+  [`${service}Verify`]: settings?.verify ?? true,
+  [`${service}ProxyUrl`]: settings?.proxy?.url ?? '',
+  [`${service}ProxyUsername`]: settings?.proxy?.username ?? '',
+  ...Object.fromEntries(serviceSecrets(service).map(name => [name, { text: '', isForgotten: false }])),
+})
+
+export const createServiceDraft = (view: Partial<Pick<ConnectionView, Service>>): ServiceDraft =>
+  ({ ...createServiceFields('registry', view.registry), ...createServiceFields('connect', view.connect) }) as ServiceDraft
+
+const parseUrls = (text: string): string[] => text.split(/[\s,;]+/).filter(url => url !== '')
+
+/** Omits settings that have their default value. */
+export function buildServiceSettings(service: Service, draft: Draft): InputOf<'connections.add'>['registry'] {
+  const urls = parseUrls(draft[`${service}Url`])
+  if (urls.length === 0) return null
+  const caPem = draft[`${service}CaPem`]
+  const certificatePem = draft[`${service}CertificatePem`]
+  const proxy = orNull(draft[`${service}ProxyUrl`])
+  const oauth = service === 'registry' ? buildRegistryOauth(draft) : undefined
+  return {
+    url: urls.join(','),
+    username: orNull(draft[`${service}Username`]),
+    ...(oauth && { oauth }),
+    ...(orNull(caPem) === null ? {} : { caPem }),
+    ...(orNull(certificatePem) === null ? {} : { certificatePem }),
+    ...(service === 'registry' && draft.logicalCluster !== '' ? { logicalCluster: draft.logicalCluster } : {}),
+    ...(service === 'registry' && draft.identityPool !== '' ? { identityPool: draft.identityPool } : {}),
+    ...(draft[`${service}Verify`] ? {} : { verify: false }),
+    ...(proxy === null ? {} : { proxy: { url: proxy, username: orNull(draft[`${service}ProxyUsername`]) } }),
+  }
+}
+
+type StoredSecrets = ConnectionView['secretsKept'] | undefined
+
+export const isStored = (storedSecrets: StoredSecrets, service: Service, part: SecretPart): boolean =>
+  storedSecrets?.[`${service}${part === 'KeyPem' ? 'Key' : part}`] === true
+
+export const validateServices = (draft: Draft, storedSecrets: StoredSecrets): DraftProblems => ({
+  ...validateService('registry', draft, storedSecrets),
+  ...validateService('connect', draft, storedSecrets),
+  ...validateRegistryOauth(draft, storedSecrets),
+  ...validateGlue(draft),
+})
+
+const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
+
+function validateService(service: Service, draft: Draft, storedSecrets: StoredSecrets): DraftProblems {
+  const problems: DraftProblems = {}
+  const urls = parseUrls(draft[`${service}Url`])
+  if (urls.length === 0) return problems
+  if (!urls.every(url => /^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/.test(url)))
+    problems[`${service}Url`] = dialogTexts.service.addressError
+  for (const field of [`${service}CaPem`, `${service}CertificatePem`] as const)
+    if (draft[field] !== '' && !pemStart.test(draft[field])) problems[field] = dialogTexts.tls.notPem
+  const key = draft[`${service}KeyPem`]
+  const isKeyStored = isStored(storedSecrets, service, 'KeyPem') && !key.isForgotten
+  if (key.text !== '' && !pemStart.test(key.text)) problems[`${service}KeyPem`] = dialogTexts.tls.notPem
+  else if (draft[`${service}CertificatePem`] !== '' && key.text === '' && !isKeyStored)
+    problems[`${service}KeyPem`] = dialogTexts.tls.keyMissing
+  const proxy = draft[`${service}ProxyUrl`].trim()
+  if (proxy !== '' && !/^https?:\/\/[^\s/?#@]+\/?$/.test(proxy)) problems[`${service}ProxyUrl`] = dialogTexts.service.proxyError
+  return problems
+}
+
+const orNull = (text: string): string | null => (text.trim() === '' ? null : text.trim())

@@ -1,0 +1,167 @@
+import { useState } from 'react'
+import type { TunnelSecretName, SshHop } from '../../../../src-main/contract/views/tunnels.ts'
+import { TextArea, TextField } from '../../../widgets/controls/fields.tsx'
+import { Select } from '../../../widgets/controls/select.tsx'
+import styles from '../connections.module.css'
+import { hasJumpHost, secretNamesByHop, type SshHostDraft } from './tunnel-draft.ts'
+import { tunnelTexts as words } from './tunnel-texts.ts'
+import { SecretField } from './secret-field.tsx'
+import type { FieldsProps } from '../security/security-fields.tsx'
+
+type Props = Pick<FieldsProps, 'draft' | 'change' | 'problems' | 'storedSecrets'>
+
+/** Collapsed by default, because most connections need neither a tunnel nor address mappings. */
+export function TunnelFields(props: Props) {
+  const { draft, change, problems } = props
+  const [isOpen, setOpen] = useState(false)
+  const isSet = draft.tunnel !== 'none' || draft.mappings !== ''
+  return (
+    <details className={styles.more} open={isOpen || isSet} onToggle={event => setOpen(event.currentTarget.open)}>
+      <summary>{words.open}</summary>
+      <div className={styles.group}>
+        <div className={styles.choices}>
+          <Select label={words.tunnel} value={draft.tunnel} options={words.tunnels} onChange={tunnel => change({ tunnel })} />
+        </div>
+        {draft.tunnel === 'openssh' && <OpenSshFields {...props} />}
+        {draft.tunnel === 'ssh' && <SshFields {...props} />}
+        {draft.tunnel === 'socks' && <SocksFields {...props} />}
+        {draft.tunnel === 'kubectl' && <KubectlFields {...props} />}
+        <TextArea
+          label={words.mappings}
+          rows={2}
+          value={draft.mappings}
+          onChange={mappings => change({ mappings })}
+          placeholder={words.mappingsPlaceholder}
+          hint={words.mappingsHint}
+          error={problems.mappings}
+        />
+      </div>
+    </details>
+  )
+}
+
+const Secret = ({
+  name,
+  label,
+  draft,
+  change,
+  storedSecrets,
+}: Props & { readonly name: TunnelSecretName; readonly label: string }) => (
+  <SecretField
+    label={label}
+    value={draft[name]}
+    isStored={storedSecrets?.route?.includes(name) === true}
+    onChange={value => change({ [name]: value })}
+  />
+)
+
+const OpenSshFields = ({ draft, change, problems }: Props) => (
+  <TextField
+    label={words.destination}
+    mono
+    value={draft.sshDestination}
+    onChange={sshDestination => change({ sshDestination })}
+    placeholder={words.destinationPlaceholder}
+    hint={words.destinationHint}
+    error={problems.sshDestination}
+  />
+)
+
+const SshFields = (props: Props) => (
+  <>
+    <SshHostFields hop="server" {...props} />
+    <SshHostFields hop="jump" {...props} />
+    <TextField
+      label={words.knownHosts}
+      mono
+      value={props.draft.knownHostsFile}
+      onChange={knownHostsFile => props.change({ knownHostsFile })}
+      placeholder={words.knownHostsPlaceholder}
+    />
+  </>
+)
+
+function SshHostFields({ hop, ...props }: Props & { readonly hop: SshHop }) {
+  const host = props.draft[hop]
+  const labels = words[hop]
+  const change = (patch: Partial<SshHostDraft>) => props.change({ [hop]: { ...host, ...patch } })
+  const field = (name: 'address' | 'username' | 'keyFile') => ({
+    label: labels[name],
+    value: host[name],
+    onChange: (text: string) => change({ [name]: text }),
+    error: props.problems[`${hop}.${name}`],
+  })
+  const isUsed = hop === 'server' || hasJumpHost(props.draft)
+  return (
+    <>
+      <div className={styles.triple}>
+        <TextField {...field('address')} mono placeholder={hop === 'jump' ? words.none : 'host:22'} />
+        {isUsed && <TextField {...field('username')} />}
+        {isUsed && (
+          <div className={styles.verify}>
+            <Select label={labels.signIn} value={host.signIn} options={words.signIns} onChange={signIn => change({ signIn })} />
+          </div>
+        )}
+      </div>
+      {isUsed && host.signIn !== 'agent' && (
+        <div className={styles.pair}>
+          {host.signIn === 'key' && <TextField {...field('keyFile')} mono placeholder={words.keyFilePlaceholder} />}
+          {host.signIn === 'key' && <Secret name={secretNamesByHop[hop].passphrase} label={labels.passphrase} {...props} />}
+          {host.signIn === 'password' && <Secret name={secretNamesByHop[hop].password} label={labels.password} {...props} />}
+        </div>
+      )}
+      {isUsed && host.fingerprint !== null && (
+        <p className="muted">
+          {words.accepted} <code className="mono">{host.fingerprint}</code>{' '}
+          <button type="button" className={styles.forget} onClick={() => change({ fingerprint: null })}>
+            {words.forgetKey}
+          </button>
+        </p>
+      )}
+    </>
+  )
+}
+
+function SocksFields(props: Props) {
+  const { draft, change, problems } = props
+  return (
+    <div className={styles.triple}>
+      <TextField
+        label={words.socks.address}
+        mono
+        value={draft.socksAddress}
+        onChange={socksAddress => change({ socksAddress })}
+        placeholder="host:1080"
+        error={problems.socksAddress}
+      />
+      <TextField
+        label={words.socks.username}
+        value={draft.socksUsername}
+        onChange={socksUsername => change({ socksUsername })}
+        placeholder={words.none}
+      />
+      <Secret name="socksPassword" label={words.socks.password} {...props} />
+    </div>
+  )
+}
+
+const KubectlFields = ({ draft, change, problems }: Props) => (
+  <>
+    <div className={styles.pair}>
+      <TextField
+        label={words.context}
+        value={draft.kubeContext}
+        onChange={kubeContext => change({ kubeContext })}
+        placeholder={words.contextPlaceholder}
+      />
+      <TextField
+        label={words.namespace}
+        value={draft.kubeNamespace}
+        onChange={kubeNamespace => change({ kubeNamespace })}
+        placeholder={words.namespacePlaceholder}
+        error={problems.kubeNamespace}
+      />
+    </div>
+    <p className="muted">{words.kubectlHint}</p>
+  </>
+)

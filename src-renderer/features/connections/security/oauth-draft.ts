@@ -1,0 +1,118 @@
+import {
+  type AssertionSettings,
+  defaultAssertionSettings,
+  listTokenFiles,
+  type OauthMethod,
+  type OauthSettings,
+} from '../../../../src-main/contract/views/app.ts'
+import { dialogTexts } from '../dialog/dialog-texts.ts'
+import type { Draft, DraftProblems, SecretDraft } from '../dialog/draft.ts'
+import { oauthTexts } from './oauth-texts.ts'
+
+export type TokenSource = 'endpoint' | 'command' | OauthMethod
+
+/** The raw input for OAUTHBEARER, except the client id and its secret. */
+export interface OauthDraft {
+  readonly tokenFrom: TokenSource
+  /** The token source of the saved connection. Its stored secret means something else to any other source. */
+  readonly savedTokenFrom: TokenSource | null
+  /** The cloud CLI that the user has agreed to run. Pasting never sets this. */
+  readonly allowedCommand: TokenSource | null
+  /** The local files that the user has agreed to send. Pasting never sets this. */
+  readonly allowedFiles: readonly string[]
+  readonly tokenUrl: string
+  readonly urlencodesHeader: boolean
+  readonly scope: string
+  readonly tokenAudience: string
+  /** Comma-separated `name=value` pairs. */
+  readonly extensions: string
+  /** The trusted certificates for the token endpoint. */
+  readonly tokenCaPem: string
+  readonly command: string
+  readonly oauthFile: string
+  readonly oauthUser: string
+  readonly oauthSecret: SecretDraft
+  readonly assertion: AssertionSettings
+}
+
+export function createOauthDraft(
+  oauth?: OauthSettings,
+): Omit<OauthDraft, 'savedTokenFrom' | 'allowedCommand' | 'allowedFiles' | 'oauthSecret'> {
+  return {
+    tokenFrom: oauth?.method ?? (oauth?.command ? 'command' : 'endpoint'),
+    tokenUrl: oauth?.tokenUrl ?? '',
+    urlencodesHeader: oauth?.urlencodesHeader ?? false,
+    scope: oauth?.scope ?? '',
+    tokenAudience: oauth?.audience ?? '',
+    extensions: Object.entries(oauth?.extensions ?? {})
+      .map(([name, value]) => `${name}=${value}`)
+      .join(', '),
+    tokenCaPem: oauth?.caPem ?? '',
+    command: oauth?.command ?? '',
+    oauthFile: oauth?.file ?? '',
+    oauthUser: oauth?.user ?? '',
+    assertion: oauth?.assertion ?? defaultAssertionSettings,
+  }
+}
+
+export const isCloudCli = (source: TokenSource): source is 'az' | 'gcloud' => source === 'az' || source === 'gcloud'
+export const usesAssertion = (source: TokenSource): boolean => source === 'client-assertion' || source === 'jwt-bearer'
+export const usesEndpoint = (source: TokenSource): boolean =>
+  source !== 'command' && source !== 'access-token' && !isCloudCli(source)
+export const usesOauthSecret = (source: TokenSource): boolean =>
+  source !== 'endpoint' && source !== 'command' && source !== 'managed-identity' && !isCloudCli(source)
+/** The URL of a managed identity contains all of its parameters. */
+export const usesScope = (source: TokenSource): boolean => usesEndpoint(source) && source !== 'managed-identity'
+const usesFile = (source: TokenSource): boolean => usesOauthSecret(source) && source !== 'password'
+
+/** Whether the source may have a client id and secret although it does not require them. Public clients have no secret. */
+export const hasOptionalClient = ({ mechanism, tokenFrom }: Draft): boolean =>
+  mechanism === 'OAUTHBEARER' && ['refresh-token', 'password', 'client-assertion'].includes(tokenFrom)
+
+export function buildOauthSettings(draft: OauthDraft): OauthSettings {
+  const { tokenFrom: source } = draft
+  const forEndpoint = (text: string) => (usesEndpoint(source) ? text.trim() || null : null)
+  const audience = usesScope(source) ? draft.tokenAudience.trim() || null : null
+  const file = usesFile(source) ? draft.oauthFile.trim() || null : null
+  return {
+    tokenUrl: forEndpoint(draft.tokenUrl),
+    scope: usesScope(source) ? draft.scope.trim() || null : null,
+    caPem: forEndpoint(draft.tokenCaPem),
+    command: source === 'command' ? draft.command.trim() || null : null,
+    extensions: Object.fromEntries(parseExtensions(draft.extensions)),
+    ...(source === 'endpoint' || source === 'command' ? {} : { method: source }),
+    ...(audience === null ? {} : { audience }),
+    ...(file === null ? {} : { file }),
+    ...(source === 'password' ? { user: draft.oauthUser.trim() } : {}),
+    ...(usesAssertion(source) ? { assertion: draft.assertion } : {}),
+    ...(usesScope(source) && draft.urlencodesHeader ? { urlencodesHeader: true } : {}),
+  }
+}
+
+export const areFilesAllowed = (draft: OauthDraft): boolean =>
+  listTokenFiles(buildOauthSettings(draft)).every(name => draft.allowedFiles.includes(name))
+
+/** A pair without `=` has an empty value. */
+const parseExtensions = (text: string): (readonly [name: string, value: string])[] =>
+  text
+    .split(',')
+    .filter(pair => pair.trim() !== '')
+    .map(pair => [(pair.split('=')[0] ?? '').trim(), pair.split('=').slice(1).join('=').trim()] as const)
+
+export function validateOauth(draft: OauthDraft, isSecretStored: boolean): DraftProblems {
+  const { tokenFrom: source, oauthSecret } = draft
+  const words = dialogTexts.signIn
+  const problems: { -readonly [Field in keyof DraftProblems]: DraftProblems[Field] } = {}
+  const url = source === 'endpoint' ? /^(https?|file):\/\/[^\s#]+$/ : /^https?:\/\/[^\s#]+$/
+  if (source === 'command' && draft.command.trim() === '') problems.command = words.commandMissing
+  if (usesEndpoint(source) && !url.test(draft.tokenUrl.trim())) problems.tokenUrl = words.endpointError
+  if (isCloudCli(source) && draft.allowedCommand !== source) problems.allowedCommand = oauthTexts.confirmFirst
+  if (!areFilesAllowed(draft)) problems.allowedFiles = oauthTexts.confirmFilesFirst
+  if (source === 'password' && draft.oauthUser.trim() === '') problems.oauthUser = words.required(words.user)
+  const hasSecret = oauthSecret.text !== '' || (isSecretStored && !oauthSecret.isForgotten && draft.savedTokenFrom === source)
+  if (usesOauthSecret(source) && !hasSecret && !(usesFile(source) && draft.oauthFile.trim() !== ''))
+    problems.oauthSecret = usesFile(source) ? oauthTexts.secretOrFile : words.required(words.password)
+  if (parseExtensions(draft.extensions).some(([name, value]) => !/^[A-Za-z]+$/.test(name) || value === ''))
+    problems.extensions = words.extensionsError
+  return problems
+}

@@ -1,0 +1,219 @@
+import { useState } from 'react'
+import { type AssertionSettings, listTokenFiles } from '../../../../src-main/contract/views/app.ts'
+import { Checkbox, TextArea, TextField } from '../../../widgets/controls/fields.tsx'
+import { Select } from '../../../widgets/controls/select.tsx'
+import styles from '../connections.module.css'
+import { dialogTexts } from '../dialog/dialog-texts.ts'
+import {
+  areFilesAllowed,
+  buildOauthSettings,
+  isCloudCli,
+  type TokenSource,
+  usesAssertion,
+  usesEndpoint,
+  usesOauthSecret,
+  usesScope,
+} from './oauth-draft.ts'
+import { oauthTexts } from './oauth-texts.ts'
+import { SecretField } from '../dialog/secret-field.tsx'
+import type { FieldsProps } from './security-fields.tsx'
+
+const tokenSources = Object.entries(oauthTexts.sources).map(([value, texts]) => ({ value: value as TokenSource, ...texts }))
+const algorithms = (['RS256', 'ES256'] as const).map(value => ({ value, label: value }))
+
+export function OauthFields(props: FieldsProps) {
+  const { draft, change, problems } = props
+  const { tokenFrom: source } = draft
+  return (
+    <>
+      <div className={styles.choices}>
+        <Select
+          label={dialogTexts.signIn.tokenFrom}
+          value={draft.tokenFrom}
+          options={tokenSources}
+          onChange={tokenFrom => change({ tokenFrom })}
+        />
+        {isCloudCli(source) && (
+          <Checkbox
+            label={oauthTexts.allow[source]}
+            checked={draft.allowedCommand === source}
+            onChange={isAllowed => change({ allowedCommand: isAllowed ? source : null })}
+          />
+        )}
+      </div>
+      {problems.allowedCommand !== undefined && (
+        <span className="bad" role="alert">
+          {problems.allowedCommand}
+        </span>
+      )}
+      {source === 'command' && (
+        <TextArea
+          label={dialogTexts.signIn.command}
+          rows={2}
+          value={draft.command}
+          onChange={command => change({ command })}
+          placeholder="vault read -field=token identity/oidc/token/kafka"
+          hint={dialogTexts.signIn.commandHint}
+          error={problems.command}
+        />
+      )}
+      {usesEndpoint(source) && (
+        <div className={usesScope(source) ? styles.pair : undefined}>
+          <TextField
+            label={dialogTexts.signIn.endpoint}
+            mono
+            value={draft.tokenUrl}
+            onChange={tokenUrl => change({ tokenUrl })}
+            placeholder={usesScope(source) ? 'https://login.example.com/oauth2/token' : oauthTexts.imdsExample}
+            error={problems.tokenUrl}
+          />
+          {usesScope(source) && (
+            <TextField
+              label={dialogTexts.signIn.scope}
+              value={draft.scope}
+              onChange={scope => change({ scope })}
+              placeholder={dialogTexts.signIn.none}
+            />
+          )}
+        </div>
+      )}
+      {usesOauthSecret(source) && <OauthSecretFields {...props} />}
+      {usesAssertion(source) && <AssertionFields {...props} />}
+      <FileConsent {...props} />
+      <AdvancedOauthFields draft={draft} change={change} problems={problems} />
+    </>
+  )
+}
+
+function FileConsent({ draft, change, problems }: FieldsProps) {
+  const files = listTokenFiles(buildOauthSettings(draft))
+  if (files.length === 0) return null
+  return (
+    <>
+      <Checkbox
+        label={oauthTexts.allowFiles(files)}
+        checked={areFilesAllowed(draft)}
+        onChange={isAllowed => change({ allowedFiles: isAllowed ? files : [] })}
+      />
+      {problems.allowedFiles !== undefined && (
+        <span className="bad" role="alert">
+          {problems.allowedFiles}
+        </span>
+      )}
+    </>
+  )
+}
+
+/** Collapsed by default, because these settings are rarely needed. */
+function AdvancedOauthFields({ draft, change, problems }: Pick<FieldsProps, 'draft' | 'change' | 'problems'>) {
+  const isSet = draft.extensions !== '' || draft.tokenCaPem !== '' || draft.tokenAudience !== '' || draft.urlencodesHeader
+  const [isOpen, setOpen] = useState(isSet)
+  return (
+    <details className={styles.more} open={isOpen || isSet} onToggle={event => setOpen(event.currentTarget.open)}>
+      <summary>{usesEndpoint(draft.tokenFrom) ? dialogTexts.signIn.moreEndpoint : dialogTexts.signIn.more}</summary>
+      <div className={styles.pair}>
+        <TextField
+          label={dialogTexts.signIn.extensions}
+          mono
+          value={draft.extensions}
+          onChange={extensions => change({ extensions })}
+          placeholder={dialogTexts.signIn.none}
+          hint={dialogTexts.signIn.extensionsHint}
+          error={problems.extensions}
+        />
+        {usesScope(draft.tokenFrom) && (
+          <TextField
+            label={oauthTexts.audience}
+            value={draft.tokenAudience}
+            onChange={tokenAudience => change({ tokenAudience })}
+            placeholder={dialogTexts.signIn.none}
+          />
+        )}
+        {usesEndpoint(draft.tokenFrom) && (
+          <TextArea
+            label={dialogTexts.signIn.endpointCertificates}
+            rows={2}
+            value={draft.tokenCaPem}
+            onChange={tokenCaPem => change({ tokenCaPem })}
+            placeholder={dialogTexts.tls.systemCertificates}
+          />
+        )}
+        {usesScope(draft.tokenFrom) && (
+          <Checkbox
+            label={oauthTexts.urlencode}
+            checked={draft.urlencodesHeader}
+            onChange={urlencodesHeader => change({ urlencodesHeader })}
+          />
+        )}
+      </div>
+    </details>
+  )
+}
+
+function OauthSecretFields({ draft, change, problems, storedSecrets }: FieldsProps) {
+  const { tokenFrom: source } = draft
+  const isKey = usesAssertion(source) && draft.oauthFile.trim() === ''
+  return (
+    <div className={styles.pair}>
+      {source === 'password' ? (
+        <TextField
+          label={dialogTexts.signIn.user}
+          value={draft.oauthUser}
+          onChange={oauthUser => change({ oauthUser })}
+          error={problems.oauthUser}
+        />
+      ) : (
+        <TextField
+          label={usesAssertion(source) ? oauthTexts.keyFile : oauthTexts.tokenFile}
+          mono
+          value={draft.oauthFile}
+          onChange={oauthFile => change({ oauthFile })}
+          placeholder={dialogTexts.signIn.none}
+        />
+      )}
+      <SecretField
+        label={isKey ? oauthTexts.key : labelSecret(source)}
+        value={draft.oauthSecret}
+        isStored={storedSecrets?.oauthSecret === true && draft.savedTokenFrom === source}
+        onChange={oauthSecret => change({ oauthSecret })}
+        error={problems.oauthSecret}
+        {...(isKey ? { rows: 2 } : {})}
+      />
+    </div>
+  )
+}
+
+function labelSecret(source: TokenSource): string {
+  if (usesAssertion(source)) return oauthTexts.passphrase
+  return source === 'password' ? dialogTexts.signIn.password : oauthTexts.sources[source].label
+}
+
+function AssertionFields({ draft: { assertion }, change }: FieldsProps) {
+  const words = oauthTexts.assertion
+  const set = (patch: Partial<AssertionSettings>) => change({ assertion: { ...assertion, ...patch } })
+  return (
+    <details className={styles.more}>
+      <summary>{words.title}</summary>
+      <div className={styles.pair}>
+        {(['issuer', 'subject', 'audience', 'templateFile'] as const).map(field => (
+          <TextField
+            key={field}
+            label={words[field]}
+            value={assertion[field] ?? ''}
+            onChange={text => set({ [field]: text === '' ? null : text })}
+            placeholder={dialogTexts.signIn.none}
+          />
+        ))}
+        <div className={styles.choices}>
+          <Select
+            label={words.algorithm}
+            value={assertion.algorithm}
+            options={algorithms}
+            onChange={algorithm => set({ algorithm })}
+          />
+          <Checkbox label={words.includesId} checked={assertion.includesId} onChange={includesId => set({ includesId })} />
+        </div>
+      </div>
+    </details>
+  )
+}

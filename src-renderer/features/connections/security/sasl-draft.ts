@@ -1,0 +1,72 @@
+import type { AwsSettings, ConnectionSecurity } from '../../../../src-main/contract/views/app.ts'
+import { dialogTexts } from '../dialog/dialog-texts.ts'
+import type { Draft, DraftProblems } from '../dialog/draft.ts'
+import { buildKerberosSettings, createKerberosDraft, type KerberosDraft, validateKerberos } from './kerberos-draft.ts'
+import { buildOauthSettings, createOauthDraft, hasOptionalClient, type OauthDraft, validateOauth } from './oauth-draft.ts'
+
+const words = dialogTexts.signIn
+
+/** The raw input for the mechanisms that need more than a user and a password. */
+export interface SaslDraft extends KerberosDraft, OauthDraft {
+  readonly awsCredentials: AwsSettings['credentials']
+  readonly awsProfile: string
+  readonly awsRegion: string
+}
+
+export const blankSaslDraft: SaslDraft = {
+  ...createOauthDraft(),
+  savedTokenFrom: null,
+  allowedCommand: null,
+  allowedFiles: [],
+  oauthSecret: { text: '', isForgotten: false },
+  awsCredentials: 'default',
+  awsProfile: '',
+  awsRegion: '',
+  ...createKerberosDraft(),
+}
+
+export const usesAwsProfile = (source: string): boolean => source === 'profile' || source === 'default'
+
+type Stored = Pick<ConnectionSecurity, 'oauth' | 'aws' | 'kerberos'>
+
+export function createSaslDraft({ oauth, aws, kerberos }: Stored): Partial<SaslDraft> {
+  return {
+    ...(oauth ? createOauthDraft(oauth) : {}),
+    ...(aws ? { awsCredentials: aws.credentials, awsProfile: aws.profile ?? '', awsRegion: aws.region ?? '' } : {}),
+    ...(kerberos ? createKerberosDraft(kerberos) : {}),
+  }
+}
+
+/** Builds the selected mechanism's settings, excluding user and password. */
+export function buildSaslSettings(draft: Draft): Stored {
+  if (draft.mechanism === 'GSSAPI') return { kerberos: buildKerberosSettings(draft) }
+  if (draft.mechanism === 'AWS_MSK_IAM')
+    return {
+      aws: {
+        credentials: draft.awsCredentials,
+        profile: usesAwsProfile(draft.awsCredentials) ? draft.awsProfile.trim() || null : null,
+        region: draft.awsRegion.trim() || null,
+      },
+    }
+  return draft.mechanism === 'OAUTHBEARER' ? { oauth: buildOauthSettings(draft) } : {}
+}
+
+/**
+ * Whether user and password are required. They aren't with Kerberos, if AWS keys come from a profile or the environment, or if a command
+ * or file provides the token.
+ */
+export function needsPassword({ mechanism, tokenFrom, tokenUrl, awsCredentials }: Draft): boolean {
+  if (mechanism === 'GSSAPI') return false
+  if (mechanism === 'AWS_MSK_IAM') return awsCredentials === 'keys'
+  return mechanism !== 'OAUTHBEARER' || (tokenFrom === 'endpoint' && !tokenUrl.startsWith('file:'))
+}
+
+export const acceptsPassword = (draft: Draft): boolean =>
+  needsPassword(draft) || (hasOptionalClient(draft) && draft.tokenFrom !== 'client-assertion')
+
+export function validateSasl(draft: Draft, isOauthSecretStored: boolean): DraftProblems {
+  if (draft.mechanism === 'GSSAPI') return validateKerberos(draft)
+  if (draft.mechanism === 'OAUTHBEARER') return validateOauth(draft, isOauthSecretStored)
+  const isRegionInvalid = draft.awsRegion !== '' && !/^[a-z0-9-]+$/.test(draft.awsRegion.trim())
+  return draft.mechanism === 'AWS_MSK_IAM' && isRegionInvalid ? { awsRegion: words.regionError } : {}
+}

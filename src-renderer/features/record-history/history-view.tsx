@@ -1,0 +1,219 @@
+import { useState } from 'react'
+import type { PartitionPosition } from '../../../src-main/contract/views/findings.ts'
+import type {
+  ConsumerHistory,
+  EvidenceLink,
+  GroupHistory,
+  HistoryEvent,
+  RecordHistory,
+} from '../../../src-main/contract/views/record-history.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { PageHead } from '../../common/monitoring/headline.tsx'
+import { RecordResetButton, useRecordReset } from '../../common/records/record-reset.tsx'
+import { positionName } from '../../common/topics/partition-name.ts'
+import type { HistoryTarget } from '../../navigation/addresses.ts'
+import { PageLink } from '../../navigation/page-link.tsx'
+import type { Route } from '../../navigation/pages.ts'
+import { useTimeZone } from '../../preferences/use-appearance.ts'
+import { Button } from '../../widgets/controls/button.tsx'
+import { CopyableCode } from '../../widgets/display/code-block.tsx'
+import { Status } from '../../widgets/display/marks.tsx'
+import { Loaded } from '../../widgets/display/states.tsx'
+import { formatTime } from '../../widgets/display/time.ts'
+import { usePaged } from '../../widgets/layout/use-paged.tsx'
+import { DownstreamView } from './downstream-view.tsx'
+import { HistoryAxis } from './history-axis.tsx'
+import { isAhead, isUnsettled } from './history-layout.ts'
+import styles from './history.module.css'
+import { texts } from './texts.ts'
+
+const words = texts.history
+const groupsShownAtFirst = 6
+/** Each refresh reads the offsets of all groups of the topic, which may be thousands. */
+const refreshMsPerGroup = 10
+/** A longer explanation goes below the headline. */
+const headlineCharsMax = 80
+
+/** Loads the history of an offset, and keeps it current. */
+export function RecordHistoryLoader({ connection, target }: { readonly connection: string; readonly target: HistoryTarget }) {
+  const { topic, ...position } = target
+  const [refreshMs, setRefreshMs] = useState<number>()
+  const state = useCall(
+    'records.explain',
+    { connection, topic, record: { kind: 'offset', ...position } },
+    refreshMs ? { refreshMs } : {},
+  )
+  // A change of the interval also refreshes at once, so the history shows a reset as soon as its dialog closes.
+  const isResetting = useRecordReset(({ request }) => request !== null)
+  const usualMs = state.data && (isResetting || isUnsettled(state.data) ? 2_000 : 15_000)
+  const wantedMs = usualMs && Math.max(usualMs, (state.data?.groups.length ?? 0) * refreshMsPerGroup)
+  if (wantedMs !== refreshMs) setRefreshMs(wantedMs)
+  return (
+    <Loaded state={state} hasChart>
+      {history => <HistoryView connection={connection} history={history} />}
+    </Loaded>
+  )
+}
+
+export function HistoryView({ connection, history }: { readonly connection: string; readonly history: RecordHistory }) {
+  const { topic, position, row, headline, basis } = history
+  const timeZone = useTimeZone()
+  const [showsAll, setShowsAll] = useState(false)
+  const [groups, moreButton] = usePaged(showsAll ? history.groups : history.groups.slice(0, groupsShownAtFirst))
+  const [consumers, moreConsumersButton] = usePaged(history.consumers ?? [])
+  const record = position && { topic, partition: position.partition, offset: position.offset }
+  const isLong = headline.main.length + headline.rest.length > headlineCharsMax
+  return (
+    <section aria-label={words.title}>
+      <PageHead
+        tone={headline.tone}
+        main={headline.main}
+        rest={isLong ? '' : headline.rest}
+        note={isLong ? headline.rest : undefined}
+        wraps
+      />
+      <div className={styles.history}>
+        {headline.fix !== null && (
+          <div className={styles.fix}>
+            <p>
+              <b>{words.fix}</b> {headline.fix.text}
+            </p>
+            {headline.fix.setting !== null && <CopyableCode label={words.setting} text={headline.fix.setting} />}
+          </div>
+        )}
+        {record && <HistoryAxis history={history} groups={groups} consumers={consumers.slice(0, groupsShownAtFirst)} />}
+        {history.groups.length > groupsShownAtFirst && (
+          <Button isPressed={showsAll} onClick={() => setShowsAll(!showsAll)}>
+            {words.allGroups(history.groups.length)}
+          </Button>
+        )}
+        <div>
+          <div className={styles.line}>
+            <h3>{record === null ? topic : positionName(record)}</h3>
+            {record && row && <PageLink route={toRoute(connection, { kind: 'record', ...record })}>{texts.open}</PageLink>}
+          </div>
+          <EventList connection={connection} events={history.events} />
+          <StoredCopies connection={connection} history={history} />
+          {groups.map(group => (
+            <GroupEvents key={group.group} connection={connection} record={row && record} group={group} />
+          ))}
+          {moreButton}
+          {consumers.map(consumer => (
+            <ConsumerEvents key={consumer.clientKey} connection={connection} consumer={consumer} />
+          ))}
+          {moreConsumersButton}
+        </div>
+        <div className={styles.aside}>
+          {record && row && <DownstreamView connection={connection} record={record} row={row} />}
+          <section aria-label={words.basis}>
+            <h3>{words.basis}</h3>
+            <p className="muted">
+              {words.since(
+                basis.source,
+                basis.sinceMs === null ? null : formatTime(basis.sinceMs, timeZone).slice(0, -'.000'.length),
+              )}{' '}
+              {basis.notes.join(' ')}
+            </p>
+          </section>
+        </div>
+      </div>
+    </section>
+  )
+}
+
+/** Links to the record in the files of each replica. A lost record can only be seen there. */
+function StoredCopies({ connection, history }: { readonly connection: string; readonly history: RecordHistory }) {
+  const { topic, position, storedCopies = [] } = history
+  if (position === null || storedCopies.length === 0) return null
+  return (
+    <p className={styles.copies}>
+      <span className="muted">{history.outcome === 'lost' ? words.stillOnDisk : words.onDisk}</span>
+      {storedCopies.map(({ brokerId: broker, ...part }) => (
+        <PageLink
+          key={broker}
+          route={{ kind: 'topic', connection, topic, view: 'storage', part: { partition: position.partition, broker, ...part } }}
+        >
+          {words.brokerLog(broker)}
+        </PageLink>
+      ))}
+    </p>
+  )
+}
+
+interface GroupEventsProps {
+  readonly connection: string
+  /** Null if the record is no longer in the log. */
+  readonly record: PartitionPosition | null
+  readonly group: GroupHistory
+}
+
+function GroupEvents({ connection, record, group: history }: GroupEventsProps) {
+  const { group, tone, summary, events } = history
+  const kind = record !== null && isAhead(record.offset, history) ? 'skip' : 'replay'
+  return (
+    <div role="group" aria-label={group}>
+      <div className={styles.line}>
+        <h3>
+          <Status tone={tone}>{summary}</Status>
+        </h3>
+        <PageLink route={{ kind: 'group', connection, group }}>{words.links.group}</PageLink>
+        {record !== null && <RecordResetButton {...record} connection={connection} group={group} kind={kind} />}
+      </div>
+      <EventList connection={connection} events={events} />
+    </div>
+  )
+}
+
+function ConsumerEvents({ connection, consumer }: { readonly connection: string; readonly consumer: ConsumerHistory }) {
+  return (
+    <div role="group" aria-label={consumer.clientId}>
+      <div className={styles.line}>
+        <h3>
+          <Status tone={consumer.tone}>{consumer.summary}</Status>
+        </h3>
+      </div>
+      <EventList connection={connection} events={consumer.events} />
+    </div>
+  )
+}
+
+function EventList({ connection, events }: { readonly connection: string; readonly events: readonly HistoryEvent[] }) {
+  const timeZone = useTimeZone()
+  return (
+    <ol className={styles.events}>
+      {events.map(({ kind, time, text, memberId, link }, index) => (
+        // oxlint-disable-next-line react/no-array-index-key -- events have no identity but their position
+        <li key={index}>
+          <b>
+            <i className={styles.mark} data-kind={kind} /> {words.kinds[kind]}
+          </b>
+          <span className={styles.time}>
+            {time === null ? <em>{words.noTime}</em> : formatTime(time.fromMs, timeZone)}
+            {time !== null && time.toMs > time.fromMs && <div>{words.within(time.toMs - time.fromMs, kind)}</div>}
+          </span>
+          <span>
+            {text} {memberId !== null && <div className="muted">{words.member(memberId)}</div>}
+          </span>
+          {link !== null && <PageLink route={toRoute(connection, link)}>{words.links[link.kind]}</PageLink>}
+        </li>
+      ))}
+    </ol>
+  )
+}
+
+function toRoute(connection: string, link: EvidenceLink): Route {
+  switch (link.kind) {
+    case 'record': {
+      const { topic, ...at } = link
+      return { kind: 'topic', connection, topic, view: 'messages', at }
+    }
+    case 'client':
+      return { kind: 'wire', connection, clients: [link.key] }
+    case 'topic-config':
+      return { kind: 'topic', connection, topic: link.topic, view: 'config' }
+    case 'timeline':
+      return { kind: 'timeline', connection, filter: { topic: link.topic }, ...(link.atMs === null ? {} : { atMs: link.atMs }) }
+    default:
+      return { ...link, connection }
+  }
+}

@@ -1,0 +1,122 @@
+import { mergeExplanations, noExplanation } from '../../../src-main/shared/query/explanation.ts'
+import type { QueryExplanation, TraceItem, TracedRecord } from '../../../src-main/contract/views/search.ts'
+import type { InputOf } from '../../../src-main/contract/contract.ts'
+import { hourMs, minuteMs } from '../../../src-main/shared/time/time-units.ts'
+import type { HistoryTarget, TraceSearch } from '../../navigation/addresses.ts'
+import type { Gap } from '../../../src-main/contract/coverage.ts'
+import { parseQuery } from '../../../src-main/shared/query/parse-query.ts'
+import { filterToQuery, formatOperand, type QueryDraft } from '../../../src-main/shared/query/query-text.ts'
+import { parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
+import { draftToFilter, emptyDraft } from '../../common/query-box/query-draft.ts'
+
+/** The results of a search so far. */
+export interface TraceState {
+  /** The number of topics to search. Null until it is known. */
+  readonly topics: number | null
+  readonly topicsRead: number
+  readonly recordsRead: number
+  readonly found: readonly TracedRecord[]
+  /** The message of each gap begins with its topic. */
+  readonly gaps: readonly Gap[]
+  /** Has the hints that hold in every topic so far. */
+  readonly explanation: QueryExplanation
+  readonly isFull: boolean
+  /** For each topic that is being read, the number of records read so far. */
+  readonly inProgress: Readonly<Record<string, number>>
+}
+
+export const noTrace: TraceState = {
+  topics: null,
+  topicsRead: 0,
+  recordsRead: 0,
+  found: [],
+  gaps: [],
+  explanation: noExplanation,
+  isFull: false,
+  inProgress: {},
+}
+
+/** A name such as `size` is shadowed in some topic nearly always, so that is not worth a hint. */
+function addExplanation(state: TraceState, { records, explanation }: Extract<TraceItem, { kind: 'read' }>): QueryExplanation {
+  const hints = explanation.hints.filter(hint => hint.kind !== 'shadowed')
+  const before = { scanned: state.recordsRead, explanation: state.explanation }
+  return mergeExplanations(before, { scanned: records, explanation: { ...explanation, hints } }).explanation
+}
+
+export function withItem(state: TraceState, item: TraceItem): TraceState {
+  switch (item.kind) {
+    case 'started':
+      return { ...noTrace, topics: item.topics }
+    case 'found':
+      return { ...state, found: [...state.found, ...item.records] }
+    case 'reading':
+      return { ...state, inProgress: { ...state.inProgress, [item.topic]: item.records } }
+    case 'read': {
+      const { [item.topic]: _, ...inProgress } = state.inProgress
+      return {
+        ...state,
+        inProgress,
+        explanation: addExplanation(state, item),
+        topicsRead: state.topicsRead + 1,
+        recordsRead: state.recordsRead + item.records,
+        gaps: [...state.gaps, ...item.coverage.gaps.map(gap => ({ ...gap, message: `in ${item.topic}, ${gap.message}` }))],
+      }
+    }
+    case 'full':
+      return { ...state, isFull: true }
+  }
+}
+
+export const recordsSeen = ({ recordsRead, inProgress }: TraceState): number =>
+  Object.values(inProgress).reduce((sum, records) => sum + records, recordsRead)
+
+export type TraceRange = 'around' | 'quarter' | 'hour' | 'day' | 'week' | 'all'
+const lengths = { quarter: 15 * minuteMs, hour: hourMs, day: 24 * hourMs, week: 7 * 24 * hourMs }
+
+export interface TraceRequest {
+  readonly query: QueryDraft
+  readonly range: TraceRange
+  /** Absent for all topics. */
+  readonly topic?: string | undefined
+  /** The time of the record from which the search was opened. */
+  readonly aroundMs: number | null
+  readonly nowMs: number
+}
+
+/** Keys must match as a whole, so that `A-1` does not find `A-10`. */
+export function searchToQuery({ text, in: where }: TraceSearch): QueryDraft {
+  if (where === 'headers') return { text: `header.*:*${formatOperand(text)}*`, caseSensitive: true }
+  return filterToQuery({ kind: 'text', text, in: where, caseSensitive: true, isWhole: where === 'key' }) ?? emptyDraft
+}
+
+/** Null if the query is empty or invalid. Only a search around a record has an end time; others find new records too. */
+export function traceInput(
+  connection: string,
+  { query, range, topic, aroundMs, nowMs }: TraceRequest,
+  timeZone: string,
+): InputOf<'trace.follow'> | null {
+  const filter = draftToFilter(query, { timeZone, nowMs })
+  if (filter === null) return null
+  const input = { connection, filter, ...(topic === undefined ? {} : { topics: [topic] }) }
+  if (range === 'all') return input
+  if (range !== 'around') return { ...input, fromMs: nowMs - lengths[range] }
+  const middleMs = aroundMs ?? nowMs
+  return { ...input, fromMs: Math.max(0, middleMs - hourMs), untilMs: middleMs + hourMs }
+}
+
+/** Parses a position as the UI shows it, such as `orders-3 @ 512,404`. */
+export function parsePosition(text: string): HistoryTarget | undefined {
+  const [, topic, partition, offsetText = ''] = /^([\w.-]+)-(\d{1,9})\s*@\s*([\d,]+)$/.exec(text.trim()) ?? []
+  const offset = parseWholeNumber(offsetText).value
+  if (topic === undefined || offset === undefined) return undefined
+  return { topic, partition: Number(partition), offset }
+}
+
+/** Returns the key if the query is only a condition for one whole key. Rejected records are only known by their keys. */
+export function findQueryKey(text: string): string | undefined {
+  const { root, script } = parseQuery(text)
+  if (script !== null || root?.kind !== 'condition' || root.field.root !== 'key' || root.field.steps.length > 0) return undefined
+  const { test } = root
+  if (test.kind === 'compare' && test.operator === '=') return test.operand
+  return test.kind === 'match' && test.pieces.length === 1 ? test.pieces[0] : undefined
+}

@@ -1,0 +1,144 @@
+import { useState } from 'react'
+import type { InputOf } from '../../../../src-main/contract/contract.ts'
+import type { ComparisonItem } from '../../../../src-main/contract/views/comparison.ts'
+import { useStream } from '../../../bridge/use-stream.ts'
+import { useTopicNames } from '../../../bridge/use-topics.ts'
+import { useConnections } from '../../../common/cluster/connections.ts'
+import { useDecoderChoices } from '../../../common/decoders/decoder-choice.ts'
+import { QueryBox } from '../../../common/query-box/query-box.tsx'
+import { draftToFilter, emptyDraft } from '../../../common/query-box/query-draft.ts'
+import { useTimeZone } from '../../../preferences/use-appearance.ts'
+import { Button } from '../../../widgets/controls/button.tsx'
+import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
+import { Checkbox, TextField } from '../../../widgets/controls/fields.tsx'
+import { ProgressBar } from '../../../widgets/display/progress-bar.tsx'
+import { Select } from '../../../widgets/controls/select.tsx'
+import { FailureText } from '../../../widgets/display/states.tsx'
+import { SuggestField } from '../../../widgets/controls/suggest-field.tsx'
+import styles from './compare.module.css'
+import { ComparisonView } from './comparison-view.tsx'
+import { texts } from '../texts.ts'
+
+const words = texts.compare
+const emptyForm = { topic: '', link: '', toLink: '', query: emptyDraft, comparesContent: false, isSettled: false }
+type Form = typeof emptyForm & { readonly connection: string }
+
+interface CompareDialogProps {
+  readonly connection: string
+  readonly topic: string
+  readonly isOpen: boolean
+  readonly onClose: () => void
+}
+
+/** Keeps its result while it is closed, so that the user can open one listed record after another. */
+export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDialogProps) {
+  const [form, setForm] = useState<Form>({ ...emptyForm, connection })
+  const [run, setRun] = useState<{ request: InputOf<'records.compare'>; item?: ComparisonItem } | null>(null)
+  const [decoders] = useDecoderChoices(connection, topic)
+  const [toDecoders] = useDecoderChoices(form.connection, form.topic)
+  const filter = draftToFilter(form.query, { timeZone: useTimeZone() })
+  const item = run?.item
+  const result = item?.state === 'running' ? undefined : item
+  // A finished stream stays closed. Otherwise it would read both topics again after each reconnection.
+  const input = run !== null && result === undefined ? run.request : null
+  const onItem = (next: ComparisonItem) => setRun(before => before && { ...before, item: next })
+  const { failure } = useStream('records.compare', input, onItem, undefined, { whileHidden: true })
+  const isRunning = input !== null && failure === undefined
+  const isQueryInvalid = filter === null && form.query.text.trim() !== ''
+  const reason = form.topic === '' ? words.needsTopic : isQueryInvalid ? words.badQuery : undefined
+  function start(chosen: Form): void {
+    if (reason !== undefined) return
+    const { comparesContent, isSettled } = chosen
+    const link = chosen.link.trim() || undefined
+    const second = { connection: chosen.connection, topic: chosen.topic, link: chosen.toLink.trim() || undefined }
+    const to = { ...second, keyDecoder: toDecoders.key, valueDecoder: toDecoders.value }
+    const first = { connection, topic, link, keyDecoder: decoders.key, valueDecoder: decoders.value }
+    // The contract ignores `startedMs`, but a new one reopens the stream.
+    const request = { ...first, to, filter, comparesContent, isSettled, listMax: 100, startedMs: Date.now() }
+    setRun({ request })
+  }
+  function restartWithLink(link: string, toLink: string): void {
+    const next = { ...form, link, toLink: toLink === link ? '' : toLink, comparesContent: false }
+    setForm(next)
+    start(next)
+  }
+  function change(fields: Partial<Form>): void {
+    setForm({ ...form, ...fields })
+    setRun(null)
+  }
+  const actions = (
+    <>
+      {isRunning && <Button onClick={() => setRun(null)}>{words.stop}</Button>}
+      <Button tone="primary" submits disabledReason={isRunning ? words.progress : reason}>
+        {words.start}
+      </Button>
+    </>
+  )
+  return (
+    <Dialog
+      title={words.title(topic)}
+      isOpen={isOpen}
+      onClose={onClose}
+      widthPx={860}
+      onSubmit={() => start(form)}
+      actions={actions}
+    >
+      <CompareFields topic={topic} form={form} onChange={change} />
+      {input !== null && failure !== undefined && <FailureText failure={failure} />}
+      {isRunning && <ProgressBar name={words.progress} share={item?.state === 'running' ? item.progress : null} />}
+      {result !== undefined && (
+        <ComparisonView
+          result={result}
+          connections={[connection, form.connection]}
+          onLeave={onClose}
+          onUseLink={restartWithLink}
+        />
+      )}
+    </Dialog>
+  )
+}
+
+interface CompareFieldsProps {
+  readonly topic: string
+  readonly form: Form
+  readonly onChange: (fields: Partial<Form>) => void
+}
+
+function CompareFields({ topic, form, onChange }: CompareFieldsProps) {
+  const options = useConnections(state => state.connections).map(({ id, name }) => ({ value: id, label: name }))
+  const topics = useTopicNames(form.connection)
+  const bind = (name: 'topic' | 'link' | 'toLink') => ({
+    label: words[name],
+    value: form[name],
+    onChange: (value: string) => onChange({ [name]: value }),
+  })
+  return (
+    <div className={styles.fields}>
+      <SuggestField {...bind('topic')} suggestions={topics} mono autoFocus />
+      <div className={styles.labelled}>
+        <span className="muted">{words.connection}</span>
+        <Select
+          label={words.connection}
+          value={form.connection}
+          options={options}
+          onChange={id => onChange({ connection: id })}
+        />
+      </div>
+      <TextField {...bind('link')} placeholder={words.linkHint} mono />
+      <TextField {...bind('toLink')} placeholder={form.link || 'key'} mono />
+      <QueryBox
+        className={styles.wide}
+        label={words.query(topic)}
+        placeholder={words.allRecords(topic)}
+        value={form.query}
+        onChange={query => onChange({ query })}
+      />
+      <Checkbox
+        label={words.content}
+        checked={form.comparesContent}
+        onChange={comparesContent => onChange({ comparesContent })}
+      />
+      <Checkbox label={words.settled} checked={form.isSettled} onChange={isSettled => onChange({ isSettled })} />
+    </div>
+  )
+}

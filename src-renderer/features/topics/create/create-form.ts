@@ -1,0 +1,163 @@
+import type { Failure } from '../../../../src-main/contract/failure.ts'
+import type { ConfigDefinition } from '../../../../src-main/contract/views/topics.ts'
+import { parseWholeNumber } from '../../../../src-main/shared/text/typed-number.ts'
+import { configError } from '../../../common/configs/config-rules.ts'
+import { plainSetting } from '../../../common/configs/typed-setting.ts'
+import { texts } from '../texts.ts'
+
+const words = texts.name
+
+/** Kafka's limit. */
+const topicNameMax = 249
+
+interface NameCheck {
+  readonly error?: string
+  readonly warning?: string
+}
+
+/** Validates a name against Kafka's rules as the user types. `known` lists the existing topics. */
+export function checkTopicName(name: string, known: readonly string[]): NameCheck {
+  const error = shapeError(name) ?? findNameCollision(name, known)
+  if (error !== undefined) return { error }
+  if (name.includes('.') && name.includes('_')) return { warning: words.mixed }
+  return {}
+}
+
+function shapeError(name: string): string | undefined {
+  if (name === '') return words.missing
+  if (name === '.' || name === '..') return words.dots
+  if (name.length > topicNameMax) return words.tooLong(topicNameMax, name.length)
+  const wrong = /[^A-Za-z0-9._-]/u.exec(name)?.[0]
+  if (wrong === undefined) return undefined
+  const shown = /\s/.test(wrong) ? words.aSpace : `“${wrong}”`
+  return words.notAllowed(shown)
+}
+
+function findNameCollision(name: string, known: readonly string[]): string | undefined {
+  if (known.includes(name)) return words.taken
+  const metric = metricName(name)
+  const other = known.find(one => metricName(one) === metric)
+  return other === undefined ? undefined : words.clash(other)
+}
+
+const metricName = (name: string): string => name.replaceAll('.', '_')
+
+const { numbers } = texts
+
+/** The form's raw input. `configs` contains only the changed properties. */
+export interface CreateForm {
+  readonly name: string
+  readonly partitions: string
+  /** Empty for the broker's default. */
+  readonly replicationFactor: string
+  readonly configs: Readonly<Record<string, string>>
+}
+
+export const emptyCreateForm: CreateForm = { name: '', partitions: '3', replicationFactor: '', configs: {} }
+
+export interface FormErrors {
+  readonly name?: string
+  readonly partitions?: string
+  readonly replicationFactor?: string
+  readonly configs: Readonly<Record<string, string>>
+  /** An error that belongs to no field. */
+  readonly other?: string
+}
+
+export const noErrors: FormErrors = { configs: {} }
+const partitionsMax = 10_000
+
+/** Finds the errors that can be detected without calling the cluster. */
+export function validateCreateForm(
+  form: CreateForm,
+  known: readonly string[],
+  definitions: readonly ConfigDefinition[],
+): FormErrors {
+  const name = checkTopicName(form.name, known).error
+  const partitions = countError(form.partitions, partitionsMax)
+  const replicationFactor = form.replicationFactor.trim() === '' ? undefined : countError(form.replicationFactor, 32_767)
+  const configs: Record<string, string> = {}
+  for (const [config, value] of Object.entries(form.configs)) {
+    const definition = definitions.find(one => one.name === config)
+    const error = definition === undefined ? undefined : configError(definition, value)
+    if (error !== undefined) configs[config] = error
+  }
+  return {
+    ...(name === undefined ? {} : { name }),
+    ...(partitions === undefined ? {} : { partitions }),
+    ...(replicationFactor === undefined ? {} : { replicationFactor }),
+    configs,
+  }
+}
+
+function countError(text: string, max: number): string | undefined {
+  const { value: count, ambiguity } = parseWholeNumber(text)
+  if (count === undefined) return ambiguity ?? numbers.whole
+  if (count < 1) return numbers.atLeastOne
+  return count > max ? numbers.atMost(max) : undefined
+}
+
+export const hasErrors = (errors: FormErrors): boolean =>
+  [errors.name, errors.partitions, errors.replicationFactor].some(error => error !== undefined) ||
+  Object.keys(errors.configs).length > 0
+
+/** Presets for common kinds of topics. Each sets only what differs from the cluster's defaults. */
+export const presets = {
+  events: {},
+  table: { 'cleanup.policy': 'compact' },
+  // Brokers delete only whole segments, and by default a segment spans seven days.
+  brief: { 'cleanup.policy': 'delete', 'retention.ms': '1 hour', 'segment.ms': '10 minutes' },
+} as const satisfies Readonly<Record<string, Readonly<Record<string, string>>>>
+export type Preset = keyof typeof presets
+const presetProperties = ['cleanup.policy', 'retention.ms', 'segment.ms']
+
+export function applyPreset(form: CreateForm, preset: Preset): CreateForm {
+  const others = Object.entries(form.configs).filter(([name]) => !presetProperties.includes(name))
+  return { ...form, configs: { ...Object.fromEntries(others), ...presets[preset] } }
+}
+
+/** Returns undefined if the user has changed a property that the presets set. */
+export const findPreset = ({ configs }: CreateForm): Preset | undefined =>
+  (Object.keys(presets) as Preset[]).find(preset => {
+    const set: Readonly<Record<string, string>> = presets[preset]
+    return presetProperties.every(name => configs[name] === set[name])
+  })
+
+/** Builds the input for `topics.create`. */
+export function buildCreateInput(form: CreateForm): {
+  partitions: number
+  replicationFactor: number | null
+  configs: Record<string, string>
+} {
+  return {
+    partitions: parseWholeNumber(form.partitions).value ?? 1,
+    replicationFactor: parseWholeNumber(form.replicationFactor).value ?? null,
+    configs: Object.fromEntries(Object.entries(form.configs).map(([name, text]) => [name, plainSetting(name, text)])),
+  }
+}
+
+/** Assigns an error from the cluster to the field that caused it. */
+export function errorsFromFailure(failure: Failure, form: CreateForm): FormErrors {
+  switch (failure.kafkaError) {
+    case 'INVALID_TOPIC_EXCEPTION':
+    case 'TOPIC_ALREADY_EXISTS':
+      return { ...noErrors, name: failure.message }
+    case 'INVALID_PARTITIONS':
+      return { ...noErrors, partitions: failure.message }
+    case 'INVALID_REPLICATION_FACTOR':
+      return { ...noErrors, replicationFactor: failure.message }
+    case 'INVALID_CONFIG': {
+      const config = Object.keys(form.configs).find(name => failure.message.includes(name))
+      return config === undefined ? { ...noErrors, other: failure.message } : { configs: { [config]: failure.message } }
+    }
+    default:
+      return { ...noErrors, other: [failure.message, failure.hint].filter(Boolean).join(' ') }
+  }
+}
+
+/** Local validation errors take precedence over errors from the cluster. */
+export const mergeErrors = (typed: FormErrors, rejected: FormErrors): FormErrors => ({
+  ...rejected,
+  ...typed,
+  configs: { ...rejected.configs, ...typed.configs },
+})

@@ -1,0 +1,275 @@
+import type { CSSProperties } from 'react'
+import type { TopicRates, GroupLagOnTopic, TopicSummary } from '../../../../src-main/contract/views/topics.ts'
+import { Sparkline } from '../../../charts/sparkline.tsx'
+import { PageLink } from '../../../navigation/page-link.tsx'
+import { classes } from '../../../widgets/classes.ts'
+import { readableDuration } from '../../../common/configs/config-value-text.ts'
+import { GroupTone } from '../../../common/monitoring/group-findings.tsx'
+import type { Marks } from '../../../common/topics/topic-marks.ts'
+import { recordsCell, recordsText, sizeText } from '../../../common/topics/topic-amounts.ts'
+import { formatBytes, formatCount, formatRate, unknownText } from '../../../../src-main/shared/text/numbers.ts'
+import { formatLag, knownRecords } from '../../../../src-main/contract/lag.ts'
+import { Status, type Tone } from '../../../widgets/display/marks.tsx'
+import { MiddleCut } from '../../../widgets/display/middle-cut.tsx'
+import type { Column } from '../../../widgets/table/column.ts'
+import styles from './topic-list.module.css'
+import { texts, clientTexts } from '../texts.ts'
+import { FavouriteStar } from '../topic-note.tsx'
+import { findOldestMs, namedMax, type TopicRow } from './topic-rows.ts'
+import { updatedColumn } from './updated-column.tsx'
+import { type ObservedClients, ClientLinks, producersColumn } from '../topic-clients.tsx'
+
+const words = texts.list
+const titles = words.columns
+
+const healths: Readonly<Record<TopicSummary['health'], { readonly word: string; readonly tone: Tone }>> = {
+  ok: { word: words.healths.ok, tone: 'good' },
+  'under-replicated': { word: words.healths['under-replicated'], tone: 'warn' },
+  offline: { word: words.healths.offline, tone: 'bad' },
+}
+
+function retentionText({ cleanupPolicy, retentionMs }: TopicSummary): string {
+  if (retentionMs === null) return unknownText
+  if (cleanupPolicy !== null && !cleanupPolicy.includes('delete')) return words.byKey
+  return retentionMs < 0 ? words.forever : readableDuration(retentionMs)
+}
+
+/** With more replicas than this, a number is easier to read than dots. */
+const dotsMax = 5
+
+/** Draws one dot per replica, styled to show whether replicas are missing. */
+function ReplicaDots({ topic }: { readonly topic: TopicSummary }) {
+  const { replicationFactor, health } = topic
+  if (replicationFactor > dotsMax) return formatCount(replicationFactor)
+  return (
+    <span title={words.copies(replicationFactor)} className={styles.copies} data-health={health}>
+      <span className="visually-hidden">{formatCount(replicationFactor)}</span>
+      {Array.from({ length: replicationFactor }, (_, copy) => (
+        <i key={`${copy}`} aria-hidden />
+      ))}
+    </span>
+  )
+}
+
+const recentMs = 300_000
+
+function recentColumn(rates: TopicRates | undefined): Column<TopicRow> {
+  const lines = new Map(rates?.topics.map(it => [it.topic, it.perSecond]))
+  const toMs = rates?.atMs.at(-1) ?? 0
+  return {
+    id: 'recent',
+    title: titles.recent,
+    hint: words.rateHint,
+    widthPx: 120,
+    spare: 5,
+    value: () => null,
+    render({ topic }) {
+      const points = lines.get(topic.name)?.map((value, at) => ({ atMs: rates?.atMs[at] ?? 0, value }))
+      return (
+        points && (
+          <Sparkline points={points} range={{ fromMs: toMs - recentMs, toMs }} colour="var(--written)" heightPx={18} isArea />
+        )
+      )
+    },
+  }
+}
+
+const worstLagOf = ({ readers }: TopicRow): number | null => (readers[0] === undefined ? null : knownRecords(readers[0].total))
+
+const lagColumn = (connection: string): Column<TopicRow> => ({
+  ...number('lag', titles.lag, 78, worstLagOf, formatCount),
+  hint: words.lagHint,
+  render: ({ readers: [worst] }) =>
+    worst === undefined ? (
+      unknownText
+    ) : (
+      <GroupTone connection={connection} group={worst.group}>
+        <PageLink route={{ kind: 'group', connection, group: worst.group }} title={worst.group}>
+          {formatLag(worst.total)}
+        </PageLink>
+      </GroupTone>
+    ),
+})
+
+const ConsumerLink = ({ connection, group, total }: GroupLagOnTopic & { readonly connection: string }) => (
+  <span className={styles.reader}>
+    <span className="cut">
+      <PageLink route={{ kind: 'group', connection, group }}>{group === '' ? texts.consumers.noId : group}</PageLink>
+    </span>
+    {(knownRecords(total) ?? 0) > 0 && (
+      <GroupTone connection={connection} group={group} className={classes('muted', styles.usualLag)}>
+        {words.behind(total)}
+      </GroupTone>
+    )}
+  </span>
+)
+
+/** Sorts by name, so that the links don't swap places whenever one group's lag overtakes the other's. */
+const namedOf = (readers: readonly GroupLagOnTopic[]) => readers.slice(0, namedMax).sort((a, b) => (a.group < b.group ? -1 : 1))
+
+const consumersColumn = ({ connection, mayBeLimited, clients, sampledAtMs }: ColumnOptions): Column<TopicRow> => ({
+  id: 'readers',
+  title: titles.readers,
+  hint: mayBeLimited ? words.visibleGroupsHint : clients === undefined ? words.groupsHint : clientTexts.readersHint,
+  widthPx: 170,
+  grows: true,
+  value: ({ topic, readers }) =>
+    [
+      ...readers.map(({ group }) => group),
+      ...(clients?.consumersWithoutGroup.get(topic.name) ?? []).map(({ by }) => by.name),
+    ].join(', ') || null,
+  render({ topic, groupCount, readers }) {
+    if (groupCount === null) return sampledAtMs === undefined ? unknownText : <span className="faint">{words.notChecked}</span>
+    const others = clients?.consumersWithoutGroup.get(topic.name) ?? []
+    if (groupCount === 0 && others.length === 0)
+      return <span className="muted">{mayBeLimited ? words.noVisibleReader : words.noReader}</span>
+    return (
+      <span className={styles.readers}>
+        {namedOf(readers).map(reader => (
+          <ConsumerLink key={reader.group} connection={connection} {...reader} />
+        ))}
+        {others.slice(0, Math.max(0, namedMax - groupCount)).map(use => (
+          <span key={use.application} className={styles.reader} title={use.by.name}>
+            <span className="cut">
+              <ClientLinks connection={connection} uses={[use]} namedMax={1} />
+            </span>
+          </span>
+        ))}
+        {groupCount + others.length > namedMax && (
+          <PageLink route={{ kind: 'topic', connection, topic: topic.name, view: 'consumers' }}>
+            {words.moreReaders(groupCount + others.length - namedMax)}
+          </PageLink>
+        )}
+      </span>
+    )
+  },
+})
+
+const sizeColumn = (largestBytes: number): Column<TopicRow> => ({
+  id: 'size',
+  title: titles.size,
+  hint: words.sizeHint,
+  widthPx: 146,
+  mono: true,
+  value: row => row.topic.sizeBytes,
+  render: ({ topic: { sizeBytes, replicationFactor } }) => (
+    <span title={sizeText(sizeBytes, replicationFactor)} className={styles.size}>
+      {sizeBytes !== null && sizeBytes > 0 && (
+        <i style={{ '--share': Math.min(1, sizeBytes / largestBytes) } as CSSProperties} aria-hidden />
+      )}
+      {formatBytes(sizeBytes)}
+    </span>
+  ),
+})
+
+/** Shows the topic's health next to its name if there is a problem, and otherwise its record count. */
+const nameColumn = (connection: string, favourites: Marks['favourites']): Column<TopicRow> => ({
+  id: 'name',
+  title: titles.name,
+  widthPx: 230,
+  grows: true,
+  value: row => row.topic.name,
+  render: ({ topic }) => (
+    <span className={styles.named}>
+      <span className={styles.title}>
+        <strong className={classes('cut', topic.internal && 'muted')}>
+          <PageLink route={{ kind: 'topic', connection, topic: topic.name, view: 'messages' }} label={topic.name}>
+            <MiddleCut name={topic.name} />
+          </PageLink>
+        </strong>
+        {topic.health === 'ok' && topic.records !== null && <span className="muted">{recordsText(topic)}</span>}
+      </span>
+      {topic.health !== 'ok' && <Health health={topic.health} />}
+      <FavouriteStar connection={connection} topic={topic.name} isOn={favourites.has(topic.name)} isInList />
+    </span>
+  ),
+})
+
+function Health({ health }: Pick<TopicSummary, 'health'>) {
+  const { tone, word } = healths[health]
+  return (
+    <Status tone={tone}>
+      <span className={classes(tone !== 'good' && tone)}>{word}</span>
+    </Status>
+  )
+}
+
+const noteColumn = (notes: Marks['notes']): Column<TopicRow> => ({
+  id: 'note',
+  title: texts.marks.note,
+  widthPx: 120,
+  grows: true,
+  value: row => notes.get(row.topic.name) ?? null,
+  render: row => <span className="muted">{notes.get(row.topic.name)}</span>,
+})
+
+export interface ColumnOptions {
+  readonly connection: string
+  /** The size of the largest topic, which gets the longest bar. */
+  readonly largestBytes: number
+  readonly marks: Marks
+  readonly rates: TopicRates | undefined
+  /** Whether groups may be hidden from this user. */
+  readonly mayBeLimited: boolean
+  /** Undefined for remote clusters. */
+  readonly clients: ObservedClients | undefined
+  /** The time of the last poll. Only set in a large cluster, whose rows show the age of their figures. */
+  readonly sampledAtMs: number | undefined
+}
+
+export function topicColumns(options: ColumnOptions): readonly Column<TopicRow>[] {
+  const { connection, largestBytes, marks, rates, clients, sampledAtMs } = options
+  return [
+    nameColumn(connection, marks.favourites),
+    ...(marks.notes.size === 0 ? [] : [noteColumn(marks.notes)]),
+    recentColumn(rates),
+    { ...number('rate', titles.rate, 76, row => row.topic.recordsInPerSecond, formatRate), hint: words.rateHint, spare: 8 },
+    sizeColumn(largestBytes),
+    {
+      id: 'retention',
+      title: titles.retention,
+      widthPx: 112,
+      spare: 7,
+      value: row => row.topic.retentionMs,
+      render: row => retentionText(row.topic),
+    },
+    { ...number('partitions', titles.partitions, 84, row => row.topic.partitionCount, formatCount), spare: 6 },
+    ...(clients === undefined ? [] : [producersColumn(connection, clients)]),
+    consumersColumn(options),
+    ...(sampledAtMs === undefined ? [] : [updatedColumn(sampledAtMs, findOldestMs)]),
+    ...optionalColumns(connection).map(column => ({ ...column, hiddenAtFirst: true, spare: 1 })),
+  ]
+}
+
+/** Columns that are hidden until the user enables them. */
+const optionalColumns = (connection: string): readonly Column<TopicRow>[] => [
+  {
+    ...number('replication', titles.replication, 92, row => row.topic.replicationFactor, formatCount),
+    render: row => <ReplicaDots topic={row.topic} />,
+  },
+  {
+    ...number('records', titles.records, 100, row => row.topic.records, formatCount),
+    hint: words.recordsHint,
+    render: row => recordsCell(row.topic),
+  },
+  { id: 'cleanup', title: titles.cleanup, widthPx: 124, value: row => row.topic.cleanupPolicy },
+  {
+    id: 'health',
+    title: titles.health,
+    widthPx: 130,
+    value: row => healths[row.topic.health].word,
+    render: row => <Health health={row.topic.health} />,
+  },
+  { ...number('groups', titles.groups, 72, row => row.groupCount, formatCount), hint: words.groupsHint },
+  lagColumn(connection),
+]
+
+function number(
+  id: string,
+  title: string,
+  widthPx: number,
+  value: (row: TopicRow) => number | null,
+  format: (value: number | null) => string,
+): Column<TopicRow> {
+  return { id, title, widthPx, align: 'end', mono: true, value, render: row => format(value(row)) }
+}

@@ -1,0 +1,65 @@
+import type { PartitionView } from '../../../../src-main/contract/views/topics.ts'
+import { formatCount, formatCountShort } from '../../../../src-main/shared/text/numbers.ts'
+import { texts } from '../texts.ts'
+
+/** Returns the replicas that are out of sync, each with the reason. */
+function missingReplicas(row: PartitionView): { readonly brokerId: number; readonly word: MissingReason }[] {
+  const wordOf = (id: number) => (row.offline.includes(id) ? 'offline' : row.adding.includes(id) ? 'being added' : 'out of sync')
+  return row.replicas.filter(id => !row.inSync.includes(id)).map(brokerId => ({ brokerId, word: wordOf(brokerId) }))
+}
+
+const words = ['offline', 'out of sync', 'being added'] as const
+type MissingReason = (typeof words)[number]
+
+/** Whether any replica is offline or out of sync. Replicas that are being added don't count. */
+export const hasReplicaProblem = (row: PartitionView): boolean => missingReplicas(row).some(({ word }) => word !== 'being added')
+
+/** Formats the full ISR for copying and searching, such as `3, 2 · 1 offline`. */
+export const formatIsrList = (row: PartitionView): string =>
+  [row.inSync.join(', '), ...missingReplicas(row).map(({ brokerId, word }) => `${brokerId} ${word}`)].join(' · ')
+
+const brokersText = (ids: readonly number[]): string => `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`
+
+/** Summarizes the ISR, such as `all 3` or `all but broker 1 (offline) and brokers 4, 5 (behind)`. */
+export function summarizeIsr(row: PartitionView): string {
+  const missing = missingReplicas(row)
+  if (missing.length === 0) return row.replicas.length === 1 ? 'the only replica' : `all ${row.replicas.length}`
+  const exceptions = words
+    .map(word => ({ word, ids: missing.filter(it => it.word === word).map(it => it.brokerId) }))
+    .filter(({ ids }) => ids.length > 0)
+    .map(({ word, ids }) => `${brokersText(ids)} (${word === 'out of sync' ? 'lagging' : word})`)
+  return `${row.inSync.length === 0 ? 'none:' : 'all but'} ${exceptions.join(' and ')}`
+}
+
+/** Formats the leader, such as `3`, or `3, standing in for 1` if it is not the preferred leader. */
+export function formatLeader({ leader, replicas, leaderIsPreferred }: PartitionView): string {
+  if (leader < 0) return texts.partitions.none
+  return leaderIsPreferred || replicas[0] === undefined ? String(leader) : texts.partitions.notPreferred(leader, replicas[0])
+}
+
+/** Formats every follower's lag, such as `2: 0  3: 1,204`. */
+export const formatFollowerLags = ({ followers }: PartitionView): string =>
+  followers.map(({ brokerId, lagRecords }) => `${brokerId}: ${formatCount(lagRecords)}`).join('  ')
+
+/** Lists only the followers whose lag is nonzero or unknown, such as `1,204 on broker 2`. Returns `0` if there are none. */
+export function summarizeFollowerLag({ followers }: PartitionView): string {
+  if (followers.length === 0) return texts.partitions.noFollowers
+  const behind = followers.filter(({ lagRecords }) => lagRecords !== 0)
+  if (behind.length === 0) return '0'
+  return behind
+    .map(({ brokerId, lagRecords }) => `${lagRecords === null ? 'unknown' : formatCountShort(lagRecords)} on broker ${brokerId}`)
+    .join(', ')
+}
+
+export const offsetCountOf = ({ startOffset, endOffset }: PartitionView): number | null =>
+  startOffset === null || endOffset === null ? null : endOffset - startOffset
+
+/** Whether an open transaction stops read_committed consumers before the end of the partition. */
+export const isHeldBack = ({ endOffset, lastStableOffset }: PartitionView): boolean =>
+  endOffset !== null && lastStableOffset !== null && lastStableOffset < endOffset
+
+/** Formats the last stable offset, abbreviated in the usual case that it equals the end offset. */
+export function formatLastStableOffset(row: PartitionView): string {
+  const { endOffset, lastStableOffset } = row
+  return lastStableOffset !== null && lastStableOffset === endOffset ? texts.partitions.atEnd : formatCount(lastStableOffset)
+}

@@ -1,0 +1,269 @@
+import { useMemo, useState } from 'react'
+import type { BrokerView } from '../../../../src-main/contract/views/cluster.ts'
+import type { Failure } from '../../../../src-main/contract/failure.ts'
+import type { TopicDetail } from '../../../../src-main/contract/views/topics.ts'
+import { bridge } from '../../../bridge/bridge.ts'
+import { useCall } from '../../../bridge/use-call.ts'
+import { Button } from '../../../widgets/controls/button.tsx'
+import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
+import { Checkbox, TextField } from '../../../widgets/controls/fields.tsx'
+import { formatBytes } from '../../../../src-main/shared/text/numbers.ts'
+import { parseWholeNumber } from '../../../../src-main/shared/text/typed-number.ts'
+import { PartitionBadge } from '../../../widgets/display/marks.tsx'
+import { Select } from '../../../widgets/controls/select.tsx'
+import { FailureText } from '../../../widgets/display/states.tsx'
+import { texts as common } from '../../../widgets/texts.ts'
+import { useAction } from '../../../widgets/use-action.ts'
+import { parseThrottle } from '../../../common/configs/typed-setting.ts'
+import { bytesOf, buildMoveLines, toReassignments, type Move, type MoveLine } from './reassignment-moves.ts'
+import styles from '../topics.module.css'
+import { texts } from '../texts.ts'
+
+const words = texts.reassign
+
+export interface ReassignDialogProps {
+  readonly connection: string
+  readonly detail: TopicDetail
+  /** Starts from the current replicas instead of a generated plan. */
+  readonly byHand: boolean
+  readonly onClose: () => void
+  readonly onStarted: (moves: readonly Move[], throttle: number | null) => void
+}
+
+type StartFrom = 'even' | 'present'
+const startOptions: readonly { readonly value: StartFrom; readonly label: string }[] = [
+  { value: 'even', label: words.even },
+  { value: 'present', label: words.present },
+]
+
+/** Reassigns replicas, from a generated plan or by hand. Shows how much data will be copied, and offers a throttle. */
+export function ReassignDialog({ connection, detail, byHand, onClose, onStarted }: ReassignDialogProps) {
+  const form = useReassignForm(connection, detail, byHand)
+  const { lines, moves, limit } = form
+  const {
+    run: start,
+    isRunning,
+    failure,
+  } = useAction(async () => {
+    if (form.isInvalid || limit === undefined || moves.length === 0) return
+    await bridge.call('topics.reassign', { connection, moves, throttleBytesPerSecond: limit })
+    onStarted(
+      lines.filter(line => line.isChanged),
+      limit,
+    )
+  })
+  const summary = form.isPlanning ? words.planning : summaryOf(moves.length, bytesOf(lines))
+  return (
+    <Dialog
+      title={words.title}
+      isOpen
+      onClose={onClose}
+      widthPx={860}
+      onSubmit={() => void start()}
+      note={<Note failure={failure ?? form.planFailure} summary={summary} />}
+      actions={
+        <>
+          <Button onClick={onClose}>{common.cancel}</Button>
+          <Button tone="primary" submits disabled={form.isInvalid || moves.length === 0 || isRunning}>
+            {words.move(moves.length)}
+          </Button>
+        </>
+      }
+    >
+      <div className={styles.sectionHead}>
+        <span className={`${styles.name} grow`}>{detail.name}</span>
+        <Select label={words.start} value={form.startFrom} options={startOptions} onChange={form.changeStart} />
+      </div>
+      {form.startFrom === 'even' && (
+        <div className={styles.triple}>
+          <BrokerChoice brokers={form.brokers} excluded={form.excluded} onChange={form.setExcluded} />
+          <TextField
+            label={words.replication}
+            inputMode="numeric"
+            placeholder={words.unchanged(detail.replicationFactor)}
+            value={form.factor}
+            error={form.factorError}
+            onChange={form.setFactor}
+          />
+        </div>
+      )}
+      <MoveTable lines={lines} onType={form.type} />
+      <TextField
+        label={words.throttle}
+        inputMode="decimal"
+        placeholder={words.noLimit}
+        value={form.throttle}
+        error={limit === undefined ? (parseThrottle(form.throttle).ambiguity ?? words.throttleError) : undefined}
+        hint={words.throttleHint}
+        onChange={form.setThrottle}
+      />
+    </Dialog>
+  )
+}
+
+/** Manages the form state, and derives the moves from it. */
+function useReassignForm(connection: string, detail: TopicDetail, byHand: boolean) {
+  const brokers = useCall('cluster.overview', { connection }).data?.brokers ?? noBrokers
+  const upIds = useMemo(() => brokers.filter(broker => broker.up).map(broker => broker.brokerId), [brokers])
+  const [startFrom, setStartFrom] = useState<StartFrom>(byHand ? 'present' : 'even')
+  const [excluded, setExcluded] = useState<ReadonlySet<number>>(new Set())
+  const [factor, setFactor] = useState('')
+  const [throttle, setThrottle] = useState('')
+  const [typed, setTyped] = useState<ReadonlyMap<number, string>>(new Map())
+  const chosen = upIds.filter(id => !excluded.has(id))
+  const factorError = startFrom === 'even' ? factorProblem(factor, chosen.length) : undefined
+  const canPlan = startFrom === 'even' && chosen.length > 0 && factorError === undefined
+  const planInput = {
+    connection,
+    topics: [detail.name],
+    brokers: chosen,
+    replicationFactor: parseWholeNumber(factor).value ?? null,
+  }
+  const plan = useCall('topics.planReassignment', canPlan ? planInput : null)
+  const lines = useMemo(
+    () => buildMoveLines(detail.partitions, startFrom === 'even' ? plan.data : undefined, typed, upIds),
+    [detail.partitions, startFrom, plan.data, typed, upIds],
+  )
+  const limit = parseThrottle(throttle).value
+  const changeStart = (next: StartFrom) => {
+    setStartFrom(next)
+    setTyped(new Map())
+  }
+  const type = (partition: number, text: string) => setTyped(before => new Map(before).set(partition, text))
+  return {
+    brokers,
+    startFrom,
+    changeStart,
+    excluded,
+    setExcluded,
+    factor,
+    setFactor,
+    factorError,
+    throttle,
+    setThrottle,
+    type,
+    lines,
+    limit,
+    moves: toReassignments(detail.name, lines),
+    isPlanning: canPlan && plan.data === undefined && plan.failure === undefined,
+    planFailure: canPlan ? plan.failure : undefined,
+    isInvalid: lines.some(line => line.error !== undefined) || limit === undefined || factorError !== undefined,
+  }
+}
+
+const noBrokers: readonly BrokerView[] = []
+
+function factorProblem(text: string, brokerCount: number): string | undefined {
+  if (text.trim() === '') return brokerCount === 0 ? words.chooseBroker : undefined
+  const { value: factor, ambiguity } = parseWholeNumber(text)
+  if (factor === undefined || factor < 1) return ambiguity ?? words.wholeFromOne
+  return factor > brokerCount ? words.needsBrokers(factor, brokerCount) : undefined
+}
+
+function summaryOf(count: number, bytes: number | null): string {
+  if (count === 0) return words.alreadyThere
+  return bytes === null ? words.sizeUnknown : words.toCopy(formatBytes(bytes))
+}
+
+const Note = ({ failure, summary }: { readonly failure: Failure | undefined; readonly summary: string }) =>
+  failure === undefined ? <span className="muted">{summary}</span> : <FailureText failure={failure} />
+
+interface BrokerChoiceProps {
+  readonly brokers: readonly BrokerView[]
+  readonly excluded: ReadonlySet<number>
+  readonly onChange: (excluded: ReadonlySet<number>) => void
+}
+
+function BrokerChoice({ brokers, excluded, onChange }: BrokerChoiceProps) {
+  const toggle = (id: number, isIn: boolean) => {
+    const next = new Set(excluded)
+    if (isIn) next.delete(id)
+    else next.add(id)
+    onChange(next)
+  }
+  return (
+    <div role="group" aria-label={words.brokers} className={styles.paragraphs}>
+      <span className="muted">{words.brokers}</span>
+      <div className={styles.brokers}>
+        {brokers.map(({ brokerId, host, port, up }) => (
+          <Checkbox
+            key={brokerId}
+            label={`${brokerId} · ${host}:${port}${up ? '' : words.down}`}
+            checked={up && !excluded.has(brokerId)}
+            disabled={!up}
+            onChange={isIn => toggle(brokerId, isIn)}
+          />
+        ))}
+      </div>
+    </div>
+  )
+}
+
+/** The most rows to show. The plan still applies to all partitions. */
+const shownMax = 200
+
+interface MoveTableProps {
+  readonly lines: readonly MoveLine[]
+  readonly onType: (partition: number, text: string) => void
+}
+
+/** Lists each partition's current and new replicas. The new ones are editable. */
+function MoveTable({ lines, onType }: MoveTableProps) {
+  const [onlyChanged, setOnlyChanged] = useState(false)
+  const changedCount = lines.filter(line => line.isChanged).length
+  const shown = onlyChanged ? lines.filter(line => line.isChanged || line.error !== undefined) : lines
+  return (
+    <section aria-label={words.plan} className={styles.form}>
+      <div className={styles.sectionHead}>
+        <h3>{words.plan}</h3>
+        <span className="muted" role="status">
+          {words.moving(changedCount, lines.length)}
+        </span>
+        <span className="grow" />
+        <Checkbox label={words.onlyMoving} checked={onlyChanged} onChange={setOnlyChanged} />
+      </div>
+      <div className={styles.moves} tabIndex={-1}>
+        <table aria-label={words.plan}>
+          <thead>
+            <tr>
+              <th scope="col">{words.columns.partition}</th>
+              <th scope="col">{words.columns.current}</th>
+              <th scope="col">{words.columns.planned}</th>
+              <th scope="col" className={styles.right}>
+                {words.columns.copy}
+              </th>
+            </tr>
+          </thead>
+          <tbody>
+            {shown.slice(0, shownMax).map(line => (
+              <MoveRow key={line.partition} line={line} onType={onType} />
+            ))}
+          </tbody>
+        </table>
+        {shown.length > shownMax && <p className="muted">{words.more(shown.length - shownMax)}</p>}
+      </div>
+    </section>
+  )
+}
+
+function MoveRow({ line, onType }: { readonly line: MoveLine; readonly onType: MoveTableProps['onType'] }) {
+  return (
+    <tr className={line.isChanged ? styles.changedRow : undefined}>
+      <td className={styles.cell}>
+        <PartitionBadge partition={line.partition} />
+      </td>
+      <td className={`${styles.cell} ${styles.ids}`}>{line.from.join(', ')}</td>
+      <td>
+        <TextField
+          label={words.replicasOf(line.partition)}
+          hideLabel
+          mono
+          value={line.text}
+          error={line.error}
+          onChange={text => onType(line.partition, text)}
+        />
+      </td>
+      <td className={`${styles.cell} ${styles.right} ${styles.ids}`}>{line.isChanged ? formatBytes(line.bytes) : ''}</td>
+    </tr>
+  )
+}

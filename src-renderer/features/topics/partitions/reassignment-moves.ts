@@ -1,0 +1,118 @@
+import type {
+  ReassignmentMove,
+  ReassignmentPlan,
+  ReassignmentView,
+  PartitionView,
+} from '../../../../src-main/contract/views/topics.ts'
+import { texts } from '../texts.ts'
+
+const words = texts.reassign
+
+/** A partition with its current and its new replicas. */
+export interface MoveLine {
+  readonly partition: number
+  readonly from: readonly number[]
+  readonly to: readonly number[]
+  /** The new replicas as text. */
+  readonly text: string
+  readonly error: string | undefined
+  readonly isChanged: boolean
+  /** The bytes to copy, or null if the size is unknown. */
+  readonly bytes: number | null
+}
+
+/** Parses broker ids such as `2, 3 1`, with the preferred leader first. */
+export function parseReplicas(text: string, brokers: readonly number[]): { readonly ids: number[]; readonly error?: string } {
+  const typed = text.split(/[\s,]+/).filter(word => word !== '')
+  const wrong = typed.find(word => !/^\d{1,10}$/.test(word))
+  if (wrong !== undefined) return { ids: [], error: words.notAnId(wrong) }
+  const ids = typed.map(Number)
+  if (ids.length === 0) return { ids, error: words.oneBroker }
+  const unknown = ids.find(id => !brokers.includes(id))
+  if (unknown !== undefined) return { ids, error: words.notUp(unknown) }
+  const twice = ids.find((id, at) => ids.indexOf(id) !== at)
+  return twice === undefined ? { ids } : { ids, error: words.twice(twice) }
+}
+
+/** Builds a line per partition. Manual edits take precedence over the plan, and the plan over the current replicas. */
+export function buildMoveLines(
+  partitions: readonly PartitionView[],
+  plan: ReassignmentPlan | undefined,
+  typed: ReadonlyMap<number, string>,
+  brokers: readonly number[],
+): MoveLine[] {
+  const planned = new Map(plan?.moves.map(move => [move.partition, move]))
+  return partitions.map(it => {
+    const text = typed.get(it.partition) ?? (planned.get(it.partition)?.to ?? it.replicas).join(', ')
+    const isTyped = typed.has(it.partition)
+    const { ids, error } = isTyped ? parseReplicas(text, brokers) : { ids: idsOf(text), error: undefined }
+    const isChanged = ids.join() !== it.replicas.join()
+    return { partition: it.partition, from: it.replicas, to: ids, text, error, isChanged, bytes: bytesToCopy(it, ids) }
+  })
+}
+
+const idsOf = (text: string): number[] => text.split(', ').map(Number)
+
+function bytesToCopy(it: PartitionView, to: readonly number[]): number | null {
+  const adding = to.filter(id => !it.replicas.includes(id)).length
+  if (adding === 0) return 0
+  return it.sizeBytes === null ? null : it.sizeBytes * adding
+}
+
+/** Sums the bytes to copy for all changed partitions, or returns null if a size is unknown. */
+export const bytesOf = (lines: readonly MoveLine[]): number | null =>
+  lines.reduce<number | null>(
+    (sum, { isChanged, bytes }) => (!isChanged ? sum : sum === null || bytes === null ? null : sum + bytes),
+    0,
+  )
+
+export const toReassignments = (topic: string, lines: readonly MoveLine[]) =>
+  lines.filter(line => line.isChanged).map(({ partition, to }) => ({ topic, partition, replicas: [...to] }))
+
+/** A move that was started from this UI. */
+export type Move = Pick<ReassignmentMove, 'partition' | 'from' | 'to'>
+
+export interface MoveProgress {
+  readonly partition: number
+  /** Null for moves that were started elsewhere. */
+  readonly from: readonly number[] | null
+  readonly to: readonly number[]
+  readonly phase: 'moving' | 'done' | 'not as planned' | 'reading back'
+  readonly doneBytes: number | null
+  readonly totalBytes: number | null
+}
+
+export interface MoveState {
+  readonly moves: readonly Move[]
+  readonly ongoing: readonly ReassignmentView[]
+  readonly partitions: readonly PartitionView[]
+  /** Whether both `ongoing` and `partitions` were loaded after the moves started. */
+  readonly isFresh: boolean
+}
+
+/** Returns the progress of the moves started here, followed by the topic's other moves. */
+export function computeMoveProgress({ moves, ongoing, partitions, isFresh }: MoveState): MoveProgress[] {
+  const own = moves.map((move): MoveProgress => {
+    const current = ongoing.find(it => it.partition === move.partition)
+    const now = partitions.find(it => it.partition === move.partition)?.replicas ?? []
+    if (current !== undefined) return { ...move, phase: 'moving', doneBytes: current.doneBytes, totalBytes: current.totalBytes }
+    const isDone = now.join() === move.to.join()
+    const phase = isDone ? 'done' : isFresh ? 'not as planned' : 'reading back'
+    return { ...move, phase, doneBytes: null, totalBytes: null }
+  })
+  const others = ongoing
+    .filter(it => !moves.some(move => move.partition === it.partition))
+    .map((it): MoveProgress => {
+      const to = it.replicas.filter(id => !it.removing.includes(id))
+      return { partition: it.partition, from: null, to, phase: 'moving', doneBytes: it.doneBytes, totalBytes: it.totalBytes }
+    })
+  return [...own, ...others]
+}
+
+/** Returns the progress from 0 to 1, or null while sizes are unknown. A partition with nothing to copy counts as finished. */
+export function movedFraction({ phase, doneBytes, totalBytes }: MoveProgress): number | null {
+  if (phase === 'not as planned') return 0
+  if (phase !== 'moving') return 1
+  if (doneBytes === null || totalBytes === null) return null
+  return totalBytes === 0 ? 1 : Math.min(1, doneBytes / totalBytes)
+}

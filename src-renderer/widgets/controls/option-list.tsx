@@ -1,0 +1,132 @@
+import { type KeyboardEvent, useEffect, useId, useRef, useState } from 'react'
+import { defaultRangeExtractor, useVirtualizer } from '@tanstack/react-virtual'
+import { Check } from 'lucide-react'
+import { classes } from '../classes.ts'
+import styles from './controls.module.css'
+import type { SearchOption } from './search-options.ts'
+
+const rowHeightPx = 27
+const steps: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1, PageDown: 10, PageUp: -10 }
+
+interface ListboxOptions {
+  readonly options: readonly SearchOption[]
+  readonly onChoose: (value: string) => void
+  readonly initialValue?: string
+  /** Starts without an active option, so that Enter keeps the typed text. */
+  readonly isOptional?: boolean
+}
+
+interface Listbox extends Pick<ListboxOptions, 'options' | 'onChoose'> {
+  readonly id: string
+  /** The option that Enter chooses, or -1. */
+  readonly activeIndex: number
+  readonly activate: (value: string | undefined) => void
+  /** For the input that controls the list. It keeps the focus. */
+  readonly inputProps: {
+    readonly role: 'combobox'
+    readonly 'aria-autocomplete': 'list'
+    readonly 'aria-expanded': boolean
+    readonly 'aria-controls': string | undefined
+    readonly 'aria-activedescendant': string | undefined
+    readonly onKeyDown: (event: KeyboardEvent) => void
+  }
+}
+
+/** Connects an input to an `OptionList`, following ARIA's combobox pattern. */
+export function useListbox({ options, onChoose, initialValue, isOptional = false }: ListboxOptions): Listbox {
+  const id = useId()
+  // A value instead of an index, so that Enter never chooses another option because the list has changed.
+  const [activeValue, activate] = useState(initialValue)
+  const foundIndex = options.findIndex(({ value }) => value === activeValue)
+  const isExpanded = options.length > 0
+  const activeIndex = foundIndex < 0 && isExpanded && !isOptional ? 0 : foundIndex
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (!isExpanded || event.nativeEvent.isComposing) return
+    const step = steps[event.key]
+    const active = options[activeIndex]
+    if (step !== undefined) activate(options[Math.max(0, Math.min(options.length - 1, activeIndex + step))]?.value)
+    else if (event.key === 'Home' && !isOptional) activate(options[0]?.value)
+    else if (event.key === 'End' && !isOptional) activate(options.at(-1)?.value)
+    else if (event.key === 'Enter' && active !== undefined) onChoose(active.value)
+    else return
+    event.preventDefault()
+  }
+  const inputProps = {
+    role: 'combobox',
+    'aria-autocomplete': 'list',
+    'aria-expanded': isExpanded,
+    'aria-controls': isExpanded ? id : undefined,
+    'aria-activedescendant': activeIndex < 0 ? undefined : `${id}-${activeIndex}`,
+    onKeyDown,
+  } as const
+  return { id, options, onChoose, activeIndex, activate, inputProps }
+}
+
+export interface OptionListProps {
+  readonly label: string
+  readonly listbox: Listbox
+  readonly isChosen?: (value: string) => boolean
+  readonly isMultiple?: boolean
+  /** Truncates long labels at the start, for paths. */
+  readonly cutsStart?: boolean
+}
+
+/** The list of every picker. It renders only the rows on screen, so its length does not matter. */
+export function OptionList({ label, listbox, isChosen, isMultiple = false, cutsStart = false }: OptionListProps) {
+  const { id, options, activeIndex, activate, onChoose } = listbox
+  const viewport = useRef<HTMLDivElement>(null)
+  const virtual = useVirtualizer({
+    count: options.length,
+    getScrollElement: () => viewport.current,
+    estimateSize: () => rowHeightPx,
+    overscan: 10,
+    // Screen readers need the active option even when it is scrolled out of view.
+    rangeExtractor: range => [...new Set([...defaultRangeExtractor(range), Math.max(0, activeIndex)])].sort((a, b) => a - b),
+  })
+  useEffect(() => {
+    if (activeIndex >= 0) virtual.scrollToIndex(activeIndex)
+  }, [activeIndex, virtual])
+  const renderRow = (index: number, { value, label: text, hint }: SearchOption) => (
+    <div
+      key={index}
+      id={`${id}-${index}`}
+      role="option"
+      aria-selected={isMultiple ? isChosen?.(value) : index === activeIndex}
+      aria-posinset={index + 1}
+      aria-setsize={options.length}
+      data-selected={index === activeIndex}
+      title={text}
+      className={classes(styles.item, styles.option)}
+      style={{ top: index * rowHeightPx, height: rowHeightPx }}
+      onPointerMove={() => activate(value)}
+      onClick={() => onChoose(value)}
+    >
+      {isMultiple && <span className={styles.tick}>{isChosen?.(value) && <Check size={11} aria-hidden />}</span>}
+      <span className={classes('cut', cutsStart && 'cut-start')}>
+        <bdi>{text}</bdi>
+      </span>
+      {!isMultiple && isChosen?.(value) && <Check size={12} aria-hidden />}
+      {hint !== undefined && <span className={styles.itemHint}>{hint}</span>}
+    </div>
+  )
+  return (
+    <div
+      ref={viewport}
+      id={id}
+      role="listbox"
+      aria-label={label}
+      aria-multiselectable={isMultiple}
+      tabIndex={-1}
+      className={styles.searchList}
+      // The focus stays in the input.
+      onMouseDown={event => event.preventDefault()}
+      // A dialog blocks scrolling outside its own element, which includes its popups.
+      onWheel={event => event.stopPropagation()}
+      onTouchMove={event => event.stopPropagation()}
+    >
+      <div style={{ position: 'relative', height: virtual.getTotalSize() }}>
+        {virtual.getVirtualItems().map(({ index }) => options[index] && renderRow(index, options[index]))}
+      </div>
+    </div>
+  )
+}

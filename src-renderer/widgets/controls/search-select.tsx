@@ -1,0 +1,93 @@
+import { type ButtonHTMLAttributes, useMemo, useState } from 'react'
+import { Popover } from 'radix-ui'
+import { ChevronDown } from 'lucide-react'
+import { classes } from '../classes.ts'
+import styles from './controls.module.css'
+import { SearchList } from './search-list.tsx'
+import { estimatePopupWidth, type SearchOption } from './search-options.ts'
+
+export interface SearchSelectProps {
+  /** Accessible name of the button. */
+  readonly label: string
+  readonly value: string
+  /** The text of the button. */
+  readonly shown: string
+  readonly options: () => readonly SearchOption[]
+  /** Builds an option from the typed text when nothing matches, for values that are not in the list. */
+  readonly typedOption?: ((text: string) => SearchOption) | undefined
+  readonly onChange: (value: string) => void
+  readonly placeholder: string
+  readonly nothing: string
+  readonly className?: string | undefined
+  /** Omits the border, for use in toolbars. */
+  readonly isPlain?: boolean
+  /** A wider, left-aligned popup for long labels and hints. */
+  readonly isWide?: boolean
+  /** Truncates long labels at the start, for paths. */
+  readonly cutsStart?: boolean
+  /** More attributes of the button. */
+  readonly trigger?: ButtonHTMLAttributes<HTMLButtonElement>
+}
+
+/** A select for long lists. Typing filters the options by label and hint. */
+export function SearchSelect(props: SearchSelectProps) {
+  const [isOpen, setOpen] = useState(false)
+  const { label, shown, isPlain = false, cutsStart, className, trigger } = props
+  return (
+    <Popover.Root open={isOpen} onOpenChange={setOpen}>
+      <Popover.Trigger asChild>
+        <button type="button" aria-label={label} className={isPlain ? className : classes(styles.select, className)} {...trigger}>
+          {isPlain ? (
+            shown
+          ) : (
+            <span className={classes('grow', cutsStart && 'cut-start')}>
+              <bdi>{shown}</bdi>
+            </span>
+          )}
+          {!isPlain && <ChevronDown size={12} aria-hidden className="faint" />}
+        </button>
+      </Popover.Trigger>
+      {isOpen && <Popup {...props} onClose={() => setOpen(false)} />}
+    </Popover.Root>
+  )
+}
+
+function Popup(props: SearchSelectProps & { readonly onClose: () => void }) {
+  const { label, value, typedOption, onChange, placeholder, nothing, cutsStart = false, isWide = false, onClose } = props
+  const options = useSteadyOptions(props.options)
+  return (
+    <Popover.Portal>
+      <Popover.Content
+        aria-label={label}
+        className={classes(styles.popup, styles.searchPopup, isWide && styles.widePopup)}
+        align={isWide || props.trigger !== undefined ? 'start' : 'end'}
+        style={{ minWidth: estimatePopupWidth(options) }}
+        sideOffset={4}
+        collisionPadding={8}
+      >
+        <SearchList
+          label={label}
+          options={options}
+          typedOption={typedOption}
+          placeholder={placeholder}
+          nothing={nothing}
+          cutsStart={cutsStart}
+          initialValue={value}
+          isChosen={other => other === value}
+          onChoose={chosen => {
+            onChange(chosen)
+            onClose()
+          }}
+        />
+      </Popover.Content>
+    </Popover.Portal>
+  )
+}
+
+/** Keeps the rows from moving under the pointer at every refresh, but follows a list that is still loading. */
+function useSteadyOptions(listOptions: () => readonly SearchOption[]): readonly SearchOption[] {
+  const latest = useMemo(() => listOptions(), [listOptions])
+  const [steady, setSteady] = useState(latest)
+  if (steady.length !== latest.length) setSteady(latest)
+  return steady
+}

@@ -1,0 +1,60 @@
+import { useState, type ReactNode } from 'react'
+import { Button } from '../controls/button.tsx'
+import { Dialog } from './dialog.tsx'
+import { TextField } from '../controls/fields.tsx'
+import { FailureText } from '../display/states.tsx'
+import { texts } from '../texts.ts'
+import { useAction } from '../use-action.ts'
+
+export interface ConfirmProps {
+  readonly title: string
+  readonly isOpen: boolean
+  readonly onClose: () => void
+  /** Says what will happen, and to what. */
+  readonly children: ReactNode
+  /** The label of the button, such as `Delete orders`. */
+  readonly action: string
+  /** Text that has to be typed first. For actions that cannot be undone. */
+  readonly typeToConfirm?: string
+  /** If it rejects, the dialog stays open and shows the error. */
+  readonly run: () => Promise<unknown>
+}
+
+/** Asks for confirmation before a destructive action. */
+export function ConfirmDialog({ title, isOpen, onClose, children, action, typeToConfirm, run }: ConfirmProps) {
+  const [typed, setTyped] = useState('')
+  const start = useAction(async () => {
+    await run()
+    setTyped('')
+    onClose()
+  })
+  const { isRunning, failure } = start
+  const close = () => {
+    setTyped('')
+    start.clearFailure()
+    onClose()
+  }
+  const isAllowed = typeToConfirm === undefined || typed === typeToConfirm
+  return (
+    <Dialog
+      title={title}
+      isOpen={isOpen}
+      onClose={close}
+      onSubmit={() => isAllowed && !isRunning && void start.run()}
+      note={failure !== undefined && <FailureText failure={failure} />}
+      actions={
+        <>
+          <Button onClick={close}>{texts.cancel}</Button>
+          <Button tone="danger" submits disabled={!isAllowed || isRunning}>
+            {action}
+          </Button>
+        </>
+      }
+    >
+      <div>{children}</div>
+      {typeToConfirm !== undefined && (
+        <TextField label={texts.typeToConfirm(typeToConfirm)} value={typed} onChange={setTyped} mono />
+      )}
+    </Dialog>
+  )
+}

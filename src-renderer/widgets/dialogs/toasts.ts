@@ -1,0 +1,36 @@
+import { create } from 'zustand'
+import type { Notice } from '../../../src-main/contract/views/app.ts'
+
+/** When there are more, the oldest disappears. */
+const toastsMax = 4
+
+export interface Toast {
+  readonly id: number
+  readonly level: 'info' | 'warning' | 'error'
+  readonly title: string
+  readonly detail: string
+  /** A button for a likely next step. It also closes the toast. */
+  readonly action?: { readonly label: string; readonly run: () => void }
+  /** The toast closes once this cause, reported at `atMs`, is resolved. */
+  readonly cause?: NonNullable<Notice['cause']> & Pick<Notice, 'atMs'>
+}
+
+export const useToasts = create<{ readonly toasts: readonly Toast[] }>(() => ({ toasts: [] }))
+
+let lastId = 0
+
+const keyOf = ({ cause, title, detail }: Omit<Toast, 'id'>): string =>
+  JSON.stringify(cause === undefined ? { title, detail } : [cause.finding, cause.clientId])
+
+/**
+ * Shows a toast, replacing any with the same text or cause. Info toasts disappear after a few seconds; warnings and errors stay until
+ * they are closed.
+ */
+export function toast(message: Omit<Toast, 'id'>): void {
+  const id = (lastId += 1)
+  useToasts.setState(({ toasts }) => ({
+    toasts: [...toasts.filter(one => keyOf(one) !== keyOf(message)), { ...message, id }].slice(-toastsMax),
+  }))
+}
+export const closeToast = (id: number): void =>
+  useToasts.setState(({ toasts }) => ({ toasts: toasts.filter(one => one.id !== id) }))

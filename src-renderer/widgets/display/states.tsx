@@ -1,0 +1,181 @@
+import { useLayoutEffect, useRef, useState, type CSSProperties, type ReactNode } from 'react'
+import type { Failure } from '../../../src-main/contract/failure.ts'
+import { Copy } from 'lucide-react'
+import { useIsActiveTab } from '../../bridge/active.ts'
+import { bridge } from '../../bridge/bridge.ts'
+import { Button, IconButton } from '../controls/button.tsx'
+import { copyText } from '../input/clipboard.ts'
+import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
+import styles from './states.module.css'
+import { FailureHelp } from './manual-link.tsx'
+import { texts } from '../texts.ts'
+import { StableHeight } from '../layout/stable-height.tsx'
+
+/** Grey lines while data is loading. */
+export function Skeleton({ lines = 6 }: { readonly lines?: number }) {
+  return (
+    <div className={styles.skeleton} role="status" aria-label={texts.loading} data-loading>
+      {Array.from({ length: lines }, (_, index) => (
+        <i key={`${index}`} style={{ width: `${85 - ((index * 37) % 45)}%` }} />
+      ))}
+    </div>
+  )
+}
+
+/** Explains why there is nothing here, and offers the next step. */
+export function EmptyState({ title, children, actions, command }: StateProps) {
+  return (
+    <div className={styles.state}>
+      <svg className={styles.drawing} viewBox="0 0 120 28" aria-hidden>
+        <path d="M2 14h34m48 0h34M40 4h40v20H40zM47 11h26M47 17h15" />
+      </svg>
+      <div className={styles.title}>{title}</div>
+      {children !== undefined && <p>{children}</p>}
+      {command !== undefined && <Command text={command} />}
+      {actions !== undefined && <div className={styles.actions}>{actions}</div>}
+    </div>
+  )
+}
+interface StateProps {
+  readonly title: string
+  readonly children?: ReactNode
+  readonly actions?: ReactNode
+  /** A shell command for the next step, shown with a copy button. */
+  readonly command?: string
+}
+
+const Command = ({ text }: { readonly text: string }) => (
+  <div className={styles.command}>
+    <code className="cut">{text}</code>
+    <IconButton label={texts.copyCommand} onClick={() => void copyText(text, texts.commandCopied)}>
+      <Copy aria-hidden />
+    </IconButton>
+  </div>
+)
+
+const Retry = ({ onRetry }: { readonly onRetry: (() => void) | undefined }) =>
+  onRetry === undefined ? null : <Button onClick={onRetry}>{texts.retry}</Button>
+
+/** An error with its explanation, Kafka's name for it and a button to try again. */
+export function FailureState({ failure, onRetry }: { readonly failure: Failure; readonly onRetry?: (() => void) | undefined }) {
+  // An old or restricted cluster is not broken, and another attempt would not help.
+  if (failure.kafkaError === 'UNSUPPORTED_VERSION') return <EmptyState title={texts.unsupported}>{failure.message}</EmptyState>
+  return (
+    <div className={styles.state} role="alert">
+      <div className={`${styles.title} bad`}>{failure.message}</div>
+      {failure.kafkaError !== undefined && <code className="mono">{failure.kafkaError}</code>}
+      {failure.hint !== undefined && <p>{failure.hint}</p>}
+      <FailureHelp failure={failure} />
+      {onRetry !== undefined && (
+        <div className={styles.actions}>
+          <Retry onRetry={onRetry} />
+        </div>
+      )}
+    </div>
+  )
+}
+
+/** `FailureState` in one line, for dialogs and bars. */
+export const FailureText = ({ failure }: { readonly failure: Failure }) => (
+  <span className="bad" role="alert">
+    {failure.message}
+    {failure.kafkaError !== undefined && !failure.message.includes(failure.kafkaError) && ` (${failure.kafkaError})`}
+    {failure.hint !== undefined && ` ${failure.hint}`}
+    <FailureHelp failure={failure} />
+  </span>
+)
+
+/** A line above content that is incomplete, outdated or special. */
+export function Banner(props: {
+  readonly tone: 'warn' | 'bad' | 'info'
+  readonly children: ReactNode
+  readonly actions?: ReactNode
+}) {
+  return (
+    <div className={styles.banner} style={{ '--banner': `var(--${props.tone}-soft)` } as CSSProperties} role="status">
+      <span className="grow">{props.children}</span>
+      {props.actions}
+    </div>
+  )
+}
+
+/** Says how old the data is and why, with a button to try again. */
+export function StaleBanner(props: {
+  readonly asOfMs: number
+  readonly failure: Failure
+  readonly onRetry?: (() => void) | undefined
+}) {
+  const nowMs = useNow(1_000)
+  return (
+    <Banner tone="warn" actions={<Retry onRetry={props.onRetry} />}>
+      {texts.asOf(formatDuration(Math.max(0, nowMs - props.asOfMs)), props.failure.message)}
+    </Banner>
+  )
+}
+
+/** Names the parts that could not be loaded. */
+export const MissingBanner = ({ missing, onRetry }: MissingProps) =>
+  missing.length === 0 ? null : (
+    <Banner tone="warn" actions={<RetryButton onRetry={onRetry} />}>
+      {texts.partlyMissing(missing.join(' · '))}
+    </Banner>
+  )
+
+export const RetryButton = ({ onRetry }: Pick<MissingProps, 'onRetry'>) => (
+  <Retry onRetry={onRetry && (() => clearDenialsAndRetry(onRetry))} />
+)
+
+/** Clears the cached authorization failures first, which would otherwise delay the retry. */
+const clearDenialsAndRetry = (retry: () => void): void => void bridge.call('access.forgetRefusals', undefined).then(retry, retry)
+
+interface MissingProps {
+  readonly missing: readonly string[]
+  readonly onRetry?: (() => void) | undefined
+}
+
+/** The current time, updated every `everyMs` while the tab is active. */
+export function useNow(everyMs: number): number {
+  const [nowMs, setNowMs] = useState(() => Date.now())
+  const isActive = useIsActiveTab()
+  const wasHidden = useRef(false)
+  useLayoutEffect(() => {
+    const tick = () => setNowMs(Date.now())
+    if (isActive && wasHidden.current) tick()
+    wasHidden.current = !isActive
+    if (!isActive) return undefined
+    const timer = setInterval(tick, everyMs)
+    return () => clearInterval(timer)
+  }, [everyMs, isActive])
+  return nowMs
+}
+
+/** Shows one of the four states of a call: loading, failed, outdated data under a banner, or data. Calls `children` only with data. */
+export function Loaded<T>({ state, children, lines, hasChart = false }: LoadedProps<T>) {
+  if (state.data === undefined)
+    return state.failure === undefined ? (
+      <Skeleton lines={lines ?? 6} />
+    ) : (
+      <FailureState failure={state.failure} onRetry={state.reload} />
+    )
+  const banner = state.failure !== undefined && (
+    <StaleBanner asOfMs={state.asOfMs} failure={state.failure} onRetry={state.reload} />
+  )
+  return (
+    <>
+      {hasChart ? <StableHeight>{banner}</StableHeight> : banner}
+      {children(state.data)}
+    </>
+  )
+}
+interface LoadedProps<T> {
+  readonly state: {
+    readonly data: T | undefined
+    readonly failure: Failure | undefined
+    readonly asOfMs: number
+    readonly reload: () => void
+  }
+  readonly children: (data: T) => ReactNode
+  /** Keeps the banner about stale data from moving a chart under the pointer. */
+  readonly hasChart?: boolean
+  readonly lines?: number
+}

@@ -1,0 +1,37 @@
+import { detectOddTime, formatRecordTime, unknownTime } from '../../../src-main/shared/time/record-time.ts'
+import { timeFields } from '../../../src-main/shared/time/time-zone.ts'
+import { texts } from '../texts.ts'
+
+export { timeFields, zoneOffsetMs } from '../../../src-main/shared/time/time-zone.ts'
+
+/** `full` is 2026-11-20 14:03:00.012, `time` 14:03:00.012, `minute` 14:03, and `iso` is in UTC with a Z. */
+export type TimeStyle = 'full' | 'time' | 'minute' | 'iso'
+
+/** Formats a time in a time zone. Returns a dash for an out-of-range timestamp, such as the -1 that Kafka allows. */
+export function formatTime(ms: number, timeZone: string, style: TimeStyle = 'full'): string {
+  if (ms < 0 || ms > 8_640_000_000_000_000) return unknownTime
+  if (style === 'iso') return new Date(ms).toISOString()
+  const { year, month, day, hour, minute, second } = timeFields(ms, timeZone)
+  if (style === 'minute') return `${hour}:${minute}`
+  const time = `${hour}:${minute}:${second}.${String(Math.floor(ms) % 1_000).padStart(3, '0')}`
+  return style === 'time' ? time : `${year}-${month}-${day} ${time}`
+}
+
+export interface RecordTime {
+  readonly text: string
+  /** Explains an unusual timestamp. */
+  readonly hint?: string
+}
+
+/** Formats a record's timestamp. If it is implausible as milliseconds, shows the raw number with its likely unit. */
+export function recordTime(timestampMs: number, timeZone: string, style: TimeStyle = 'full'): RecordTime {
+  const odd = detectOddTime(timestampMs)
+  const text =
+    odd === undefined && style !== 'full' ? formatTime(timestampMs, timeZone, style) : formatRecordTime(timestampMs, timeZone)
+  if (timestampMs === -1) return { text, hint: texts.recordTime.none }
+  if (odd === undefined) return timestampMs === 0 ? { text, hint: texts.recordTime.zero } : { text }
+  const { likely } = odd
+  if (likely === undefined) return { text, hint: texts.recordTime.noDate }
+  const moment = `${formatTime(likely.atMs, timeZone)} ${timeZone}`
+  return { text, hint: texts.recordTime.otherUnit(likely.unit, moment) }
+}

@@ -1,0 +1,37 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { searchCalls } from '../../../../src-main/contract/calls/search.ts'
+import { fullCoverage } from '../../../../src-main/contract/coverage.ts'
+import { noExplanation } from '../../../../src-main/shared/query/explanation.ts'
+import type { ScanItem } from '../../../../src-main/contract/views/search.ts'
+import { findMatchesUpToNow, type SearchSources } from '../../../../src-main/monitoring/record-history/find-newest.ts'
+import { scriptedCluster } from '../../client/scripted-cluster.ts'
+import { ScriptedLog } from '../../client/scripted-log.ts'
+
+const request = searchCalls['records.explain'].input.parse({ connection: 'local', topic: 't', record: { kind: 'key', key: 'k' } })
+
+/** The partition ends at offset 10 when the search begins. `offsets` are the matches that the log has when it is read. */
+const createScan = (offsets: readonly number[]): SearchSources['scan'] =>
+  async function* ({ ranges }) {
+    const range = ranges?.[0] ?? { partition: 0, fromOffset: 0, toOffset: 10 }
+    const rows = offsets.filter(it => range.fromOffset <= it && it < range.toOffset).map(offset => ({ offset }))
+    const done = { kind: 'done', reason: 'range-done', coverage: fullCoverage, explanation: noExplanation, partitions: [range] }
+    yield* [{ kind: 'hits', rows }, done] as unknown as ScanItem[]
+  }
+
+it.each([
+  ['compaction has replaced the newest match', [10, 3], [10, 3], false],
+  ['compaction has replaced the only match', [12], [12], false],
+  ['nothing was appended', [9], [9], false],
+  ['both searches together exceed the limit', [11, 10, 3], [11, 10], true],
+])('finds the newest matches if %s', async (_, offsets, expected, hasMore) => {
+  const cluster = await scriptedCluster(1)
+  cluster.topics.set('t', { leaderId: 1, leaderEpoch: 1 })
+  const log = new ScriptedLog()
+  log.endOffset = Math.max(...offsets) + 1
+  log.serve(cluster)
+  const client = cluster.client()
+  onTestFinished(() => client.close())
+  const sources = { client, signal: new AbortController().signal, nowMs: () => 0, scan: createScan(offsets) }
+  const found = await findMatchesUpToNow(request, sources, { filter: { kind: 'key', text: 'k' }, hitsMax: 2 })
+  expect([found.rows.map(it => it.offset), found.hasMore]).toEqual([expected, hasMore])
+})

@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest'
+import { spanHeaders, parseTraceSpan, parseTraceId } from '../../../src-main/shared/fields/trace-headers.ts'
+
+const trace = '4bf92f3577b34da6a3ce929d0e0e4736'
+
+it.each([
+  ['traceparent', `00-${trace}-00f067aa0ba902b7-01`, trace],
+  ['Traceparent', `00-${trace}-00f067aa0ba902b7-01`, trace],
+  ['b3', `${trace}-00f067aa0ba902b7-1-05e3ac9a4f6e3b90`, trace],
+  ['b3', '0', undefined],
+  ['X-B3-TraceId', 'a3ce929d0e0e4736', 'a3ce929d0e0e4736'],
+  ['uber-trace-id', 'a3ce929d0e0e4736:b7:0:1', 'a3ce929d0e0e4736'],
+  ['correlation-id', 'c-77', undefined],
+])('finds the trace in %s: %s', (name, text, expected) => expect(parseTraceId(name, text)).toBe(expected))
+
+const spanIn = (headers: Partial<Record<(typeof spanHeaders)[number], string>>) =>
+  parseTraceSpan(spanHeaders.map(name => headers[name] ?? null))
+
+it('finds the span that produced a record, and its parent if a header names it', () => {
+  expect(spanIn({ traceparent: `00-${trace}-00f067aa0ba902b7-01` })).toEqual({ id: '00f067aa0ba902b7', parentId: null })
+  expect(spanIn({ b3: `${trace}-00f067aa0ba902b7-1-05e3ac9a4f6e3b90` })).toEqual({
+    id: '00f067aa0ba902b7',
+    parentId: '05e3ac9a4f6e3b90',
+  })
+  expect(spanIn({ 'X-B3-SpanId': 'b7', 'X-B3-ParentSpanId': 'a1' })).toEqual({ id: 'b7', parentId: 'a1' })
+  expect(spanIn({ 'uber-trace-id': 'a3:b7:0:1' })).toEqual({ id: 'b7', parentId: null })
+  expect(spanIn({ b3: '0' })).toBeNull()
+})
