@@ -5,7 +5,7 @@ import type { RecordSources } from '../../monitoring/diagnosis/collectors/record
 import { abridgeDiagnosis } from '../../monitoring/abridged-group.ts'
 import { createDiagnosisUpdates } from '../../monitoring/diagnosis/diagnosis-updates.ts'
 import { describeLargeGroup } from '../../monitoring/large-group.ts'
-import { kafkaSource } from '../../records/reading/kafka-source.ts'
+import { TopicReader } from '../../records/reading/topic-reader.ts'
 import { findRegistryAddress } from '../worker-pool.ts'
 import type { Workbench } from '../workbench.ts'
 import { oncePer } from '../../base/once.ts'
@@ -49,7 +49,8 @@ const recordSources = (workbench: Workbench, connection: string, { client, sampl
   registry: () => findRegistryAddress(workbench, connection),
   async read({ topic, partition, offset }, recordsMax) {
     const limits = { bytesMax: 65_536, recordsMax, signal: sampler.stopped }
-    return (await kafkaSource(client, topic, 'read-committed').read(partition, offset, limits)).records
+    const reader = new TopicReader(client, { topic, isolation: 'read-committed' })
+    return (await reader.read(partition, offset, limits)).records
   },
 })
 

@@ -15,8 +15,7 @@ import { keyStateOf } from './key-table.ts'
 import { recordOfKey } from './key-filter.ts'
 import type { TopicKeys } from './read-keys.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
-import { readPartition } from '../../../broker-core/client/reading/read-partition.ts'
-import { recordsOfBatch } from '../reading/batch-records.ts'
+import { comparePartitionOffsets, type PartitionOffset, TopicReader } from '../reading/topic-reader.ts'
 
 /** Enough records for a few screens, so that scrolling back and sorting rarely fetch them again. */
 const cachedRecordsMax = 1_000
@@ -37,10 +36,11 @@ export interface RowsSource {
 
 export function createKeyRows({ client, topic, keys, decoding, signal }: RowsSource): KeyRows {
   const { table, changes, found } = keys
+  const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
   const known = new Map<string, LogRecord>()
-  const read = async (positions: readonly RecordPosition[]): Promise<ReadonlyMap<string, LogRecord>> => {
+  const read = async (positions: readonly PartitionOffset[]): Promise<ReadonlyMap<string, LogRecord>> => {
     const missing = positions.filter(it => !known.has(positionName(it)))
-    const found = await recordsAt(client, topic, missing, signal)
+    const found = await fetchRecords(reader, missing, signal)
     const all = new Map([...known, ...found])
     // Copy the bytes, so that the cache doesn't retain the whole fetch response.
     for (const [name, record] of found)
@@ -77,7 +77,7 @@ export function createKeyRows({ client, topic, keys, decoding, signal }: RowsSou
       const records = await read(positions.flatMap(({ now, before }) => (before === undefined ? [now] : [now, before])))
       await Promise.all([decoding.prepare(records.values()), decoding.loadUsualFormats()])
       const columns = rowColumns({ fields, batchFacts: false }, decoding)
-      const recordOf = (at: RecordPosition | undefined) => (at === undefined ? undefined : records.get(positionName(at)))
+      const recordOf = (at: PartitionOffset | undefined) => (at === undefined ? undefined : records.get(positionName(at)))
       return ids.map((id, index) => {
         const { now, before } = positions[index]!
         const toRow = (record: LogRecord) => recordRow(table.partitions[id]!, record, decoding, columns)
@@ -155,52 +155,28 @@ const tokenText = (tokens: readonly string[] | undefined): string | null =>
 const shortened = (text: string | null): string | null =>
   text === null || text.length <= tokenCharsMax ? text : `${text.slice(0, tokenCharsMax - 1)}…`
 
-interface RecordPosition {
-  readonly partition: number
-  readonly offset: number
-}
-
 /** Fetches run concurrently, because latency dominates with a remote cluster. */
 const readsAtOnce = 16
 /** Brokers still return a larger batch in full if it is the first one. */
 const readBytes = 65_536
 
-const positionName = ({ partition, offset }: RecordPosition): string => `${partition} ${offset}`
+const positionName = ({ partition, offset }: PartitionOffset): string => `${partition} ${offset}`
 
-/**
- * Fetches individual records from across a topic, keyed by `positionName`. Records in the same batch share a fetch. Deleted records are
- * absent from the result.
- */
-async function recordsAt(
-  client: KafkaClient,
-  topic: string,
-  positions: readonly RecordPosition[],
+/** Fetches individual records from across a topic, keyed by `positionName`. Deleted records are absent from the result. */
+async function fetchRecords(
+  reader: TopicReader,
+  positions: readonly PartitionOffset[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, LogRecord>> {
   const found = new Map<string, LogRecord>()
-  const sorted = positions.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)
-  const each = Math.ceil(sorted.length / readsAtOnce)
-  const parts = Array.from({ length: readsAtOnce }, (_, index) => sorted.slice(index * each, (index + 1) * each))
+  async function readPart(part: readonly PartitionOffset[]): Promise<void> {
+    for await (const [position, record] of reader.recordsAt(part, { bytesMax: readBytes, signal }))
+      if (record !== undefined) found.set(positionName(position), record)
+  }
+  // Sorted first, so that records of the same batch end up in the same part and share a fetch.
+  const sorted = positions.toSorted(comparePartitionOffsets)
+  const partSize = Math.ceil(sorted.length / readsAtOnce)
+  const parts = Array.from({ length: readsAtOnce }, (_, index) => sorted.slice(index * partSize, (index + 1) * partSize))
   await Promise.all(parts.map(readPart))
   return found
-
-  async function readPart(part: readonly RecordPosition[]): Promise<void> {
-    let readTo = { partition: -1, offset: 0 }
-    for (const { partition, offset } of part) {
-      if (partition === readTo.partition && offset < readTo.offset) continue
-      const requested = new Set(part.filter(it => it.partition === partition).map(it => it.offset))
-      readTo = { partition, offset: await readFrom({ partition, offset }, requested) }
-    }
-  }
-
-  /** Returns the offset that follows the response. */
-  async function readFrom({ partition, offset }: RecordPosition, requested: ReadonlySet<number>): Promise<number> {
-    const request = { topic, partition, offset, isolation: 'read_uncommitted', bytesMax: readBytes, signal } as const
-    const { batches, nextOffset } = await readPartition(client, request)
-    for (const batch of batches)
-      for (const records of recordsOfBatch(batch, { compression: client.env.compression, from: offset }))
-        for (const record of records)
-          if (requested.has(record.offset)) found.set(positionName({ partition, offset: record.offset }), record)
-    return Math.max(nextOffset, offset + 1)
-  }
 }

@@ -11,6 +11,9 @@ import { createGap, type Gap } from '../../contract/coverage.ts'
 /** Limits how many records of a batch are materialized at once: a few compressed kilobytes can contain millions. */
 export const recordsAtOnceMax = 65_536
 
+/** Whether a producer wrote the record: it is neither a transaction marker nor a placeholder for damaged records. */
+export const isDataRecord = (record: LogRecord): boolean => record.control === null && record.damage === undefined
+
 export interface BatchReadOptions {
   readonly compression: Compression
   /** Earlier records are skipped: a broker sends whole batches, even when the requested offset is in the middle of one. */

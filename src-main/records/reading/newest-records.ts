@@ -1,7 +1,8 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { kafkaSource } from './kafka-source.ts'
+import { TopicReader } from './topic-reader.ts'
 import { reasonOf } from '../../base/failures.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
+import { isDataRecord } from './batch-records.ts'
 import { mergeCursors, type MergedRecord } from './merge.ts'
 import { backwardCursor, tolerantCursor } from './partition-cursor.ts'
 import { resolveStart } from './start-offsets.ts'
@@ -34,13 +35,13 @@ export async function sampleNewestByPartition(
   const partitions = all.map((_it, partition) => partition)
   const isolation = 'read-uncommitted'
   const start = await resolveStart(client, { topic, partitions, isolation, start: { kind: 'newest' }, signal })
-  const source = kafkaSource(client, topic, isolation)
-  const include = (record: LogRecord) => record.control === null && record.damage === undefined
+  const source = new TopicReader(client, { topic, isolation })
   const width = Math.ceil(count / start.partitions.length) + 1
   const missing: string[] = []
   const cursors = start.partitions.map(({ partition, ...bounds }) =>
-    tolerantCursor(backwardCursor({ partition, source, include, bounds }, bounds.endOffset, width), (failed, error) =>
-      missing.push(`${topic}-${failed}: ${reasonOf(error)}`),
+    tolerantCursor(
+      backwardCursor({ partition, source, include: isDataRecord, bounds }, bounds.endOffset, width),
+      (failed, error) => missing.push(`${topic}-${failed}: ${reasonOf(error)}`),
     ),
   )
   const taken: MergedRecord[] = []

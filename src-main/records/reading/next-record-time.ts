@@ -30,6 +30,7 @@ export async function timeOfNextRecord(
   position: PartitionPosition,
   signal: AbortSignal,
 ): Promise<number | null | 'no record'> {
+  // `TopicReader` calls this function to resolve its start offsets, so this reads from the source beneath it.
   const source = kafkaSource(client, position.topic, 'read-uncommitted')
   let { offset } = position
   let isDamaged = false

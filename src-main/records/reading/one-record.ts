@@ -1,6 +1,5 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
-import { readPartition } from '../../../broker-core/client/reading/read-partition.ts'
 import {
   batchCompression,
   batchHeaderBytes,
@@ -14,6 +13,7 @@ import { openRecords } from '../../../broker-core/kafka/records/record-reader.ts
 import type { BatchMetadata } from '../../contract/views/records.ts'
 import { notFound, refused } from '../../base/failures.ts'
 import { recordsOfBatch } from './batch-records.ts'
+import { TopicReader } from './topic-reader.ts'
 import { endOf, type LogRecord } from '../../formats/log-record.ts'
 
 export interface OneRecord {
@@ -33,8 +33,9 @@ const readBytes = 65_536
 
 /** Reads one record with its batch metadata. Throws NOT_FOUND if retention, compaction or deletion has removed it. */
 export async function readOneRecord(client: KafkaClient, position: RecordAddress, signal: AbortSignal): Promise<OneRecord> {
-  const { offset, partition } = position
-  const response = await readPartition(client, { ...position, isolation: 'read_uncommitted', bytesMax: readBytes, signal })
+  const { topic, partition, offset } = position
+  const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
+  const response = await reader.readBatches(partition, offset, { bytesMax: readBytes, signal })
   if (offset < response.startOffset || offset >= response.endOffset)
     throw notFound(`offset ${offset} is no longer in partition ${partition}`)
   const { compression } = client.env
@@ -43,7 +44,7 @@ export async function readOneRecord(client: KafkaClient, position: RecordAddress
     for (const records of recordsOfBatch(batch, { compression, from: offset })) {
       const record = records.find(it => endOf(it) > offset)
       if (record !== undefined && record.offset > offset) break
-      if (record !== undefined) return { record, batch: batchFacts(batch.bytes, offset, !isDamaged(batch), compression) }
+      if (record !== undefined) return { record, batch: readBatchMetadata(batch.bytes, offset, !isDamaged(batch), compression) }
     }
     break
   }
@@ -61,7 +62,7 @@ export async function readIntactRecord(client: KafkaClient, position: RecordAddr
 
 type Compression = KafkaClient['env']['compression']
 
-function batchFacts(bytes: Uint8Array, offset: number, crcValid: boolean, compression: Compression): BatchMetadata {
+function readBatchMetadata(bytes: Uint8Array, offset: number, crcValid: boolean, compression: Compression): BatchMetadata {
   // If the batch is truncated within its header, the missing fields are shown as 0.
   const batch =
     bytes.length >= batchHeaderBytes ? bytes : Uint8Array.from({ length: batchHeaderBytes }, (_, at) => bytes[at] ?? 0)

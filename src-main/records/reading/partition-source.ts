@@ -8,7 +8,7 @@ export const toIsolationLevel = (isolation: Isolation): IsolationLevel =>
   isolation === 'read-committed' ? 'read_committed' : 'read_uncommitted'
 
 /** The result of one read. */
-interface SourceRead {
+export interface SourceRead {
   /** In offset order, all at or after the requested offset; includes control records. */
   readonly records: readonly LogRecord[]
   /** Where to continue: after the last batch received, even if compaction left none of its records. Unchanged when nothing was received. */

@@ -1,8 +1,7 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { SessionPartition } from '../../contract/views/records.ts'
 import type { SpreadSample } from '../../formats/decoders/topic-format/usual-format-cache.ts'
-import type { LogRecord } from '../../formats/log-record.ts'
-import { kafkaSource } from './kafka-source.ts'
+import { TopicReader } from './topic-reader.ts'
 import { resolveStart } from './start-offsets.ts'
 
 const windowCount = 4
@@ -32,17 +31,17 @@ export async function readSpreadSample(client: KafkaClient, topic: string): Prom
   const logs = start.partitions.filter(it => countOffsets(it) > 0 && !start.unreadable.has(it.partition))
   const [largest, ...others] = logs.toSorted((a, b) => countOffsets(b) - countOffsets(a))
   if (largest === undefined) return { windows: [], isProvisional: true }
-  const source = kafkaSource(client, topic, 'read-uncommitted')
+  const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
   const readWindows = (log: SessionPartition) =>
     Promise.all(
       planWindows(log).map(async ({ from, to }) => {
         if (from === to) return { records: [], bytes: 0 }
-        const { records, bytes } = await source.read(log.partition, from, {
+        const { records, bytes } = await reader.sample(log.partition, from, {
           bytesMax: windowBytesMax,
           recordsMax: to - from,
           signal,
         })
-        return { records: records.filter(it => it.offset < to && isData(it)), bytes }
+        return { records: records.filter(it => it.offset < to), bytes }
       }),
     )
   const first = await readWindows(largest)
@@ -55,8 +54,6 @@ export async function readSpreadSample(client: KafkaClient, topic: string): Prom
     isProvisional: offsets < windowCount * windowRecordsMax && firstBytes < bytesMax,
   }
 }
-
-const isData = ({ control, damage }: LogRecord): boolean => control === null && damage === undefined
 
 /** The windows don't overlap, and cover a small partition completely. */
 function planWindows(log: SessionPartition): { readonly from: number; readonly to: number }[] {

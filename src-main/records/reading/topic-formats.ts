@@ -2,7 +2,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import { createTopicFormat, type TopicFormat } from '../../formats/decoders/topic-format/topic-format.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { kafkaSource } from './kafka-source.ts'
+import { TopicReader } from './topic-reader.ts'
 import { readSpreadSample } from './spread-sample.ts'
 
 const topicsMax = 32
@@ -45,13 +45,13 @@ export const openTopicFormat = (client: () => KafkaClient, topic: string): Topic
 async function readFormatSample(client: KafkaClient, topic: string): Promise<readonly LogRecord[]> {
   const signal = AbortSignal.timeout(timeoutMs)
   const { partitions } = await client.topic(topic, { signal })
-  const source = kafkaSource(client, topic, 'read-uncommitted')
+  const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
   const records: LogRecord[] = []
   let bytes = 0
   for (let partition = 0; partition < Math.min(partitions.length, partitionsMax); partition += 1) {
-    const read = await source.read(partition, 0, { bytesMax: bytesMax / 4, recordsMax, signal }).catch(() => undefined)
-    records.push(...(read?.records ?? []).filter(it => it.control === null && it.damage === undefined).slice(0, recordsMax))
-    bytes += read?.bytes ?? 0
+    const sample = await reader.sample(partition, 0, { bytesMax: bytesMax / 4, recordsMax, signal }).catch(() => undefined)
+    records.push(...(sample?.records ?? []).slice(0, recordsMax))
+    bytes += sample?.bytes ?? 0
     if (records.length >= recordsMax || bytes >= bytesMax || signal.aborted) break
   }
   return records

@@ -1,6 +1,6 @@
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import type { KnownTopic } from '../../../broker-core/client/reading/read-partition.ts'
+import { type KnownTopic, type PartitionAnswer, readPartition } from '../../../broker-core/client/reading/read-partition.ts'
 import { type RangeReading, readRanges } from '../../../broker-core/client/reading/read-ranges.ts'
 import {
   type OnTailError,
@@ -10,10 +10,12 @@ import {
 } from '../../../broker-core/client/reading/topic-tail.ts'
 import { zeroUuid } from '../../../broker-core/kafka/base/bytes/uuid.ts'
 import { type Coverage, createGap, type Gap, toCoverage } from '../../contract/coverage.ts'
+import type { LogRecord } from '../../formats/log-record.ts'
+import { isDataRecord, recordsAtOnceMax, recordsOfBatch } from './batch-records.ts'
 import { findCachedRanges } from './cached-ranges.ts'
 import { kafkaSource } from './kafka-source.ts'
 import { PartitionGaps, toReadGap } from './partition-gaps.ts'
-import { type Isolation, type PartitionSource, type ReadLimits, toIsolationLevel } from './partition-source.ts'
+import { type Isolation, type PartitionSource, type ReadLimits, type SourceRead, toIsolationLevel } from './partition-source.ts'
 import { resolvePartitions, resolveStart, type StartOffsets, type StartRequest } from './start-offsets.ts'
 
 export interface ReaderOptions {
@@ -29,9 +31,26 @@ type Following = Pick<TailOptions, 'connectionName' | 'signal' | 'newPartitions'
   readonly positions: readonly { readonly partition: number; readonly offset: number; readonly startsAtEnd: boolean }[]
 }
 
+export interface PartitionOffset {
+  readonly partition: number
+  readonly offset: number
+}
+
+type FetchLimits = Pick<ReadLimits, 'bytesMax' | 'signal'>
+
+interface LookupOptions extends FetchLimits {
+  /** How many records of a batch are decoded at a time. */
+  readonly atOnce?: number
+  /** Once a position is past the end of its partition, the later ones count as missing without a fetch. */
+  readonly stopsAtLogEnd?: boolean
+}
+
+export const comparePartitionOffsets = (a: PartitionOffset, b: PartitionOffset): number =>
+  a.partition - b.partition || a.offset - b.offset
+
 /**
- * Reads one topic for one result, and keeps track of what it could not read. `test/tidy` checks that every scan and live view
- * uses this class. Samples and lookups of single records still fetch by themselves.
+ * Reads one topic for one result, and keeps track of what it could not read. Pages, scans, live views, samples and lookups all use this
+ * class; `test/tidy` checks that for scans and live views.
  */
 export class TopicReader implements PartitionSource {
   /** The id of the topic, so that reads notice if it is recreated. */
@@ -116,18 +135,75 @@ export class TopicReader implements PartitionSource {
   }
 
   /** Fetches once from one partition. A failure is a gap until a later fetch of that partition succeeds. */
-  async read(partition: number, offset: number, limits: ReadLimits): ReturnType<PartitionSource['read']> {
+  async read(partition: number, offset: number, limits: ReadLimits): Promise<SourceRead> {
     try {
       const result = await this.#source.read(partition, offset, limits)
-      this.#gaps.noteResponse(partition, result.endOffset, result.highWatermark ?? result.endOffset)
-      const firstStart = this.#logStarts.get(partition) ?? result.startOffset
-      this.#logStarts.set(partition, firstStart)
-      this.#gaps.noteDeleted(partition, Math.max(offset, firstStart), result.startOffset)
+      this.#noteFetch(partition, offset, result)
       return result
     } catch (error) {
       if (!limits.signal.aborted) this.#gaps.noteFailure(partition, error)
       throw error
     }
+  }
+
+  /** Like `read`, but leaves out transaction markers and damaged records. */
+  async sample(partition: number, offset: number, limits: ReadLimits): Promise<Pick<SourceRead, 'records' | 'bytes'>> {
+    const { records, bytes } = await this.read(partition, offset, limits)
+    return { records: records.filter(isDataRecord), bytes }
+  }
+
+  /**
+   * Fetches once from one partition, and returns the batches undecoded. Unlike `read`, it retries for the client's whole API timeout,
+   * and does not check whether the topic was recreated.
+   */
+  async readBatches(partition: number, offset: number, { bytesMax, signal }: FetchLimits): Promise<PartitionAnswer> {
+    const isolation = toIsolationLevel(this.#isolation)
+    try {
+      const response = await readPartition(this.#client, { topic: this.#topic, partition, offset, isolation, bytesMax, signal })
+      this.#noteFetch(partition, offset, response)
+      return response
+    } catch (error) {
+      if (!signal.aborted) this.#gaps.noteFailure(partition, error)
+      throw error
+    }
+  }
+
+  /**
+   * Pairs each position with the record at exactly that offset, or with undefined if there is none. Yields them in order of partition and
+   * offset. Nearby positions share a fetch.
+   */
+  async *recordsAt<Position extends PartitionOffset>(
+    positions: readonly Position[],
+    { atOnce = recordsAtOnceMax, stopsAtLogEnd = false, ...limits }: LookupOptions,
+  ): AsyncGenerator<readonly [Position, LogRecord | undefined]> {
+    const { compression } = this.#client.env
+    // A stack, with the next position on top.
+    const pending = positions.toSorted(comparePartitionOffsets).reverse()
+    const isNextBefore = (partition: number, endOffset: number): boolean => {
+      const next = pending.at(-1)
+      return next?.partition === partition && next.offset < endOffset
+    }
+    while (pending.length > 0) {
+      const { partition, offset } = pending.at(-1) as Position
+      const { batches, nextOffset } = await this.readBatches(partition, offset, limits)
+      for (const batch of batches)
+        for (const records of recordsOfBatch(batch, { compression, from: offset, atOnce }))
+          for (const record of records)
+            while (isNextBefore(partition, record.offset + 1)) {
+              const position = pending.pop() as Position
+              yield [position, position.offset === record.offset ? record : undefined]
+            }
+      const isPastLogEnd = nextOffset <= offset
+      const searchedTo = isPastLogEnd && stopsAtLogEnd ? Number.POSITIVE_INFINITY : Math.max(nextOffset, offset + 1)
+      while (isNextBefore(partition, searchedTo)) yield [pending.pop() as Position, undefined]
+    }
+  }
+
+  #noteFetch(partition: number, offset: number, result: Pick<SourceRead, 'startOffset' | 'endOffset' | 'highWatermark'>): void {
+    this.#gaps.noteResponse(partition, result.endOffset, result.highWatermark ?? result.endOffset)
+    const firstStart = this.#logStarts.get(partition) ?? result.startOffset
+    this.#logStarts.set(partition, firstStart)
+    this.#gaps.noteDeleted(partition, Math.max(offset, firstStart), result.startOffset)
   }
 
   /** Passes new records to `receive` until the signal aborts. A partition is a gap while its leader does not respond. */

@@ -8,7 +8,7 @@ import { roundDurationsMs } from '../../shared/time/time-units.ts'
 import { detectOddTime } from '../../shared/time/record-time.ts'
 import { BudgetExhausted } from '../reading/background-reads.ts'
 import { BatchCache } from '../reading/batch-cache.ts'
-import { kafkaSource } from '../reading/kafka-source.ts'
+import { TopicReader } from '../reading/topic-reader.ts'
 import { backwardCursor, forwardCursor, type PartitionCursor } from '../reading/partition-cursor.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { ReadLimits } from '../reading/partition-source.ts'
@@ -198,7 +198,7 @@ async function timeRange(
     return start < end ? [{ partition, start, end }] : []
   })
   if (filled.length === 0) return undefined
-  const source = kafkaSource(client, request.topic, 'read-uncommitted')
+  const source = new TopicReader(client, { topic: request.topic, isolation: 'read-uncommitted' })
   const cursors = filled.map(({ partition, start, end }) => {
     const bounds = { startOffset: start, endOffset: end }
     const options = { partition, source, bounds, include: ({ damage }: LogRecord) => damage === undefined }

@@ -5,8 +5,8 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import { isInternal } from '../../base/internal-topics.ts'
 import { type DeadLetter, parseDeadLetter } from './error-headers.ts'
 import type { AnswerBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
-import { readPartition } from '../../../broker-core/client/reading/read-partition.ts'
-import { recordsOfBatch } from '../../records/reading/batch-records.ts'
+import { comparePartitionOffsets, type PartitionOffset, TopicReader } from '../../records/reading/topic-reader.ts'
+import { isDataRecord, recordsOfBatch } from '../../records/reading/batch-records.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import { type RecordSelection, type ResolvedSelection, resolveSelection } from '../../records/search/record-selection.ts'
 
@@ -14,11 +14,6 @@ export interface DeadLetterReader {
   readonly client: KafkaClient
   readonly topic: string
   readonly signal: AbortSignal
-}
-
-interface PartitionOffset {
-  readonly partition: number
-  readonly offset: number
 }
 
 const atOnce = 1_000
@@ -61,27 +56,21 @@ export const inGroups =
     return true
   }
 
-/** Pairs each position with its record, or with undefined if that is gone or damaged. Nearby positions share a fetch. */
-async function* recordsAt<P extends PartitionOffset>(
-  source: DeadLetterReader,
+/** Pairs each position with its record, or with undefined if that is gone, aborted or damaged. */
+async function* findRecords<P extends PartitionOffset>(
+  { client, topic, signal }: DeadLetterReader,
   positions: readonly P[],
 ): AsyncGenerator<readonly [P, LogRecord | undefined]> {
-  const { client, topic, signal } = source
-  const count = (await client.topic(topic, { signal })).partitions.length
-  const sorted = positions.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)
-  for (let at = 0; at < sorted.length; ) {
-    const { partition, offset } = sorted[at] as P
-    const isBefore = (end: number) => sorted[at]?.partition === partition && (sorted[at] as P).offset < end
-    const request = { topic, partition, offset, bytesMax, signal, isolation: 'read_uncommitted' } as const
-    const { batches = [], nextOffset = offset } = partition < count ? await readPartition(client, request) : {}
-    for (const records of recordsIn(client, batches, offset))
-      for (const record of records)
-        while (isBefore(record.offset + 1)) {
-          const position = sorted[at++] as P
-          yield [position, position.offset === record.offset && record.damage === undefined ? record : undefined]
-        }
-    while (isBefore(nextOffset > offset ? nextOffset : Number.POSITIVE_INFINITY)) yield [sorted[at++] as P, undefined]
+  const partitionCount = (await client.topic(topic, { signal })).partitions.length
+  const inExistingPartitions = positions.filter(it => it.partition < partitionCount)
+  const inMissingPartitions = positions.filter(it => it.partition >= partitionCount)
+  const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
+  const options = { bytesMax, atOnce, stopsAtLogEnd: true, signal }
+  for await (const [position, record] of reader.recordsAt(inExistingPartitions, options)) {
+    const isUsable = record !== undefined && isDataRecord(record) && record.transaction !== 'aborted'
+    yield [position, isUsable ? record : undefined]
   }
+  for (const position of inMissingPartitions.sort(comparePartitionOffsets)) yield [position, undefined]
 }
 
 export interface FoundDeadLetter extends DeadLetter {
@@ -107,7 +96,7 @@ export async function* fetchDeadLetters(source: DeadLetterReader, ids: readonly 
     const [partition = 0, offset = 0] = id.split(':').map(Number)
     return { id, partition, offset }
   })
-  for await (const [{ id, partition }, record] of recordsAt(source, positions)) {
+  for await (const [{ id, partition }, record] of findRecords(source, positions)) {
     const deadLetter = record && parseDeadLetter(record.headers)
     if (record && deadLetter && deadLetterId(source.client, partition, record, deadLetter) === id)
       yield { ...deadLetter, id, record }
@@ -154,6 +143,6 @@ export async function* withOriginals(
     else yield [deadLetter, undefined]
   }
   if (known === undefined) return
-  for await (const [{ deadLetter }, found] of recordsAt({ client, signal, topic: known.name }, positions))
+  for await (const [{ deadLetter }, found] of findRecords({ client, signal, topic: known.name }, positions))
     yield [deadLetter, found !== undefined && isOriginal(found, deadLetter) ? found : undefined]
 }

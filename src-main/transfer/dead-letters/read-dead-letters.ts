@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
-import { readPartition } from '../../../broker-core/client/reading/read-partition.ts'
+import { TopicReader } from '../../records/reading/topic-reader.ts'
 import { notFound } from '../../base/failures.ts'
 import type { OutputOf, ParsedOf } from '../../contract/contract.ts'
 import { replayRecordsMax } from '../../contract/limits.ts'
@@ -41,10 +41,11 @@ const probeLimits = { partitions: 3, offsets: 10, bytesMax: 16_384 }
 export async function probeDeadLetters(source: DeadLetterReader): Promise<OutputOf<'deadLetters.probe'>> {
   const { client, topic, signal } = source
   const filled = (await selectCommitted(source)).ranges.filter(it => it.fromOffset < it.toOffset)
+  const reader = new TopicReader(client, { topic, isolation: 'read-committed' })
+  const limits = { bytesMax: probeLimits.bytesMax, signal }
   for (const { partition, fromOffset, toOffset } of filled.slice(0, probeLimits.partitions)) {
     const offset = Math.max(fromOffset, toOffset - probeLimits.offsets)
-    const request = { topic, partition, offset, bytesMax: probeLimits.bytesMax, signal, isolation: 'read_committed' } as const
-    const { batches } = await readPartition(client, request).catch((error: unknown) => {
+    const { batches } = await reader.readBatches(partition, offset, limits).catch((error: unknown) => {
       // One partition is enough to judge by.
       if (error instanceof BudgetExhausted && partition !== filled[0]?.partition) return { batches: [] }
       throw error

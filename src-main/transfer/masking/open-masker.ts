@@ -4,7 +4,7 @@ import { FailureError } from '../../contract/failure.ts'
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { SchemaSources } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { kafkaSource } from '../../records/reading/kafka-source.ts'
+import { TopicReader } from '../../records/reading/topic-reader.ts'
 import { sampleNewestByPartition } from '../../records/reading/newest-records.ts'
 import { lookUpOffsets } from '../../records/reading/offset-lookups.ts'
 import { Masker, ruleName } from './masker.ts'
@@ -44,11 +44,11 @@ const startsIn = (ranges: NonNullable<ChosenTopic['ranges']>) =>
 export async function sampleTopic({ client, signal }: MaskSource, { name, ranges = [] }: ChosenTopic): Promise<SurveyedRecord[]> {
   const { taken, missing } = await sampleNewestByPartition(client, name, { count: newestMax, signal })
   const sample = taken.map(({ partition, record }) => copyRecord({ ...record, partition }))
-  const source = kafkaSource(client, name, 'read-uncommitted')
+  const reader = new TopicReader(client, { topic: name, isolation: 'read-uncommitted' })
   for (const { partition, offset } of startsIn(ranges)) {
-    const { records } = await source.read(partition, offset, { ...startLimits, signal })
+    const { records } = await reader.sample(partition, offset, { ...startLimits, signal })
     const known = new Set(sample.filter(it => it.partition === partition).map(it => it.offset))
-    const isNew = (it: LogRecord) => it.control === null && it.damage === undefined && !known.has(it.offset)
+    const isNew = (it: LogRecord) => !known.has(it.offset)
     sample.push(...records.filter(isNew).map(it => copyRecord({ ...it, partition })))
   }
   if (sample.length === 0 && missing.length > 0)
@@ -73,15 +73,13 @@ async function sampleWholeTopic(
     .map(partition => ({ partition, from: starts[partition] ?? 0, size: (ends[partition] ?? 0) - (starts[partition] ?? 0) }))
     .filter(it => it.size > 0)
     .slice(0, sampleStops)
-  const source = kafkaSource(client, topic, 'read-uncommitted')
+  const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
   const sample: SurveyedRecord[] = []
   for (const { partition, from, size } of ranges) {
     const step = Math.ceil(size / Math.floor(sampleStops / ranges.length))
     for (let offset = from; offset < from + size; offset += step) {
-      const { records } = await source.read(partition, offset, { ...stopLimits, signal })
-      for (const record of records)
-        if (record.control === null && record.damage === undefined && record.offset < offset + step)
-          sample.push(copyRecord({ ...record, partition }))
+      const { records } = await reader.sample(partition, offset, { ...stopLimits, signal })
+      for (const record of records) if (record.offset < offset + step) sample.push(copyRecord({ ...record, partition }))
     }
   }
   return sample

@@ -8,7 +8,7 @@ import { findOpenTransactions, lookUpOffsets } from '../../records/reading/offse
 import { parseHexKey, type SingleFilter } from '../../records/search/record-filter.ts'
 import { type RecordSelection, resolveSelection } from '../../records/search/record-selection.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
-import { readPartition } from '../../../broker-core/client/reading/read-partition.ts'
+import { TopicReader } from '../../records/reading/topic-reader.ts'
 import type { SlicePreview } from '../../contract/views/slices.ts'
 import { readGroups } from './slice-groups.ts'
 
@@ -164,8 +164,8 @@ async function estimateBytes({ client, signal }: SliceContext, { name: topic, ra
   if (largest === undefined || largest.from === largest.to) return 0
   const offset = Math.floor((largest.from + largest.to) / 2)
   try {
-    const request = { topic, partition: largest.partition, offset, bytesMax: sampleBytes, signal }
-    const { batches, nextOffset } = await readPartition(client, { ...request, isolation: 'read_committed' })
+    const reader = new TopicReader(client, { topic, isolation: 'read-committed' })
+    const { batches, nextOffset } = await reader.readBatches(largest.partition, offset, { bytesMax: sampleBytes, signal })
     const [first] = batches
     if (first === undefined) return null
     const firstOffset = Math.min(offset, 'header' in first ? first.header.baseOffset : first.firstOffset)
