@@ -32,7 +32,7 @@ function describeTest(test: ValueTest, settings: QuerySettings): string {
     case 'match':
       return describePieces(test.pieces)
     case 'like':
-      return `matches ${test.pieces.map(characters => characters.map(it => it ?? '_').join('')).join('*')}`
+      return `matches ${test.pieces.map(formatLikePiece).join('*')}`
     case 'regex':
       return `matches /${test.pattern}/`
     case 'compare':
@@ -45,20 +45,32 @@ function describeTest(test: ValueTest, settings: QuerySettings): string {
       return describeList(test.tests.map(it => describeTest(it, settings)))
     case 'none': {
       const described = describeTest(test.test, settings)
-      if (test.test.kind === 'all') return `is not (${described})`
-      return /^(?:is|=) /.test(described)
-        ? described.replace(/^\S+/, 'is not')
-        : described.replace(/^(\w+?)(?:(?<=ch)e)?s /, 'does not $1 ')
+      return test.test.kind === 'all' ? `is not (${described})` : negateDescription(described)
     }
   }
 }
 
+/** In a LIKE pattern, null stands for any one character. */
+const formatLikePiece = (characters: readonly (string | null)[]): string => characters.map(it => it ?? '_').join('')
+
+const equalityVerb = /^(?:is|=) /
+/** A verb such as `contains` or `matches`. */
+const thirdPersonVerb = /^(?<stem>\w+?)(?:(?<=ch)e)?s /
+
+/** Turns `is A` into `is not A`, and `matches A` into `does not match A`. */
+function negateDescription(described: string): string {
+  if (equalityVerb.test(described)) return described.replace(equalityVerb, 'is not ')
+  return described.replace(thirdPersonVerb, 'does not $<stem> ')
+}
+
+/** The pieces are the texts between the wildcards, so `a*` has the pieces `a` and an empty one. */
 function describePieces(pieces: readonly string[]): string {
-  const [first = '', second = '', third] = pieces
+  const first = pieces[0] ?? ''
+  const second = pieces[1] ?? ''
   if (pieces.length === 1) return `is ${isDate(first) ? 'on ' : ''}${formatOperand(first)}`
   if (pieces.length === 2 && second === '') return `starts with ${formatOperand(first)}`
   if (pieces.length === 2 && first === '') return `ends with ${formatOperand(second)}`
-  if (pieces.length === 3 && first === '' && third === '') return `contains ${formatOperand(second)}`
+  if (pieces.length === 3 && first === '' && pieces[2] === '') return `contains ${formatOperand(second)}`
   return `matches ${pieces.join('*')}`
 }
 
@@ -71,7 +83,7 @@ function describeComparison({ operator, operand }: Extract<ValueTest, { kind: 'c
 
 /** Turns `is A`, `is B` into `is A or B`. The whole list as one value, which the parser adds at the end, is left out. */
 function describeList(described: readonly string[]): string {
-  const verb = /^(?:is|=) /.exec(described[0] ?? '')?.[0]
+  const verb = equalityVerb.exec(described[0] ?? '')?.[0]
   if (verb === undefined || !described.every(it => it.startsWith(verb))) return described.join(' or ')
   const items = described.map(it => it.slice(verb.length))
   const endsWithWhole = items.at(-1) === formatOperand(items.slice(0, -1).join(','))

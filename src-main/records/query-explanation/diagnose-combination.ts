@@ -5,7 +5,7 @@ import type { WatchedQuery } from './query-watch.ts'
 import { SampledValues } from './sampled-values.ts'
 import type { TermDiagnosis } from './term-diagnosis.ts'
 
-const alternatives = 'Terms next to each other must all match.'
+const implicitAndNote = 'Terms next to each other must all match.'
 
 /** For an empty result: finds neighbouring terms that were probably meant as alternatives, as in Lucene. */
 export function diagnoseCombination(query: WatchedQuery): TermDiagnosis | undefined {
@@ -19,19 +19,23 @@ export function diagnoseCombination(query: WatchedQuery): TermDiagnosis | undefi
   return joinWords(query)
 }
 
-/** For `status:NEW status:PAID` and `status:(NEW, PAID)`. */
+const namesValues = ({ test }: Condition): boolean =>
+  test.kind === 'match' || test.kind === 'any' || (test.kind === 'compare' && test.operator === '=')
+
+const spaceOrAnd = /^\s*(?:AND\s*)?$/i
+const quotedOrBareOperand = /"(?:\\.|[^"\\])*"|'[^']*'|[^\s,]+/g
+
+/** Suggests OR for two values of the same field, as in `status:NEW status:PAID` and `status:(NEW, PAID)`. */
 function joinConditions({ text: query }: WatchedQuery, first: Condition, second: Condition): TermDiagnosis | undefined {
-  const namesValues = ({ test }: Condition) =>
-    test.kind === 'match' || test.kind === 'any' || (test.kind === 'compare' && test.operator === '=')
-  const between = query.slice(first.source.to, second.source.from)
-  if (formatField(first.field) !== formatField(second.field) || ![first, second].every(namesValues)) return undefined
-  if (!/^\s*(?:AND\s*)?$/i.test(between)) return undefined
+  const field = formatField(first.field)
+  if (field !== formatField(second.field) || !namesValues(first) || !namesValues(second)) return undefined
+  if (!spaceOrAnd.test(query.slice(first.source.to, second.source.from))) return undefined
   const isInGroup = first.source.from === first.source.operandFrom
-  const summary = `No record has both values in ${formatField(first.field)}. ${alternatives}`
+  const summary = `No record has both values in ${field}. ${implicitAndNote}`
   const { from } = first.source
   if (isInGroup) {
     const to = query.indexOf(')', second.source.to)
-    const operands = query.slice(from, to).match(/"(?:\\.|[^"\\])*"|'[^']*'|[^\s,]+/g) ?? []
+    const operands = query.slice(from, to).match(quotedOrBareOperand) ?? []
     const text = operands.filter(operand => !/^(?:AND|OR)$/i.test(operand)).join(' OR ')
     return { summary, correction: { from, to, text, label: `${first.source.subject}(${text})` }, isSuspicious: true }
   }
@@ -39,31 +43,35 @@ function joinConditions({ text: query }: WatchedQuery, first: Condition, second:
   return { summary, correction: { from, to: second.source.to, text, label: text }, isSuspicious: true }
 }
 
-/** For `status:400 401 404`. */
+/** Plain words that are separated by a space, a comma or a lowercase `or`. */
+const followingWords = /^(?:,?(?: or)? [\p{L}\p{N}_.-]+(?=$|[\s,)]))+/u
+/** Such as AND, OR and NOT. */
+const operatorLikeWord = /^[A-Z]{2,3}$/
+
+/** Suggests OR for words after a condition that are further values of its field, as in `status:400 401 404`. */
 function joinValues(query: WatchedQuery, condition: Condition, index: number): TermDiagnosis | undefined {
   const { source, field, test } = condition
+  if (!source.subject.trim().endsWith(':') || test.kind === 'all') return undefined
   const values = new SampledValues(query.terms[index]?.values ?? new Map(), field, query.settings)
-  const words = /^(?:,?(?: or)? [\p{L}\p{N}_.-]+(?=$|[\s,)]))+/u.exec(query.text.slice(source.to))?.[0] ?? ''
+  const words = followingWords.exec(query.text.slice(source.to))?.[0] ?? ''
   const items = words.split(/[\s,]+/).filter(word => word !== '' && word !== 'or')
   const isValue = (item: string) => values.someMatch({ kind: 'match', pieces: [item] })
-  if (
-    !source.subject.trim().endsWith(':') ||
-    test.kind === 'all' ||
-    !isValue(items[0] ?? ',') ||
-    items.some(it => /^[A-Z]{2,3}$/.test(it) && !isValue(it))
-  )
-    return undefined
-  const text = `(${[query.text.slice(source.operandFrom, source.to).replace(/,$/, ''), ...items].join(' OR ')})`
+  if (!isValue(items[0] ?? ',')) return undefined
+  if (items.some(item => operatorLikeWord.test(item) && !isValue(item))) return undefined
+  const operand = query.text.slice(source.operandFrom, source.to).replace(/,$/, '')
+  const text = `(${[operand, ...items].join(' OR ')})`
   const correction = { from: source.operandFrom, to: source.to + words.length, text, label: source.subject + text }
-  return { summary: `“${items[0]}” was searched in the whole record. ${alternatives}`, correction, isSuspicious: true }
+  return { summary: `“${items[0]}” was searched in the whole record. ${implicitAndNote}`, correction, isSuspicious: true }
 }
 
+/** Suggests OR for a query of plain words that all occur, but never in the same record. */
 function joinWords({ root, text: query, terms }: WatchedQuery): TermDiagnosis | undefined {
-  if (root.kind !== 'words' || terms.length < 2 || /\bAND\b|[()\\]/.test(query) || !terms.every(it => it.hasMatched))
-    return undefined
+  if (root.kind !== 'words' || terms.length < 2) return undefined
+  const hasExplicitSyntax = /\bAND\b|[()\\]/.test(query)
+  if (hasExplicitSyntax || !terms.every(it => it.hasMatched)) return undefined
   const text = root.words.map(word => (/\s/.test(word) ? `"${word}"` : word)).join(' OR ')
   return {
-    summary: `No record has all these words. ${alternatives}`,
+    summary: `No record has all these words. ${implicitAndNote}`,
     correction: { from: 0, to: query.length, text, label: text },
     isSuspicious: true,
   }

@@ -47,7 +47,10 @@ export function diagnoseCondition(given: ConditionCase): TermDiagnosis | undefin
     checkFieldOperand,
     checkOrderedKinds,
     checkAlphabeticalOrder,
-    checkAbsentField,
+    checkUnknownAbsentField,
+    checkNullAsText,
+    checkSkippedRecords,
+    checkValueWithComma,
     checkSplitList,
     checkMisspeltValues,
     checkNoMatch,
@@ -60,6 +63,7 @@ export function diagnoseCondition(given: ConditionCase): TermDiagnosis | undefin
   return undefined
 }
 
+/** Whether the condition is one operand of a group, as in `status:(NEW OR PAID)`. */
 const isInGroup = ({ source }: Condition): boolean => source.from === source.operandFrom
 
 /** Replaces the condition with `field:operand`, or with its negation if it excludes values. */
@@ -88,35 +92,43 @@ function wouldMatch({ values }: Context, operand: string): boolean {
   return isSafe && values.someMatch(root.test)
 }
 
+/** Returns the value that a test requires, unless the test is a pattern or a range. */
 function findWholeValue(test: BasicTest): string | undefined {
   if (test.kind === 'compare') return test.operator === '=' ? test.operand : undefined
   return test.kind === 'match' && test.pieces.length === 1 ? test.pieces[0] : undefined
 }
 
+/** Returns the tests with <, <=, > or >=. */
 const listBounds = ({ test }: Condition) =>
   listBasicTests(test).flatMap(it => (it.kind === 'compare' && it.operator !== '=' ? [it] : []))
 
+/** In `total>limit`, the operand names another field, but is compared as text. */
 const checkFieldOperand: Rule = ({ condition, watched, fields, operand, values }) => {
   const [test] = listBasicTests(condition.test)
   const isField = /^[\p{L}_.]/u.test(operand) && fields.has(normalizeField(operand))
-  const isValue =
-    values.texts.includes(operand) || (watched.hasMatched && listBounds(condition).length === 0 && condition.test.kind !== 'none')
+  const hasMatchedAsValue = watched.hasMatched && listBounds(condition).length === 0 && condition.test.kind !== 'none'
+  const isValue = values.texts.includes(operand) || hasMatchedAsValue
   if (test?.kind !== 'compare' || !isField || isValue) return undefined
   return { summary: `${operand} was read as text, not as a field. To compare two fields, use js:.`, isSuspicious: true }
 }
 
-/** A value of another kind never passes, whatever the bound. */
+const yearAndMonth = /^\d{4}-\d\d$/
+/** A number with a currency sign before it or punctuation after it, such as `$100` or `100;`. */
+const decoratedNumber = /^\D?(?<number>-?\d+(?:\.\d+)?)[;,)]?$/
+
+/** A bound never matches if it is of another kind than the field's values: number, time or text. */
 const checkOrderedKinds: Rule = context => {
   const { condition, watched, query, field, values } = context
-  for (const { operator, operand } of watched.hasMatched && condition.test.kind !== 'none' ? [] : listBounds(condition)) {
+  if (watched.hasMatched && condition.test.kind !== 'none') return undefined
+  for (const { operator, operand } of listBounds(condition)) {
     const isTime = parseBound(operator, operand, query.settings) !== undefined
     const isNumber = decimalOf(operand) !== undefined
-    if (values.kind === 'time' && !isTime && !/^\d{4}-\d\d$/.test(operand)) {
+    if (values.kind === 'time' && !isTime && !yearAndMonth.test(operand)) {
       const summary = `${field} holds times, but “${operand}” cannot be read as a time. Write 2026-01-31 14:03, -15m or "1 hour ago".`
       return { summary, isSuspicious: true }
     }
     if (values.kind === 'number' && !isNumber && !isTime) {
-      const number = /^\D?(-?\d+(?:\.\d+)?)[;,)]?$/.exec(operand)?.[1]
+      const number = decoratedNumber.exec(operand)?.groups?.number
       const correction = number === undefined ? undefined : replaceValue(context, operand, number)
       return { summary: `${field} holds numbers, but “${operand}” is not a number.`, correction, isSuspicious: true }
     }
@@ -129,7 +141,7 @@ const checkOrderedKinds: Rule = context => {
 const severities = ['trace', 'debug', 'info', 'notice', 'warn', 'warning', 'error', 'severe', 'critical', 'fatal']
 const naturalOrder = new Intl.Collator('en', { numeric: true })
 
-/** Levels, versions and addresses have an order of their own. */
+/** Text is compared alphabetically, which is the wrong order for log levels, versions and addresses. */
 const checkAlphabeticalOrder: Rule = context => {
   const { condition, query, typed, values } = context
   const bounds = listBounds(condition).filter(
@@ -138,74 +150,106 @@ const checkAlphabeticalOrder: Rule = context => {
   if (values.kind !== 'text' || bounds.length === 0) return undefined
   const isEnumValue = (operand: string) =>
     values.isEnum && values.texts.some(text => text.toLowerCase() === operand.toLowerCase())
-  const isMisplaced = (text: string, operand: string) =>
-    /\d/.test(operand) && naturalOrder.compare(text, operand) < 0 !== text.toLowerCase() < operand.toLowerCase()
-  if (!bounds.some(({ operand }) => isEnumValue(operand) || values.texts.some(text => isMisplaced(text, operand))))
-    return undefined
-  const rank = (text: string) => severities.indexOf(text.toLowerCase())
-  const isInBounds = (text: string) => bounds.every(({ operator, operand }) => holds(operator, rank(text) - rank(operand)))
-  const areLevels = [...values.texts, ...bounds.map(it => it.operand)].every(text => rank(text) >= 0)
-  const levels = areLevels ? values.texts.filter(isInBounds).sort((a, b) => rank(a) - rank(b)) : []
+  const isMisleading = (operand: string) =>
+    isEnumValue(operand) || values.texts.some(text => differsFromNaturalOrder(text, operand))
+  if (!bounds.some(({ operand }) => isMisleading(operand))) return undefined
+  const levels = listLevelsInBounds(values.texts, bounds)
   const correction = levels.length === 0 ? undefined : rewrite(context, levels.join(','))
   return { summary: `${typed} compares text alphabetically.`, correction, isSuspicious: true }
 }
 
-const holds = (operator: string, order: number): boolean =>
-  order === 0 ? operator.endsWith('=') : order < 0 === operator.startsWith('<')
+/** For example, `v10` comes before `v9` alphabetically. */
+function differsFromNaturalOrder(text: string, operand: string): boolean {
+  if (!/\d/.test(operand)) return false
+  const isNaturallyBefore = naturalOrder.compare(text, operand) < 0
+  const isAlphabeticallyBefore = text.toLowerCase() < operand.toLowerCase()
+  return isNaturallyBefore !== isAlphabeticallyBefore
+}
 
-/** A space ends a list, as in `level!=INFO, DEBUG`. And after `!=`, a value with a comma is taken for a list. */
+/** Returns the log levels whose severity is within the bounds. Empty unless all texts and bounds are log levels. */
+function listLevelsInBounds(texts: readonly string[], bounds: ReturnType<typeof listBounds>): string[] {
+  const rank = (text: string) => severities.indexOf(text.toLowerCase())
+  const areLevels = [...texts, ...bounds.map(it => it.operand)].every(text => rank(text) >= 0)
+  if (!areLevels) return []
+  const isInBounds = (text: string) => bounds.every(({ operator, operand }) => satisfies(operator, rank(text) - rank(operand)))
+  return texts.filter(isInBounds).sort((a, b) => rank(a) - rank(b))
+}
+
+/** `difference` is the value minus the bound. */
+function satisfies(operator: string, difference: number): boolean {
+  if (difference === 0) return operator.endsWith('=')
+  return operator.startsWith('<') ? difference < 0 : difference > 0
+}
+
+function replaceOperand({ condition: { source } }: Context, text: string, to = source.to): Correction {
+  return { from: source.operandFrom, to, text, label: source.subject + text }
+}
+
+/** After `!=`, a value that contains a comma is taken for a list. */
+const checkValueWithComma: Rule = context => {
+  const { condition, typed, operand, values } = context
+  if (condition.test.kind !== 'none' || !operand.includes(',') || !values.texts.includes(operand)) return undefined
+  const correction = replaceOperand(context, JSON.stringify(operand))
+  return { summary: `${typed} was read as a list.`, correction, isSuspicious: true }
+}
+
+/** A space, followed by words with commas between them. */
+const restOfList = /^ [\p{L}\p{N}_.-]+(?:, ?[\p{L}\p{N}_.-]+)*(?=$|[\s)])/u
+/** The operators that accept a list: `:`, `!=`, `!==` and `<>`. */
+const listOperator = /(?::|!==?|<>)\s*$/
+
+/** A space ends a list, as in `level!=INFO, DEBUG`. */
 const checkSplitList: Rule = context => {
-  const { condition, query, typed, operand, values } = context
-  const { source, test } = condition
-  const replaceOperand = (text: string, to: number) => ({ from: source.operandFrom, to, text, label: source.subject + text })
-  if (test.kind === 'none' && operand.includes(',') && values.texts.includes(operand))
-    return {
-      summary: `${typed} was read as a list.`,
-      correction: replaceOperand(JSON.stringify(operand), source.to),
-      isSuspicious: true,
-    }
-  const rest = /^ [\p{L}\p{N}_.-]+(?:, ?[\p{L}\p{N}_.-]+)*(?=$|[\s)])/u.exec(query.text.slice(source.to))?.[0]
-  if (rest === undefined || !operand.endsWith(',') || isInGroup(condition) || !/(?::|!==?|<>)\s*$/.test(source.subject))
-    return undefined
-  const correction = replaceOperand(operand + rest.replaceAll(' ', ''), source.to + rest.length)
+  const { condition, query, typed, operand } = context
+  const { source } = condition
+  if (!operand.endsWith(',') || isInGroup(condition) || !listOperator.test(source.subject)) return undefined
+  const rest = restOfList.exec(query.text.slice(source.to))?.[0]
+  if (rest === undefined) return undefined
+  const correction = replaceOperand(context, operand + rest.replaceAll(' ', ''), source.to + rest.length)
   return { summary: `The space after ${typed} ends the list.`, correction, isSuspicious: true }
 }
 
-/** In jq and JavaScript, a missing field is null, and differs from every other value. */
-const checkAbsentField: Rule = context => {
+/** A test for the absence of a field that no record has was probably meant as text. */
+const checkUnknownAbsentField: Rule = context => {
+  const { condition, watched, field, typed } = context
+  const isPath = 'steps' in condition.field && condition.field.steps.length > 0
+  if (condition.test.kind !== 'absent' || !isPath) return undefined
+  if (watched.values.size > 0 || !watched.hasMatched) return undefined
+  const correction = replaceWhole(context, JSON.stringify(typed))
+  return { summary: `No record has ${field}, so ${typed} matches all of them.`, correction, isSuspicious: true }
+}
+
+/** `field=NULL` compares with the text NULL. */
+const checkNullAsText: Rule = context => {
+  const { condition, watched, field, typed, operand } = context
+  if (operand !== 'NULL' || condition.test.kind !== 'compare' || watched.hasMatched) return undefined
+  const correction = replaceWhole(context, `${field} IS NULL`)
+  return { summary: `${typed} looks for the text NULL.`, correction, isSuspicious: true }
+}
+
+/** `.field !=` as in jq, or `!==` as in JavaScript. */
+const scriptInequality = /^\..*!=|!==/
+
+/** In jq and JavaScript, a missing field is null, and differs from every other value. Here, a condition skips such records. */
+const checkSkippedRecords: Rule = context => {
   const { condition, watched, field, typed, operand, isFieldRepeated } = context
-  const { subject } = condition.source
-  if (
-    condition.test.kind === 'absent' &&
-    watched.values.size === 0 &&
-    watched.hasMatched &&
-    'steps' in condition.field &&
-    condition.field.steps.length > 0
-  )
-    return {
-      summary: `No record has ${field}, so ${typed} matches all of them.`,
-      correction: replaceWhole(context, JSON.stringify(typed)),
-      isSuspicious: true,
-    }
-  if (condition.test.kind === 'absent' || condition.test.kind === 'exists') return undefined
-  if (operand === 'NULL' && condition.test.kind === 'compare' && !watched.hasMatched)
-    return {
-      summary: `${typed} looks for the text NULL.`,
-      correction: replaceWhole(context, `${field} IS NULL`),
-      isSuspicious: true,
-    }
-  if (!watched.lacksField || watched.values.size === 0 || isFieldRepeated) return undefined
+  const { test, source } = condition
+  if (test.kind === 'absent' || test.kind === 'exists') return undefined
+  const isFieldOptional = watched.lacksField && watched.values.size > 0
+  if (!isFieldOptional || isFieldRepeated) return undefined
   const summary = `${typed} skips the records that lack ${field}.`
-  const isNull = /^(?:null|undefined)$/i.test(operand)
-  if (isNull && condition.test.kind !== 'none' && (subject.includes('==') || !watched.hasMatched))
-    return { summary, correction: replaceWhole(context, `${field} IS NULL`), isSuspicious: true }
-  if (isNull || condition.test.kind !== 'none' || !/^\..*!=|!==/.test(subject)) return undefined
+  const isExclusion = test.kind === 'none'
+  if (/^(?:null|undefined)$/i.test(operand)) {
+    const meansAbsence = !isExclusion && (source.subject.includes('==') || !watched.hasMatched)
+    return meansAbsence ? { summary, correction: replaceWhole(context, `${field} IS NULL`), isSuspicious: true } : undefined
+  }
+  if (!isExclusion || !scriptInequality.test(source.subject)) return undefined
   return { summary, correction: replaceWhole(context, `-${field}:${operand}`), isSuspicious: true }
 }
 
 /** One misspelt value of a list or an exclusion goes unnoticed, because the term still matches. */
 const checkMisspeltValues: Rule = context => {
-  const { condition, watched, field, values, recordNoun, query } = context
+  const { condition, watched, field, values, recordNoun } = context
   const tests = listBasicTests(condition.test)
   const isExclusion = condition.test.kind === 'none'
   if (tests.length === 1 && watched.hasMatched && !isExclusion) return undefined
@@ -213,18 +257,23 @@ const checkMisspeltValues: Rule = context => {
     const value = findWholeValue(test)
     if (value === undefined || value.includes(',') || values.someMatch(test)) continue
     const summary = `No ${recordNoun} has ${formatOperand(value)} in ${field}.`
-    const similar = values.findSimilar(value)
-    const isListed = similar !== undefined && query.text.split(/[\s:=,()[\]"']+/).includes(similar)
-    const correction =
-      (tests.length === 1 ? joinNextWords(context, value) : undefined) ??
-      (similar === undefined || isListed ? undefined : replaceValue(context, value, similar))
+    const joined = tests.length === 1 ? joinNextWords(context, value) : undefined
+    const correction = joined ?? fixSpelling(context, value)
     if (correction !== undefined) return { summary, correction, isSuspicious: true }
     if (isExclusion && tests.length === 1) return checkPartialValue(context, value)
   }
   return undefined
 }
 
-/** For `city:New York`. */
+/** Replaces a value with a similar one from the sample, unless the query already has that one. */
+function fixSpelling(context: Context, value: string): Correction | undefined {
+  const similar = context.values.findSimilar(value)
+  if (similar === undefined) return undefined
+  const queryWords = context.query.text.split(/[\s:=,()[\]"']+/)
+  return queryWords.includes(similar) ? undefined : replaceValue(context, value, similar)
+}
+
+/** Quotes a value that contains spaces, as in `city:New York`. */
 function joinNextWords(context: Context, value: string): Correction | undefined {
   const { condition, query, values, operand } = context
   const { operandFrom } = condition.source
@@ -235,31 +284,50 @@ function joinNextWords(context: Context, value: string): Correction | undefined 
 
 /** Tries the other things that an operand may stand for: a pattern, a list, a day, or a part of the value. */
 function checkPartialValue(context: Context, value: string): TermDiagnosis | undefined {
-  const { condition, field, values, operand, recordNoun, query } = context
+  const { condition, field, values, operand, recordNoun } = context
   const summary = `No ${recordNoun} has ${formatOperand(value)} as the whole value of ${field}.`
-  if (/^[<>]/.test(operand) && /[^=!]=$/.test(condition.source.subject))
+  // `=>` and `=<` were meant as `>=` and `<=`.
+  const isOperatorReversed = /^[<>]/.test(operand) && /[^=!]=$/.test(condition.source.subject)
+  if (isOperatorReversed)
     return { summary, correction: replaceWhole(context, `${field}${operand.charAt(0)}=${operand.slice(1)}`), isSuspicious: true }
-  const pattern = value.split(/[*%?]+/).map(piece => (piece === '' ? '' : formatOperand(piece)))
-  const bare = value.replaceAll(/^[+([]|[;,~)\]]$|[~^][\d.]+$/g, '')
-  const readings = [
-    pattern.join('*'),
-    bare.split(/\|+/).map(formatOperand).join(','),
-    ...(/["'\s]/.test(operand) ? [] : [operand]),
-  ]
-  const fold = (text: string) => (query.settings.caseSensitive ? text : text.toLowerCase())
-  // ORD-1 is not a part of ORD-12.
-  const isPart = (text: string) =>
-    fold(text)
-      .split(fold(value))
-      .slice(1)
-      .some(after => !/^\d/.test(after) || !/\d$/.test(value))
-  if (values.kind === 'text' && value !== '' && value !== 'null' && values.texts.some(isPart))
-    readings.push(`*${formatOperand(value)}*`)
-  const reading = readings.find(it => it !== '' && it !== '*' && wouldMatch(context, it))
-  if (reading !== undefined) return { summary, correction: rewrite(context, reading), isSuspicious: true }
-  const isProse = !values.isEnum && values.texts.filter(text => text.split(' ').length > 2).length > values.texts.length / 2
-  if (!isProse || value === 'null' || !/[\p{L}\p{N}]/u.test(value) || condition.test.kind === 'none') return undefined
+  const matching = listOtherOperands(context, value).find(other => wouldMatch(context, other))
+  if (matching !== undefined) return { summary, correction: rewrite(context, matching), isSuspicious: true }
+  // In sentences, a word is almost certainly meant as a part, even if the sample lacks it.
+  const isWord = value !== 'null' && /[\p{L}\p{N}]/u.test(value)
+  if (!isWord || !isProse(values) || condition.test.kind === 'none') return undefined
   return { summary, correction: rewrite(context, `*${formatOperand(value)}*`), isSuspicious: true }
+}
+
+/** The wildcards of SQL and Lucene. */
+const foreignWildcards = /[*%?]+/
+/** Brackets and punctuation around a value, and Lucene's modifiers such as `~2` and `^1.5`. */
+const valueDecoration = /^[+([]|[;,~)\]]$|[~^][\d.]+$/g
+
+/** Returns the operands that the user may have meant, the most likely first. */
+function listOtherOperands(context: Context, value: string): string[] {
+  const pieces = value.split(foreignWildcards).map(piece => (piece === '' ? '' : formatOperand(piece)))
+  const listItems = value.replaceAll(valueDecoration, '').split(/\|+/).map(formatOperand)
+  const operands = [pieces.join('*'), listItems.join(',')]
+  if (!/["'\s]/.test(context.operand)) operands.push(context.operand)
+  if (isPartOfSampledValue(context, value)) operands.push(`*${formatOperand(value)}*`)
+  return operands.filter(operand => operand !== '' && operand !== '*')
+}
+
+/** A match must not end within a number: ORD-1 is not a part of ORD-12. */
+function isPartOfSampledValue({ values, query }: Context, value: string): boolean {
+  if (values.kind !== 'text' || value === '' || value === 'null') return false
+  const fold = (text: string) => (query.settings.caseSensitive ? text : text.toLowerCase())
+  const endsWithDigit = /\d$/.test(value)
+  return values.texts.some(text => {
+    const textsAfterMatches = fold(text).split(fold(value)).slice(1)
+    return textsAfterMatches.some(after => !endsWithDigit || !/^\d/.test(after))
+  })
+}
+
+/** Whether most values have three words or more. */
+function isProse({ isEnum, texts }: SampledValues): boolean {
+  const sentences = texts.filter(text => text.split(' ').length > 2)
+  return !isEnum && sentences.length > texts.length / 2
 }
 
 const recentRanges = ['-1h', '-1d', '-7d', '-30d', '-365d']
@@ -267,9 +335,9 @@ const recentRanges = ['-1h', '-1d', '-7d', '-30d', '-365d']
 const checkNoMatch: Rule = context => {
   const { condition, watched, typed, values, recordNoun, query } = context
   if (watched.hasMatched) return undefined
-  const tests = listBasicTests(condition.test)
-  const value =
-    condition.test.kind === 'none' || tests.length > 1 || tests[0] === undefined ? undefined : findWholeValue(tests[0])
+  const [test, ...otherTests] = listBasicTests(condition.test)
+  const isSingleTest = test !== undefined && otherTests.length === 0 && condition.test.kind !== 'none'
+  const value = isSingleTest ? findWholeValue(test) : undefined
   const partial = value === undefined ? widenPattern(context) : checkPartialValue(context, value)
   if (partial !== undefined) return partial
   const caseNote = query.settings.caseSensitive ? ' Match case is on.' : ''
@@ -277,12 +345,14 @@ const checkNoMatch: Rule = context => {
   return { summary, detail: values.describe(), correction: widenTime(context), isSuspicious: false }
 }
 
-/** For `message:timeout*`, where the word is not at the start, and for slashes that are escaped as in Lucene. */
+/** Corrects `message:timeout*` if the word is not at the start, and slashes that are escaped as in Lucene. */
 function widenPattern(context: Context): TermDiagnosis | undefined {
   const { test } = context.condition
   const pieces = test.kind === 'match' ? test.pieces.filter(piece => piece !== '') : []
-  const readings = [context.operand.replaceAll('\\/', '/'), `*${pieces.map(formatOperand).join('*')}*`]
-  const widened = pieces.length > 0 && context.values.kind === 'text' ? readings.find(it => wouldMatch(context, it)) : undefined
+  if (pieces.length === 0 || context.values.kind !== 'text') return undefined
+  const unescaped = context.operand.replaceAll('\\/', '/')
+  const anywhere = `*${pieces.map(formatOperand).join('*')}*`
+  const widened = [unescaped, anywhere].find(operand => wouldMatch(context, operand))
   if (widened === undefined) return undefined
   return {
     summary: `${context.typed} matches the whole value of no ${context.recordNoun}.`,
@@ -291,6 +361,7 @@ function widenPattern(context: Context): TermDiagnosis | undefined {
   }
 }
 
+/** Suggests the shortest recent time range that has a sampled value. */
 function widenTime(context: Context): Correction | undefined {
   const { condition, field, values, query, isNegated } = context
   const { test } = condition

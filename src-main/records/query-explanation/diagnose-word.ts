@@ -35,18 +35,33 @@ function toTruthTest({ word, fields }: WordCase): string | undefined {
   const field = normalizeField(word.replace(/^!/, ''))
   const example = fields.get(field)
   if (example === undefined) return undefined
-  return `${word.startsWith('!') ? '-' : ''}${field}:${/^(?:true|false)$/.test(example) ? 'true' : '*'}`
+  const negation = word.startsWith('!') ? '-' : ''
+  const isBoolean = example === 'true' || example === 'false'
+  return `${negation}${field}:${isBoolean ? 'true' : '*'}`
+}
+
+/** Such as `!debug` and `!="debug"`. */
+const negatedWord = /^!=?"?(?<text>[\p{L}\p{N}][^"]*)"?$/u
+/** Such as `pay*ed`. */
+const wordWithInnerWildcard = /^[^*/]+\*[^*/]+$/
+
+/** Returns the word itself if there is no better guess. */
+function guessIntendedTerm(given: WordCase): string {
+  const { word } = given
+  if (word === 'poison') return 'is:poison'
+  const truthTest = toTruthTest(given)
+  if (truthTest !== undefined) return truthTest
+  const excluded = negatedWord.exec(word)?.groups?.text
+  if (excluded !== undefined) return `-${excluded}`
+  const stripped = word.replaceAll(decoration, '')
+  const bare = /["']/.test(stripped) ? word : stripped
+  return wordWithInnerWildcard.test(bare) ? `value:*${bare}*` : bare
 }
 
 function diagnoseNoMatch(given: WordCase): TermDiagnosis {
   const { word, recordNoun, query } = given
   const summary = `No ${recordNoun} contains the text “${word}”.${query.settings.caseSensitive ? ' Match case is on.' : ''}`
-  const stripped = word.replaceAll(decoration, '')
-  const bare = /["']/.test(stripped) ? word : stripped
-  const withWildcard = /^[^*/]+\*[^*/]+$/.test(bare) ? `value:*${bare}*` : bare
-  const excluded = /^!=?"?(?<text>[\p{L}\p{N}][^"]*)"?$/u.exec(word)?.groups?.text
-  const replacement =
-    word === 'poison' ? 'is:poison' : (toTruthTest(given) ?? (excluded === undefined ? withWildcard : `-${excluded}`))
+  const replacement = guessIntendedTerm(given)
   const correction = replacement === word || replacement === '' ? undefined : replaceWord(given, replacement)
   return { summary, correction, isSuspicious: correction !== undefined }
 }

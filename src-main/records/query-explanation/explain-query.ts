@@ -9,11 +9,11 @@ import { flattenQuery, type ListedTerm, type Term } from './query-terms.ts'
 import type { QueryWatch, WatchedQuery } from './query-watch.ts'
 import { SampledValues } from './sampled-values.ts'
 import { findSyntaxHint } from './syntax-hint.ts'
-import type { TermDiagnosis } from './term-diagnosis.ts'
+import type { Correction, TermDiagnosis } from './term-diagnosis.ts'
 import type { WatchedTerm } from './watched-term.ts'
 
 export interface ScanStage {
-  /** Until then, a term without matches gets a hint only if there is a correction. */
+  /** Until the scan is done, a term without matches gets a hint only if there is a correction. */
   readonly isDone: boolean
   readonly hasTimeRange: boolean
 }
@@ -45,14 +45,13 @@ export function explainQueries(given: ExplanationSources): QueryExplanation {
   for (const query of watch.queries) {
     const diagnosed = diagnoseTerms(query, sources)
     const shares = diagnosed.map(term => toShare(term, query, sources))
-    // All queries of a filter must match.
-    terms.push(
-      ...shares.map((share, index) =>
-        index === 0 && terms.length > 0 ? { ...share, before: `and ${share.before}`.trim() } : share,
-      ),
-    )
+    // All queries of a filter must match, so "and" joins them.
+    const [first] = shares
+    if (first !== undefined && terms.length > 0) shares[0] = { ...first, before: `and ${first.before}`.trim() }
+    terms.push(...shares)
     const syntaxHint = findSyntaxHint(query, sources.fields)
-    hints.push(...(syntaxHint === undefined ? listTermHints(query, diagnosed, sources).slice(0, termHintsMax) : [syntaxHint]))
+    if (syntaxHint !== undefined) hints.push(syntaxHint)
+    else hints.push(...listTermHints(query, diagnosed, sources).slice(0, termHintsMax))
   }
   const isTranslated = hints.some(hint => hint.kind === 'syntax' && hint.fix !== null)
   const aboutFields = fieldHints.filter(hint => !isTranslated || hint.kind !== 'missing')
@@ -74,7 +73,8 @@ function diagnoseTerms(query: WatchedQuery, sources: ExplanationSources): Diagno
     if (term.kind === 'word') return diagnoseWord({ ...term, watched, query, fields, recordNoun })
     if (term.kind !== 'condition')
       return watched.hasMatched ? undefined : { summary: `${formatTerm(term)} matches no ${recordNoun}.`, isSuspicious: false }
-    const isFieldRepeated = names.some((other, at) => at !== index && other !== undefined && `${name}.`.startsWith(`${other}.`))
+    const otherNames = names.toSpliced(index, 1).filter(other => other !== undefined)
+    const isFieldRepeated = otherNames.some(other => name === other || name.startsWith(`${other}.`))
     return diagnoseCondition({ condition: term, watched, query, isNegated, isFieldRepeated, fields, recordNoun })
   }
   return listed.map((one, index) => {
@@ -99,7 +99,9 @@ function toShare(
   // The scan may have met a match or a mismatch that the sample lacks.
   const oneRecord = 1 / watch.recordCount
   const lowest = watched.hasMatched ? Math.max(1, watched.scanMatches) * oneRecord : 0
-  const share = Math.min(Math.max(watched.matchedWeight / watch.weight, lowest), watched.hasFailed ? 1 - oneRecord : 1)
+  const highest = watched.hasFailed ? 1 - oneRecord : 1
+  const sampledShare = watched.matchedWeight / watch.weight
+  const share = Math.min(Math.max(sampledShare, lowest), highest)
   return { before, text, after, share, isEstimate: !watch.isComplete, note }
 }
 
@@ -145,13 +147,18 @@ function isPlainList({ kind, field }: FieldHint, queries: readonly WatchedQuery[
 
 const rulesOutAll = ({ isNegated, watched }: DiagnosedTerm): boolean => (isNegated ? !watched.hasFailed : !watched.hasMatched)
 
+/** A word without characters that could have been meant as syntax. */
+const plainWord = /^[\p{L}\p{N}][\p{L}\p{N} _.:@/-]*$/u
+
 /** An empty result already says that the only word, pattern or label was not found. */
-const isSelfEvident = ({ term, isNegated }: DiagnosedTerm, { terms, settings }: WatchedQuery): boolean =>
-  terms.length === 1 &&
-  !isNegated &&
-  term.kind !== 'condition' &&
-  !settings.caseSensitive &&
-  (term.kind !== 'word' || /^[\p{L}\p{N}][\p{L}\p{N} _.:@/-]*$/u.test(term.word))
+function isSelfEvident({ term, isNegated }: DiagnosedTerm, { terms, settings }: WatchedQuery): boolean {
+  if (terms.length !== 1 || isNegated || settings.caseSensitive) return false
+  return term.kind === 'word' ? plainWord.test(term.word) : term.kind !== 'condition'
+}
+
+function toFix(query: string, { from, to, text, label }: Correction): QueryFix {
+  return { label, query, corrected: query.slice(0, from) + text + query.slice(to) }
+}
 
 function toTermHint(
   { text }: WatchedQuery,
@@ -159,21 +166,16 @@ function toTermHint(
   { summary, detail, correction, isSuspicious }: TermDiagnosis,
   hasTimeRange = false,
 ): QueryHint {
-  const fix: QueryFix | null =
-    correction === undefined
-      ? null
-      : {
-          label: correction.label,
-          query: text,
-          corrected: text.slice(0, correction.from) + correction.text + text.slice(correction.to),
-        }
+  const fix = correction === undefined ? null : toFix(text, correction)
   const widensRange = hasTimeRange && fix === null
-  const advice = fix === null ? widensRange && 'A wider time range may have matches.' : `Did you mean ${fix.label}?`
+  const sentences = [summary, detail]
+  if (fix !== null) sentences.push(`Did you mean ${fix.label}?`)
+  if (widensRange) sentences.push('A wider time range may have matches.')
   return {
     kind: 'term',
     subject,
     summary,
-    message: [summary, detail, advice].filter(Boolean).join(' '),
+    message: sentences.filter(Boolean).join(' '),
     fix,
     ...(!isSuspicious && { isRoutine: true }),
     ...(widensRange && { widensRange }),
@@ -182,8 +184,9 @@ function toTermHint(
 
 function toQueryHint({ kind, field, suggestion, message }: FieldHint, queries: readonly WatchedQuery[]): QueryHint {
   const fixes = queries.flatMap(({ text }): QueryFix[] => {
-    const corrected = suggestion === null ? text : replaceField(text, field, suggestion)
-    return suggestion === null || corrected === text ? [] : [{ label: suggestion, query: text, corrected }]
+    if (suggestion === null) return []
+    const corrected = replaceField(text, field, suggestion)
+    return corrected === text ? [] : [{ label: suggestion, query: text, corrected }]
   })
   return { kind, subject: field, summary: message, message, fix: fixes.at(-1) ?? null }
 }

@@ -28,37 +28,71 @@ const infixWord = /^(?:is|in|i?like|between|contains|matches|exists|startswith|e
 /** Such as `email~amy`. Lucene's `word~1` has no operand. */
 const fieldWithOperator = /^(?<field>[\p{L}_][\p{L}\p{N}_.]*)[!~^$%*?|&+]+=?["'\p{L}]/u
 const logicWord = /^(?:and|or|not)$/
+/** An unquoted value with a call in it, or any value that ends a statement. */
 const codeValue = /^[^"'].*(?:\w\(|;$)|^["'].*["'];$/
+/** Such as `status PAID`. */
+const fieldAndValue = /^(?<field>[\p{L}_][\p{L}\p{N}_.]*) [\p{L}\p{N}_.-]+$/u
+/** Quotes or a backslash show that a word is meant literally, unless a semicolon follows. */
+const literalWord = /^["\\].*[^;]$/
+const sqlClause = /^(?:order|group|sort) by$/i
+
+interface TokenizedQuery {
+  readonly text: string
+  readonly tokens: ReturnType<typeof parseQuery>['tokens']
+}
 
 export function findForeignSyntax(text: string): ForeignSyntax[] {
   const { tokens } = parseQuery(text)
-  const slice = (first: number, last: number) =>
-    text.slice(tokens[Math.max(0, first)]?.from, tokens[Math.min(last, tokens.length - 1)]?.to)
-  const [, field] = /^([\p{L}_][\p{L}\p{N}_.]*) [\p{L}\p{N}_.-]+$/u.exec(text) ?? []
+  const field = fieldAndValue.exec(text)?.groups?.field
   if (field !== undefined && tokens.every(token => token.kind === 'word') && !logicWord.test(field))
     return [{ excerpt: text, kind: 'pair', field }]
-  const hasCondition = tokens.some(token => token.kind === 'operator')
-  const found = tokens.flatMap(({ kind }, index): ForeignSyntax[] => {
-    const written = slice(index, index)
-    const isLast = index === tokens.length - 1
-    if (kind === 'field') return written === '_exists_' ? [{ excerpt: slice(index, index + 2), kind: 'code' }] : []
-    if (kind === 'value' && /^[~{]$/.test(written)) return [{ excerpt: slice(index - 2, index + 1), kind: 'code' }]
-    if (kind === 'value') return codeValue.test(written) ? [{ excerpt: written, kind: 'code' }] : []
-    if (kind !== 'word' || /^["\\].*[^;]$/.test(written)) return []
-    if (codeWords.some(pattern => pattern.test(written))) return [{ excerpt: written, kind: 'code' }]
-    const subject = fieldWithOperator.exec(written)?.groups?.field
-    if (subject !== undefined) return [{ excerpt: written, kind: 'code', field: subject }]
-    if (tokens.length === 1) return []
-    const withNeighbours = slice(index - 1, index + 1)
-    const startsStatement = index === 0 && leadingWord.test(written) && (hasCondition || /\bvalue\b/.test(text))
-    if (operatorWord.test(written) || sqlWord.test(written) || startsStatement) return [{ excerpt: withNeighbours, kind: 'code' }]
-    if (hasCondition && /^(?:order|group|sort) by$/i.test(slice(index, index + 1)))
-      return [{ excerpt: slice(index, index + 1), kind: 'code' }]
-    if (logicWord.test(written) && !isLast) return [{ excerpt: slice(index, index + 1), kind: 'operator' }]
-    const previous = tokens[index - 1]?.kind === 'word' ? slice(index - 1, index - 1) : undefined
-    return infixWord.test(written) && previous !== undefined ? [{ excerpt: withNeighbours, kind: 'code', field: previous }] : []
-  })
+  const found = tokens.flatMap((_token, index) => checkToken({ text, tokens }, index) ?? [])
   return found.slice(0, excerptsMax)
+}
+
+/** Returns the text from one token to another, inclusive. The indexes may be out of range. */
+const sliceTokens = ({ text, tokens }: TokenizedQuery, first: number, last = first): string =>
+  text.slice(tokens[Math.max(0, first)]?.from, tokens[Math.min(last, tokens.length - 1)]?.to)
+
+const asCode = (excerpt: string): ForeignSyntax => ({ excerpt, kind: 'code' })
+
+function checkToken(query: TokenizedQuery, index: number): ForeignSyntax | undefined {
+  const written = sliceTokens(query, index)
+  switch (query.tokens[index]?.kind) {
+    case 'field':
+      // Lucene's `_exists_:name`.
+      return written === '_exists_' ? asCode(sliceTokens(query, index, index + 2)) : undefined
+    case 'value':
+      if (written === '~' || written === '{') return asCode(sliceTokens(query, index - 2, index + 1))
+      return codeValue.test(written) ? asCode(written) : undefined
+    case 'word':
+      return literalWord.test(written) ? undefined : (checkWordAlone(written) ?? checkWordInContext(query, index))
+    default:
+      return undefined
+  }
+}
+
+function checkWordAlone(word: string): ForeignSyntax | undefined {
+  if (codeWords.some(pattern => pattern.test(word))) return asCode(word)
+  const field = fieldWithOperator.exec(word)?.groups?.field
+  return field === undefined ? undefined : { ...asCode(word), field }
+}
+
+/** Finds keywords and operators, which are ordinary words unless other tokens surround them. */
+function checkWordInContext(query: TokenizedQuery, index: number): ForeignSyntax | undefined {
+  const { text, tokens } = query
+  if (tokens.length === 1) return undefined
+  const word = sliceTokens(query, index)
+  const withNext = sliceTokens(query, index, index + 1)
+  const withNeighbours = sliceTokens(query, index - 1, index + 1)
+  const hasCondition = tokens.some(token => token.kind === 'operator')
+  const startsStatement = index === 0 && leadingWord.test(word) && (hasCondition || /\bvalue\b/.test(text))
+  if (operatorWord.test(word) || sqlWord.test(word) || startsStatement) return asCode(withNeighbours)
+  if (hasCondition && sqlClause.test(withNext)) return asCode(withNext)
+  if (logicWord.test(word) && index < tokens.length - 1) return { excerpt: withNext, kind: 'operator' }
+  if (infixWord.test(word) && tokens[index - 1]?.kind === 'word')
+    return { ...asCode(withNeighbours), field: sliceTokens(query, index - 1) }
+  return undefined
 }
 
 const path = String.raw`(?<path>[\p{L}\p{N}_.@[\]]+)`
@@ -69,21 +103,39 @@ const textMethods = [
   new RegExp(String.raw`${path}\s+${method}\s+${text}`, 'giu'),
 ]
 
+/** A replacer for `textMethods`. Its last argument holds the named groups. */
 function toWildcardCondition(...match: unknown[]): string {
-  const { path: field = '', method: name = '', text: wanted = '' } = match.at(-1) as Record<string, string>
-  return `${field}:${/^starts/i.test(name) ? '' : '*'}${formatOperand(wanted)}${/^ends/i.test(name) ? '' : '*'}`
+  const groups = match.at(-1) as Record<'path' | 'method' | 'text', string>
+  const before = /^starts/i.test(groups.method) ? '' : '*'
+  const after = /^ends/i.test(groups.method) ? '' : '*'
+  return `${groups.path}:${before}${formatOperand(groups.text)}${after}`
 }
 
+/** Applied in this order. */
 const rewrites: readonly ((query: string) => string)[] = [
+  // Remove `SELECT … WHERE` or `return` from the start.
   query => query.replace(/^(?:select\s.*?\s)?where\s+|^return\s+/is, ''),
+  // Remove `EMIT CHANGES;` from the end.
   query => query.replace(/(?:\s+emit changes)?\s*;?$/i, ''),
-  query => query.replace(/^(?:\.\s*\|\s*)?select\((.*)\)$/s, '$1'),
+  // jq: `select(a)` → `a`
+  query => query.replace(/^(?:\.\s*\|\s*)?select\((?<condition>.*)\)$/s, '$<condition>'),
+  // ksqlDB: `a->b` → `a.b`
   query => query.replaceAll(/(?<=\w)->(?=\w)/g, '.'),
+  // `record.value` → `value`, and jq's `tags[]?` → `tags[]`
   query => query.replaceAll(/\brecord\.(?=key|value|headers|partition|offset)|(?<=\])\?/g, ''),
-  query => query.replaceAll(/\bhas\("?([\w.]+)"?\)|\b_exists_:([\w.]+)/g, '$1$2:*'),
-  query => query.replaceAll(/\s*\|\s*test\("([^"/\\]+)"\)/g, ':/$1/'),
+  // `has("a")` and `_exists_:a` → `a:*`
+  query => query.replaceAll(/\bhas\("?(?<jq>[\w.]+)"?\)|\b_exists_:(?<lucene>[\w.]+)/g, '$<jq>$<lucene>:*'),
+  // jq: `a | test("b")` → `a:/b/`
+  query => query.replaceAll(/\s*\|\s*test\("(?<pattern>[^"/\\]+)"\)/g, ':/$<pattern>/'),
+  // `a =~ /b/` → `a:/b/`
   query => query.replaceAll(/\s*=~\s*(?=\/)/g, ':'),
-  query => query.replaceAll(/(?<=\w)\s*~\s*(?:"([^"\\]+)"|'([^']+)'|(\p{L}[\w.@-]*))/gu, ':*"$1$2$3"*'),
+  // `a ~ b` → `a:*"b"*`
+  query =>
+    query.replaceAll(
+      /(?<=\w)\s*~\s*(?:"(?<double>[^"\\]+)"|'(?<single>[^']+)'|(?<bare>\p{L}[\w.@-]*))/gu,
+      ':*"$<double>$<single>$<bare>"*',
+    ),
+  // `a.startsWith("b")` → `a:b*`
   query => textMethods.reduce((result, pattern) => result.replaceAll(pattern, toWildcardCondition), query),
   query => uppercaseWords(query, /^(?:is|and|or|not)$/),
 ]
@@ -94,9 +146,14 @@ function uppercaseWords(query: string, pattern: RegExp): string {
     .reduce((result, { from, to }) => result.slice(0, from) + result.slice(from, to).toUpperCase() + result.slice(to), query)
 }
 
+/** Such as `value.total` and `headers["id"]`. */
+const recordAccess = /(?<![\w.])(?:value|key|headers)[.[]/
+const sqlOrJqKeyword = /\b(?:AND|OR|NOT|and|or|not|select|has)\b/
+const singlePipe = /[^|]\|[^|]/
+const singleEquals = /[^=!<>]=[^=>]/
+
 const isJavaScript = (query: string): boolean =>
-  /(?<![\w.])(?:value|key|headers)[.[]/.test(query) &&
-  !/\b(?:AND|OR|NOT|and|or|not|select|has)\b|[^|]\|[^|]|[^=!<>]=[^=>]/.test(query)
+  recordAccess.test(query) && ![sqlOrJqKeyword, singlePipe, singleEquals].some(pattern => pattern.test(query))
 
 /** Returns the query in our language, or undefined if some of it would still be misread. */
 export function translateQuery(query: string): string | undefined {

@@ -1,6 +1,6 @@
 import type { Condition, QueryNode } from '../../shared/query/query-node.ts'
 
-/** The smallest part of a query that has a share of its own. */
+/** The smallest part of a query for which the share of matching records is shown. */
 export type Term =
   | { readonly kind: 'word'; readonly word: string; readonly isInText: boolean }
   | Extract<QueryNode, { kind: 'regex' | 'poison' }>

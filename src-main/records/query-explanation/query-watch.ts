@@ -10,7 +10,7 @@ import { WatchedTerm } from './watched-term.ts'
 /** A rare match may be missing from the sample, so this many are also checked for text that looks like another language. */
 const checkedMatchesMax = 1_000
 
-/** What the terms of one query have done so far. */
+/** Collects which terms of one query have matched during a scan. */
 export class WatchedQuery {
   readonly text: string
   readonly root: QueryNode
@@ -68,10 +68,11 @@ export class QueryWatch {
     return this.#ruledOut.isDue()
   }
 
-  /** Adds such a record to the sample. It must be passed to `observe` later. */
+  /** Adds a record that its raw bytes rule out to the sample. It must be passed to `observe` later. */
   claim(partition: number, offset: number, sizeBytes: number): void {
     const weights = this.#claimed.get(offset) ?? new Map<number, number>()
-    this.#claimed.set(offset, weights.set(partition, this.#ruledOut.choose(sizeBytes)))
+    weights.set(partition, this.#ruledOut.choose(sizeBytes))
+    this.#claimed.set(offset, weights)
   }
 
   /** Returns false for a record that was only claimed, and so cannot match. */

@@ -16,7 +16,7 @@ export function findSyntaxHint(query: WatchedQuery, fields: ReadonlyMap<string, 
     .filter(({ syntax, asText }) => !asText.hasMatched && !foundWords.includes(syntax.excerpt))
     .map(({ syntax }) => syntax)
     .filter(({ field }) => field === undefined || fields.has(normalizeField(field)))
-    // A name that only some records have does narrow the result.
+    // As a word, a field's name is useless only if every record contains it.
     .filter(({ kind }) => kind !== 'pair' || terms[0]?.hasFailed === false)
   const syntax = suspects.find(it => it.kind === 'code') ?? suspects[0]
   if (syntax === undefined) return undefined

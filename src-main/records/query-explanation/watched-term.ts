@@ -9,13 +9,14 @@ const valuesMax = 300
 const valueCharsMax = 1_000
 const elementsMax = 20
 
-/** What one term has done so far, in the scan itself and in the sample. */
+/** Collects the matches and mismatches of one query term, both in the scan itself and in the sample. */
 export class WatchedTerm {
   /** The term's filter, which also notes its results. */
   readonly filter: RecordFilter
   /** In the scan, a term is not applied to the records that another one has ruled out. */
   scanMatches = 0
   hasMatched = false
+  /** Whether a record did not match. */
   hasFailed = false
   /** The number of records that the sampled matches stand for. */
   matchedWeight = 0
@@ -34,7 +35,8 @@ export class WatchedTerm {
     this.filter = {
       ...filter,
       matches: (partition, record) => {
-        const isMatch = this.#note(matches(partition, record))
+        const isMatch = matches(partition, record)
+        this.#note(isMatch)
         if (isMatch) this.scanMatches += 1
         return isMatch
       },
@@ -43,27 +45,29 @@ export class WatchedTerm {
 
   sample(partition: number, record: LogRecord, weight: number): void {
     try {
-      if (this.#note(this.#matches(partition, record))) this.matchedWeight += weight
+      const isMatch = this.#matches(partition, record)
+      this.#note(isMatch)
+      if (isMatch) this.matchedWeight += weight
       this.#sampleCount += 1
       const isExplained = this.hasMatched && this.hasFailed && this.#sampleCount > valuesMax
       if (this.#read !== undefined && !isExplained) this.#addValues(this.#read(partition, record))
     } catch (error) {
-      // The scan reports such records.
+      // The scan itself reports records that cannot be decoded.
       if (!(error instanceof DecodeError)) throw error
     }
   }
 
-  #note(isMatch: boolean): boolean {
+  #note(isMatch: boolean): void {
     if (isMatch) this.hasMatched = true
     else this.hasFailed = true
-    return isMatch
   }
 
   #addValues(found: readonly JsonToken[]): void {
     if (found.length === 0) this.lacksField = true
     for (const token of found.slice(0, elementsMax)) {
       const isArray = typeof token === 'string' && token.startsWith('[')
-      for (const value of isArray ? listElements(token).slice(0, elementsMax) : [token]) this.#addValue(shorten(value))
+      const values = isArray ? listElements(token).slice(0, elementsMax) : [token]
+      for (const value of values) this.#addValue(shorten(value))
     }
   }
 
