@@ -45,13 +45,15 @@ export async function loadRegistryEncoder(typed: TypedPart, at: EncodedPart, reg
   const subject = typed.subject ?? template.subject ?? `${at.topic}-${at.part}`
   if (typed.envelope === undefined && typed.subject === undefined)
     throw badInput(`${at.part}: choose a subject of the schema registry`)
-  const isSameSchema =
-    (typed.subject ?? template.subject) === template.subject && (typed.version ?? template.version) === template.version
+  const isSameSubject = typed.subject === undefined || typed.subject === template.subject
+  const isSameVersion = typed.version === undefined || typed.version === template.version
+  const isSameSchema = isSameSubject && isSameVersion
   // Glue is only ever searched by the id of a version.
-  const isLookedUpById =
-    isSameSchema && template.id !== undefined && (typed.envelope !== undefined || template.framing === 'glue')
+  const prefersId = typed.envelope !== undefined || template.framing === 'glue'
+  const isLookedUpById = isSameSchema && template.id !== undefined && prefersId
+  const envelopeVersion = isSameSchema ? typed.envelope?.version : undefined
+  const version = typed.version ?? envelopeVersion ?? 'latest'
   try {
-    const version = typed.version ?? (isSameSchema ? typed.envelope?.version : undefined) ?? 'latest'
     const { envelope, schema } = isLookedUpById
       ? await readById(template, at, registries)
       : await readVersion(template, { subject, version }, requireRegistry(registries))
@@ -72,7 +74,7 @@ function requireRegistry({ registry }: Registries): HttpAddress {
 /** Prefers a record of the same subject, version and message, whose headers and indexes then apply too. */
 function chooseTemplate({ subject, version, message }: TypedPart, usual: readonly Envelope[]): Envelope {
   const ofSubject = usual.filter(it => it.subject === subject)
-  const ofVersion = ofSubject.filter(it => it.version === (version ?? it.version))
+  const ofVersion = ofSubject.filter(it => version === undefined || it.version === version)
   const found = ofVersion.find(it => it.message?.name === message?.name) ?? ofVersion[0] ?? ofSubject[0]
   return found ?? usual.find(it => it.framing !== 'single-object' && it.framing !== 'bare') ?? { framing: 'confluent' }
 }
@@ -106,7 +108,7 @@ async function readVersion(
   const isSameFormat = template.format === schema.type
   const envelope: Envelope = {
     framing: template.framing,
-    id: template.framing === 'bare' ? undefined : await identify(schema, template.id, subject, registry),
+    id: template.framing === 'bare' ? undefined : await findEnvelopeId(schema, template.id, subject, registry),
     subject,
     version: schema.registeredAs?.version,
     ...(isSameFormat && { messageNaming: template.messageNaming, headers: template.headers }),
@@ -115,7 +117,7 @@ async function readVersion(
 }
 
 /** Returns the schema's id of the same kind as `like`. A header can hold an id if the registry has no GUIDs. */
-async function identify(
+async function findEnvelopeId(
   schema: VersionedSchema,
   like: EnvelopeId | undefined,
   subject: string,
@@ -135,6 +137,9 @@ function chooseMessage({ message, envelope }: TypedPart, schema: RegisteredSchem
   return { name: registeredMessage(schema).type.fullName }
 }
 
+/** `outer` is the package and any enclosing classes, as in `com.shop.Orders$`. */
+const javaClassName = /^(?<outer>.*[.$])?(?<simple>.*)$/
+
 /** Apicurio's header with the Java class must follow the message, and does not apply to another subject. */
 function withMessage(envelope: Envelope, template: Envelope, chosen: Envelope['message'], part: 'key' | 'value'): Envelope {
   const isSameSubject = (template.subject ?? envelope.subject) === envelope.subject
@@ -143,8 +148,9 @@ function withMessage(envelope: Envelope, template: Envelope, chosen: Envelope['m
   const headers = envelope.headers?.flatMap(header => {
     if (header.name !== envelopeHeaders[part].javaClass) return [header]
     if (!isSameSubject) return []
-    const [, outer = '', simple] = /^(.*[.$])?(.*)$/.exec(header.text) ?? []
-    const isOfMessage = before !== undefined && message !== undefined && simple === toSimpleName(before.name)
+    const className = javaClassName.exec(header.text)?.groups
+    const outer = className?.outer ?? ''
+    const isOfMessage = before !== undefined && message !== undefined && className?.simple === toSimpleName(before.name)
     return [isOfMessage ? { ...header, text: outer + toSimpleName(message.name) } : header]
   })
   return { ...envelope, message, headers }

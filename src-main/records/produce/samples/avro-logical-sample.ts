@@ -39,6 +39,7 @@ function formatTime(logicalType: string, instant: string): string {
 
 type CreateString = (values: SampleValues, parameters: AvroAttributes) => string | undefined
 
+/** Debezium lists the values of an enum with commas between them, and escapes the commas within them. */
 const pickAllowed: CreateString = (values, { allowed }) =>
   typeof allowed === 'string' ? values.pick(allowed.split(/(?<!\\),/))?.replaceAll('\\,', ',') : undefined
 
@@ -86,7 +87,7 @@ function createConnectNumber(
   return attributes['connect.type'] === 'int16' ? values.integer(name) % 2 ** 15 : undefined
 }
 
-/** Returns hex digits. */
+/** Returns the hex digits of a value, or undefined if the type has no special meaning. */
 function createBytes(
   type: Extract<AvroType, { kind: 'bytes' | 'fixed' }>,
   parameters: AvroAttributes,
@@ -114,10 +115,12 @@ function createUnscaled(values: SampleValues, decimal?: BytesLogical, sizeBytes?
   return forms.find(hex => decimal?.show(Buffer.from(hex, 'hex')) !== undefined) ?? (forms[0] as string)
 }
 
-/** Months, days and milliseconds. */
+/** An Avro duration has months, days and milliseconds, as little-endian integers. */
 function createDuration(values: SampleValues): string {
   const bytes = Buffer.alloc(12)
-  for (const [index, max] of [11, 27, dayMs - 1].entries()) bytes.writeUInt32LE(values.between(1, 0, max), index * 4)
+  bytes.writeUInt32LE(values.between(1, 0, 11), 0)
+  bytes.writeUInt32LE(values.between(1, 0, 27), 4)
+  bytes.writeUInt32LE(values.between(1, 0, dayMs - 1), 8)
   return bytes.toString('hex')
 }
 

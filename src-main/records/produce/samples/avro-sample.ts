@@ -66,8 +66,13 @@ class AvroSampler {
   #items(type: AvroType, name: string): unknown[] {
     // Nested arrays multiply just as nested records do.
     const isNested = type.kind === 'array' || type.kind === 'map' || type.kind === 'union'
-    const length = isNested && !this.#values.isExample && !this.#nesting.admit(true) ? 0 : this.#values.count()
-    return Array.from({ length }, () => this.create(type, name.replace(/s$/, ''), true)).filter(item => item !== undefined)
+    if (isNested && !this.#values.isExample) {
+      const hasRoom = this.#nesting.admit(true)
+      if (!hasRoom) return []
+    }
+    const singularName = name.replace(/s$/, '')
+    const items = Array.from({ length: this.#values.count() }, () => this.create(type, singularName, true))
+    return items.filter(item => item !== undefined)
   }
 
   #union({ branches }: AvroUnion, name: string, isOptional: boolean): unknown {
@@ -80,8 +85,9 @@ class AvroSampler {
       if (value !== undefined) return { [branchName(branch)]: value }
     }
     if (isNullable) return null
+    if (isOptional) return undefined
     // The last branch is infinite, so one that was left out for its size is needed after all.
-    for (const branch of isOptional ? [] : ordered.slice(0, -1)) {
+    for (const branch of ordered.slice(0, -1)) {
       const value = this.create(branch, name, false)
       if (value !== undefined) return { [branchName(branch)]: value }
     }

@@ -16,8 +16,8 @@ export interface GeneratedPart {
 }
 
 /**
- * Returns a function that generates the JSON for the key or value of each next record, from the schema that will encode it. Both throw
- * BAD_INPUT with the reason.
+ * Returns a function that generates the JSON for the key or value of each next record, from the schema that will encode it. This function
+ * and the returned one throw BAD_INPUT with the reason.
  */
 export function startGenerating(part: GeneratedPart, encoders: PartEncoders | undefined): (nowMs: number) => string {
   return createSequence(part, loadGenerator(part, encoders))
@@ -27,7 +27,7 @@ export function startGenerating(part: GeneratedPart, encoders: PartEncoders | un
 export function previewGenerated(part: GeneratedPart, encoders: PartEncoders, count: number, nowMs: number): string[] {
   const generator = loadGenerator(part, encoders)
   const next = createSequence(part, generator)
-  return Array.from({ length: count }, () => next(nowMs)).map(text => explaining(part, () => generator.normalize(text)))
+  return Array.from({ length: count }, () => next(nowMs)).map(text => withBadInput(part, () => generator.normalize(text)))
 }
 
 function loadGenerator(part: GeneratedPart, encoders: PartEncoders | undefined): SampleGenerator {
@@ -35,7 +35,7 @@ function loadGenerator(part: GeneratedPart, encoders: PartEncoders | undefined):
   const schema = typed?.encoding === 'registry' ? encoders?.registeredSchema?.(typed) : undefined
   if (schema === undefined)
     throw badInput(`the ${name} cannot be generated without a schema`, 'Choose a subject of the registry.')
-  return explaining(part, () => createSampleGenerator(schema, typed?.message))
+  return withBadInput(part, () => createSampleGenerator(schema, typed?.message))
 }
 
 function createSequence(part: GeneratedPart, generator: SampleGenerator): (nowMs: number) => string {
@@ -44,11 +44,11 @@ function createSequence(part: GeneratedPart, generator: SampleGenerator): (nowMs
   const random = seed === null ? Math.random : seededRandom(name === 'key' ? ~seed : seed)
   return nowMs => {
     const values = new SampleValues({ nowMs: seed === null ? nowMs : seededNowMs, content: random, shape: random })
-    return explaining(part, () => generator.generate(values))
+    return withBadInput(part, () => generator.generate(values))
   }
 }
 
-function explaining<T>({ name }: GeneratedPart, work: () => T): T {
+function withBadInput<T>({ name }: GeneratedPart, work: () => T): T {
   try {
     return work()
   } catch (error) {

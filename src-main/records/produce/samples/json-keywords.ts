@@ -61,8 +61,10 @@ function suggestType(parts: readonly Schema[]): string {
 export const findPropertySchemas = (parts: readonly Schema[], name: string): Node[] =>
   parts.flatMap(({ properties = {}, patternProperties = {}, additionalProperties = true }) => {
     const named = Object.hasOwn(properties, name) ? [properties[name] as Node] : []
-    const matching = Object.entries(patternProperties).filter(([pattern]) => new RegExp(pattern, 'u').test(name))
-    return named.length + matching.length > 0 ? [...named, ...matching.map(([, node]) => node)] : [additionalProperties]
+    const matching = Object.keys(patternProperties).filter(pattern => new RegExp(pattern, 'u').test(name))
+    return named.length + matching.length > 0
+      ? [...named, ...matching.map(pattern => patternProperties[pattern] as Node)]
+      : [additionalProperties]
   })
 
 const listPrefixItems = ({ prefixItems, items }: Schema): readonly Node[] => prefixItems ?? (Array.isArray(items) ? items : [])
@@ -71,14 +73,18 @@ export const countPrefixItems = (parts: readonly Schema[]): number =>
   Math.max(0, ...parts.map(part => listPrefixItems(part).length))
 
 export const findItemSchemas = (parts: readonly Schema[], index: number): Node[] =>
-  parts.flatMap(part => listPrefixItems(part)[index] ?? (Array.isArray(part.items) ? part.additionalItems : part.items) ?? [])
+  parts.flatMap(part => {
+    const remainingItems = Array.isArray(part.items) ? part.additionalItems : part.items
+    return listPrefixItems(part)[index] ?? remainingItems ?? []
+  })
 
 /** Returns the further schemas that apply to this value because of `if` or a dependency. */
 export function findConditionalSchemas(part: Schema, value: unknown, matches: (node: Node) => boolean): Node[] {
-  const branch = part.if === undefined ? undefined : matches(part.if) ? part.then : part.else
+  let branch: Node | undefined
+  if (part.if !== undefined) branch = matches(part.if) ? part.then : part.else
   const dependents = [part.dependencies, part.dependentRequired, part.dependentSchemas]
     .flatMap(byName => Object.entries<Node | string[]>(byName ?? {}))
     .filter(([name]) => isObject(value) && Object.hasOwn(value, name))
-    .map(([, dependent]) => (Array.isArray(dependent) ? { required: dependent } : dependent))
+    .map(([_name, dependent]) => (Array.isArray(dependent) ? { required: dependent } : dependent))
   return branch === undefined ? dependents : [branch, ...dependents]
 }

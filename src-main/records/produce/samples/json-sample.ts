@@ -101,8 +101,13 @@ class JsonSampler {
   /** Yields candidates for the draft with further schemas. The last attempt also uses the values that the schemas supply. */
   *#extend(draft: Draft, nodes: readonly Node[], field: Field, isLast = false): Generator<unknown, void> {
     const flat = flattenSchemas(nodes, this.#schema.parts)
-    if (flat === undefined || !this.#nesting.enter(flat.references)) {
-      this.failure = flat === undefined ? this.#explain(field, 'The schema allows none.') : endlessReason
+    if (flat === undefined) {
+      this.failure = this.#explain(field, 'The schema allows none.')
+      return
+    }
+    const hasEntered = this.#nesting.enter(flat.references)
+    if (!hasEntered) {
+      this.failure = endlessReason
       return
     }
     try {
@@ -113,6 +118,7 @@ class JsonSampler {
     }
   }
 
+  /** Decides one open `oneOf` or `anyOf` at a time. Then yields values, each followed by repairs for the conditions that it breaks. */
   *#candidates(draft: Draft, field: Field, isLast: boolean): Generator<unknown, void> {
     const { parts, decided } = draft
     const choice = [...collect(parts, 'oneOf'), ...collect(parts, 'anyOf')].find(list => !decided.includes(list))
@@ -132,6 +138,7 @@ class JsonSampler {
     }
   }
 
+  /** Yields the constants that the draft allows, or else one value of each allowed type. */
   *#values(draft: Draft, field: Field): Generator<unknown, void> {
     const { parts } = draft
     const constant = parts.find(part => part.const !== undefined)
@@ -140,15 +147,16 @@ class JsonSampler {
     const { types, isDeclared } = listTypes(parts)
     if (types.length === 0) this.failure = this.#explain(field, 'No type matches all of its schemas.')
     const isOptional = field.isOptional || (isDeclared && types.includes('null'))
-    for (const type of isDeclared ? orderAlternatives(types, it => it === 'null', field.values) : types) {
-      const value = this.#typed(type, draft, { ...field, isOptional })
+    const orderedTypes = isDeclared ? orderAlternatives(types, it => it === 'null', field.values) : types
+    for (const type of orderedTypes) {
+      const value = this.#createOfType(type, draft, { ...field, isOptional })
       if (value !== undefined) yield value
       // A string would be valid where an object without a declared type recurs, but no consumer expects one.
       else if (!isDeclared) return
     }
   }
 
-  #typed(type: string, draft: Draft, field: Field): unknown {
+  #createOfType(type: string, draft: Draft, field: Field): unknown {
     const { name, values } = field
     switch (type) {
       case 'null':
@@ -159,30 +167,31 @@ class JsonSampler {
       case 'number':
         return createNumber(draft.parts, type === 'integer', name, values)
       case 'array':
-        return values.isExample || this.#nesting.admit(field.isOptional) ? this.#array(draft.parts, field) : undefined
+        return values.isExample || this.#nesting.admit(field.isOptional) ? this.#createArray(draft.parts, field) : undefined
       case 'object':
-        return this.#nesting.admit(field.isOptional) ? this.#object(draft, field) : undefined
+        return this.#nesting.admit(field.isOptional) ? this.#createObject(draft, field) : undefined
       default:
         return createString(draft.parts, name, values)
     }
   }
 
-  #array(parts: readonly Schema[], { name, path, isOptional, values }: Field): unknown[] | undefined {
+  #createArray(parts: readonly Schema[], { name, path, isOptional, values }: Field): unknown[] | undefined {
     const contained = parts.flatMap(({ contains, minContains = 1 }) =>
       contains === undefined ? [] : Array.from({ length: Math.min(minContains, candidatesMax) }, () => contains),
     )
     const prefixCount = countPrefixItems(parts)
     const minItems = Math.max(0, ...collect(parts, 'minItems'), contained.length)
     const isOpen = prefixCount === 0 && collect(parts, 'items').length > 0
-    const usual = isOpen ? values.count() + Math.max(0, minItems - 1) : prefixCount + contained.length
-    const count = Math.min(...collect(parts, 'maxItems'), Math.max(minItems, usual))
+    const usualCount = isOpen ? values.count() + Math.max(0, minItems - 1) : prefixCount + contained.length
+    const count = Math.min(...collect(parts, 'maxItems'), Math.max(minItems, usualCount))
     const isUnique = collect(parts, 'uniqueItems').includes(true)
     const items: unknown[] = []
     for (let index = 0; index < count; index += 1) {
+      // The last items satisfy `contains`.
       const nodes = [...findItemSchemas(parts, index), ...contained.slice(count - 1 - index, count - index)]
       const itemName = index < prefixCount ? name : name.replace(/s$/, '')
       const field = { name: itemName, path: [...path, index], isOptional: index >= minItems, values }
-      const item = isUnique && index > 0 ? this.#distinctItem(nodes, field, items) : this.create(nodes, field)
+      const item = isUnique && index > 0 ? this.#createDistinctItem(nodes, field, items) : this.create(nodes, field)
       if (item === undefined) break
       items.push(item)
     }
@@ -191,17 +200,18 @@ class JsonSampler {
     return items.length < minItems || (isDropped && isOptional) ? undefined : items
   }
 
-  #distinctItem(nodes: readonly Node[], field: Field, others: readonly unknown[]): unknown {
+  #createDistinctItem(nodes: readonly Node[], field: Field, others: readonly unknown[]): unknown {
     const distinct = [...nodes, { not: { enum: [...others] } }]
     const [first] = others
-    const numbered =
-      typeof first === 'number' ? first + others.length : `${typeof first === 'string' ? first : ''}${others.length + 1}`
+    // An example counts up from its first item: 1, 2, 3 or tag, tag2, tag3.
+    const prefix = typeof first === 'string' ? first : ''
+    const numbered = typeof first === 'number' ? first + others.length : `${prefix}${others.length + 1}`
     const isUsable =
       field.values.isExample && typeof first === typeof numbered && this.#findViolation(numbered, distinct) === undefined
     return isUsable ? numbered : this.create(distinct, field)
   }
 
-  #object({ parts, previous }: Draft, field: Field): unknown {
+  #createObject({ parts, previous }: Draft, field: Field): unknown {
     // In the first drafts, `required` was a boolean in each property.
     const required = new Set(collect(parts, 'required').filter(Array.isArray).flat() as string[])
     const declared = new Set([...collect(parts, 'properties').flatMap(Object.keys), ...required])
@@ -222,8 +232,8 @@ class JsonSampler {
       if (isOptional) optionalLeft -= 1
     }
     const isMap = collect(parts, 'additionalProperties').some(isObject) || collect(parts, 'patternProperties').length > 0
-    const size = Math.max(minProperties, isMap && members.size === 0 ? Math.min(optionalLeft, field.values.count()) : 0)
-    this.#addEntries(members, size, parts, field)
+    const mapSize = isMap && members.size === 0 ? Math.min(optionalLeft, field.values.count()) : 0
+    this.#addEntries(members, Math.max(minProperties, mapSize), parts, field)
     return Object.fromEntries(members)
   }
 

@@ -15,30 +15,41 @@ export function createNumber(parts: readonly Schema[], isInteger: boolean, name:
   const preferred = isInteger ? values.integer(name) : values.float(name)
   const bounded = values.vary(Math.min(high, Math.max(low, preferred)), random => {
     if (preferred >= low && preferred <= high) return preferred
-    if (high === Infinity) return tidy(low + preferred)
-    if (low === -Infinity) return tidy(high - preferred)
+    if (high === Infinity) return trimRoundingError(low + preferred)
+    if (low === -Infinity) return trimRoundingError(high - preferred)
     // Consecutive ids stay distinct.
     if (isInteger) return low + (preferred % (high - low + 1))
     return low + random() * (high - low)
   })
+  return roundToMultiple(bounded, parts, { low, high }, isInteger)
+}
+
+interface Bounds {
+  readonly low: number
+  readonly high: number
+}
+
+/** Returns a nearby number within the bounds that satisfies `multipleOf`, or `bounded` itself if there is none. */
+function roundToMultiple(bounded: number, parts: readonly Schema[], { low, high }: Bounds, isInteger: boolean): number {
   const divisors = [...new Set(collect(parts, 'multipleOf'))].filter(divisor => divisor > 0)
   if (divisors.length === 0) return bounded
   const step = divisors.reduce((product, divisor) => product * divisor)
   const first = Math.ceil(bounded / step)
-  const multiples = [0, -1, 1, -2, 2, -3, 3, -4, 4].map(offset => tidy((first + offset) * step))
+  const multiples = [0, -1, 1, -2, 2, -3, 3, -4, 4].map(offset => trimRoundingError((first + offset) * step))
   const allowed = multiples.filter(number => number >= low && number <= high && (!isInteger || Number.isInteger(number)))
   // Many validators divide in floating point, and so reject 0.07 as a multiple of 0.01.
   return allowed.find(number => Number.isInteger(number / step)) ?? allowed[0] ?? bounded
 }
 
-/** Removes the rounding error of a sum or product. */
-const tidy = (number: number): number => (Number.isInteger(number) ? number : Number(number.toPrecision(15)))
+const trimRoundingError = (number: number): number => (Number.isInteger(number) ? number : Number(number.toPrecision(15)))
 
 /** Both bounds are inclusive. */
-function findBounds(parts: readonly Schema[], isInteger: boolean): { readonly low: number; readonly high: number } {
+function findBounds(parts: readonly Schema[], isInteger: boolean): Bounds {
   // In draft 4, the exclusive keywords are flags for `minimum` and `maximum`.
-  const toBound = (exclusive: unknown, inclusive: number | undefined): number[] =>
-    typeof exclusive === 'number' ? [exclusive] : exclusive === true && inclusive !== undefined ? [inclusive] : []
+  function toBound(exclusive: unknown, inclusive: number | undefined): number[] {
+    if (typeof exclusive === 'number') return [exclusive]
+    return exclusive === true && inclusive !== undefined ? [inclusive] : []
+  }
   const above = Math.max(...parts.flatMap(part => toBound(part.exclusiveMinimum, part.minimum)))
   const below = Math.min(...parts.flatMap(part => toBound(part.exclusiveMaximum, part.maximum)))
   const isInt32 = collect(parts, 'format').includes('int32')
@@ -98,8 +109,9 @@ function createMatch(pattern: string, usual: string, minLength: number, values: 
     const generator = new RandExp(new RegExp(simplifyPattern(pattern)))
     const { content } = values.options
     // Letters and digits are easier to read, but some patterns need other characters.
-    if (content === undefined || content() < 0.5) generator.defaultRange.subtract(32, 126).add(48, 57).add(65, 90).add(97, 122)
-    else if (/[^ -~]|\\u/.test(pattern) && !pattern.includes('[^')) generator.defaultRange.add(0xa1, 0xd7ff)
+    const usesAlphanumerics = content === undefined || content() < 0.5
+    if (usesAlphanumerics) restrictToAlphanumerics(generator)
+    else if (needsUnicode(pattern)) generator.defaultRange.add(0xa1, 0xd7ff)
     if (content === undefined) generator.randInt = from => from
     else varyMatches(generator, minLength, content)
     return generator.gen()
@@ -108,11 +120,21 @@ function createMatch(pattern: string, usual: string, minLength: number, values: 
   }
 }
 
+/** Replaces printable ASCII with 0-9, A-Z and a-z. */
+function restrictToAlphanumerics({ defaultRange }: RandExp): void {
+  defaultRange.subtract(32, 126).add(48, 57).add(65, 90).add(97, 122)
+}
+
+/** Whether the pattern names characters outside of ASCII, and not just to exclude them. */
+const needsUnicode = (pattern: string): boolean => /[^ -~]|\\u/.test(pattern) && !pattern.includes('[^')
+
 /** RandExp knows no Unicode properties, and would use a large upper bound in full. */
 const simplifyPattern = (pattern: string): string =>
   pattern
-    .replace(/\\p\{(Lu|L\w*|N\w*)\}/g, (_all, name: string) => (name === 'Lu' ? 'A' : name.startsWith('L') ? 'a' : '\\d'))
-    .replace(/\{(\d+),\d{3,}\}/g, '{$1,}')
+    .replace(/\\p\{Lu\}/g, 'A')
+    .replace(/\\p\{L\w*\}/g, 'a')
+    .replace(/\\p\{N\w*\}/g, '\\d')
+    .replace(/\{(?<min>\d+),\d{3,}\}/g, '{$<min>,}')
 
 function varyMatches(generator: RandExp, minLength: number, random: NextFraction): void {
   const isStretched = minLength > 8

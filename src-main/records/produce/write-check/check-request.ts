@@ -20,6 +20,7 @@ export async function checkRequest(
       : encodeRecord(request, encoders)
     await check.admit(record)
     const warnings = await check.findWarnings([record])
+    // Until a file is chosen, `{{line}}` is empty, so a warning about that part would mislead.
     const lacksLine = (part: 'key' | 'value') => request.file === null && /\{\{\s*line\b/.test(request[part]?.text ?? '')
     return { problem: null, warnings: warnings.filter(({ part }) => !lacksLine(part)) }
   } catch (error) {

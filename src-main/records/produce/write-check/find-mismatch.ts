@@ -33,12 +33,13 @@ export function findMismatch(record: WrittenBytes, context: MismatchContext): st
   const format = describePart(decoding, part, record)
   if (bytes === null || format === undefined) return undefined
   const poison = toPoison(decoding.checkFormat(part, bytes, record))
-  // One more record would change the format that the list expects of a tiny topic.
-  if (poison !== undefined && (usage.isEstablished || usage.expected.kind !== 'json'))
-    return (
-      (format.kind === 'text' && usage.expected.kind === 'framed' ? describeConflict(format, context) : undefined) ??
-      poison.problem
-    )
+  // In a tiny JSON topic, one more record would change the expected format, so nothing counts as poison there.
+  const isExpectationReliable = usage.isEstablished || usage.expected.kind !== 'json'
+  if (poison !== undefined && isExpectationReliable) {
+    const lacksFraming = format.kind === 'text' && usage.expected.kind === 'framed'
+    const conflict = lacksFraming ? describeConflict(format, context) : undefined
+    return conflict ?? poison.problem
+  }
   return (
     findFormatMismatch(format, context) ??
     findSubjectMismatch(format, record, context) ??
@@ -49,7 +50,7 @@ export function findMismatch(record: WrittenBytes, context: MismatchContext): st
 const describeConflict = (format: PartFormat, { part, usage: { typical } }: MismatchContext): string | undefined =>
   typical && `is ${format.label}, but the topic’s recent ${part}s are ${typical.label}`
 
-/** The list shows every framing and binary format, but a consumer reads only one. */
+/** The record list can show every framing and binary format, but a consumer reads only the topic's usual one. */
 function findFormatMismatch(format: PartFormat, context: MismatchContext): string | undefined {
   const { typical, windows, isEstablished, expected } = context.usage
   if (typical === undefined || !isEstablished) return undefined

@@ -53,6 +53,8 @@ function toSignature({ framing, id, format, messageNaming }: Envelope): string {
 
 /** Returns the first part of the most frequent format. */
 export function findMostFrequent(formats: readonly PartFormat[]): PartFormat | undefined {
-  const groups = [...new Set(formats.map(it => it.signature))].map(signature => formats.filter(it => it.signature === signature))
-  return groups.sort((a, b) => b.length - a.length)[0]?.[0]
+  const signatures = [...new Set(formats.map(it => it.signature))]
+  const groups = signatures.map(signature => formats.filter(it => it.signature === signature))
+  const [largest] = groups.sort((a, b) => b.length - a.length)
+  return largest?.[0]
 }

@@ -45,7 +45,9 @@ class SubjectLookup {
   probe(registry: HttpAddress, name: string): void {
     if (this.#isProbing) return
     this.#isProbing = true
-    void this.read(registry, name).finally(() => (this.#isProbing = false))
+    void this.read(registry, name).finally(() => {
+      this.#isProbing = false
+    })
   }
 }
 

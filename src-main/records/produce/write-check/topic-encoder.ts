@@ -74,9 +74,10 @@ export class TopicEncoder {
     const bytes = record[this.#part]
     const exported = envelopes?.[this.#part]
     if (exported !== undefined && bytes !== null && isUtf8(bytes)) {
-      const restoring = this.#byExportedEnvelope.get(exported) ?? this.#restore(parseEnvelope(exported, this.#part))
+      const restoring = this.#byExportedEnvelope.get(exported) ?? this.#loadExportedEncoding(parseEnvelope(exported, this.#part))
       setNewest(this.#byExportedEnvelope, exported, restoring, exportedEnvelopesMax)
-      return await (await restoring)(Buffer.from(bytes).toString())
+      const encode = await restoring
+      return await encode(Buffer.from(bytes).toString())
     }
     const text = readEncodable(bytes)
     if (text === undefined || (await this.findDefault()) === undefined) return undefined
@@ -85,14 +86,14 @@ export class TopicEncoder {
   }
 
   /** The export may be from another registry, in which its ids mean other schemas. Only the names of its types then still apply. */
-  async #restore(envelope: Envelope): Promise<EncodeText> {
+  async #loadExportedEncoding(envelope: Envelope): Promise<EncodeText> {
     const { subject, localSchema } = envelope
     const exact = toEncoding(envelope)
     const loaded = await this.#load(exact).catch((error: unknown) => {
       if (!hasCode(error, 'BAD_INPUT') || subject === undefined) throw error
     })
-    if (loaded && (localSchema !== undefined || loaded.schema?.registeredAs?.subject === subject))
-      return text => this.#encode(exact, text)
+    const isSameSchema = loaded !== undefined && (localSchema !== undefined || loaded.schema?.registeredAs?.subject === subject)
+    if (isSameSchema) return text => this.#encode(exact, text)
     const message = envelope.message && { name: envelope.message.name }
     if (subject === undefined || subject.endsWith(`-${this.#part}`)) return text => this.encodeText(text, message?.name)
     const bySubject: PartEncoding = { encoding: 'registry', subject, message }
@@ -103,7 +104,7 @@ export class TopicEncoder {
   async encodeText(text: string, messageName?: string): Promise<EncodedText> {
     const errors: unknown[] = []
     for (const tier of await this.#tiers()) {
-      const named = tier.filter(it => messageName === undefined || toSimpleName(nameType(it)) === toSimpleName(messageName))
+      const named = tier.filter(it => messageName === undefined || toSimpleName(findTypeName(it)) === toSimpleName(messageName))
       const fitting = await this.#listFitting(named, text, errors)
       if (fitting.length > 1)
         throw badInput(
@@ -112,12 +113,8 @@ export class TopicEncoder {
         )
       if (fitting[0] !== undefined) return fitting[0]
     }
-    throw (
-      errors[0] ??
-      badInput(
-        `the topic has no schema ${messageName === undefined ? `for its ${this.#part}s` : `with the message ${messageName}`}`,
-      )
-    )
+    const wanted = messageName === undefined ? `for its ${this.#part}s` : `with the message ${messageName}`
+    throw errors[0] ?? badInput(`the topic has no schema ${wanted}`)
   }
 
   /** Returns the first encoding of each type that fits the text, and adds to `errors` why others do not. */
@@ -153,7 +150,7 @@ export class TopicEncoder {
       const encoders = await loadRequestEncoders(request, this.#sources)
       const schema = encoders.registeredSchema(typed)
       const recordName = schema?.type === 'AVRO' ? avroName(parseRegisteredAvro(schema)) : undefined
-      return { encoding, encoders, schema, type: recordName ?? nameType(encoding) }
+      return { encoding, encoders, schema, type: recordName ?? findTypeName(encoding) }
     }
     const loading = this.#loaded.get(encoding) ?? load()
     this.#loaded.set(encoding, loading)
@@ -172,14 +169,20 @@ export class TopicEncoder {
     if (sampled.length === 0 && plain !== undefined) return [[{ encoding: plain }]]
     const known = [...sampled, ...(await this.#listOtherMessages(sampled))]
     const { name: subject, latest } = await this.#usage.findSubject(this.#part)
-    const awaitsSchema = typical === undefined || (isText && !(expected.kind === 'json' && latest?.type === 'JSON'))
-    if (latest === undefined || !(awaitsSchema || sampled.some(it => it.subject === subject))) return [known]
+    if (latest === undefined) return [known]
+    const isPlainJsonSubject = expected.kind === 'json' && latest.type === 'JSON'
+    const awaitsSchema = typical === undefined || (isText && !isPlainJsonSubject)
+    const usesSubject = sampled.some(it => it.subject === subject)
+    if (!awaitsSchema && !usesSubject) return [known]
     const messages = latest.type === 'PROTOBUF' ? messageNames(latest.schema).map(name => ({ name })) : [undefined]
-    const newest = latest.registeredAs?.version ?? 1
-    const older = Array.from({ length: Math.min(newest - 1, olderVersionsMax) }, (_, back) => newest - 1 - back)
-    const ofVersion = (version: number | undefined) =>
+    const newestVersion = latest.registeredAs?.version ?? 1
+    const olderVersions = Array.from(
+      { length: Math.min(newestVersion - 1, olderVersionsMax) },
+      (_, back) => newestVersion - 1 - back,
+    )
+    const listEncodings = (version: number | undefined) =>
       messages.map((message): PartEncoding => ({ encoding: 'registry', subject, version, message }))
-    return [[...known, ...ofVersion(undefined)], ...older.map(ofVersion)]
+    return [[...known, ...listEncodings(undefined)], ...olderVersions.map(listEncodings)]
   }
 
   /** A rare event may be missing from the sample, but its message is in the same Protobuf schema. */
@@ -188,8 +191,9 @@ export class TopicEncoder {
     const others: PartEncoding[] = []
     for (const encoding of keepFirstOfEach(registered, it => it.subject ?? it.envelope?.id?.value)) {
       // `encodeText` reports a schema that cannot be loaded.
-      const schema = (await this.#load(encoding).catch(() => undefined))?.schema
-      for (const name of schema === undefined ? [] : messageNames(schema.schema))
+      const loaded = await this.#load(encoding).catch(() => undefined)
+      if (loaded?.schema === undefined) continue
+      for (const name of messageNames(loaded.schema.schema))
         if (!sampled.some(it => it.message?.name === name)) others.push({ ...encoding, message: { name } })
     }
     return others
@@ -197,14 +201,14 @@ export class TopicEncoder {
 
   /** Names an encoding for an offer, such as `Avro`. */
   async describe({ encoding, envelope }: PartEncoding): Promise<string> {
-    const format =
-      envelope?.format ?? (encoding === 'registry' ? (await this.#usage.findSubject(this.#part)).latest?.type : undefined)
+    let format = envelope?.format
+    if (format === undefined && encoding === 'registry') format = (await this.#usage.findSubject(this.#part)).latest?.type
     if (format !== undefined) return format === 'JSON' ? 'JSON with its schema id' : formatNames[format]
     return findDecoderInfo(plainEncodings.find(it => it === encoding) ?? 'hex')?.title ?? encoding
   }
 }
 
-const nameType = ({ message, schema, subject }: PartEncoding): string => message?.name ?? schema ?? subject ?? ''
+const findTypeName = ({ message, schema, subject }: PartEncoding): string => message?.name ?? schema ?? subject ?? ''
 
 const hasCode = (error: unknown, code: 'BAD_INPUT' | 'REFUSED'): boolean =>
   error instanceof FailureError && error.failure.code === code

@@ -48,7 +48,7 @@ export interface RecordOrigin {
 
 /** What the sample says about a topic's keys or values. */
 export interface PartUsage {
-  /** The format by which the list marks poison records. */
+  /** The format by which the record list marks poison records. */
   readonly expected: UsualFormat
   /** The newest parts of each window. If schema ids are expected, parts without one are left out. */
   readonly windows: readonly (readonly PartFormat[])[]
@@ -73,7 +73,7 @@ export class TopicUsage {
   /** Decodes and judges records that are about to be written. */
   readonly openDecoding = once(() => this.#openDecoding('auto', 'auto'))
   readonly #readSample = once(() => this.#readWindows())
-  /** The clock stands still, so that every decoding gets the formats that were decided with the target's schemas. */
+  /** The clock is frozen, so that every decoding gets the formats that were decided with the target's schemas. */
   readonly #usualFormats = new UsualFormatCache({
     read: async () => ({ windows: await this.#readSample(), isProvisional: false }),
     nowMs: () => 0,
@@ -125,15 +125,16 @@ export class TopicUsage {
   async listEnvelopes(part: Part, decoder: ChosenDecoder, perWindow = describedPerWindow): Promise<readonly Envelope[]> {
     const { isText, typical } = await this.describe(part)
     if (decoder === 'auto' && isText) return []
-    const choose = (chosen: Part) => (chosen === part ? decoder : 'hex')
-    const decoding = await (decoder === 'auto' ? this.openDecoding() : this.#openDecoding(choose('key'), choose('value')))
+    const decoding = await this.#openPartDecoding(part, decoder)
     const formats = (await this.#describeWindows(decoding, part, perWindow)).flat().toReversed()
     const valid = formats.filter(it => it.envelope !== undefined && it.problem === undefined)
     const signature = findMostFrequent(valid.slice(0, recentRecords))?.signature
     const ordered = valid.toSorted((a, b) => Number(b.signature === signature) - Number(a.signature === signature))
-    if (decoder !== 'auto' || ordered.length > 0 || typical?.kind !== 'binary') return ordered.flatMap(it => it.envelope ?? [])
     // Binary records may be the subject's Avro without any framing.
-    return (await this.findSubject(part)).latest?.type === 'AVRO' ? await this.listEnvelopes(part, 'subject', perWindow) : []
+    const mayBeBareAvro = decoder === 'auto' && ordered.length === 0 && typical?.kind === 'binary'
+    if (!mayBeBareAvro) return ordered.flatMap(it => it.envelope ?? [])
+    const { latest } = await this.findSubject(part)
+    return latest?.type === 'AVRO' ? await this.listEnvelopes(part, 'subject', perWindow) : []
   }
 
   async #describe(part: Part): Promise<PartUsage> {
@@ -160,6 +161,12 @@ export class TopicUsage {
         .slice(-perWindow)
         .flatMap(record => describePart(decoding, part, record) ?? []),
     )
+  }
+
+  /** With a chosen decoder, the other part is left as hex, which needs no schema. */
+  #openPartDecoding(part: Part, decoder: ChosenDecoder): Promise<Decoding> {
+    if (decoder === 'auto') return this.openDecoding()
+    return part === 'key' ? this.#openDecoding(decoder, 'hex') : this.#openDecoding('hex', decoder)
   }
 
   async #openDecoding(key: ChosenDecoder, value: ChosenDecoder): Promise<Decoding> {
@@ -194,8 +201,9 @@ export class TopicUsage {
     if (registry === null) return { name }
     const lookup = getSubjectLookup(client)
     const problem = lookup.findRecentOutage()
-    if (problem === undefined || (await this.isEmpty()) || (await this.listRecentFramings(part)).usesRegistry)
-      return await lookup.read(registry, name)
+    if (problem === undefined) return await lookup.read(registry, name)
+    const mayUseRegistry = (await this.isEmpty()) || (await this.listRecentFramings(part)).usesRegistry
+    if (mayUseRegistry) return await lookup.read(registry, name)
     lookup.probe(registry, name)
     return { name, problem }
   }

@@ -129,19 +129,21 @@ export class WriteCheck {
     for (const [index, record] of records.entries()) {
       const mismatch = findMismatch(record, context)
       if (mismatch === undefined) continue
-      const text = `The ${part}${locate === undefined ? '' : ` ${locate(index)}`} ${mismatch.replace(/\.$/, '')}.`
+      const location = locate === undefined ? '' : ` ${locate(index)}`
+      const text = `The ${part}${location} ${mismatch.replace(/\.$/, '')}.`
       return { part, text, ...(await this.#offerEncoding(part, record[part])) }
     }
     return undefined
   }
 
-  /** One warning stands for both parts, because they have the same cause. A plain topic gets none. */
+  /** Warns if a subject could not be read. Keys and values share one warning, and a topic without schemas gets none. */
   async #warnOfUnreadSubject(records: readonly WrittenBytes[]): Promise<WriteWarning | undefined> {
     for (const part of ['value', 'key'] as const) {
       const { name, problem } = await this.#usage.findSubject(part)
       if (problem === undefined || records.every(record => record[part] === null)) continue
       const { expected } = await this.#usage.describe(part)
-      if ((expected.kind === 'json' || expected.kind === 'any') && !(await this.#usage.isEmpty())) continue
+      const expectsNoSchema = expected.kind === 'json' || expected.kind === 'any'
+      if (expectsNoSchema && !(await this.#usage.isEmpty())) continue
       return {
         part,
         text: `The ${part} was not checked against the subject ${name} and its rules: ${problem.replace(/\.$/, '')}.`,
@@ -152,15 +154,18 @@ export class WriteCheck {
 
   /** Encodes the text in a record like the topic's records. Throws BAD_INPUT. */
   async encode<Record extends TextRecord>(record: Record): Promise<Record> {
-    return await this.#encoders.value.encodeRecord(await this.#encoders.key.encodeRecord(record))
+    const withEncodedKey = await this.#encoders.key.encodeRecord(record)
+    return await this.#encoders.value.encodeRecord(withEncodedKey)
   }
 
   async #offerEncoding(part: Part, bytes: Uint8Array | null): Promise<Pick<WriteWarning, 'offer'>> {
     const encoder = this.#encoders[part]
     const text = readEncodable(bytes)
-    const fallback = text === undefined ? undefined : await encoder.findDefault()
-    if (text === undefined || fallback === undefined) return {}
-    const encoding = (await encoder.encodeText(text).catch(() => undefined))?.encoding ?? fallback
+    if (text === undefined) return {}
+    const fallback = await encoder.findDefault()
+    if (fallback === undefined) return {}
+    const encoded = await encoder.encodeText(text).catch(() => undefined)
+    const encoding = encoded?.encoding ?? fallback
     return { offer: { name: await encoder.describe(encoding), encoding } }
   }
 }
