@@ -11,9 +11,11 @@ import { takeOffsets, tryDecoding, rereadRecords } from './sample-records.ts'
 
 export interface LatestValuesOptions {
   readonly isSelected: (partition: number, offset: number) => boolean
+  /** False if records may still be on their way to the second topic. */
   readonly isSettled: boolean
 }
 
+/** What both topics hold for one key. Values are hashes. */
 interface KeyState {
   /** The position of its latest record in the first topic. */
   readonly partition: number
@@ -36,34 +38,35 @@ export async function checkLatestValues(topics: LinkedTopics, options: LatestVal
   const { first, second } = topics
   const all = first.resolved.ranges
   const ranges = countOffsets(all) <= offsetsMax ? all : takeOffsets(all, 'newest', offsetsMax)
-  const identify = createIdentifier(topics)
+  const hashPart = createPartHasher(topics)
   const keys = new Map<string | null, KeyState>()
   const isFirstIntact = await rereadRecords(first, ranges, (partition, record) => {
-    const key = identify('first', 'key', record)
+    const key = hashPart('first', 'key', record)
     if (key === null) return
     const state = keys.get(key) ?? { partition, offset: 0, values: [], isSpread: false }
     keys.set(key, state)
-    state.isSpread ||= state.partition !== partition
+    if (state.partition !== partition) state.isSpread = true
     state.offset = record.offset
-    state.values.push(identify('first', 'value', record))
+    state.values.push(hashPart('first', 'value', record))
   })
   if (!isFirstIntact || keys.size === 0) return []
   const isSecondIntact = await rereadRecords(second, second.resolved.ranges, (partition, record) => {
-    const state = keys.get(identify('second', 'key', record))
+    const state = keys.get(hashPart('second', 'key', record))
     if (state === undefined) return
-    state.isSpread ||= (state.target?.partition ?? partition) !== partition
-    state.target = { partition, value: identify('second', 'value', record) }
+    if (state.target !== undefined && state.target.partition !== partition) state.isSpread = true
+    state.target = { partition, value: hashPart('second', 'value', record) }
   })
   const states = [...keys.values()]
   const checked = states.filter(({ isSpread, partition, offset }) => !isSpread && options.isSelected(partition, offset))
-  if (!isSecondIntact || checked.length === 0 || states.every(({ target }) => target === undefined)) return []
+  const hasCommonKey = states.some(({ target }) => target !== undefined)
+  if (!isSecondIntact || checked.length === 0 || !hasCommonKey) return []
   const scope = ranges === all ? '' : ` from the newest ${plural(countOffsets(ranges), 'offset')}`
   const isTruncated = second.resolved.ranges.some(({ fromOffset }) => fromOffset > 0)
   return [describeKeys(checked, { scope, isTruncated, isSettled: options.isSettled })]
 }
 
 /** Returns a function that hashes a key or value. One with a schema id is decoded, unless the comparison goes by its bytes. */
-function createIdentifier(topics: LinkedTopics) {
+function createPartHasher(topics: LinkedTopics) {
   const hash = new LinkHash()
   return (side: keyof LinkedTopics, part: PayloadPart, record: LogRecord): string | null => {
     const { decoding, linksBy } = topics[side]
@@ -77,19 +80,19 @@ function createIdentifier(topics: LinkedTopics) {
 }
 
 function judgeKey({ values, target }: KeyState): 'current' | 'absent' | 'stale' | 'different' {
-  // Compaction eventually removes tombstones too.
+  // An absent key matches a tombstone, because compaction eventually removes tombstones too.
   if ((target?.value ?? null) === values.at(-1)) return 'current'
   if (target === undefined) return 'absent'
   return values.includes(target.value) ? 'stale' : 'different'
 }
 
-interface Circumstances {
+interface HintContext {
   readonly scope: string
   readonly isTruncated: boolean
   readonly isSettled: boolean
 }
 
-function describeKeys(states: readonly KeyState[], { scope, isTruncated, isSettled }: Circumstances): ComparisonHint {
+function describeKeys(states: readonly KeyState[], { scope, isTruncated, isSettled }: HintContext): ComparisonHint {
   const byOutcome = groupedBy(states, judgeKey)
   const current = byOutcome.get('current') ?? []
   const absent = byOutcome.get('absent') ?? []

@@ -48,13 +48,13 @@ function describeBestLink(topics: LinkedTopics, first: SampleLinks, second: Samp
   const isReencoded = topics.first.linksBy !== 'field' && areKeysReencoded(first, second)
   const cause = isReencoded ? ': the keys are equal when decoded, but their bytes differ, as with new schema ids' : ''
   const sample = `In a sample of ${formatCount(first.records)} and ${plural(second.records, 'record')}`
-  const start = `No records are linked${cause}. ${sample}`
+  const intro = `No records are linked${cause}. ${sample}`
   const found = findLink(first, second)
   if (found === undefined)
-    return { kind: 'note', message: `${start}, no key, value, field or header matches most of them one to one.` }
+    return { kind: 'note', message: `${intro}, no key, value, field or header matches most of them one to one.` }
   const { link, toLink, matched } = found
   const fields = link === toLink ? link : `${link} in the first topic and ${toLink} in the second`
-  return { kind: 'link', link, toLink, message: `${start}, linking by ${fields} matches ${formatCount(matched)} of them.` }
+  return { kind: 'link', link, toLink, message: `${intro}, linking by ${fields} matches ${formatCount(matched)} of them.` }
 }
 
 /** A failed check must not cost the user the comparison itself. */

@@ -34,11 +34,13 @@ const matchesMin = 3
 
 /** Reads every possible link of the records, in the way that a comparison would. */
 export function readSampleLinks(records: readonly LogRecord[], decoding: Decoding): SampleLinks {
-  const undecoded = records.map(record => keyAndValue.filter(part => lacksSchema(decoding, part, record)))
-  const decoded = records.map((record, index) => ({
-    ...record,
-    ...Object.fromEntries(undecoded[index]!.map(part => [part, null])),
-  }))
+  let undecoded = 0
+  const decoded = records.map(record => {
+    const isKeyUndecoded = lacksSchema(decoding, 'key', record)
+    const isValueUndecoded = lacksSchema(decoding, 'value', record)
+    if (isKeyUndecoded || isValueUndecoded) undecoded += 1
+    return { ...record, key: isKeyUndecoded ? null : record.key, value: isValueUndecoded ? null : record.value }
+  })
   const fields = new RecordFields(decoding)
   const columns = listFields(decoded, decoding).map(field => ({
     field,
@@ -49,7 +51,7 @@ export function readSampleLinks(records: readonly LogRecord[], decoding: Decodin
     for (const { read, links } of columns) links.push(tryDecoding(() => toLinkText(read(0, record))) ?? null)
   return {
     records: records.length,
-    undecoded: undecoded.filter(parts => parts.length > 0).length,
+    undecoded,
     byField: new Map(columns.map(({ field, links }) => [field, keepUnique(links)])),
     keyBytes: keepUnique(records.map(({ key }) => key && Buffer.from(key).toString('latin1'))),
   }

@@ -7,7 +7,7 @@ import { keyAndValue, type PayloadPart } from '../reading/missing-schemas.ts'
 type Check = Pick<PoisonCheck, 'checkFormat'>
 
 /** Transaction markers and damaged bytes were not written by a producer, so they have no format to break. */
-export function checkPart(record: LogRecord, part: PayloadPart, decoding: Check) {
+export function checkPart(record: LogRecord, part: PayloadPart, decoding: Check): ReturnType<Check['checkFormat']> | undefined {
   const bytes = record[part]
   const isData = bytes !== null && record.control === null && record.damage === undefined
   return isData ? decoding.checkFormat(part, bytes, record) : undefined

@@ -25,12 +25,12 @@ export function findCachedRanges(client: KafkaClient, topic: string): CachedRang
 /** One call of `read`. */
 interface CachedReading {
   readonly reading: RangeReading
-  /** The cached log of each partition that uses the cache. */
+  /** The id of the cached log of each partition that uses the cache. */
   readonly ids: ReadonlyMap<number, number>
   readonly fetchRanges: FetchRanges
 }
 
-const isOpen = ({ next, to }: ReadRange): boolean => next < to
+const isUnfinished = ({ next, to }: ReadRange): boolean => next < to
 
 /** Reads ranges from the cache of a page, and fetches and stores the parts that it lacks. */
 class CachedRanges {
@@ -49,13 +49,15 @@ class CachedRanges {
    * are `bounded`: their ranges end where the isolation level allows.
    */
   async read(reading: RangeReading, bounded: (partition: number) => boolean, fetchRanges: FetchRanges): Promise<void> {
-    const partitions = reading.ranges.filter(isOpen).map(it => it.partition)
+    const partitions = reading.ranges.filter(isUnfinished).map(it => it.partition)
     const ids = await this.#logs.verify(partitions.filter(bounded), reading)
     if (ids.size === 0) return await fetchRanges(reading)
     const context = { reading, ids, fetchRanges }
-    while (reading.ranges.some(isOpen)) {
+    while (reading.ranges.some(isUnfinished)) {
       const missing = await this.#readCached(context)
-      if (missing === undefined || !(await this.#fetchMissing(context, missing))) return
+      if (missing === undefined) return
+      const continues = await this.#fetchMissing(context, missing)
+      if (!continues) return
     }
   }
 
@@ -66,21 +68,24 @@ class CachedRanges {
       const requests = ranges.map(({ partition, next, to }) => ({ id: ids.get(partition) ?? -1, from: next, to }))
       return requests.length === 0 ? Promise.resolve([]) : this.#cache.call('read', requests)
     }
-    let open = reading.ranges.filter(isOpen)
-    let pending = lookUp(open)
-    while (open.length > 0) {
+    let unfinished = reading.ranges.filter(isUnfinished)
+    let pending = lookUp(unfinished)
+    while (unfinished.length > 0) {
       const results = await orCancelled(pending, reading.signal)
       const steps = []
       const remaining: ReadRange[] = []
-      for (const [index, range] of open.entries()) {
+      for (const [index, range] of unfinished.entries()) {
         const { spans, missingTo } = results[index] as CacheResult
         if (missingTo !== undefined) missing.push(limitRange(range, missingTo))
-        if (spans.length > 0) steps.push({ range, chunk: advance(range, spans), done: range.next })
-        if (missingTo === undefined && isOpen(range)) remaining.push(range)
+        if (spans.length > 0) {
+          const chunk = advance(range, spans)
+          steps.push({ range, chunk, done: range.next })
+        }
+        if (missingTo === undefined && isUnfinished(range)) remaining.push(range)
       }
-      open = remaining
+      unfinished = remaining
       // The main process prepares the next batches while these are searched.
-      pending = lookUp(open)
+      pending = lookUp(unfinished)
       pending.catch(() => undefined)
       for (const { range, chunk, done } of steps) {
         if (!(await reading.onChunk(chunk))) return undefined

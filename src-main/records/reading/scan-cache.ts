@@ -91,8 +91,8 @@ const readBytesMax = 4_194_304
 /** A search and its statistics may both overflow the cache before either of them returns to a batch. */
 const protectedRounds = 3
 
-/** Includes the bookkeeping, which also limits the number of entries. */
-const sizeOf = ({ bytes, outcomes }: CachedBatchSpan): number => bytes.length + outcomes.length * 8 + 1_024
+/** Estimates the memory of a span. The fixed overhead also limits the number of entries. */
+const estimateBytes = ({ bytes, outcomes }: CachedBatchSpan): number => bytes.length + outcomes.length * 8 + 1_024
 
 /**
  * Keeps the batches that the scans of open pages have fetched. It lives in the main process, so that workers can share it and can be
@@ -149,7 +149,10 @@ export class ScanCache {
     let hasOverflowed = false
     let unused: Entry[] | undefined
     const admit = (bytes: number): boolean => {
-      if (this.#bytes + bytes > this.#bytesMax) this.#evict((unused ??= this.#listUnused()), bytes)
+      if (this.#bytes + bytes > this.#bytesMax) {
+        unused ??= this.#listUnused()
+        this.#evict(unused, bytes)
+      }
       const fits = this.#bytes + bytes <= this.#bytesMax
       hasOverflowed ||= !fits
       return fits
@@ -207,13 +210,13 @@ export class ScanCache {
   #write(log: CachedLog | undefined, fetched: CachedBatchSpan, admit: (bytes: number) => boolean): void {
     if (log === undefined) return
     for (const { span, newestAt } of splitUncached(fetched, log.entries)) {
-      if (!admit(sizeOf(span))) return
+      if (!admit(estimateBytes(span))) return
       // Copied, because a view would keep the whole message in memory.
       const bytes = new Uint8Array(span.bytes)
       const newest = { header: bytes.slice(newestAt, newestAt + batchHeaderBytes), sizeBytes: bytes.length - newestAt }
       const entry = { span: { ...span, bytes }, log, newest, usedInRound: this.#round }
       log.entries.splice(findEntry(log.entries, span.from), 0, entry)
-      this.#bytes += sizeOf(span)
+      this.#bytes += estimateBytes(span)
       this.#use(entry)
     }
   }
@@ -251,7 +254,7 @@ export class ScanCache {
   #remove(log: CachedLog, index: number, count: number): void {
     for (const entry of log.entries.splice(index, count)) {
       this.#entries.delete(entry)
-      this.#bytes -= sizeOf(entry.span)
+      this.#bytes -= estimateBytes(entry.span)
     }
   }
 
@@ -282,6 +285,7 @@ function findEntry(entries: readonly Entry[], offset: number): number {
   return low
 }
 
+/** A span that is being built. `from` and `to` are offsets, and the fields that end in `At` are byte positions. */
 interface Piece {
   readonly from: number
   readonly startAt: number
@@ -299,7 +303,9 @@ function splitUncached({ from, bytes, outcomes }: CachedBatchSpan, entries: read
   for (const [index, at] of starts.entries()) {
     const batchFrom = next
     next = batchLastOffset(bytes, at) + 1
-    if ((entries[findEntry(entries, batchFrom)]?.span.from ?? next) < next) continue
+    const entry = entries[findEntry(entries, batchFrom)]
+    const isCached = entry !== undefined && entry.span.from < next
+    if (isCached) continue
     const endAt = starts[index + 1] ?? bytes.length
     let piece = pieces.at(-1)
     if (piece?.endAt !== at || endAt - piece.startAt > spanBytesMax) {

@@ -19,7 +19,8 @@ const countOffsets = ({ startOffset, endOffset }: SessionPartition): number => e
 export async function readSpreadSample(client: KafkaClient, topic: string): Promise<SpreadSample> {
   const signal = AbortSignal.timeout(timeoutMs)
   const metadata = await client.topic(topic, { signal })
-  const partitions = metadata.partitions.flatMap((it, index) => (it.leaderId < 0 ? [] : [index])).slice(0, lookedUpPartitionsMax)
+  const withLeader = metadata.partitions.flatMap((it, index) => (it.leaderId < 0 ? [] : [index]))
+  const partitions = withLeader.slice(0, lookedUpPartitionsMax)
   if (partitions.length === 0) throw new Error('no partition has a leader')
   const start = await resolveStart(client, {
     topic,
@@ -46,8 +47,10 @@ export async function readSpreadSample(client: KafkaClient, topic: string): Prom
     )
   const first = await readWindows(largest)
   const firstBytes = first.reduce((sum, { bytes }) => sum + bytes, 1)
-  const affordable = others.slice(0, Math.max(0, Math.min(partitionsMax, Math.floor(bytesMax / firstBytes)) - 1))
-  const all = [first, ...(await Promise.all(affordable.map(log => readWindows(log).catch(() => []))))]
+  const affordableCount = Math.min(partitionsMax, Math.floor(bytesMax / firstBytes))
+  const further = others.slice(0, Math.max(0, affordableCount - 1))
+  const furtherWindows = await Promise.all(further.map(log => readWindows(log).catch(() => [])))
+  const all = [first, ...furtherWindows]
   const offsets = logs.reduce((sum, log) => sum + countOffsets(log), 0)
   return {
     windows: first.map((_, index) => all.flatMap(windows => windows[index]?.records ?? [])),

@@ -25,12 +25,14 @@ export function createTopicFormats(client: KafkaClient): TopicFormats {
     get(topic) {
       const id = client.cluster().topics.get(topic)?.topicId
       const last = known.get(topic)
-      const isKept = last !== undefined && (last.id ?? id) === id
-      const format = isKept ? last.format : openTopicFormat(() => client, topic)
+      const isSameTopic = last !== undefined && (last.id === undefined || last.id === id)
+      const format = isSameTopic ? last.format : openTopicFormat(() => client, topic)
       setNewest(known, topic, { id, format }, topicsMax)
       return format
     },
-    forget: topic => void known.delete(topic),
+    forget(topic) {
+      known.delete(topic)
+    },
   }
 }
 

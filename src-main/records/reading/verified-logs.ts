@@ -56,7 +56,8 @@ export class VerifiedLogs {
     const { topicId, partitions: leaders } = await this.#client.topic(this.#topic, { signal })
     if (topicId === zeroUuid || isOtherTopic(known, topicId)) return new Map()
     const versions = partitions.flatMap(partition => {
-      const { leaderId = -1, leaderEpoch = -1 } = leaders[partition] ?? {}
+      const leaderId = leaders[partition]?.leaderId ?? -1
+      const leaderEpoch = leaders[partition]?.leaderEpoch ?? -1
       return leaderId < 0 || leaderEpoch < 0 ? [] : [{ partition, topicId, leaderEpoch, leaderId }]
     })
     const unchecked = versions.filter(it => this.#checked.get(it.partition)?.leaderEpoch !== it.leaderEpoch)
@@ -115,7 +116,7 @@ export class VerifiedLogs {
     return fetchPartitions(this.#client, leaderId, positions, options)
   }
 
-  /** The header has the batch's offset, leader epoch and checksum. */
+  /** Comparing the batch headers is enough, because they contain the offset, the leader epoch and the checksum. */
   #compare({ id, partition, leaderEpoch, newest }: LogCheck, { error, records, logStartOffset }: FetchedPartition): void {
     if (error === 'NONE' && Buffer.compare(newest.header, records.subarray(0, batchHeaderBytes)) === 0) {
       this.#cache.notify('trim', id, logStartOffset)

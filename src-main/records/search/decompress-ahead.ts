@@ -2,7 +2,7 @@ import { type AnswerBatch, isDamaged } from '../../../broker-core/client/reading
 import type { Compression } from '../../../broker-core/kafka/env/codec.ts'
 import { batchCompression, batchHeaderBytes } from '../../../broker-core/kafka/records/batch-header.ts'
 
-/** Together these bound the memory of one reader. A batch that expands to more waits for its turn. */
+/** Together these bound the memory of one reader. A batch that expands beyond `blockBytesMax` is decompressed when it is needed. */
 const batchesAhead = 4
 const blockBytesMax = 4_194_304
 /** For a smaller batch, the call to another thread costs more than it saves. */
@@ -12,6 +12,7 @@ const batchBytesMin = 8_192
 export class DecompressAhead {
   readonly #batches: readonly AnswerBatch[]
   readonly #compression: Compression
+  /** One entry for each batch from `#next` on. Undefined for a batch that is not decompressed in the background. */
   readonly #pending: (Promise<Uint8Array | undefined> | undefined)[] = []
   #next = 0
 
@@ -32,7 +33,9 @@ export class DecompressAhead {
     for (let index = this.#next - 1 + this.#pending.length; index < end; index += 1)
       this.#pending.push(this.#start(this.#batches[index] as AnswerBatch))
     const usual = this.#compression
-    return this.#pending.shift()?.then(block => (block === undefined ? usual : { ...usual, decompress: () => block })) ?? usual
+    const decompressing = this.#pending.shift()
+    if (decompressing === undefined) return usual
+    return decompressing.then(block => (block === undefined ? usual : { ...usual, decompress: () => block }))
   }
 
   #start(batch: AnswerBatch): Promise<Uint8Array | undefined> | undefined {

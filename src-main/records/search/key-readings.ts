@@ -4,12 +4,15 @@ import { listKeyEncodings } from '../../formats/decoders/key-encodings.ts'
 import { hasInnerKey } from '../../formats/decoders/streams/streams-key.ts'
 import { anyScreen, type Screen } from './raw-screen.ts'
 
-/** Finds keys by their bytes, so that the format in which they happen to be shown cannot hide them. */
+/**
+ * Finds keys by their bytes, so that the format in which they happen to be shown cannot hide them. A reading is one way to decode a key:
+ * `42` may be text, a 4-byte integer or an 8-byte integer.
+ */
 export interface KeyReadings {
   readonly matches: (key: Uint8Array | null) => boolean
   /** Extends the screen for the key's text, so that it lets the other readings pass. */
   readonly widen: (screen: Screen | undefined) => Screen | undefined
-  /** The same for keys in an envelope only. */
+  /** Like `widen`, but only lets the readings of keys in a schema envelope pass. */
   readonly widenForEnvelopes: (screen: Screen | undefined) => Screen | undefined
 }
 
@@ -29,8 +32,10 @@ export function compileKeyReadings(texts: readonly string[], decoding: Decoding,
     .map((bytes): Screen => ({ kind: 'needle', bytes, caseSensitive: true, decodedParts: [] }))
   const matches: KeyReadings['matches'] = key => {
     if (key === null) return false
-    for (const { length, isAt } of candidates)
-      if (key.length === length ? isAt(key, 0) : hasInnerKey(key, length, isAt)) return true
+    for (const { length, isAt } of candidates) {
+      const isMatch = key.length === length ? isAt(key, 0) : hasInnerKey(key, length, isAt)
+      if (isMatch) return true
+    }
     return false
   }
   const widenForEnvelopes: KeyReadings['widen'] = screen => (screen?.kind === 'needle' ? { ...screen, isKey: matches } : screen)

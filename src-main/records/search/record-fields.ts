@@ -47,10 +47,12 @@ export class PartFields {
   readonly #slots = new Map<string, number>()
   readonly #walks = new Map<KnownEnvelope, FieldWalk>()
   #jsonWalk: FieldWalk | undefined
-  #inHexRow = 0
+  /** The bits of the needles that could occur in a row that shows its value in hex. */
+  #hexNeedles = 0
   /** The last record: a LogRecord, or a cursor and its position. */
   #record: LogRecord | RecordCursor | undefined
   #start = -1
+  /** Whether the walk of the last record succeeded. Undefined if it has not been tried. */
   #isWalked: boolean | undefined
 
   constructor(part: PayloadPart, decoding: Decoding) {
@@ -63,18 +65,19 @@ export class PartFields {
   addPath(steps: readonly PathStep[]): number {
     const name = formatPath(steps)
     if (!this.#slots.has(name)) {
-      this.#slots.set(name, this.#paths.push(steps) - 1)
+      this.#slots.set(name, this.#paths.length)
+      this.#paths.push(steps)
       this.#scan.values.push([])
-      this.#forgetPlans()
+      this.#discardCompiledWalks()
     }
     return this.#slots.get(name) as number
   }
 
-  /** Returns the bit for `mayShow`. The text must be that of a needle screen. */
+  /** Adds a search text (a needle), and returns its bit for `mayShow`. The text must be that of a needle screen. */
   addNeedle(text: string): number {
     const bit = this.#scan.needles.add(text)
-    this.#inHexRow = this.#scan.needles.select(/^[\da-f]{1,2}$/)
-    this.#forgetPlans()
+    this.#hexNeedles = this.#scan.needles.select(/^[\da-f]{1,2}$/)
+    this.#discardCompiledWalks()
     return bit
   }
 
@@ -103,11 +106,9 @@ export class PartFields {
     this.#record = cursor
     this.#start = cursor.start
     this.#isWalked = undefined
-    return (this.envelope = this.#shortcuts.findEnvelopeInBatch(
-      cursor,
-      from,
-      from + (isKey ? cursor.keyLength : cursor.valueLength),
-    ))
+    const length = isKey ? cursor.keyLength : cursor.valueLength
+    this.envelope = this.#shortcuts.findEnvelopeInBatch(cursor, from, from + length)
+    return this.envelope
   }
 
   /** Whether the part of the record at the cursor can be decoded without `prepare`. If so, it may be read as a CursorRecord. */
@@ -121,7 +122,8 @@ export class PartFields {
   /** Whether the part that was read is shown as a JSON object. */
   get isObject(): boolean {
     const layout = this.envelope?.layout
-    return layout === undefined || (layout.format === 'avro' ? layout.type.kind === 'record' : !isWellKnown(layout.type))
+    if (layout === undefined) return true
+    return layout.format === 'avro' ? layout.type.kind === 'record' : !isWellKnown(layout.type)
   }
 
   /** The array is reused for the next record. */
@@ -134,7 +136,7 @@ export class PartFields {
     const { foundNeedles, from, to } = this.#scan
     if (needle === 0 || this.envelope === undefined || (foundNeedles & needle) !== 0) return true
     if (to - from <= detectedRowBytesMax) return false
-    return this.envelope.isInHeaders || (to - from > decodedRowBytesMax && (this.#inHexRow & needle) !== 0)
+    return this.envelope.isInHeaders || (to - from > decodedRowBytesMax && (this.#hexNeedles & needle) !== 0)
   }
 
   #isText(bytes: Uint8Array, record: LogRecord): boolean {
@@ -147,18 +149,25 @@ export class PartFields {
     const isKey = this.#part === 'key'
     const from = isKey ? cursor.keyAt : cursor.valueAt
     const length = isKey ? cursor.keyLength : cursor.valueLength
-    return (this.#isWalked = length > 0 && this.#walk(cursor.bytes, from, from + length))
+    this.#isWalked = length > 0 && this.#walk(cursor.bytes, from, from + length)
+    return this.#isWalked
   }
 
   #walk(bytes: Uint8Array, from: number, to: number): boolean {
     const { envelope } = this
     const scan = this.#scan
     scan.begin(bytes, from, to)
-    if (envelope === undefined) return (this.#jsonWalk ??= compileJsonWalk(buildPathTree(this.#paths)))(scan, from)
+    if (envelope === undefined) {
+      this.#jsonWalk ??= compileJsonWalk(buildPathTree(this.#paths))
+      return this.#jsonWalk(scan, from)
+    }
     if (to - from > walkedBytesMax) return false
     try {
       let walk = this.#walks.get(envelope)
-      if (walk === undefined) this.#walks.set(envelope, (walk = this.#compile(envelope.layout)))
+      if (walk === undefined) {
+        walk = this.#compile(envelope.layout)
+        this.#walks.set(envelope, walk)
+      }
       return walk(scan, from + envelope.layout.start)
     } catch {
       // A schema can be too deep to compile. The plain decoder reports what is wrong with it.
@@ -175,7 +184,7 @@ export class PartFields {
       : compileProtobufWalk(layout.type, paths, needles)
   }
 
-  #forgetPlans(): void {
+  #discardCompiledWalks(): void {
     this.#walks.clear()
     this.#jsonWalk = undefined
     this.#record = undefined

@@ -46,7 +46,7 @@ export function recordFilter(filter: Filter, decoding: Decoding): RecordFilter {
   return compileFilter(filter, fields, { fields: new FieldWatch(fields), queries: new QueryWatch() })
 }
 
-/** They learn of every query and its conditions. */
+/** Every compiled query and condition is registered with these, so that they can explain the result. */
 interface Watches {
   readonly fields: FieldWatch
   readonly queries: QueryWatch
@@ -55,8 +55,8 @@ interface Watches {
 /** Throws BAD_INPUT for an invalid filter. */
 export function compileFilter(filter: Filter, fields: RecordFields, watches: Watches): RecordFilter {
   const { decoding } = fields
-  if ('timeZone' in filter && filter.timeZone !== undefined && filter.kind !== 'path' && !isTimeZone(filter.timeZone))
-    throw badInput(`unknown time zone ${filter.timeZone}`)
+  const timeZone = 'timeZone' in filter && filter.kind !== 'path' ? filter.timeZone : undefined
+  if (timeZone !== undefined && !isTimeZone(timeZone)) throw badInput(`unknown time zone ${timeZone}`)
   switch (filter.kind) {
     case 'query':
       return compileQuery(filter, fields, watches)
@@ -162,7 +162,7 @@ function compileTerm(condition: Condition, context: QueryContext): Record<'filte
 
 /** A word such as `Lyon` is in the bytes of every match, whether in the field or as text. Numbers and dates have other spellings. */
 function operandScreen({ field, test, literals }: Condition, { caseSensitive }: QueryContext): Screen | undefined {
-  const pieces = test.kind === 'match' ? test.pieces : test.kind === 'compare' && test.operator === '=' ? [test.operand] : []
+  const pieces = listRequiredTexts(test)
   const verbatim = pieces.length > 1 ? /^[\w-]{2,}$/ : /^(?!today|yesterday)[a-z][\w-]+$/i
   const isInLiterals = (piece: string) => literals.every(words => words.length === 1 && words[0]?.includes(piece))
   const word = pieces.find(piece => verbatim.test(piece) && isInLiterals(piece))
@@ -170,6 +170,11 @@ function operandScreen({ field, test, literals }: Condition, { caseSensitive }: 
   // The length of an array, and the value of a header that has none, are not spelled out.
   const isComputed = word === undefined || /^null$/i.test(word) || ('steps' in field && field.steps.at(-1) === 'length')
   return isInBytes && !isComputed ? textScreen(word, { in: 'any', caseSensitive }) : undefined
+}
+
+function listRequiredTexts(test: Condition['test']): readonly string[] {
+  if (test.kind === 'match') return test.pieces
+  return test.kind === 'compare' && test.operator === '=' ? [test.operand] : []
 }
 
 function compileWords(
@@ -191,8 +196,10 @@ function compileCondition({ field, test }: Condition, context: QueryContext, rea
   const isKey = isWholeKey(field)
   const isOrder = test.kind === 'compare' && /[<>]/.test(test.operator)
   const isAbsence = test.kind === 'absent'
-  const decide = (values: readonly JsonToken[]) =>
-    needsEvery || isAbsence ? (isAbsence || values.length > 0) && values.every(passes) : values.some(passes)
+  function decide(values: readonly JsonToken[]): boolean {
+    if (isAbsence) return values.every(passes)
+    return needsEvery ? values.length > 0 && values.every(passes) : values.some(passes)
+  }
   return {
     // A screen runs without a timeout.
     screen: isAbsence ? undefined : fieldScreen(field, test.kind === 'regex' ? () => true : passes, needsDigits(test)),
@@ -207,9 +214,9 @@ function compileCondition({ field, test }: Condition, context: QueryContext, rea
       if (!isText && field.root !== 'header') return decide(found)
       const shown = found.map(value => removeByteOrderMark(String(value)))
       const forms = isKey && record.key !== null ? context.decoding.listKeyForms(record.key, record) : undefined
+      let texts = shown
       // A key of Kafka Streams is ordered by its inner key alone.
-      const texts =
-        forms === undefined ? shown : isOrder ? [JSON.stringify(forms[0])] : [...forms.map(it => JSON.stringify(it)), ...shown]
+      if (forms !== undefined) texts = isOrder ? [JSON.stringify(forms[0])] : [...forms.map(it => JSON.stringify(it)), ...shown]
       return decide(isText ? texts.flatMap(withOtherForms) : texts)
     },
   }
@@ -220,7 +227,7 @@ function isJsonWithName(bytes: Uint8Array | null, name = ''): boolean {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(`${name}"`)
 }
 
-/** Rows and the inspector don't show it. */
+/** Rows and the inspector don't show a byte order mark, so nobody would type it. */
 const removeByteOrderMark = (value: string): string => (value.startsWith('"\uFEFF') ? `"${value.slice(2)}` : value)
 
 /** Kafka Connect and Avro keys are shown in quotes, which nobody expects to type, and rows show JSON without its spaces. */
@@ -271,7 +278,12 @@ const exactKeyFilter = (key: Buffer): RecordFilter => ({
 })
 
 /** Decodes a key or value, and falls back to hex if that fails. */
-export function formatPart(record: LogRecord, part: 'key' | 'value', decoding: Decoding, onFailure?: (problem: string) => void) {
+export function formatPart(
+  record: LogRecord,
+  part: 'key' | 'value',
+  decoding: Decoding,
+  onFailure?: (problem: string) => void,
+): string | null {
   const bytes = record[part]
   if (bytes === null) return null
   try {

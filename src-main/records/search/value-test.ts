@@ -104,7 +104,7 @@ function compileEquals(operand: string, caseSensitive: boolean): Passes {
   }
 }
 
-const datePattern = /^(?:yesterday|today|\d{4}-\d\d-\d\d)(?:[ T]\d\d?:\d\d(:\d\d)?)?$/i
+const datePattern = /^(?:yesterday|today|\d{4}-\d\d-\d\d)(?:[ T]\d\d?:\d\d(?<seconds>:\d\d)?)?$/i
 
 export const isDate = (operand: string): boolean => datePattern.test(operand)
 
@@ -114,7 +114,7 @@ function compileMatch(operand: string, field: RecordField, settings: QuerySettin
   const date = datePattern.exec(operand)
   const fromMs = date === null ? undefined : toMs(parseTime(operand, settings))
   if (date === null || fromMs === undefined) return equals
-  const spanMs = date[1] === undefined ? minuteMs : 1_000
+  const spanMs = date.groups?.seconds === undefined ? minuteMs : 1_000
   const untilMs = operand.includes(':') ? fromMs + spanMs : (toMs(parseEndTime(operand, settings)) ?? fromMs)
   const readTime = createTimeReader(field, settings)
   return value => {
@@ -183,7 +183,7 @@ const isoPrefix = /^\d{4}-\d\d(?:-\d\d(?:[T ][\d:]*)?)?$/
 const numericDate = /^\d{4}[-/]\d\d[-/]\d\d|^\d\d?[./]\d\d?[./]\d{4}/
 const namedDate = /^(?:[a-z]{3},? )?(?:\d\d?[ /][a-z]{3}[ /]|[a-z]{3} \d\d?,? )\d\d/i
 
-/** Much faster than parsing it. */
+/** Much faster than parsing the text as a date. */
 export const looksLikeDate = (text: string): boolean => numericDate.test(text) || namedDate.test(text)
 
 /** At the end of a range, a date includes its day. */
@@ -215,12 +215,15 @@ function compileOrder(operator: ComparisonOperator, operand: string, field: Reco
     if (skipsDates && looksLikeDate(text)) return undefined
     // At the end of a range, 2026-01 includes that month.
     if (operator === '<=' && isDatePrefix && text.startsWith(folded)) return 0
-    return text === folded ? 0 : text < folded ? -1 : 1
+    if (text === folded) return 0
+    return text < folded ? -1 : 1
   }
   const ifLess = operator.startsWith('<')
   const ifEqual = operator.endsWith('=')
   return value => {
     const order = compare(value)
-    return order !== undefined && (order === 0 ? ifEqual : order < 0 === ifLess)
+    if (order === undefined) return false
+    if (order === 0) return ifEqual
+    return order < 0 ? ifLess : !ifLess
   }
 }

@@ -25,14 +25,18 @@ export async function findEmptyTopics(
         partitions.map(({ topic, partition }) => ({ topic, partition, at })),
         options,
       )
-    const [firsts, ends] = await Promise.all(
-      fromMs === null ? [lookUp('earliest'), lookUp('latest')] : [lookUp({ timestampMs: fromMs })],
-    )
     const empty = new Set(partitions.map(it => it.topic))
-    for (const [index, { topic, error, offset }] of (firsts ?? []).entries()) {
-      const end = ends?.[index]
-      const hasNone = end === undefined ? offset < 0 : end.error === 'NONE' && end.offset === offset
-      if (error !== 'NONE' || !hasNone) empty.delete(topic)
+    if (fromMs === null) {
+      const [starts, ends] = await Promise.all([lookUp('earliest'), lookUp('latest')])
+      for (const [index, start] of starts.entries()) {
+        const end = ends[index]
+        const isEmpty = start.error === 'NONE' && end?.error === 'NONE' && end.offset === start.offset
+        if (!isEmpty) empty.delete(start.topic)
+      }
+    } else {
+      // The offset is -1 if no record is that recent.
+      for (const { topic, error, offset } of await lookUp({ timestampMs: fromMs }))
+        if (error !== 'NONE' || offset >= 0) empty.delete(topic)
     }
     return empty
   } catch (error) {

@@ -44,7 +44,7 @@ interface Obstacle {
 }
 
 /** Kafka Streams names its internal topics with its group id and one of these. Foreign-key joins repartition through the last two. */
-const internalTopicSuffix = /-(changelog|repartition|subscription-registration-topic|subscription-response-topic)$/i
+const internalTopicSuffix = /-(?<kind>changelog|repartition|subscription-registration-topic|subscription-response-topic)$/i
 const depthMax = 5
 const searchesMax = 20
 /** A large topology must leave searches for its outputs. */
@@ -76,48 +76,81 @@ export async function followDownstream(request: DownstreamRequest, sources: Down
 }
 
 async function listHops(context: Context): Promise<DownstreamHop[]> {
-  const hops: DownstreamHop[] = []
-  const internalHops = new Set<DownstreamHop>()
-  const steps = [context.origin]
-  let searches = 0
-  for (const step of steps)
+  const walk: Walk = { steps: [context.origin], hops: [], internalHops: new Set(), searches: 0 }
+  // Breadth first: `searchOutput` appends further steps while this loop is running.
+  for (const step of walk.steps)
     for (const { consumer, outputs, repartitions } of listConsumers(context.map, step.topic)) {
-      const toHop = (topic: string | null, judgement: Judgement) => ({ from: step.topic, consumer, topic, ...judgement })
-      const isBeyondLimit = () => step.path.length > depthMax || searches >= searchesMax
-      // A commit only counts if it came before the search, which can then see the output.
-      let obstacle = checkCommit(context, consumer, toPosition(step))
-      for (const topic of repartitions) {
-        if (isBeyondLimit() || searches >= repartitionSearchesMax) {
-          obstacle ??= mayBeWaiting(topic)
-          break
-        }
-        searches += 1
-        const passage = await searchRepartition(context, step, consumer, topic)
-        obstacle ??= passage.obstacle
-        const hop = passage.match && toHop(topic, passage.match)
-        if (hop === undefined) continue
-        hops.push(hop)
-        internalHops.add(hop)
-      }
-      if (outputs.length === 0) hops.push(toHop(null, toUnknown(`It is not known where ${consumer} produces to.`)))
+      const obstacle = await passRepartitions(context, walk, { step, consumer }, repartitions)
+      const route = { from: step.topic, consumer }
+      if (outputs.length === 0)
+        walk.hops.push({ ...route, topic: null, ...toUnknown(`It is not known where ${consumer} produces to.`) })
       for (const topic of outputs) {
-        const add = (judgement: Judgement) => hops.push(toHop(topic, judgement))
-        if (step.path.includes(topic)) add(toUnknown(`${consumer} produces back to ${topic}, which is not searched again.`))
-        else if (isBeyondLimit())
-          add(toUnknown(`${topic} was not searched: the limit is ${depthMax} hops and ${searchesMax} topics.`))
-        else {
-          searches += 1
-          const result = await searchTopic(context, step, topic)
-          const judgement = result.match ?? (await judgeAbsence(context, step, consumer, result, obstacle))
-          add(judgement)
-          const row = judgement.rows.at(-1)
-          if (judgement.outcome === 'found' && row !== undefined && !steps.some(it => it.topic === topic))
-            steps.push({ topic, row, path: [...step.path, topic] })
-        }
+        const judgement = await searchOutput(context, walk, { step, consumer }, topic, obstacle)
+        walk.hops.push({ ...route, topic, ...judgement })
       }
     }
-  const routes = hops.filter(hop => !internalHops.has(hop))
-  return hops.map(hop => allowForRouting(hop, routes))
+  const routes = walk.hops.filter(hop => !walk.internalHops.has(hop))
+  return walk.hops.map(hop => allowForRouting(hop, routes))
+}
+
+/** The progress of following one record. */
+interface Walk {
+  readonly steps: Step[]
+  readonly hops: DownstreamHop[]
+  /** The hops that lead to repartition topics. */
+  readonly internalHops: Set<DownstreamHop>
+  searches: number
+}
+
+/** A followed record, and one of the applications that consume it. */
+interface Consumption {
+  readonly step: Step
+  readonly consumer: string
+}
+
+const isBeyondLimit = (walk: Walk, step: Step): boolean => step.path.length > depthMax || walk.searches >= searchesMax
+
+/** Adds a hop for each repartition topic that has the record. Returns the first reason why the output may not exist yet. */
+async function passRepartitions(
+  context: Context,
+  walk: Walk,
+  { step, consumer }: Consumption,
+  repartitions: readonly string[],
+): Promise<Obstacle | undefined> {
+  // A commit only counts if it came before the search, which can then see the output.
+  let obstacle = checkCommit(context, consumer, toPosition(step))
+  for (const topic of repartitions) {
+    if (isBeyondLimit(walk, step) || walk.searches >= repartitionSearchesMax) return obstacle ?? mayBeWaiting(topic)
+    walk.searches += 1
+    const passage = await searchRepartition(context, step, consumer, topic)
+    obstacle ??= passage.obstacle
+    if (passage.match === undefined) continue
+    const hop = { from: step.topic, consumer, topic, ...passage.match }
+    walk.hops.push(hop)
+    walk.internalHops.add(hop)
+  }
+  return obstacle
+}
+
+/** Searches one output topic of a consumer. A record that is found there becomes a further step. */
+async function searchOutput(
+  context: Context,
+  walk: Walk,
+  { step, consumer }: Consumption,
+  topic: string,
+  obstacle: Obstacle | undefined,
+): Promise<Judgement> {
+  if (step.path.includes(topic)) return toUnknown(`${consumer} produces back to ${topic}, which is not searched again.`)
+  if (isBeyondLimit(walk, step))
+    return toUnknown(`${topic} was not searched: the limit is ${depthMax} hops and ${searchesMax} topics.`)
+  walk.searches += 1
+  const result = await searchTopic(context, step, topic)
+  const judgement = result.match ?? (await judgeAbsence(context, step, consumer, result, obstacle))
+  const row = judgement.rows.at(-1)
+  const isNewTopic = !walk.steps.some(it => it.topic === topic)
+  if (judgement.outcome === 'found' && row !== undefined && isNewTopic)
+    walk.steps.push({ topic, row, path: [...step.path, topic] })
+  return judgement
 }
 
 /** A consumer with several outputs may send each record to only one of them. An aborted match shows that it did choose this one. */
@@ -136,7 +169,8 @@ function listConsumers({ applications, uses }: DownstreamSources['map'], source:
     const own = byApplication.get(id) ?? []
     if (!own.some(use => use.does === 'reads' && use.topic === source)) return []
     const written = own.filter(use => use.does === 'writes').map(use => use.topic)
-    const findKind = (topic: string) => (topic.startsWith(`${consumer}-`) ? internalTopicSuffix.exec(topic)?.[1] : undefined)
+    const findKind = (topic: string) =>
+      topic.startsWith(`${consumer}-`) ? internalTopicSuffix.exec(topic)?.groups?.kind : undefined
     // The application may have written to a repartition topic before the brokers began to observe it.
     const internal = [...new Set(own.map(use => use.topic))].filter(topic => topic !== source && findKind(topic) !== undefined)
     return {
@@ -287,7 +321,8 @@ async function search(
       return { rows, ranges: item.partitions, gap }
     }
     if (item.kind === 'hits') rows.push(...item.rows.filter(row => row.damage === undefined))
-    if (item.kind === 'hits' ? rows.some(isEnough) : item.scanned > scannedMax) break
+    const shouldStop = item.kind === 'hits' ? rows.some(isEnough) : item.scanned > scannedMax
+    if (shouldStop) break
   }
   return { rows, ranges: [], gap: `the search stopped after ${plural(scannedMax, 'record')}` }
 }

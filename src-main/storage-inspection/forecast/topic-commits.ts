@@ -5,7 +5,7 @@ import type { ClusterSampler } from '../../sampling/cluster-sampler.ts'
 import type { GroupCommits } from './forecast-sources.ts'
 
 const firstPollWithinMs = 5_000
-/** A response lists every requested partition for each group, so for a larger topic all offsets of a group are usually less. */
+/** A response lists every requested partition for each group, so for a larger topic it is cheaper to request all offsets of each group. */
 const requestedPartitionsMax = 40
 
 /** Returns the sampled offsets of a topic. Groups that the sampler has not reached yet are queried, so that no loss goes unmentioned. */
@@ -19,12 +19,12 @@ export async function listTopicCommits(
   const sampled = sampler
     .groupsOf(topic)
     .map(({ group }) => ({ group, committed: sampler.group(group)?.now.lags.listTopic(topic) ?? [] }))
-  const unread = groups
+  const unsampled = groups
     .filter(it => it.error === null && (sampler.group(it.group)?.now.asOfMs ?? null) === null)
     .map(({ group, type, coordinatorId }) => ({ groupId: group, type, coordinatorId }))
   const partitions = cluster.topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? []
   const options = { signal, timeoutMs: firstPollWithinMs, ...(partitions.length <= requestedPartitionsMax && { partitions }) }
-  const results = await readOffsetsOfGroups(client, partitions.length === 0 ? [] : unread, options)
+  const results = await readOffsetsOfGroups(client, partitions.length === 0 ? [] : unsampled, options)
   signal.throwIfAborted()
   return [...sampled, ...toGroupCommits(results)]
 }
