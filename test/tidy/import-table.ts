@@ -2,14 +2,14 @@ import { readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { projectFolder } from './source-files.ts'
 
-/** Each folder with the folders that it may import, in the order of the table in the architecture page. */
+/** Each folder with the folders that it may import, in the order of the table in docs/internals/layers.md. */
 export type ImportTable = ReadonlyMap<string, readonly string[]>
 
 const sharedInMain = ['kafka', 'client', 'traffic', 'contract', 'shared', 'base', 'settings', 'formats']
 
 /** Reads the table between the two markers of this name. Throws if a row names a folder that no earlier row has. */
 export function readImportTable(marker: 'imports' | 'layers'): ImportTable {
-  const page = readFileSync(join(projectFolder, 'docs', 'internals', 'architecture.md'), 'utf8')
+  const page = readFileSync(join(projectFolder, 'docs', 'internals', 'layers.md'), 'utf8')
   const text = page.split(`<!-- ${marker} -->`)[1]?.split(`<!-- /${marker} -->`)[0] ?? ''
   const prefix = marker === 'layers' ? 'broker-core/' : ''
   const table = new Map<string, readonly string[]>()
@@ -28,7 +28,7 @@ export function readImportTable(marker: 'imports' | 'layers'): ImportTable {
 }
 
 /** Turns `a/{b,c}` into `a/b` and `a/c`. */
-function expandBraces(pattern: string): readonly string[] {
+export function expandBraces(pattern: string): readonly string[] {
   const [parent = '', names] = pattern.split(/[{}]/)
   return names === undefined ? [parent] : names.split(',').map(name => parent + name)
 }

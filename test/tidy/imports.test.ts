@@ -20,7 +20,7 @@ function findForbiddenImports(table: ImportTable, isChecked: (source: string, ta
 }
 
 describe('imports', () => {
-  it('each folder imports only what the table in docs/internals/architecture.md allows', () => {
+  it('each folder imports only what the table in docs/internals/layers.md allows', () => {
     expect(findForbiddenImports(readImportTable('imports'), (_, target) => isProduct(target))).toEqual([])
   })
 

@@ -10,6 +10,7 @@ it.for([
   ['docs/guides', 22_000],
   ['docs/reference', 13_000],
   ['docs/reference/performance.md', 1_500],
+  ['docs/internals/architecture.md', 1_500],
   ['CHANGELOG.md', 1_500],
 ] as const)('%s has at most %d words', ([path, budget]) => {
   const texts = readPages(path).map(({ text }) => text)

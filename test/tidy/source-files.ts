@@ -10,12 +10,18 @@ export interface SourceFile {
   readonly text: string
 }
 
-/** All source files below the folders, sorted by path. */
-export function sourceFiles(folders: readonly string[], pattern = /\.(ts|tsx|mts|mjs)$/): SourceFile[] {
+/** The paths of all files below the folders, relative to the project folder and with `/`. */
+export function listFiles(folders: readonly string[]): string[] {
   return folders
     .flatMap(folder => walk(join(projectFolder, folder)))
+    .map(path => relative(projectFolder, path).split(sep).join('/'))
+}
+
+/** All source files below the folders, sorted by path. */
+export function sourceFiles(folders: readonly string[], pattern = /\.(ts|tsx|mts|mjs)$/): SourceFile[] {
+  return listFiles(folders)
     .filter(path => pattern.test(path) && !path.endsWith('.d.ts'))
-    .map(path => ({ path: relative(projectFolder, path).split(sep).join('/'), text: readFileSync(path, 'utf8') }))
+    .map(path => ({ path, text: readFileSync(join(projectFolder, path), 'utf8') }))
     .sort((a, b) => (a.path < b.path ? -1 : 1))
 }
 
