@@ -32,17 +32,20 @@ export function buildApplicationMap({
   groupProgress,
   traffic,
 }: MapSources): Pick<ApplicationMap, 'applications' | 'uses'> {
-  const map = new UseList(topics)
-  for (const { group, topic, total, perSecond } of groupProgress)
-    Object.assign(map.use(map.group(group), 'reads', topic), { total, perSecond })
+  const map = new MapBuilder(topics)
+  for (const { group, topic, total, perSecond } of groupProgress) {
+    const use = map.use(map.group(group), 'reads', topic)
+    use.total = total
+    use.perSecond = perSecond
+  }
   if (traffic === undefined) return map.result()
   const clients = new Map([...traffic.all.clients, ...traffic.recent.clients].map(client => [client.key, client]))
   const committed = groupedBy(groupProgress, it => it.group)
-  const seen = { ...traffic, clients, committed, model: modelClients(traffic, group => committed.has(group)) }
+  const indexed = { ...traffic, clients, committed, model: modelClients(traffic, group => committed.has(group)) }
   for (const client of clients.keys())
-    for (const { groupId } of seen.model.listGroups(client)) map.group(groupId).clients.add(client)
-  addReads(map, seen)
-  addWrites(map, seen, createdMs)
+    for (const { groupId } of indexed.model.listGroups(client)) map.group(groupId).clients.add(client)
+  addConsumers(map, indexed)
+  addProducers(map, indexed, createdMs)
   return map.result()
 }
 
@@ -52,7 +55,10 @@ interface IndexedTraffic extends ObservedTraffic {
   readonly committed: ReadonlyMap<string, readonly GroupTopicProgress[]>
 }
 
-/** The map shows what runs now. A request for offsets is too weak to merge two applications, and a group without offsets may be deleted. */
+/**
+ * Links the clients that are running now to their groups. OffsetFetch requests are ignored, because they are too weak to merge two
+ * applications. So are the commits of a group without offsets, which may have been deleted.
+ */
 export function modelClients({ all, recent }: ObservedTraffic, hasOffsets: (group: string) => boolean): ApplicationModel {
   const past = toEvidence(all)
   const current = toEvidence(recent)
@@ -72,11 +78,12 @@ function listConsumingGroups({ model, committed }: IndexedTraffic, client: strin
   // The restore and global consumers of Kafka Streams read topics that their group does not subscribe to.
   const consumes = ({ groupId, evidence, topics }: GroupLink) =>
     evidence === 'sibling' || (topics?.has(topic) ?? committed.get(groupId)?.some(it => it.topic === topic))
-  return [...new Set(model.listGroups(client).flatMap(it => (consumes(it) ? [it.groupId] : [])))]
+  const links = model.listGroups(client).filter(consumes)
+  return [...new Set(links.map(it => it.groupId))]
 }
 
 /** A Fetch request names no group. If a client consumes a topic in several groups, their rates have to come from their commits. */
-function addReads(map: UseList, traffic: IndexedTraffic): void {
+function addConsumers(map: MapBuilder, traffic: IndexedTraffic): void {
   const { recent, clients } = traffic
   const fetched = new Map<Use, number>()
   const shared = new Set<Use>()
@@ -85,9 +92,8 @@ function addReads(map: UseList, traffic: IndexedTraffic): void {
     if (shareGroup === undefined && positions.every(({ requestedMs }) => recent.asOfMs - requestedMs >= recentMs)) continue
     const client = clients.get(key)
     if (client === undefined || isOurOwn(client)) continue
-    const groups = (shareGroup === undefined ? listConsumingGroups(traffic, key, topic) : [shareGroup]).map(group =>
-      map.group(group),
-    )
+    const groupIds = shareGroup === undefined ? listConsumingGroups(traffic, key, topic) : [shareGroup]
+    const groups = groupIds.map(group => map.group(group))
     for (const application of groups.length === 0 ? [map.client(client)] : groups) {
       const use = map.use(application, 'reads', topic)
       fetched.set(use, (fetched.get(use) ?? 0) + perRecentSecond(counts.offsets, recent.asOfMs))
@@ -97,43 +103,47 @@ function addReads(map: UseList, traffic: IndexedTraffic): void {
   for (const [use, perSecond] of fetched) if (!shared.has(use)) use.perSecond = perSecond
 }
 
-function addWrites(map: UseList, { all, recent, clients, model }: IndexedTraffic, createdMs: MapSources['createdMs']): void {
-  const recently = new Map(recent.produced.map(it => [`${it.topic} ${it.client}`, it.counts.records]))
+function addProducers(
+  map: MapBuilder,
+  { all, recent, clients, model }: IndexedTraffic,
+  createdMs: MapSources['createdMs'],
+): void {
+  const recentRecords = new Map(recent.produced.map(it => [`${it.topic} ${it.client}`, it.counts.records]))
   for (const { client: key, topic, lastMs } of all.produced.toSorted((one, other) => one.lastMs - other.lastMs)) {
     const client = clients.get(key)
     if (client === undefined || lastMs < (createdMs?.get(topic) ?? 0)) continue
     const group = model.findGroupOfProducer(key)
     const use = map.use(group === undefined ? map.client(client) : map.group(group), 'writes', topic)
-    const records = recently.get(`${topic} ${key}`)
+    const records = recentRecords.get(`${topic} ${key}`)
     use.perSecond = (use.perSecond ?? 0) + (records === undefined ? 0 : perRecentSecond(records, recent.asOfMs))
     use.idleSinceMs = use.perSecond > 0 ? null : lastMs
   }
 }
 
 type Use = { -readonly [Name in Exclude<keyof TopicUse, 'lag'>]: TopicUse[Name] }
-type Draft = Omit<Application, 'clients'> & { readonly clients: Set<string> }
+type ApplicationDraft = Omit<Application, 'clients'> & { readonly clients: Set<string> }
 
 /** Creates applications and topic uses on first access. */
-class UseList {
+class MapBuilder {
   readonly #topics: ReadonlySet<string>
-  readonly #applications = new Map<string, Draft>()
+  readonly #applications = new Map<string, ApplicationDraft>()
   readonly #uses = new Map<string, Use>()
 
   constructor(topics: ReadonlySet<string>) {
     this.#topics = topics
   }
 
-  group(group: string): Draft {
+  group(group: string): ApplicationDraft {
     return this.#application(group, true)
   }
 
-  client(client: ObservedClient): Draft {
+  client(client: ObservedClient): ApplicationDraft {
     const application = this.#application(clientName(client), false)
     application.clients.add(client.key)
     return application
   }
 
-  use({ id: application }: Draft, does: Use['does'], topic: string): Use {
+  use({ id: application }: ApplicationDraft, does: Use['does'], topic: string): Use {
     const key = `${topic} ${does} ${application}`
     const use = this.#uses.get(key) ?? { application, topic, does, perSecond: null, total: null, idleSinceMs: null }
     this.#uses.set(key, use)
@@ -141,15 +151,15 @@ class UseList {
   }
 
   result(): Pick<ApplicationMap, 'applications' | 'uses'> {
-    const uses = inOrder(this.#uses)
+    const uses = sortByKey(this.#uses)
       .filter(use => this.#topics.has(use.topic))
       .map(use => ({ ...use, lag: use.total && knownRecords(use.total) }))
     const used = new Set(uses.map(use => use.application))
-    const applications = inOrder(this.#applications).filter(it => used.has(it.id))
+    const applications = sortByKey(this.#applications).filter(it => used.has(it.id))
     return { applications: applications.map(it => ({ ...it, clients: [...it.clients].sort() })), uses }
   }
 
-  #application(name: string, isGroup: boolean): Draft {
+  #application(name: string, isGroup: boolean): ApplicationDraft {
     const id = `${isGroup ? 'group' : 'client'} ${name}`
     const application = this.#applications.get(id) ?? { id, name, isGroup, clients: new Set() }
     this.#applications.set(id, application)
@@ -157,5 +167,5 @@ class UseList {
   }
 }
 
-const inOrder = <Value>(byKey: ReadonlyMap<string, Value>): Value[] =>
+const sortByKey = <Value>(byKey: ReadonlyMap<string, Value>): Value[] =>
   [...byKey].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, value]) => value)

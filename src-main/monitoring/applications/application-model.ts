@@ -42,7 +42,7 @@ export interface ApplicationEvidence {
 }
 
 /**
- * Which clients form an application. A client stands for all connections with one identity, so if it has a default client id, a link
+ * Which clients form an application. A client represents all connections with one identity, so if it has a default client id, a link
  * holds for some of its connections, not for all.
  */
 export class ApplicationModel {
@@ -103,11 +103,11 @@ export function toEvidence({ clients, members, commits, offsets, consumed }: Cli
       groupId,
       topics: topics ?? assigned?.map(it => it.topic) ?? null,
     }))
-  const sharers = consumed.flatMap(({ client, topic, shareGroup }) =>
+  const shareConsumers = consumed.flatMap(({ client, topic, shareGroup }) =>
     shareGroup === undefined ? [] : [{ client, groupId: shareGroup, topics: [topic] }],
   )
   const fetchers = new Set(consumed.filter(it => it.shareGroup === undefined).map(it => it.client))
-  return { clients, members: [...consumers, ...sharers], commits, lookups: offsets, fetchers }
+  return { clients, members: [...consumers, ...shareConsumers], commits, lookups: offsets, fetchers }
 }
 
 const toKey = ({ client, groupId }: GroupRequest): string => `${client} ${groupId}`
@@ -134,17 +134,19 @@ function linkNonMembers({ commits, lookups, fetchers }: ApplicationEvidence, mem
 }
 
 function linkSiblings(clientIds: ReadonlyMap<string, string>, members: readonly GroupLink[]): GroupLink[] {
-  const groupsByInstance = new Map<string, Set<string>>()
-  for (const { client, groupId } of members) {
-    const id = parseStreamsClientId(clientIds.get(client) ?? '')
-    if (id?.role === 'consumer')
-      groupsByInstance.set(id.instance, (groupsByInstance.get(id.instance) ?? new Set<string>()).add(groupId))
-  }
-  if (groupsByInstance.size === 0) return []
+  const parseClient = (client: string) => parseStreamsClientId(clientIds.get(client) ?? '')
+  const streamsMembers = members.flatMap(({ client, groupId }) => {
+    const id = parseClient(client)
+    return id?.role === 'consumer' ? [{ instance: id.instance, groupId }] : []
+  })
+  if (streamsMembers.length === 0) return []
+  const membersByInstance = groupedBy(streamsMembers, it => it.instance)
   const joined = new Set(members.map(it => it.client))
-  const siblings = [...clientIds].flatMap(([client, clientId]) => {
-    const id = joined.has(client) ? undefined : parseStreamsClientId(clientId)
-    return [...((id && groupsByInstance.get(id.instance)) ?? [])].map(groupId => ({ client, groupId }))
+  const nonMembers = [...clientIds.keys()].filter(client => !joined.has(client))
+  const siblings = nonMembers.flatMap(client => {
+    const id = parseClient(client)
+    if (id === undefined) return []
+    return membersByInstance.get(id.instance)?.map(({ groupId }) => ({ client, groupId })) ?? []
   })
   return toLinks(siblings, 'sibling')
 }

@@ -1,20 +1,27 @@
 // What a client id alone reveals, from the naming conventions of libraries and frameworks.
 
 /** The default client ids of Java, kafka-python and aiokafka end with a counter of the process's producers. */
-const producerNumber = /(?<=^(|kafka-python-|aiokafka-)producer-)\d+$/
-const libraryDefault =
-  /^(|rdkafka|kafkajs|sarama|kgo|(aiokafka|kafka-python)-[\d.]+|(adminclient|consumer|consumer-null)-\d+|brokerbench(-.*)?)$/
+const producerNumber = /(?<=^(?:kafka-python-|aiokafka-)?producer-)\d+$/
+const libraryDefaults = [
+  /^$/,
+  /^(?:rdkafka|kafkajs|sarama|kgo)$/,
+  // The Python clients append their version, and Java a counter.
+  /^(?:aiokafka|kafka-python)-[\d.]+$/,
+  /^(?:adminclient|consumer|consumer-null)-\d+$/,
+  /^brokerbench(?:-.*)?$/,
+  producerNumber,
+]
 /** Spark adds its role to the group id, and uses one consumer for each partition. */
-const javaConsumer = /^consumer-(.+?)(?:-executor|-driver-\d+)?-\d+$/
+const javaConsumer = /^consumer-(?<group>.+?)(?:-executor|-driver-\d+)?-\d+$/
 
 /** True if unrelated applications may share this id, so that two connections with it need not belong together. */
-export const hasDefaultClientId = (clientId: string): boolean => libraryDefault.test(clientId) || producerNumber.test(clientId)
+export const hasDefaultClientId = (clientId: string): boolean => libraryDefaults.some(pattern => pattern.test(clientId))
 
 /** Replaces the number that a library appends to each new producer with `*`. */
 export const maskProducerNumber = (clientId: string): string => clientId.replace(producerNumber, '*')
 
 /** Java's default client id contains the `group.id`, even if the consumer neither joins nor commits. */
-export const findGroupInClientId = (clientId: string): string | undefined => javaConsumer.exec(clientId)?.[1]
+export const findGroupInClientId = (clientId: string): string | undefined => javaConsumer.exec(clientId)?.groups?.group
 
 interface StreamsClientId {
   /** What the clients of one process share: its `client.id`, by default the `application.id` and a UUID. */
@@ -25,15 +32,16 @@ interface StreamsClientId {
 }
 
 /** The original `exactly_once` had a producer for each task, with the task id in its name. */
-const threadClient = /^(.+)-(?:StreamThread|StateUpdater)-(\d+)-(?:\d+_\d+-)?(consumer|restore-consumer|producer)$/
-const instanceClient = /^(.+)-(global-consumer|admin)$/
+const threadClient =
+  /^(?<instance>.+)-(?:StreamThread|StateUpdater)-(?<thread>\d+)-(?:\d+_\d+-)?(?<role>consumer|restore-consumer|producer)$/
+const instanceClient = /^(?<instance>.+)-(?<role>global-consumer|admin)$/
 
 /** Any application may end an id with `-admin`, so a result without a thread means little unless its instance also has threads. */
 export function parseStreamsClientId(clientId: string): StreamsClientId | undefined {
-  const [, instance, thread, role] = threadClient.exec(clientId) ?? []
-  if (instance !== undefined) return { instance, thread: Number(thread), role: role as StreamsClientId['role'] }
-  const [, owner, sharedRole] = instanceClient.exec(clientId) ?? []
-  return owner === undefined ? undefined : { instance: owner, thread: null, role: sharedRole as StreamsClientId['role'] }
+  const match = threadClient.exec(clientId) ?? instanceClient.exec(clientId)
+  const { instance, thread, role } = match?.groups ?? {}
+  if (instance === undefined) return undefined
+  return { instance, thread: thread === undefined ? null : Number(thread), role: role as StreamsClientId['role'] }
 }
 
 /** True for the consumers and producers of a stream thread. */

@@ -32,15 +32,18 @@ export function listFetchLags(
     const joined = memberships.get(key)?.find(it => it.topics?.includes(topic) ?? true)
     const name = joined?.groupId ?? findGroupInClientId(client.clientId) ?? clientName(client)
     const isCommitted = [name, ...model.listGroups(key).map(it => it.groupId)].some(group => committed.has(`${topic} ${group}`))
-    if (isCommitted || (joined !== undefined && activity.asOfMs - joined.firstMs < firstCommitMs)) return []
+    const hasJustJoined = joined !== undefined && activity.asOfMs - joined.firstMs < firstCommitMs
+    if (isCommitted || hasJustJoined) return []
     return positions.filter(it => it.isConnected).map(position => ({ name, topic, position }))
   })
-  const byConsumer = [...groupedBy(fetches, it => `${it.name} ${it.topic}`)].sort(([one], [other]) => (one < other ? -1 : 1))
-  return byConsumer.map(([, some]) => {
-    const { name, topic } = some[0] as (typeof some)[number]
+  const byConsumer = groupedBy(fetches, it => `${it.name} ${it.topic}`)
+  return [...byConsumer.keys()].sort().map(key => {
+    const ofConsumer = byConsumer.get(key) ?? []
+    const { name, topic } = ofConsumer[0] as (typeof fetches)[number]
     // A partition may have moved between the consumers of one application, so its latest position counts.
-    const positions = some.map(it => it.position).sort((a, b) => a.requestedMs - b.requestedMs)
-    const lags = [...new Map(positions.map(it => [it.partition, it])).values()].map(position => {
+    const positions = ofConsumer.map(it => it.position).sort((a, b) => a.requestedMs - b.requestedMs)
+    const latestByPartition = new Map(positions.map(it => [it.partition, it]))
+    const lags = [...latestByPartition.values()].map(position => {
       const end = endOffset(topic, position.partition)
       // A consumer may have fetched records that arrived after the last poll.
       return toLag(end === undefined ? null : Math.max(0, end - fetchedUpTo(position)))

@@ -1,3 +1,4 @@
+// Limits the application map of a large cluster. A use is one edge of the map: an application that produces to or consumes a topic.
 import type { GroupTopicProgress } from '../../admin/topics/topic-consumers.ts'
 import type { ApplicationMap } from '../../contract/views/applications.ts'
 import { buildApplicationMap, type MapSources, modelClients, type ObservedTraffic } from './application-map.ts'
@@ -20,7 +21,7 @@ interface UseSelection {
   readonly usesMax?: number | undefined
 }
 
-/** A group that reads every topic must leave room for the others. */
+/** One group gets at most this share of the uses, so that a group that consumes every topic leaves room for the others. */
 const sharePerGroup = 0.1
 
 /**

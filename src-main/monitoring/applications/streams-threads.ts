@@ -18,15 +18,14 @@ export function observeStreamsApplication(activity: ClientActivity, group: strin
   // Several applications may have been given the same `client.id`.
   const exclusive = clients.filter(it => model.findGroupOfProducer(it.key) === group)
   const threads = activity.members.flatMap(member => {
-    const { id: consumer, host } = clients.find(it => it.key === member.client) ?? {}
-    if (member.groupId !== group || member.end !== null || consumer?.role !== 'consumer') return []
-    const producers = exclusive.filter(
-      it =>
-        it.id?.role === 'producer' &&
-        it.id.instance === consumer.instance &&
-        it.id.thread === consumer.thread &&
-        it.host === host,
+    if (member.groupId !== group || member.end !== null) return []
+    const consumer = clients.find(it => it.key === member.client)
+    if (consumer?.id?.role !== 'consumer') return []
+    const { instance, thread } = consumer.id
+    const ofSameThread = exclusive.filter(
+      ({ id, host }) => id?.instance === instance && id.thread === thread && host === consumer.host,
     )
+    const producers = ofSameThread.filter(it => it.id?.role === 'producer')
     return [observeThread(activity, member, producers)]
   })
   if (threads.length === 0) return undefined
@@ -59,12 +58,12 @@ function observeThread(activity: ClientActivity, member: ObservedMember, produce
     it => it !== member && it.client === member.client && it.end === null && it.lastMs > member.firstMs,
   )
   const inputs = activity.consumed.filter(it => it.client === member.client && it.counts.deliveries.total > 0)
+  const isObservedFromStart = isNew && activity.forgotten === 0
   return {
     memberId: member.memberId,
     joinedMs: member.firstMs,
     rebalancedMs: isShared ? Number.POSITIVE_INFINITY : Math.max(member.firstMs, member.counts.joins.lastMs),
-    firstInputsMs:
-      isNew && activity.forgotten === 0 ? new Map(inputs.map(it => [it.topic, it.counts.deliveries.firstMs])) : undefined,
+    firstInputsMs: isObservedFromStart ? new Map(inputs.map(it => [it.topic, it.counts.deliveries.firstMs])) : undefined,
     outputs: produced
       .filter(it => it.lastMs >= member.firstMs)
       .map(({ topic, lastMs, counts, sample }) => ({
@@ -82,10 +81,7 @@ function listKeys(rows: readonly ProducedTopic[]): ObservedKey[] {
   const distinct = new Map(rows.flatMap(it => it.sample.keys).map(it => [`${it.partition} ${it.text}`, it]))
   return [...distinct.values()].slice(0, keysPerTopicMax).map(({ text, partition }) => {
     const start = text.replace(/…$/, '')
-    return {
-      hex: /^0x([\da-f]+)$/.exec(start)?.[1] ?? Buffer.from(start).toString('hex'),
-      isTruncated: start !== text,
-      partition,
-    }
+    const hex = /^0x(?<digits>[\da-f]+)$/.exec(start)?.groups?.digits ?? Buffer.from(start).toString('hex')
+    return { hex, isTruncated: start !== text, partition }
   })
 }

@@ -1,4 +1,5 @@
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import type { OffsetMove } from '../../../broker-core/traffic/record-history/offset-moves.ts'
 import { findSpan, type Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import { hasDefaultClientId } from '../applications/client-ids.ts'
 import { isOurOwn } from '../diagnosis/libraries.ts'
@@ -13,6 +14,7 @@ import {
 import type { GroupState, RecordEvidence } from './record-evidence.ts'
 import type { RecordFate } from './record-outcome.ts'
 
+/** The evidence about a record, with the traffic of its partition and the connections that belong to each group. */
 export interface ObservedRecord {
   readonly evidence: RecordEvidence
   readonly fate: RecordFate
@@ -28,11 +30,11 @@ export interface ObservedRecord {
 export interface GroupDelivery extends SentRecord {
   /** The member that most likely received it. Null for a consumer that assigns partitions itself, or if it is unknown. */
   readonly member: MemberAtBroker | null
-  /** Null unless that is certain. */
+  /** Null unless it is certain which member received the response. */
   readonly memberId: string | null
 }
 
-export interface Attribution {
+export interface DeliveryAttribution {
   /** Oldest first. */
   readonly own: readonly GroupDelivery[]
   /** The responses that may have gone to the group. */
@@ -53,7 +55,7 @@ export const listConsumers = (record: ObservedRecord, groupId: string): readonly
   record.consumers.get(groupId) ?? []
 
 /** Decides which responses with the record went to a group. Nothing else assigns a delivery to a group. */
-export function attributeDeliveries(record: ObservedRecord, state: GroupState): Attribution {
+export function attributeDeliveries(record: ObservedRecord, state: GroupState): DeliveryAttribution {
   const { sent } = record.traffic
   const acquired = sent.filter(it => it.fetcher.share?.groupId === state.group)
   const ofConsumers = listConsumers(record, state.group).map(it => attributeToConsumer(record, it))
@@ -61,7 +63,7 @@ export function attributeDeliveries(record: ObservedRecord, state: GroupState): 
     ...acquired.map(it => ({ ...it, member: null, memberId: it.fetcher.share?.memberId ?? null })),
     ...ofConsumers.flatMap(it => it.own),
   ]
-  const unmatched = sent.filter(it => mayBelong(record, state, it.fetcher, it.time))
+  const unmatched = sent.filter(it => mayFetchForGroup(record, state, it.fetcher, it.time))
   const proven = own.length === 0 ? proveByCommit(record, state, unmatched) : []
   const [first] = proven
   if (first !== undefined) own.push(withMember(record, state.group, mergeAlike(first, proven), null))
@@ -72,21 +74,22 @@ export function attributeDeliveries(record: ObservedRecord, state: GroupState): 
   }
 }
 
-/** It does not matter which candidate is the consumer's connection if all of them received the record equally often. */
-function attributeToConsumer(record: ObservedRecord, consumer: GroupConsumer): Attribution {
-  const lists = consumer.candidates.map(fetcher => record.traffic.sent.filter(it => it.fetcher === fetcher))
-  const [first = []] = lists
-  const covered = lists.flat()
-  const isAlike = lists.every(it => it.length === first.length) && haveOneIsolation(covered)
+/** Any of the candidates may be the consumer's connection. Which one does not matter if all of them received the record equally often. */
+function attributeToConsumer(record: ObservedRecord, consumer: GroupConsumer): DeliveryAttribution {
+  const sentByCandidate = consumer.candidates.map(fetcher => record.traffic.sent.filter(it => it.fetcher === fetcher))
+  const first = sentByCandidate[0] ?? []
+  const covered = sentByCandidate.flat()
+  const isAlike = sentByCandidate.every(it => it.length === first.length) && haveSameIsolationLevel(covered)
   if (!isAlike) return { own: [], doubtful: covered, covered }
   const own = first.map((sent, index) => {
-    const alike = lists.flatMap(list => list[index] ?? [])
+    const alike = sentByCandidate.flatMap(responses => responses[index] ?? [])
     return withMember(record, consumer.groupId, mergeAlike(sent, alike), consumer.member)
   })
   return { own, doubtful: [], covered }
 }
 
-const haveOneIsolation = (sent: readonly SentRecord[]): boolean => new Set(sent.map(it => it.fetcher.isReadCommitted)).size <= 1
+const haveSameIsolationLevel = (sent: readonly SentRecord[]): boolean =>
+  new Set(sent.map(it => it.fetcher.isReadCommitted)).size <= 1
 
 /** Returns what is true of whichever of these responses went to the group. */
 const mergeAlike = (first: SentRecord, alike: readonly SentRecord[]): SentRecord => ({
@@ -99,13 +102,14 @@ const mergeAlike = (first: SentRecord, alike: readonly SentRecord[]): SentRecord
   hasArrived: alike.every(it => it.hasArrived),
 })
 
+/** The members that were assigned the partition during the period. */
 function listOwners({ traffic }: ObservedRecord, groupId: string, { fromMs, toMs }: Period): MemberAtBroker[] {
   return traffic.members.filter(
     member => member.groupId === groupId && member.ownerships.some(it => it.sinceMs <= toMs && fromMs <= it.untilMs),
   )
 }
 
-/** `starter` is the member that opened the connection. It may have rejoined under another id since. */
+/** Adds the member that received a response. `starter` is the member that opened the connection. It may have rejoined under another id since. */
 function withMember(record: ObservedRecord, groupId: string, sent: SentRecord, starter: MemberAtBroker | null): GroupDelivery {
   const owners = listOwners(record, groupId, sent.time).filter(it => it.client.key === sent.fetcher.client.key)
   const successor = starter && owners.findLast(it => isSameProcess(it, starter))
@@ -114,11 +118,11 @@ function withMember(record: ObservedRecord, groupId: string, sent: SentRecord, s
   return { ...sent, member, memberId: isCertain ? member.memberId : null }
 }
 
-/** Whether a connection that no start has matched may have been fetching for the group at this time. */
-export function mayBelong(record: ObservedRecord, state: GroupState, fetcher: FetchConnection, time: Period): boolean {
+/** Whether a connection that `matchConsumers` could not match may have been fetching for the group at this time. */
+export function mayFetchForGroup(record: ObservedRecord, state: GroupState, fetcher: FetchConnection, time: Period): boolean {
   const { traffic, evidence, matched } = record
-  if (fetcher.share !== null || matched.has(fetcher) || isOwnerConnectedOtherwise(record, state.group, fetcher, time))
-    return false
+  if (fetcher.share !== null || matched.has(fetcher)) return false
+  if (isOwnerConnectedOtherwise(record, state.group, fetcher, time)) return false
   const members = traffic.members.filter(it => it.groupId === state.group)
   const hasClientId = ({ client }: Pick<MemberAtBroker, 'client'>) => client.clientId === fetcher.client.clientId
   const wasPresent = ({ firstMs, untilMs }: MemberAtBroker) => firstMs <= time.toMs && (untilMs ?? Infinity) >= fetcher.firstMs
@@ -130,17 +134,19 @@ export function mayBelong(record: ObservedRecord, state: GroupState, fetcher: Fe
   return isCommittedWithoutFetching(record, state)
 }
 
-/** A member fetches a partition on one connection to its leader. */
+/** Whether the partition's owners already had a connection to this broker. A member fetches a partition on only one connection. */
 function isOwnerConnectedOtherwise(record: ObservedRecord, groupId: string, fetcher: FetchConnection, time: Period): boolean {
   if (opensSpareConnections(fetcher.client)) return false
   const isConcurrent = (other: FetchConnection) =>
     other.brokerRun === fetcher.brokerRun && isOpenAt(other, fetcher.firstMs) && isOpenAt(other, time.toMs)
-  const connected = listConsumers(record, groupId).flatMap(it => (it.candidates.every(isConcurrent) ? (it.member ?? []) : []))
+  const connected = listConsumers(record, groupId)
+    .filter(it => it.candidates.every(isConcurrent))
+    .flatMap(it => it.member ?? [])
   const owners = listOwners(record, groupId, time)
   return owners.length > 0 && owners.every(owner => connected.some(it => isSameProcess(it, owner)))
 }
 
-/** In Spark, the driver commits what the executors have fetched. */
+/** Whether the group has committed the record although none of its own consumers got that far. In Spark, the driver commits what the executors fetch. */
 function isCommittedWithoutFetching(record: ObservedRecord, { group, committedOffset }: GroupState): boolean {
   const { offset, traffic } = record
   const crossings = traffic.moves.filter(it => it.source.groupId === group && findSpan(it, offset) !== undefined)
@@ -154,30 +160,46 @@ function isCommittedWithoutFetching(record: ObservedRecord, { group, committedOf
  * went to the group, or nothing if they may all have gone to others.
  */
 function proveByCommit(record: ObservedRecord, { group }: GroupState, unmatched: readonly SentRecord[]): readonly SentRecord[] {
-  const { traffic, offset, fate, evidence, matched } = record
-  const crossings = traffic.moves.flatMap(run => {
+  const { traffic, offset, fate } = record
+  if (fate.outcome === 'lost') return []
+  const commits = traffic.moves.flatMap(run => {
     const time = findSpan(run, offset)?.time
-    return time === undefined || fate.outcome === 'lost' ? [] : { ...run.source, time }
+    return time === undefined ? [] : { ...run.source, time }
   })
-  const commit = crossings.find(it => it.groupId === group)
-  if (commit === undefined) return []
-  const { key, clientId } = commit.client
-  const seesAll = fate.isFullyObserved || evidence.source === 'proxy'
-  const rivalGroups = new Set(crossings.filter(it => it.client.key === key).map(it => it.groupId))
-  if (!seesAll && (hasDefaultClientId(clientId) || traffic.applications.listGroups(key).some(it => it.groupId !== group)))
-    return []
-  const before = unmatched.filter(it => it.fetcher.client.key === key && it.time.fromMs <= commit.time.toMs)
+  const commit = commits.find(it => it.groupId === group)
+  if (commit === undefined || mayShareIdentity(record, commit)) return []
+  const { key } = commit.client
+  const beforeCommit = unmatched.filter(it => it.fetcher.client.key === key && it.time.fromMs <= commit.time.toMs)
+  // Each group that this client has committed for, and that has no known delivery, needs a connection of its own.
+  const committingGroups = new Set(commits.filter(it => it.client.key === key).map(it => it.groupId))
+  const unexplainedGroups = [...committingGroups].filter(it => it === group || !hasKnownDelivery(record, it))
+  const connections = new Set(beforeCommit.map(it => it.fetcher))
+  if (connections.size < unexplainedGroups.length) return []
+  return haveSameIsolationLevel(beforeCommit) && !mayHaveJumpedOverRecord(record, commit) ? beforeCommit : []
+}
+
+type TimedCommit = OffsetMove & { readonly time: Period }
+
+/** While some requests are missing, a response to the committing client may have gone to another application with the same identity. */
+function mayShareIdentity({ fate, evidence, traffic }: ObservedRecord, { client, groupId }: TimedCommit): boolean {
+  if (fate.isFullyObserved || evidence.source === 'proxy') return false
+  return hasDefaultClientId(client.clientId) || traffic.applications.listGroups(client.key).some(it => it.groupId !== groupId)
+}
+
+function hasKnownDelivery(record: ObservedRecord, groupId: string): boolean {
+  const connections = new Set(listConsumers(record, groupId).flatMap(it => it.candidates))
+  return record.traffic.sent.some(it => connections.has(it.fetcher))
+}
+
+/** Whether a connection that may be the committing consumer's has got past the record without receiving it. */
+function mayHaveJumpedOverRecord(record: ObservedRecord, commit: TimedCommit): boolean {
+  const { traffic, offset, matched } = record
   const receivers = new Set(traffic.sent.map(it => it.fetcher))
-  const own = new Set(listConsumers(record, group).flatMap(it => it.candidates))
-  const mayHaveJumped = (fetcher: FetchConnection) =>
-    !receivers.has(fetcher) &&
-    fetcher.client.key === key &&
-    fetcher.fetchOffset > offset &&
-    fetcher.firstMs <= commit.time.toMs &&
-    (own.has(fetcher) || (!matched.has(fetcher) && fetcher.firstOffset <= offset))
-  const hasDelivery = (groupId: string) =>
-    listConsumers(record, groupId).some(it => it.candidates.some(one => receivers.has(one)))
-  const unexplainedGroups = [...rivalGroups].filter(it => it === group || !hasDelivery(it)).length
-  const connections = new Set(before.map(it => it.fetcher)).size
-  return connections >= unexplainedGroups && haveOneIsolation(before) && !traffic.fetchers.some(mayHaveJumped) ? before : []
+  const ofGroup = new Set(listConsumers(record, commit.groupId).flatMap(it => it.candidates))
+  return traffic.fetchers.some(fetcher => {
+    const isCommittingClient = fetcher.client.key === commit.client.key && fetcher.firstMs <= commit.time.toMs
+    const hasSkippedRecord = !receivers.has(fetcher) && fetcher.fetchOffset > offset
+    const mayBeOfGroup = ofGroup.has(fetcher) || (!matched.has(fetcher) && fetcher.firstOffset <= offset)
+    return isCommittingClient && hasSkippedRecord && mayBeOfGroup
+  })
 }

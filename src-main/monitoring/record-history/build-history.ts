@@ -18,7 +18,7 @@ const mostTroubledFirst = ({ history: one }: JudgedGroup, { history: other }: Ju
   outcomes.indexOf(one.outcome) - outcomes.indexOf(other.outcome) ||
   (one.group < other.group ? -1 : 1)
 
-/** Draws every conclusion about a record, and nothing that the evidence does not decide. */
+/** Turns the evidence about a record into its history. It sends no requests, and reports as unknown what the evidence does not prove. */
 export function buildRecordHistory(given: RecordEvidence): RecordHistory {
   const { asOfMs, topic, position, matches } = given
   const fate = judgeRecord(given)
@@ -58,7 +58,11 @@ interface Conclusions {
   readonly deadLetter: string | undefined
 }
 
-function toHeadline({ tone, main, consequence, fix, setting }: Wording, summary: string, group: string | null = null) {
+function toHeadline(
+  { tone, main, consequence, fix, setting }: Wording,
+  summary: string,
+  group: string | null = null,
+): HistoryHeadline {
   const rest = joinSentences(summary, consequence)
   return { tone, main, rest, group, fix: fix === undefined ? null : { text: fix, setting: setting ?? null } }
 }
@@ -70,7 +74,8 @@ function chooseHeadline(conclusions: Conclusions): HistoryHeadline {
   if (fate.outcome !== 'visible' && worst?.outcome !== 'deleted-unread')
     return toHeadline(chooseRecordWording(fate.outcome, conclusions), describeOutcome(evidence, fate))
   const headline = chooseConsumerHeadline(conclusions)
-  return toneRanks[headline.tone] > toneRanks.warn && evidence.copies.length > 0 ? describeCopies(evidence, headline) : headline
+  const isReassuring = headline.tone !== 'bad' && headline.tone !== 'warn'
+  return isReassuring && evidence.copies.length > 0 ? describeCopies(evidence, headline) : headline
 }
 
 function chooseRecordWording(outcome: keyof typeof recordWordings, { evidence, fate, judged }: Conclusions): Wording {
@@ -83,7 +88,12 @@ function chooseRecordWording(outcome: keyof typeof recordWordings, { evidence, f
   const receivers = judged.filter(it => it.history.deliveries.atLeast > 0).map(it => it.history.group)
   if (outcome === 'aborted' && receivers.length > 0)
     return { ...wording, consequence: `${formatList(receivers)} received it with read_uncommitted.` }
-  if (outcome !== 'lost') return wording
+  return outcome === 'lost' ? chooseLossWording(evidence, fate) : wording
+}
+
+/** If no acknowledgement was seen and all producers use acks=all, the record was lost before it was acknowledged. */
+function chooseLossWording(evidence: RecordEvidence, fate: RecordFate): Wording {
+  const wording = recordWordings.lost
   if (fate.acks !== null) return fate.acks === acksAll ? recordCauseWordings['lost-despite-acks'] : wording
   const acks = evidence.observed.brokers.flatMap(it => it.acks)
   return acks.length > 0 && acks.every(it => it === acksAll) ? recordCauseWordings.unacknowledged : wording
@@ -126,7 +136,7 @@ function describeNoMatch(evidence: RecordEvidence): string {
   if (failed !== undefined) return toSentence(failed.message)
   const result =
     matches?.coverage.gaps.length === 0 ? `No record in ${topic} matches.` : 'Nothing matches, but the search is incomplete.'
-  const [first] = logStarts
+  const first = logStarts[0]
   if (first === undefined) return result
   const others =
     logStarts.length > 1 ? `, and records were deleted from ${plural(logStarts.length - 1, 'other partition')} too` : ''
@@ -134,12 +144,16 @@ function describeNoMatch(evidence: RecordEvidence): string {
 }
 
 function describeOutcome(evidence: RecordEvidence, { outcome, events }: RecordFate): string {
-  const { topic, position, log } = evidence
   if (outcome === 'marker') return 'Applications never receive it.'
   if (outcome === 'open-transaction' || outcome === 'behind-transaction')
     return 'Consumers with read_committed cannot receive it yet.'
   if (outcome === 'aborted') return 'Consumers with read_committed never receive it.'
-  if (outcome !== 'not-found' && outcome !== 'unknown') return events.at(-1)?.text ?? ''
+  if (outcome === 'not-found' || outcome === 'unknown') return explainMissingRecord(evidence, events)
+  return events.at(-1)?.text ?? ''
+}
+
+function explainMissingRecord(evidence: RecordEvidence, events: RecordFate['events']): string {
+  const { topic, position, log } = evidence
   if (position === null) return describeNoMatch(evidence)
   if (log === null) return 'The partition could not be read.'
   if (log.content === 'damaged') return 'The log is damaged at this offset.'

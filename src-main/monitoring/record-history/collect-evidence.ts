@@ -15,7 +15,7 @@ import type { HostTraffic } from '../../local-cluster/host-traffic.ts'
 import type { TimelineView } from '../timeline/timeline.ts'
 import { diagnosisTimeoutMs, type GroupStateSources, listGroupStates } from './collect-groups.ts'
 import { findIdenticalRecords } from './identical-records.ts'
-import { findNewest, findMatchesUpToNow, type Search, type SearchSources } from './find-newest.ts'
+import { findNewest, findMatchesUpToNow, type RecordSearch, type SearchSources } from './find-newest.ts'
 import { readCommits } from './read-commits.ts'
 import { wasTruncatedAt, mayHaveTransactions, readLogState } from './read-log-state.ts'
 import type { DeadLetterCopy, LogStart, LogAtOffset, RecordEvidence } from './record-evidence.ts'
@@ -37,7 +37,7 @@ interface EvidenceSources extends GroupStateSources, SearchSources {
 type Request = ParsedOf<'records.explain'>
 
 const matchesMax = 21
-/** A partition without a leader has a history too. */
+/** Short, because a partition without a leader must still get a history. */
 const timeoutMs = 3_000
 /** For everything that is read about a position. What has not arrived by then is reported as unknown. */
 const deadlineMs = 8_000
@@ -51,8 +51,10 @@ export async function collectEvidence(request: Request, sources: EvidenceSources
   const { topicId, partitions } = await fetchTopic(client, topic, signal)
   if (record.kind === 'offset' && record.partition >= partitions.length)
     throw notFound(`${topic} has no partition ${record.partition}: it has ${plural(partitions.length, 'partition')}`)
-  const observe = async (position: PartitionPosition | null) =>
-    (await traffic?.history({ topic, topicId, position }, partitions[position?.partition ?? -1]?.replicas ?? [])) ?? unobserved
+  const observe = async (position: PartitionPosition | null) => {
+    const replicas = partitions[position?.partition ?? -1]?.replicas ?? []
+    return (await traffic?.history({ topic, topicId, position }, replicas)) ?? unobserved
+  }
   const key = record.kind === 'filter' ? null : (record.key ?? null)
   const createdMs = sampler?.events.items.findLast(it => it.kind === 'topic-created' && it.topic === topic)?.atMs ?? 0
   const basis = {
@@ -70,7 +72,8 @@ export async function collectEvidence(request: Request, sources: EvidenceSources
   const filter = record.kind === 'key' ? ({ kind: 'key', text: record.key } as const) : record.filter
   const { rows, hints, ...search } = await findMatchesUpToNow(request, sources, { filter, hitsMax: matchesMax })
   // The search orders by timestamp, but within a partition the newest record is the one that was appended last.
-  const row = rows.filter(it => it.partition === rows[0]?.partition).sort((one, other) => other.offset - one.offset)[0] ?? null
+  const ofNewestPartition = rows.filter(it => it.partition === rows[0]?.partition)
+  const row = ofNewestPartition.sort((one, other) => other.offset - one.offset)[0] ?? null
   const others = rows.filter(it => it !== row)
   const matches = { ...search, others }
   const isMissing = row === null || findRejection({ key, row, matches, observed }) !== undefined
@@ -119,7 +122,7 @@ async function fetchTopic(client: KafkaClient, topic: string, signal: AbortSigna
   return await client.topic(topic, options)
 }
 
-/** The order matters: an offset that has been committed, or a record that is in the log, must also be in the requests. */
+/** Reads the log, then the committed offsets, and then the observed requests, so that the requests include every append and commit that was read. */
 async function collectAt(
   request: Request,
   unlimited: EvidenceSources,
@@ -154,7 +157,7 @@ async function collectAt(
     readCommits(sources, at, notes).catch(noteFailure('the groups')),
     readFindings(sources),
   ])
-  // Without the requests, no history is reassuring, so there is nothing for a copy to correct.
+  // Copies only serve to correct a headline that says "delivered once", and such a headline needs the observed requests.
   const copies =
     row && sources.traffic && (await findIdenticalRecords(request, sources, row).catch(noteFailure('the records nearby')))
   const observed = await observe(at)
@@ -163,12 +166,12 @@ async function collectAt(
   const lostEpochs = log === null ? [] : await findLostEpochs(client, { ...position, topic }, log, observed, isLost)
   const newerOffset =
     log?.content === 'compacted' ? await findNewerOffset(request, sources, at).catch(noteFailure('the newer records')) : null
+  const checksTransactions = sources.traffic?.source === 'requests' && log?.content === 'record'
   return {
     position,
     row,
     log,
-    mayHaveTransactions:
-      sources.traffic?.source !== 'requests' || log?.content !== 'record' || (await mayHaveTransactions(client, at, options)),
+    mayHaveTransactions: checksTransactions ? await mayHaveTransactions(client, at, options) : true,
     lostEpochs,
     observed,
     groups: await listGroupStates(sources, at, { commits, observed, findings }, notes),
@@ -200,11 +203,12 @@ function createRowReader(request: Request, sources: EvidenceSources, at: Partiti
 async function findNewerOffset(request: Request, sources: EvidenceSources, at: PartitionPosition): Promise<number | null> {
   const key = request.record.kind === 'filter' ? undefined : request.record.key
   if (key === undefined) return null
-  const search = { filter: { kind: 'key', text: key }, partitions: [at.partition], hitsMax: 1 } satisfies Search
+  const search = { filter: { kind: 'key', text: key }, partitions: [at.partition], hitsMax: 1 } satisfies RecordSearch
   const { rows } = await findMatchesUpToNow(request, sources, search)
   return rows.find(it => it.offset > at.offset && it.transaction === null)?.offset ?? null
 }
 
+/** Returns the earlier leader epochs whose record at this offset was truncated. */
 async function findLostEpochs(
   client: KafkaClient,
   position: PartitionPosition & { readonly leaderEpoch: number | null },
@@ -212,11 +216,14 @@ async function findLostEpochs(
   { brokers }: RecordEvidence['observed'],
   isLost: (epoch: number) => Promise<boolean | null>,
 ): Promise<number[]> {
-  const epochs = new Set(brokers.flatMap(it => it.appends.map(run => run.source.leaderEpoch))).add(position.leaderEpoch ?? -1)
-  const leaderEpoch = client.cluster().topics.get(position.topic)?.partitions[position.partition]?.leaderEpoch ?? -1
+  const appendedEpochs = brokers.flatMap(it => it.appends.map(run => run.source.leaderEpoch))
+  const currentEpoch = client.cluster().topics.get(position.topic)?.partitions[position.partition]?.leaderEpoch ?? -1
   const lost: number[] = []
-  for (const epoch of epochs)
-    if (epoch >= 0 && epoch < leaderEpoch && epoch !== log.leaderEpoch && (await isLost(epoch))) lost.push(epoch)
+  for (const epoch of new Set([...appendedEpochs, position.leaderEpoch ?? -1])) {
+    const isEarlierEpoch = epoch >= 0 && epoch < currentEpoch
+    if (!isEarlierEpoch || epoch === log.leaderEpoch) continue
+    if (await isLost(epoch)) lost.push(epoch)
+  }
   return lost
 }
 
@@ -231,5 +238,6 @@ async function readFindings({ client, traffic, listFindings }: EvidenceSources):
 async function readRetention({ timeline, nowMs }: EvidenceSources, { topic, partition }: PartitionPosition) {
   const request = { connection: 'any', topic, partition, kinds: ['retention'], fromMs: 0, toMs: nowMs(), max: 5_000, steps: 1 }
   const window = await timeline?.window(timelineCalls['timeline.window'].input.parse(request))
-  return window?.total === window?.events.length ? (window?.events ?? []) : []
+  // An incomplete list could lack the event that deleted the record.
+  return window !== undefined && window.total === window.events.length ? window.events : []
 }

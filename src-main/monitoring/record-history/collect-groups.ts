@@ -1,11 +1,11 @@
-import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+// Collects, for each group that consumes the topic, its committed offset, its pace and whether it is stuck before the record.
 import { resultWithin } from '../../base/scheduling/time.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { Finding, GroupDiagnosis, PartitionPosition } from '../../contract/views/findings.ts'
 import type { ObservedHistory } from '../../local-cluster/host-traffic.ts'
 import type { CommitSources, PartitionCommits } from './read-commits.ts'
 import { readEarlierRecords } from './read-log-state.ts'
-import type { GroupState } from './record-evidence.ts'
+import type { DiagnosedStall, GroupState } from './record-evidence.ts'
 import { isSamePartition, listNamedRecords, selectGroupFindings } from './related-findings.ts'
 
 export interface GroupStateSources extends CommitSources {
@@ -31,32 +31,24 @@ export async function listGroupStates(
   notes: string[],
 ): Promise<GroupState[]> {
   const { client, signal, sampler, diagnose } = sources
-  const isHere = (it: TopicPartition) => isSamePartition(it, at)
-  const consumers = commits?.consumers ?? new Set()
-  for (const { groupId, topics, ownerships } of observed.brokers.flatMap(it => it.members)) {
-    const mayExist = commits?.isComplete !== true || commits.groups.has(groupId)
-    if (mayExist && (topics?.length || ownerships.length)) consumers.add(groupId)
-  }
+  const consumers = addObservedConsumers(commits, observed)
   let diagnoses = 0
   let undiagnosed = 0
-  const examine = async (group: string): Promise<GroupDiagnosis | null> => {
+  const diagnoseWithinLimits = async (group: string): Promise<GroupDiagnosis | null> => {
     if (diagnose === undefined) return null
+    diagnoses += 1
     const diagnosis =
-      ++diagnoses <= diagnosesMax ? await resultWithin(client.env.timers, diagnosisTimeoutMs, diagnose(group)) : undefined
+      diagnoses <= diagnosesMax ? await resultWithin(client.env.timers, diagnosisTimeoutMs, diagnose(group)) : undefined
     if (diagnosis === undefined) undiagnosed += 1
     return diagnosis ?? null
   }
   const toState = async (group: string): Promise<GroupState> => {
-    const offset = commits?.offsets.get(group)
-    // An offset past the end belongs to records that were truncated, or to an earlier topic of this name.
-    const endOffset = commits?.endOffset ?? Infinity
-    const pastEnd = typeof offset === 'number' && offset > endOffset ? { committedOffset: offset, endOffset } : undefined
-    const committedOffset = pastEnd === undefined ? offset : undefined
+    const { committedOffset, pastEnd } = findCommittedOffset(commits, group)
     const tracker = sampler?.group(group)
-    const perSecond = tracker?.now.topicRates[tracker.now.topics.indexOf(at.topic)] ?? undefined
-    const countLagging = () => tracker?.now.lags.listTopic(at.topic).filter(it => it.isBehind).length ?? 0
+    const topicRate = tracker?.now.topicRates[tracker.now.topics.indexOf(at.topic)] ?? undefined
+    const countLaggingPartitions = () => tracker?.now.lags.listTopic(at.topic).filter(it => it.isBehind).length ?? 0
     const isWaiting = committedOffset !== undefined && (committedOffset ?? -1) <= at.offset
-    const diagnosis = isWaiting ? await examine(group) : null
+    const diagnosis = isWaiting ? await diagnoseWithinLimits(group) : null
     const stall = diagnosis && findStall(diagnosis, at, committedOffset ?? null)
     const readOptions = { signal, timeoutMs: readTimeoutMs }
     return {
@@ -64,29 +56,54 @@ export async function listGroupStates(
       committedOffset,
       pastEnd,
       hasMembers: commits?.groups.get(group)?.state !== 'Empty',
-      offsetsPerSecond: perSecond === undefined ? null : perSecond / Math.max(1, countLagging()),
+      offsetsPerSecond: topicRate === undefined ? null : topicRate / Math.max(1, countLaggingPartitions()),
       stall: stall && { ...stall, earlier: await readEarlierRecords(client, at, stall.offset, readOptions) },
       findings: selectGroupFindings(diagnosis?.findings ?? findings, group, at),
-      jumps: tracker?.jumps.filter(isHere) ?? [],
+      jumps: tracker?.jumps.filter(it => isSamePartition(it, at)) ?? [],
     }
   }
   const states = await Promise.all([...consumers].sort().map(toState))
-  // Their rates and stalls come from the samples.
+  // The rates and stalls of the waiting groups come from the samples, so the sampler should read those groups first.
   const waiting = states.filter(it => typeof it.committedOffset === 'number' && it.committedOffset <= at.offset)
   sampler?.show({ groups: waiting.slice(0, diagnosesMax).map(it => it.group), isListed: true })
   if (undiagnosed > 0) notes.push(`The check for stuck consumers has skipped ${plural(undiagnosed, 'group')}.`)
   return states
 }
 
-/** Without a committed offset, the diagnosis names the first offset that the group received. */
-function findStall({ standing, findings }: GroupDiagnosis, at: PartitionPosition, committedOffset: number | null) {
-  const isUpToRecord = (it: PartitionPosition) => isSamePartition(it, at) && it.offset <= at.offset
-  const isNext = (it: PartitionPosition) => isUpToRecord(it) && it.offset === (committedOffset ?? it.offset)
-  const finding = findings.find(it => stallFindings.has(it.id) && listNamedRecords(it).some(isNext))
-  const stalled = standing.find(isNext)
-  const offset = (stalled ?? (finding && listNamedRecords(finding).find(isNext)))?.offset
-  if (offset === undefined) return null
-  // A consumer can begin to refetch a record before it has committed the earlier ones.
+/** Adds the groups whose members were seen to consume the topic to `commits.consumers`, and returns that set. */
+function addObservedConsumers(commits: PartitionCommits | null, observed: ObservedHistory): ReadonlySet<string> {
+  const consumers = commits?.consumers ?? new Set<string>()
+  for (const { groupId, topics, ownerships } of observed.brokers.flatMap(it => it.members)) {
+    const mayExist = commits?.isComplete !== true || commits.groups.has(groupId)
+    const consumesTopic = (topics?.length ?? 0) > 0 || ownerships.length > 0
+    if (mayExist && consumesTopic) consumers.add(groupId)
+  }
+  return consumers
+}
+
+/** An offset past the end counts as unknown: it belongs to records that were truncated, or to an earlier topic of this name. */
+function findCommittedOffset(commits: PartitionCommits | null, group: string): Pick<GroupState, 'committedOffset' | 'pastEnd'> {
+  const committedOffset = commits?.offsets.get(group)
+  const endOffset = commits?.endOffset ?? Infinity
+  const isPastEnd = typeof committedOffset === 'number' && committedOffset > endOffset
+  return isPastEnd ? { committedOffset: undefined, pastEnd: { committedOffset, endOffset } } : { committedOffset }
+}
+
+/** Finds a stall at the record or before it. Without a committed offset, the diagnosis names the first offset that the group received. */
+function findStall(
+  diagnosis: GroupDiagnosis,
+  at: PartitionPosition,
+  committedOffset: number | null,
+): Omit<DiagnosedStall, 'earlier'> | null {
+  const isUpToRecord = (position: PartitionPosition) => isSamePartition(position, at) && position.offset <= at.offset
+  const isNextToConsume = (position: PartitionPosition) =>
+    isUpToRecord(position) && (committedOffset === null || position.offset === committedOffset)
+  const stalled = diagnosis.standing.find(isNextToConsume)
+  const finding = diagnosis.findings.find(it => stallFindings.has(it.id) && listNamedRecords(it).some(isNextToConsume))
+  const named = finding && listNamedRecords(finding).find(isNextToConsume)
+  const position = stalled ?? named
+  if (position === undefined) return null
+  // Only a finding about the group dates the stall: a consumer can begin to refetch a record before it has committed the earlier ones.
   const findingSinceMs = finding?.about.kind === 'group' ? finding.sinceMs : null
-  return { offset, sinceMs: stalled?.sinceMs ?? findingSinceMs, fix: finding?.cure ?? null }
+  return { offset: position.offset, sinceMs: stalled?.sinceMs ?? findingSinceMs, fix: finding?.cure ?? null }
 }

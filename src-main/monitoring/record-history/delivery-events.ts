@@ -2,11 +2,11 @@ import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
 import type { FetchConnection, SentRecord } from './partition-traffic.ts'
-import { byClient, createEvent } from './record-evidence.ts'
+import { attributeToClient, createEvent } from './record-evidence.ts'
 
-/** Of more events of one kind, the first ones and the last are listed. */
 const eventsOfKindMax = 50
 
+/** Shortens a long list to its first events and its last one, whose text then says how many are omitted. */
 export function limitEvents(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
   const last = events.at(-1)
   if (last === undefined || events.length <= eventsOfKindMax) return events
@@ -14,6 +14,7 @@ export function limitEvents(events: readonly HistoryEvent[]): readonly HistoryEv
   return [...events.slice(0, eventsOfKindMax - 1), { ...last, text: `${last.text} Not listed: ${omitted} like this.` }]
 }
 
+/** Events without a time come last. */
 export const byTime = (one: HistoryEvent, other: HistoryEvent): number =>
   (one.time?.fromMs ?? Number.MAX_VALUE) - (other.time?.fromMs ?? Number.MAX_VALUE)
 
@@ -22,7 +23,7 @@ type Certainty = 'delivered' | 'filtered' | 'unconfirmed' | 'unattributed'
 export function describeDelivery(certainty: Certainty, sent: SentRecord & { readonly memberId?: string | null }): HistoryEvent {
   const { fetcher, memberId = null, time, hadRecord } = sent
   const name = clientName(fetcher.client)
-  const details = { ...byClient(fetcher.client), memberId, time }
+  const details = { ...attributeToClient(fetcher.client), memberId, time }
   if (certainty === 'delivered') return createEvent('delivered', `Delivered to ${name}.`, details)
   if (certainty === 'filtered')
     return createEvent('filtered', `Sent to ${name}, which uses read_committed and so drops it.`, details)
@@ -37,6 +38,6 @@ export function describeDelivery(certainty: Certainty, sent: SentRecord & { read
 /** `circumstance` begins the sentence. */
 export const describeStart = ({ client, firstOffset, firstMs }: FetchConnection, circumstance: string): HistoryEvent =>
   createEvent('started', `${circumstance}, ${clientName(client)} began to fetch at offset ${formatCount(firstOffset)}.`, {
-    ...byClient(client),
+    ...attributeToClient(client),
     time: { fromMs: firstMs, toMs: firstMs },
   })

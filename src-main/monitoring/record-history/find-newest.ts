@@ -17,7 +17,7 @@ export interface SearchSources {
 }
 
 type Request = ParsedOf<'records.explain'>
-export type Search = Pick<InputOf<'records.scan'>, 'filter' | 'partitions' | 'ranges'> & { readonly hitsMax: number }
+export type RecordSearch = Pick<InputOf<'records.scan'>, 'filter' | 'partitions' | 'ranges'> & { readonly hitsMax: number }
 
 interface Matches {
   readonly rows: readonly RecordRow[]
@@ -36,7 +36,7 @@ const noMatches: Matches = { rows: [], hasMore: false, coverage: fullCoverage, h
 export async function findNewest(
   request: Request,
   { scan, nowMs, signal }: SearchSources,
-  search: Search,
+  search: RecordSearch,
 ): Promise<Matches & { readonly ranges: readonly OffsetRange[] }> {
   const reading = { isolation: 'read-uncommitted', start: { kind: 'newest' }, batchFacts: true }
   const rows: RecordRow[] = []
@@ -48,6 +48,7 @@ export async function findNewest(
     signal.throwIfAborted()
     if (item.kind === 'hits') rows.push(...item.rows.filter(it => it.damage === undefined))
     else {
+      // The limit on hits is no gap once something was found.
       coverage = { gaps: item.coverage.gaps.filter(it => it.reason !== 'limit' || rows.length === 0) }
       ranges = item.partitions
     }
@@ -66,7 +67,7 @@ export async function findNewest(
  * A search ends at the offsets that the partitions had when it began. Meanwhile, compaction can replace the newest match by a
  * record after them, so a second search reads what has been appended since.
  */
-export async function findMatchesUpToNow(request: Request, sources: SearchSources, search: Search): Promise<Matches> {
+export async function findMatchesUpToNow(request: Request, sources: SearchSources, search: RecordSearch): Promise<Matches> {
   const { topic } = request
   const { client, signal } = sources
   const options = { signal, timeoutMs }

@@ -1,3 +1,4 @@
+// Decides what has happened to the record in one group, and chooses the words for it.
 import type { Author } from '../../../broker-core/traffic/record-history/authors.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
@@ -29,7 +30,7 @@ export interface JudgedGroup {
 interface GroupCase {
   readonly record: ObservedRecord
   readonly state: GroupState
-  readonly trace: GroupObservation
+  readonly observation: GroupObservation
   /** True if the group's committed offset is past the record. */
   readonly isPast: boolean
 }
@@ -37,25 +38,25 @@ interface GroupCase {
 export function judgeGroup(record: ObservedRecord, state: GroupState): JudgedGroup {
   const { group, committedOffset = null } = state
   const { evidence, fate, offset } = record
-  const trace = observeGroup(record, state)
-  const groupCase = { record, state, trace, isPast: (committedOffset ?? -1) > offset && fate.outcome !== 'lost' }
+  const observation = observeGroup(record, state)
+  const groupCase = { record, state, observation, isPast: (committedOffset ?? -1) > offset && fate.outcome !== 'lost' }
   const deadLetters = evidence.deadLetters.filter(it => isConsumerOf(group, it.consumer))
   const outcome = deadLetters.length > 0 ? 'dead-lettered' : findOutcome(groupCase)
-  const events = [...trace.events, ...deadLetters.map(createDeadLetterEvent), ...describeOffset(outcome, groupCase)]
-  const wording = inTermsOfLibrary(chooseWording(outcome, groupCase), listConsumers(record, group).at(-1)?.client)
+  const events = [...observation.events, ...deadLetters.map(createDeadLetterEvent), ...describeOffset(outcome, groupCase)]
+  const wording = adaptSettingToLibrary(chooseWording(outcome, groupCase), listConsumers(record, group).at(-1)?.client)
   const etaMs = outcome === 'pending' && wording.tone === 'info' ? estimateWaitMs(groupCase) : null
   const isMarker = fate.outcome === 'marker'
   const history = {
     group,
     outcome,
     tone: wording.tone,
-    deliveries: isMarker ? { atLeast: 0, atMost: 0 } : trace.deliveries,
+    deliveries: isMarker ? { atLeast: 0, atMost: 0 } : observation.deliveries,
     committedOffset,
     etaMs,
     summary: `${group} ${summarize(outcome, groupCase, etaMs)}`,
     events: isMarker ? [] : events.sort(byTime),
   }
-  return { history, wording, covered: trace.covered }
+  return { history, wording, covered: observation.covered }
 }
 
 /** A sink connector's group is named after it. */
@@ -63,36 +64,51 @@ export const isConsumerOf = (group: string, consumer: string | null): boolean =>
   consumer !== null && (group === consumer || group === `connect-${consumer}`)
 
 function findOutcome(groupCase: GroupCase): GroupOutcome {
-  const { record, state, trace, isPast } = groupCase
+  const { record, state, observation, isPast } = groupCase
   const { fate, evidence } = record
   const { committedOffset, stall } = state
-  const { atLeast, atMost } = trace.deliveries
-  const delivery = atLeast > 1 ? 'redelivered' : atLeast === 1 ? 'delivered' : undefined
-  if (fate.outcome === 'marker' || trace.isFiltered) return 'filtered'
-  if (fate.outcome === 'lost' || committedOffset === undefined || evidence.log === null) return delivery ?? 'unknown'
-  if (isPast && trace.wasReset) return 'reset-past'
-  if (!isPast && stall !== null && isInLog(fate.outcome) && !trace.isDenied)
-    return stall.earlier === 'none' || (stall.earlier === 'aborted' && trace.isReadCommitted) ? 'stuck-on' : 'stuck-before'
-  if (delivery !== undefined) return delivery
-  const hasStartedAfter = trace.start !== undefined && trace.start.firstOffset > evidence.log.startOffset
-  if (hasStartedAfter && (isPast || committedOffset === null)) return 'started-after'
-  if (fate.deletedByMs !== null && (!isPast || wasDeletedFirst(groupCase))) return 'deleted-unread'
-  if (isPast) return atMost === 0 ? 'skipped' : 'committed'
-  return atMost === 0 && trace.aheadOffset !== null && fate.outcome === 'visible' ? 'skipped' : 'pending'
+  const deliveryOutcome = findDeliveryOutcome(observation)
+  if (fate.outcome === 'marker' || observation.isFiltered) return 'filtered'
+  if (fate.outcome === 'lost' || committedOffset === undefined || evidence.log === null) return deliveryOutcome ?? 'unknown'
+  if (isPast && observation.wasReset) return 'reset-past'
+  const isStuck = !isPast && stall !== null && isInLog(fate.outcome) && !observation.isDenied
+  if (isStuck) {
+    const isNextRecord = stall.earlier === 'none' || (stall.earlier === 'aborted' && observation.isReadCommitted)
+    return isNextRecord ? 'stuck-on' : 'stuck-before'
+  }
+  return deliveryOutcome ?? findOutcomeWithoutDelivery(groupCase, evidence.log.startOffset)
 }
 
-function wasDeletedFirst({ record: { fate, offset, evidence }, state, trace }: GroupCase): boolean {
+function findDeliveryOutcome({ deliveries }: GroupObservation): GroupOutcome | undefined {
+  if (deliveries.atLeast === 0) return undefined
+  return deliveries.atLeast === 1 ? 'delivered' : 'redelivered'
+}
+
+/** For a group that is not known to have received the record. */
+function findOutcomeWithoutDelivery(groupCase: GroupCase, logStartOffset: number): GroupOutcome {
+  const { record, state, observation, isPast } = groupCase
+  const { fate } = record
+  const hasStartedAfter = observation.start !== undefined && observation.start.firstOffset > logStartOffset
+  if (hasStartedAfter && (isPast || state.committedOffset === null)) return 'started-after'
+  if (fate.deletedByMs !== null && (!isPast || wasDeletedBeforeCommit(groupCase))) return 'deleted-unread'
+  const isUndelivered = observation.deliveries.atMost === 0
+  if (isPast) return isUndelivered ? 'skipped' : 'committed'
+  const isFetchingPastRecord = observation.aheadOffset !== null && fate.outcome === 'visible'
+  return isUndelivered && isFetchingPastRecord ? 'skipped' : 'pending'
+}
+
+function wasDeletedBeforeCommit({ record: { fate, offset, evidence }, state, observation }: GroupCase): boolean {
   const wasSampled = state.jumps.some(
     it => it.cause === 'deletion' && it.fromMs >= evidence.createdMs && it.from <= offset && offset < it.to,
   )
-  return wasSampled || (trace.passedAfterMs !== null && trace.passedAfterMs >= (fate.deletedByMs ?? Infinity))
+  return wasSampled || (observation.passedAfterMs !== null && observation.passedAfterMs >= (fate.deletedByMs ?? Infinity))
 }
 
-function describeOffset(outcome: GroupOutcome, { record, state, trace, isPast }: GroupCase): HistoryEvent[] {
+function describeOffset(outcome: GroupOutcome, { record, state, observation, isPast }: GroupCase): HistoryEvent[] {
   const { group, committedOffset = null, stall } = state
   const link = { kind: 'group', group } as const
   const offset = formatCount(committedOffset)
-  if (isPast && !trace.events.some(it => it.kind === 'committed') && !trace.wasReset)
+  if (isPast && !observation.events.some(it => it.kind === 'committed') && !observation.wasReset)
     return [createEvent('committed', `The committed offset is ${offset}, which is past it.`, { link })]
   if (outcome !== 'stuck-on' && outcome !== 'stuck-before') return []
   const sinceMs = stall?.sinceMs ?? null
@@ -113,7 +129,7 @@ function findWorstInterruption({ interruptions }: GroupObservation): Interruptio
 }
 
 function chooseWording(outcome: GroupOutcome, groupCase: GroupCase): Wording {
-  const { record, state, trace } = groupCase
+  const { record, state, observation } = groupCase
   const usual = groupWordings[outcome]
   switch (outcome) {
     case 'delivered':
@@ -121,15 +137,15 @@ function chooseWording(outcome: GroupOutcome, groupCase: GroupCase): Wording {
       return explainDelivery(groupCase)
     case 'pending':
     case 'committed':
-      if (trace.fetches > 0) return explainDelivery(groupCase)
-      if (outcome === 'pending' && trace.isDenied) return groupCauseWordings.denied
+      if (observation.fetches > 0) return explainDelivery(groupCase)
+      if (outcome === 'pending' && observation.isDenied) return groupCauseWordings.denied
       return outcome === 'pending' ? withFinding(usual, findObstacle(groupCase)) : usual
     case 'stuck-on':
     case 'stuck-before':
       return explainStall(usual, groupCase)
     case 'skipped':
-      if (trace.outOfRangeOffset !== null) return groupCauseWordings['out-of-range']
-      return trace.hasResumedWithoutOffset ? groupCauseWordings['resumed-at-end'] : usual
+      if (observation.outOfRangeOffset !== null) return groupCauseWordings['out-of-range']
+      return observation.hasResumedWithoutOffset ? groupCauseWordings['resumed-at-end'] : usual
     case 'deleted-unread':
       return record.fate.events.some(it => it.cause === 'delete-records') ? groupCauseWordings['delete-records'] : usual
     case 'unknown':
@@ -139,45 +155,48 @@ function chooseWording(outcome: GroupOutcome, groupCase: GroupCase): Wording {
   }
 }
 
-function inTermsOfLibrary(wording: Wording, client: Author | undefined): Wording {
+function adaptSettingToLibrary(wording: Wording, client: Author | undefined): Wording {
   const library = client && identifyLibrary({ ...client, apis: [] })?.library
   return wording.setting === earliest && library !== undefined
     ? { ...wording, setting: resetToEarliest[library] ?? earliest }
     : wording
 }
 
-/** The only way to a green headline: one delivery, a commit, and no sign of trouble. */
+/** Only this function returns the tone `good`, and only for one delivery with a commit and no sign of trouble. */
 function explainDelivery(groupCase: GroupCase): Wording {
-  const { record, state, trace, isPast } = groupCase
-  const interruption = findWorstInterruption(trace)
+  const { record, state, observation, isPast } = groupCase
+  const interruption = findWorstInterruption(observation)
   const aboutRecord = findRecordFinding(groupCase)
-  if (interruption !== undefined) {
-    const wording = interruptionWordings[interruption.cause]
-    const notRepeated = wording.tone === 'warn' ? 'Delivered, but not committed.' : groupCauseWordings.uncommitted.main
-    return withFinding(
-      {
-        ...wording,
-        main: trace.fetches > 1 || interruption.cause === 'restart-at-end' ? wording.main : notRepeated,
-        consequence: joinSentences(interruption.text, wording.consequence),
-      },
-      aboutRecord ?? (interruption.cause === 'rebalance-without-commit' ? state.findings[0] : undefined),
-    )
-  }
-  if (trace.fetches > 1) return groupWordings.redelivered
+  if (interruption !== undefined) return explainInterruption(interruption, groupCase)
+  if (observation.fetches > 1) return groupWordings.redelivered
   if (record.fate.outcome === 'lost' || state.committedOffset === undefined) return { ...groupWordings.delivered, tone: 'info' }
   if (!isPast) return withFinding(groupCauseWordings.uncommitted, aboutRecord ?? state.findings[0])
-  if (trace.stopAfterCommit !== undefined) {
+  if (observation.stopAfterCommit !== undefined) {
     const wording = groupCauseWordings['stop-after-commit']
-    return withFinding({ ...wording, consequence: joinSentences(trace.stopAfterCommit, wording.consequence) }, aboutRecord)
+    return withFinding({ ...wording, consequence: joinSentences(observation.stopAfterCommit, wording.consequence) }, aboutRecord)
   }
-  if (trace.deliveries.atLeast === 0) return groupWordings.committed
-  if (trace.mayHaveMore && trace.deliveries.atMost !== null) return withFinding(groupCauseWordings.unsure, aboutRecord)
+  if (observation.deliveries.atLeast === 0) return groupWordings.committed
+  if (observation.mayHaveMore && observation.deliveries.atMost !== null)
+    return withFinding(groupCauseWordings.unsure, aboutRecord)
   const consequence =
-    trace.oneOfSeveral && `It went only to the member ${trace.oneOfSeveral}, because the members of a group share its records.`
+    observation.oneOfSeveral &&
+    `It went only to the member ${observation.oneOfSeveral}, because the members of a group share its records.`
   return withFinding({ ...groupWordings.delivered, consequence }, aboutRecord)
 }
 
-/** The causes that say more than the finding about the stall that follows from them. */
+function explainInterruption({ cause, text }: Interruption, groupCase: GroupCase): Wording {
+  const { state, observation } = groupCase
+  const wording = interruptionWordings[cause]
+  // Most of these headlines say that the record was delivered again, which may not have happened yet.
+  const fitsHeadline = observation.fetches > 1 || cause === 'restart-at-end'
+  const uncommittedMain = wording.tone === 'warn' ? 'Delivered, but not committed.' : groupCauseWordings.uncommitted.main
+  const main = fitsHeadline ? wording.main : uncommittedMain
+  const groupFinding = cause === 'rebalance-without-commit' ? state.findings[0] : undefined
+  const consequence = joinSentences(text, wording.consequence)
+  return withFinding({ ...wording, main, consequence }, findRecordFinding(groupCase) ?? groupFinding)
+}
+
+/** These interruptions cause a stall, so their fix is better than that of the finding about the stall. */
 const stallCauses = new Set<InterruptionCause | undefined>([
   'late-poll',
   'missed-heartbeats',
@@ -186,11 +205,12 @@ const stallCauses = new Set<InterruptionCause | undefined>([
   'off-by-one',
 ])
 
-function explainStall(usual: Wording, { state, trace }: GroupCase): Wording {
-  const worst = findWorstInterruption(trace)
+function explainStall(usual: Wording, { state, observation }: GroupCase): Wording {
+  const worst = findWorstInterruption(observation)
   const interruption = worst && interruptionWordings[worst.cause].tone === 'warn' ? worst : undefined
   const interruptionFix = interruption && interruptionWordings[interruption.cause].fix
-  const fix = (stallCauses.has(interruption?.cause) ? interruptionFix : state.stall?.fix) ?? interruptionFix ?? usual.fix
+  const stallFix = stallCauses.has(interruption?.cause) ? undefined : state.stall?.fix
+  const fix = stallFix ?? interruptionFix ?? usual.fix
   const oddRecord = state.findings.find(it => it.id === 'odd-record')
   return { ...withFinding({ ...usual, consequence: interruption?.text, fix }, oddRecord), tone: usual.tone }
 }
@@ -200,25 +220,26 @@ function findRecordFinding({ record: { evidence, offset }, state }: GroupCase): 
   return state.findings.find(it => namesRecord(it, at))
 }
 
-/** A finding about a missing permission names the client and the topic, but no group. */
+/** Finds what keeps the group from consuming. A finding about a missing permission names no group, so it is matched by client id. */
 function findObstacle({ record: { evidence, traffic, consumers }, state }: GroupCase): Finding | undefined {
   const clientIds = new Set(traffic.members.filter(it => it.groupId === state.group).map(it => it.client.clientId))
   const isDenial = ({ id, clients }: Finding) => id === 'permission-refused' && clients.some(it => clientIds.has(it))
-  return (consumers.has(state.group) ? undefined : evidence.findings.find(isDenial)) ?? state.findings[0]
+  const denial = consumers.has(state.group) ? undefined : evidence.findings.find(isDenial)
+  return denial ?? state.findings[0]
 }
 
-/** Says what the doctor says, with its fix. */
+/** Appends the sentence of a finding to the wording, and takes over its tone and fix. */
 export function withFinding(wording: Wording, finding: Finding | undefined): Wording {
   if (finding === undefined) return wording
   const consequence = joinSentences(wording.consequence, finding.sentence)
   return { main: wording.main, tone: verdictOf(finding).tone, consequence, fix: finding.cure }
 }
 
-/** Continues the group's name. */
+/** Returns the summary without its subject, which is the group's name. */
 function summarize(outcome: GroupOutcome, groupCase: GroupCase, etaMs: number | null): string {
-  const { record, state, trace } = groupCase
+  const { record, state, observation } = groupCase
   const { pastEnd, stall } = state
-  const isNever = trace.deliveries.atMost === 0
+  const isUndelivered = observation.deliveries.atMost === 0
   switch (outcome) {
     case 'delivered':
     case 'redelivered':
@@ -226,35 +247,35 @@ function summarize(outcome: GroupOutcome, groupCase: GroupCase, etaMs: number | 
     case 'dead-lettered':
       return 'sent it to a dead-letter topic.'
     case 'committed':
-      if (trace.fetches > 0) return summarizeDelivery(groupCase)
-      return trace.possibleReceivers.length === 0
+      if (observation.fetches > 0) return summarizeDelivery(groupCase)
+      return observation.possibleReceivers.length === 0
         ? 'has committed past it, but whether it was delivered is unknown.'
-        : `has committed past it. ${describeReceivers(trace)}`
+        : `has committed past it. ${describeReceivers(observation)}`
     case 'pending':
-      return trace.fetches > 0 ? summarizeDelivery(groupCase) : summarizeWait(groupCase, etaMs)
+      return observation.fetches > 0 ? summarizeDelivery(groupCase) : summarizeWait(groupCase, etaMs)
     case 'stuck-on':
-      return `is stuck on this record${trace.fetches > 1 ? `, and has fetched it ${formatTimes(trace.fetches)}` : ''}.`
+      return `is stuck on this record${observation.fetches > 1 ? `, and has fetched it ${formatTimes(observation.fetches)}` : ''}.`
     case 'stuck-before':
       return `is stuck before it, at offset ${formatCount(stall?.offset)}.`
     case 'started-after':
-      return `had no committed offset, and started after it, at offset ${formatCount(trace.start?.firstOffset)}.`
+      return `had no committed offset, and started after it, at offset ${formatCount(observation.start?.firstOffset)}.`
     case 'reset-past':
-      return `was moved past it by an offset reset${isNever ? ', and never received it' : ''}.`
+      return `was moved past it by an offset reset${isUndelivered ? ', and never received it' : ''}.`
     case 'deleted-unread':
-      return isNever ? 'had not received it when it was deleted.' : 'had not committed it when it was deleted.'
+      return isUndelivered ? 'had not received it when it was deleted.' : 'had not committed it when it was deleted.'
     case 'skipped':
       return joinSentences(
         groupCase.isPast
           ? 'is past it, but never received it.'
-          : `never received it, and is now fetching from offset ${formatCount(trace.aheadOffset)}.`,
-        trace.outOfRangeOffset !== null &&
-          `It was at offset ${formatCount(trace.outOfRangeOffset)}, which was out of range, and resumed after this record.`,
+          : `never received it, and is now fetching from offset ${formatCount(observation.aheadOffset)}.`,
+        observation.outOfRangeOffset !== null &&
+          `It was at offset ${formatCount(observation.outOfRangeOffset)}, which was out of range, and resumed after this record.`,
       )
     case 'filtered':
       return record.fate.outcome === 'marker' ? 'skips transaction markers.' : 'uses read_committed, which hides aborted records.'
     case 'unknown':
       return joinSentences(
-        isNever ? 'never received it.' : 'may or may not have received it.',
+        isUndelivered ? 'never received it.' : 'may or may not have received it.',
         pastEnd !== undefined &&
           `Its committed offset is ${formatCount(pastEnd.committedOffset)}, but the partition ends at ${formatCount(pastEnd.endOffset)}.`,
       )
@@ -264,19 +285,19 @@ function summarize(outcome: GroupOutcome, groupCase: GroupCase, etaMs: number | 
 const describeReceivers = ({ possibleReceivers }: GroupObservation): string =>
   `${formatList(possibleReceivers)} fetched it, possibly for this group.`
 
-function summarizeDelivery({ record, state, trace, isPast }: GroupCase): string {
-  const { fetches, deliveries } = trace
+function summarizeDelivery({ record, state, observation, isPast }: GroupCase): string {
+  const { fetches, deliveries } = observation
   const verb = fetches === 1 && deliveries.atLeast === 1 ? 'received' : 'fetched'
-  const isExact = deliveries.atMost !== null && !trace.mayHaveMore
+  const isExact = deliveries.atMost !== null && !observation.mayHaveMore
   const count = `${verb} it ${isExact ? '' : 'at least '}${formatTimes(fetches)}`
   if (record.fate.outcome === 'lost' || state.committedOffset === undefined) return `${count}.`
-  if (trace.interruptions.some(it => it.cause === 'restart-at-end')) return `${count}.`
+  if (observation.interruptions.some(it => it.cause === 'restart-at-end')) return `${count}.`
   return isPast ? `${count}, and has committed it.` : `${count}, but has not committed it.`
 }
 
-function summarizeWait({ record, state, trace }: GroupCase, etaMs: number | null): string {
+function summarizeWait({ record, state, observation }: GroupCase, etaMs: number | null): string {
   const { committedOffset = null, hasMembers } = state
-  const verb = trace.deliveries.atMost === 0 ? 'received' : 'committed'
+  const verb = observation.deliveries.atMost === 0 ? 'received' : 'committed'
   return joinSentences(
     `has not ${verb} it${isInLog(record.fate.outcome) ? ' yet' : ''}.`,
     committedOffset === null
@@ -284,7 +305,7 @@ function summarizeWait({ record, state, trace }: GroupCase, etaMs: number | null
       : `It is at offset ${formatCount(committedOffset)}.`,
     !hasMembers && 'It has no members.',
     !hasMembers && committedOffset === null && 'If it restarts at the latest offset, it will skip the record.',
-    trace.possibleReceivers.length > 0 && describeReceivers(trace),
+    observation.possibleReceivers.length > 0 && describeReceivers(observation),
     etaMs !== null && `At its current rate, it needs about ${formatSeconds(etaMs)}.`,
   )
 }

@@ -9,7 +9,11 @@ const bytesMax = 1_000_000
 const hitsMax = 100
 
 /** Finds the records nearby that a consumer cannot tell from this one. To the user, they are the same record delivered again. */
-export async function findIdenticalRecords(request: ParsedOf<'records.explain'>, sources: SearchSources, row: RecordRow) {
+export async function findIdenticalRecords(
+  request: ParsedOf<'records.explain'>,
+  sources: SearchSources,
+  row: RecordRow,
+): Promise<IdenticalRecord[]> {
   const { partition, offset, key, timestampMs } = row
   if (row.transaction !== null) return []
   const distance = Math.max(1, Math.min(recordsMax, Math.floor(bytesMax / Math.max(1, row.sizeBytes))))
@@ -26,13 +30,12 @@ export async function findIdenticalRecords(request: ParsedOf<'records.explain'>,
   return rows.filter(it => isCopy(it, row)).map(it => describeCopy(it, row))
 }
 
-/** A preview shows only the start of a long value, so the timestamp has to vouch for the rest. */
+/** A preview shows only the start of a long value, so such records must also have the same timestamp. */
 function isCopy(other: RecordRow, row: RecordRow): boolean {
+  if (other.offset === row.offset || other.transaction !== null) return false
   const isAlike = other.sizeBytes === row.sizeBytes && isSame(other.key, row.key) && isSame(other.value, row.value)
   const isWhole = row.key?.truncated === false && row.value?.truncated === false
-  return (
-    other.offset !== row.offset && other.transaction === null && isAlike && (isWhole || other.timestampMs === row.timestampMs)
-  )
+  return isAlike && (isWhole || other.timestampMs === row.timestampMs)
 }
 
 const isSame = (one: Preview | null, other: Preview | null): boolean => one?.text === other?.text

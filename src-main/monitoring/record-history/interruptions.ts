@@ -56,6 +56,7 @@ interface DeliveryPeriod {
   readonly delivery: GroupDelivery
   readonly next: GroupDelivery | undefined
   readonly untilMs: number
+  /** What the explanation calls the consumer. */
   readonly name: string
   /** Where the group resumed, or will. Null if it has no committed offset. */
   readonly resumeOffset: number | null
@@ -92,7 +93,7 @@ export function listInterruptions(
   })
 }
 
-/** Later commits are past the record, but only because a successor without a committed offset began after it. */
+/** Detects a group that is past the record only because a successor found no committed offset, and began after the record. */
 function explainRestartAtEnd(record: ObservedRecord, group: string, delivery: GroupDelivery): Explanation | undefined {
   const { offset, traffic } = record
   const committedMs = traffic.moves.find(it => it.source.groupId === group && it.endOffset > offset)?.source.atMs ?? Infinity
@@ -121,8 +122,18 @@ function nameConsumer({ fetcher: { client } }: GroupDelivery): string {
   return thread === null ? clientName(client) : `Stream thread ${thread}`
 }
 
+/** The first rule that applies explains the period. */
 function explain(period: DeliveryPeriod): Explanation | undefined {
-  const rules = [explainRelease, explainRewind, explainEviction, explainRejection, explainExit, explainRebalance, explainRefetch]
+  const rules = [
+    explainRelease,
+    explainRewind,
+    explainReplay,
+    explainEviction,
+    explainRejection,
+    explainExit,
+    explainRebalance,
+    explainRefetch,
+  ]
   for (const rule of rules) {
     const explanation = rule(period)
     if (explanation !== undefined) return explanation
@@ -140,37 +151,38 @@ const listLookups = (period: DeliveryPeriod) =>
     it => it.groupId === period.group && it.atMs > period.delivery.time.fromMs && isDuring(period, it.atMs),
   )
 
-const explainRelease: Rule = ({ delivery, next, name }) =>
-  delivery.fetcher.share === null || next === undefined
-    ? undefined
-    : { cause: 'released', atMs: null, text: `${name} released it, or its lock expired.` }
+const explainRelease: Rule = ({ delivery, next, name }) => {
+  if (delivery.fetcher.share === null || next === undefined) return undefined
+  return { cause: 'released', atMs: null, text: `${name} released it, or its lock expired.` }
+}
 
-/** The group had committed the record, and went back nevertheless. */
+/** The committed offset was past the record, and was moved back. */
 const explainRewind: Rule = period => {
-  const { record, next, name } = period
-  const { offset } = record
-  const moves = listMoves(period)
-  const rewind = moves.find(
+  const { offset } = period.record
+  const rewind = listMoves(period).find(
     ({ source, firstOffset }) => (source.previous ?? -1) > offset && firstOffset <= offset && isDuring(period, source.atMs),
   )
-  const lookups = listLookups(period)
-  if (rewind !== undefined) {
-    const { client, memberId, atMs } = rewind.source
-    const text = `${clientName(client)} moved the committed offset back to ${formatCount(rewind.firstOffset)}.`
-    // A member that seeks back commits its new position, and needs no lookup to fetch from there.
-    const isAccident = memberId !== '' && lookups.some(it => it.atMs > atMs)
-    return { cause: isAccident ? 'commit-backwards' : 'reset', atMs, text }
-  }
-  const committedMs = moves.flatMap(run => findSpan(run, offset)?.time.toMs ?? [])
-  if (next === undefined || !committedMs.some(atMs => isDuring(period, atMs) && atMs < next.time.fromMs)) return undefined
-  const lost = lookups.find(it => it.offset < 0)
+  if (rewind === undefined) return undefined
+  const { client, memberId, atMs } = rewind.source
+  const text = `${clientName(client)} moved the committed offset back to ${formatCount(rewind.firstOffset)}.`
+  // A member that seeks back on purpose commits its new position, and needs no lookup to fetch from there.
+  const isAccident = memberId !== '' && listLookups(period).some(it => it.atMs > atMs)
+  return { cause: isAccident ? 'commit-backwards' : 'reset', atMs, text }
+}
+
+/** The group had committed the record, and fetched it again nevertheless. */
+const explainReplay: Rule = period => {
+  const { record, next, name } = period
+  if (next === undefined) return undefined
+  const commitTimesMs = listMoves(period).flatMap(run => findSpan(run, record.offset)?.time.toMs ?? [])
+  const hadCommitted = commitTimesMs.some(atMs => isDuring(period, atMs) && atMs < next.time.fromMs)
+  if (!hadCommitted) return undefined
   const from = `offset ${formatCount(next.resumeOffset)}`
-  if (lost !== undefined)
-    return {
-      cause: 'offsets-lost',
-      atMs: lost.atMs,
-      text: `${name} found the committed offset gone, and started over at ${from}.`,
-    }
+  const emptyLookup = listLookups(period).find(it => it.offset < 0)
+  if (emptyLookup !== undefined) {
+    const text = `${name} found the committed offset gone, and started over at ${from}.`
+    return { cause: 'offsets-lost', atMs: emptyLookup.atMs, text }
+  }
   if (next.fetcher.outOfRange?.to === next.resumeOffset)
     return { cause: 'out-of-range-back', atMs: null, text: `${name} was at an offset out of range, and started over at ${from}.` }
   return { cause: 'replay', atMs: null, text: `${name} went back to ${from}, although the group had committed past it.` }
@@ -179,7 +191,7 @@ const explainRewind: Rule = period => {
 const findDeparture = (period: DeliveryPeriod): Departure | undefined =>
   period.delivery.member?.departures.find(it => it.atMs >= period.delivery.time.fromMs)
 
-/** A member that exits also leaves without a reason, but then disconnects. */
+/** Drops an inferred eviction if the member disconnected right afterwards, because an ordinary exit also leaves without a reason. */
 function confirmEviction({ disconnectedMs }: MemberAtBroker, { eviction, atMs }: Departure): Eviction | null {
   const hasExited = disconnectedMs !== null && disconnectedMs - atMs < exitWithinMs
   return eviction?.isInferred === true && hasExited ? null : eviction
@@ -191,10 +203,11 @@ const explainEviction: Rule = period => {
   if (member === null) return undefined
   const departure = findDeparture(period)
   const isTakenOver = next !== undefined && next.member !== null && next.member.memberId !== member.memberId
+  const hasLostPartitionUnaware = isTakenOver && !wasRevoked(period)
   // A blocked member learns of its eviction only later, when another one already has the partition.
-  const isInTime = departure !== undefined && (isDuring(period, departure.atMs) || (isTakenOver && !wasRevoked(period)))
-  const eviction = isInTime ? confirmEviction(member, departure) : null
-  const atMs = isInTime ? Math.min(departure.atMs, period.untilMs) : null
+  const hasDeparted = departure !== undefined && (isDuring(period, departure.atMs) || hasLostPartitionUnaware)
+  const eviction = hasDeparted ? confirmEviction(member, departure) : null
+  const atMs = hasDeparted ? Math.min(departure.atMs, period.untilMs) : null
   const evicted = `${name} was ${eviction?.isInferred === true ? 'probably ' : ''}evicted before it committed`
   const limit = eviction?.limitMs ? ` of ${formatDuration(eviction.limitMs)}` : ''
   if (eviction?.limit === 'poll-interval')
@@ -205,8 +218,8 @@ const explainEviction: Rule = period => {
       atMs,
       text: `${evicted}, because it sent no heartbeat within its session timeout${limit}.`,
     }
-  const isSilent = isTakenOver && departure === undefined && member.disconnectedMs === null && !wasRevoked(period)
-  const isExpelled = isInTime && departure.how === 'expelled'
+  const isSilent = hasLostPartitionUnaware && departure === undefined && member.disconnectedMs === null
+  const isExpelled = hasDeparted && departure.how === 'expelled'
   return isExpelled || isSilent ? { cause: 'evicted', atMs, text: `${evicted}, because it did not respond in time.` } : undefined
 }
 
@@ -250,21 +263,22 @@ const explainExit: Rule = period => {
   if (exit === undefined) return undefined
   const { name, resumeOffset, record, findings } = period
   const { atMs } = exit
-  const isNext = resumeOffset === record.offset
+  const resumesAtRecord = resumeOffset === record.offset
   const committed = resumeOffset === null ? 'committed' : `committed offset ${formatCount(resumeOffset)}`
-  if (isNext && findings.some(it => it.id === 'commit-off-by-one'))
+  if (resumesAtRecord && findings.some(it => it.id === 'commit-off-by-one'))
     return {
       cause: 'off-by-one',
       atMs,
       text: `${name} ${committed}, the record’s own offset instead of offset + 1, and stopped.`,
     }
   if (exit.isCrash) return { cause: 'crash', atMs, text: `${name} crashed or was killed before it committed.` }
-  const isClean = hasCommittedAt(period, atMs)
-  if (isNext && isLastReceived(period)) {
+  const hasFinalCommit = hasCommittedJustBefore(period, atMs)
+  if (resumesAtRecord && isLastReceived(period)) {
     const text = `${name} received no later record, ${committed}, which is the record’s own, and stopped.`
-    return { cause: isClean ? 'last-record-at-clean-exit' : 'last-record-uncommitted', atMs, text }
+    return { cause: hasFinalCommit ? 'last-record-at-clean-exit' : 'last-record-uncommitted', atMs, text }
   }
-  if (isClean) return { cause: isNext ? 'first-prefetched' : 'prefetch', atMs, text: `${name} ${committed} and stopped cleanly.` }
+  if (hasFinalCommit)
+    return { cause: resumesAtRecord ? 'first-prefetched' : 'prefetch', atMs, text: `${name} ${committed} and stopped cleanly.` }
   // Kafka Streams always commits, unless it fails.
   if (!hasEverCommitted(period) && !isStreamsThreadClient(period.delivery.fetcher.client.clientId))
     return { cause: 'never-committed', atMs, text: `${name} stopped, and has never committed an offset.` }
@@ -282,7 +296,7 @@ function isLastReceived(period: DeliveryPeriod): boolean {
 }
 
 /** Whether the consumer committed just before this time. It commits only the partitions in which it has processed records. */
-function hasCommittedAt(period: DeliveryPeriod, atMs: number): boolean {
+function hasCommittedJustBefore(period: DeliveryPeriod, atMs: number): boolean {
   const { record, group, delivery, resumeOffset } = period
   const lastCommits = record.traffic.lastCommits.filter(it => it.groupId === group)
   // With transactions, whatever was not committed has had no effect.
@@ -290,12 +304,13 @@ function hasCommittedAt(period: DeliveryPeriod, atMs: number): boolean {
   const isOwn = ({ memberId, client }: (typeof lastCommits)[number]) =>
     client.key === delivery.fetcher.client.key && memberId === (delivery.member?.memberId ?? '')
   const commits = listMoves(period).filter(it => it.source.memberId !== null)
-  const times = [
+  const commitTimesMs = [
     ...lastCommits.filter(isOwn).map(it => it.atMs),
     ...commits.map(it => it.lastMs),
     ...commits.flatMap(run => findSpan(run, (resumeOffset ?? 0) - 1)?.time.toMs ?? []),
   ]
-  return times.some(it => it <= atMs && atMs - it <= finalCommitWithinMs && it >= delivery.fetcher.firstMs)
+  const notBeforeMs = Math.max(atMs - finalCommitWithinMs, delivery.fetcher.firstMs)
+  return commitTimesMs.some(commitMs => commitMs >= notBeforeMs && commitMs <= atMs)
 }
 
 const explainRebalance: Rule = period => {
@@ -305,13 +320,14 @@ const explainRebalance: Rule = period => {
   const atMs = revokedMs ?? listLookups(period)[0]?.atMs
   if (atMs === undefined) return undefined
   const text = `${name} went through a rebalance, after which the group resumed at offset ${formatCount(next.resumeOffset)}.`
-  return { cause: hasCommittedAt(period, atMs) ? 'prefetch' : 'rebalance-without-commit', atMs, text }
+  return { cause: hasCommittedJustBefore(period, atMs) ? 'prefetch' : 'rebalance-without-commit', atMs, text }
 }
 
 const explainRefetch: Rule = ({ record, delivery, next, name }) => {
   if (next === undefined) return undefined
   const isOtherConnection = next.fetcher !== delivery.fetcher && next.fetcher.brokerRun === delivery.fetcher.brokerRun
-  if (isOtherConnection && delivery.member === null && (delivery.fetcher.connection.closedMs ?? Infinity) > next.time.toMs)
+  const isStillConnected = (delivery.fetcher.connection.closedMs ?? Infinity) > next.time.toMs
+  if (isOtherConnection && delivery.member === null && isStillConnected)
     return { cause: 'concurrent', atMs: null, text: `${name} was fetching the partition at the same time as another consumer.` }
   if (next.resumeOffset === record.offset && next.fetcher === delivery.fetcher)
     return { cause: 'retry', atMs: null, text: `${name} went back to this record, as it would to retry it.` }
@@ -325,16 +341,18 @@ const explainRefetch: Rule = ({ record, delivery, next, name }) => {
 export function findStopAfterCommit(record: ObservedRecord, delivery: GroupDelivery): string | undefined {
   const { member, fetcher } = delivery
   if (member === null || !leavesOnClose(member)) return undefined
-  const commits = record.traffic.moves.findLast(
+  const lastRun = record.traffic.moves.findLast(
     it => it.source.groupId === member.groupId && it.source.memberId === member.memberId,
   )
-  const commit = commits && findSpan(commits, record.offset)
-  if (commit === undefined || commit.endOffset !== commits?.endOffset) return undefined
+  if (lastRun === undefined) return undefined
+  const commit = findSpan(lastRun, record.offset)
+  const isLastCommit = commit !== undefined && commit.endOffset === lastRun.endOffset
+  if (!isLastCommit) return undefined
   const name = clientName(fetcher.client)
   const departure = member.departures.find(it => it.atMs >= commit.time.fromMs)
   const { disconnectedMs, rebalanceTimeoutMs } = member
   if (disconnectedMs === null || fetcher.connection.closedMs === null) return undefined
-  // No handler takes longer than the poll interval without an eviction.
+  // After more than the poll interval, the application must have finished with the record, or it would have been evicted.
   if (departure === undefined && disconnectedMs - commit.time.toMs < (rebalanceTimeoutMs ?? 0))
     return `${name} crashed or was killed after this commit, which was its last.`
   const hasStoppedAtRecord = commit.endOffset === record.offset + 1 && delivery.endOffset > commit.endOffset

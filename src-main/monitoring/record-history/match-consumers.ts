@@ -34,10 +34,11 @@ const rebalanceMs = 5_000
 export function matchConsumers(traffic: PartitionTraffic, nowMs: number): GroupConsumer[] {
   const fetchers = traffic.fetchers.filter(it => it.share === null)
   const starts = [...listMemberStarts(traffic, nowMs), ...listStandaloneStarts(traffic)].sort(byTime)
-  const started = resolveSharedCandidates(narrowCandidates(findCandidates(starts, fetchers)), traffic.applications)
-  const matched = new Set(started.flatMap(it => it.candidates))
-  const named = fetchers.filter(it => !matched.has(it)).flatMap(it => matchByClientId(it, traffic) ?? [])
-  return [...started, ...named].sort(byTime)
+  const withCandidates = narrowCandidates(findCandidates(starts, fetchers))
+  const matchedByStart = resolveSharedCandidates(withCandidates, traffic.applications)
+  const matched = new Set(matchedByStart.flatMap(it => it.candidates))
+  const matchedByClientId = fetchers.filter(it => !matched.has(it)).flatMap(it => matchByClientId(it, traffic) ?? [])
+  return [...matchedByStart, ...matchedByClientId].sort(byTime)
 }
 
 const byTime = (one: ConsumerStart, other: ConsumerStart): number => one.atMs - other.atMs
@@ -49,6 +50,7 @@ export const isSameProcess = (one: MemberAtBroker | Lookup, other: MemberAtBroke
 export const isOpenAt = ({ connection, firstMs }: FetchConnection, atMs: number): boolean =>
   firstMs <= atMs && (connection.closedMs ?? Infinity) > atMs
 
+/** A member starts with each OffsetFetch request while it owns the partition, or with the assignment if no request was seen. */
 function listMemberStarts({ members, lookups }: PartitionTraffic, nowMs: number): ConsumerStart[] {
   const lookupsByGroup = groupedBy(lookups, it => it.groupId)
   return members.flatMap(member =>
@@ -65,14 +67,14 @@ function listMemberStarts({ members, lookups }: PartitionTraffic, nowMs: number)
   )
 }
 
-/** Most libraries use the member's own connection. For the others, the first lookup after the assignment counts. */
+/** Finds a member's OffsetFetch requests. Most libraries send them on the member's connection; otherwise the first after the assignment counts. */
 function findLookups(member: MemberAtBroker, { sinceMs, untilMs }: Ownership, lookups: readonly Lookup[]): readonly Lookup[] {
   const alike = lookups.filter(it => it.atMs >= sinceMs && it.atMs <= untilMs && it.client.key === member.client.key)
   const own = alike.filter(it => isSameProcess(it, member))
   return own.length > 0 ? own : alike.filter(it => it.atMs - sinceMs <= firstFetchWithinMs).slice(0, 1)
 }
 
-/** While a member has the partition, a script that borrows the group id does not consume for the group. */
+/** The starts of consumers that assign partitions themselves. While a member has the partition, a script that borrows the group id is none of them. */
 function listStandaloneStarts({ members, lookups }: PartitionTraffic): ConsumerStart[] {
   const membersByGroup = groupedBy(members, it => it.groupId)
   const isAssigned = ({ groupId, atMs }: Lookup) =>
@@ -84,6 +86,7 @@ function listStandaloneStarts({ members, lookups }: PartitionTraffic): ConsumerS
     })
 }
 
+/** Finds the connections that began at each start. A consumer that is still connected to a broker opens no second connection to it. */
 function findCandidates(starts: readonly ConsumerStart[], fetchers: readonly FetchConnection[]): GroupConsumer[] {
   const consumers: GroupConsumer[] = []
   for (const start of starts) {
@@ -103,7 +106,7 @@ function beginsAt(fetcher: FetchConnection, { client, atMs, untilMs, committedOf
   return isInTime && isAtOffset && fetcher.client.key === client.key && !isClosedBefore(fetcher, untilMs)
 }
 
-/** A script exits when it has read what it wanted, while the member carries on. */
+/** A connection that closed long before its consumer stopped belongs to another client, such as a script. */
 const isClosedBefore = ({ connection: { closedMs } }: FetchConnection, untilMs: number): boolean =>
   closedMs !== null && closedMs + rebalanceMs < untilMs
 
@@ -114,7 +117,8 @@ function narrowCandidates(consumers: readonly GroupConsumer[]): readonly GroupCo
     const candidates = consumer.candidates.filter(it => !taken.has(it))
     return candidates.length > 0 && candidates.length < consumer.candidates.length ? { ...consumer, candidates } : consumer
   })
-  return narrowed.every((it, index) => it === consumers[index]) ? consumers : narrowCandidates(narrowed)
+  const hasChanged = narrowed.some((it, index) => it !== consumers[index])
+  return hasChanged ? narrowCandidates(narrowed) : consumers
 }
 
 /** Consumers that share candidates each have one of them only if there are enough. Otherwise one may be paused, and none is matched. */
@@ -126,13 +130,19 @@ function resolveSharedCandidates(consumers: readonly GroupConsumer[], applicatio
   const listClaimants = (fetcher: FetchConnection) => claims.get(fetcher)?.map(it => it.consumer) ?? []
   return consumers.flatMap(consumer => {
     const { client, groupId, candidates } = consumer
+    // The rivals include the consumer itself.
     const rivals = [...new Set(candidates.flatMap(listClaimants))]
     const connections = new Set(rivals.flatMap(it => it.candidates)).size
     const ofOwnGroup = rivals.filter(it => it.groupId === groupId).length
-    const hasAll = connections <= rivals.length || (opensSpareConnections(client) && isExclusive(client, applications))
-    if (ofOwnGroup === rivals.length && hasAll)
-      return candidates.filter(it => listClaimants(it).at(-1) === consumer).map(it => ({ ...consumer, candidates: [it] }))
-    return ofOwnGroup === 1 && connections >= rivals.length && !opensSpareConnections(client) ? [consumer] : []
+    const mayOwnSpares = opensSpareConnections(client) && hasExclusiveClientId(client, applications)
+    const areAllOfOwnGroup = ofOwnGroup === rivals.length && (connections <= rivals.length || mayOwnSpares)
+    if (areAllOfOwnGroup) {
+      // The group is certain, so each connection goes to the consumer that started last.
+      const own = candidates.filter(it => listClaimants(it).at(-1) === consumer)
+      return own.map(it => ({ ...consumer, candidates: [it] }))
+    }
+    const hasConnectionForEach = connections >= rivals.length && !opensSpareConnections(client)
+    return ofOwnGroup === 1 && hasConnectionForEach ? [consumer] : []
   })
 }
 
@@ -140,7 +150,7 @@ function resolveSharedCandidates(consumers: readonly GroupConsumer[], applicatio
 export const opensSpareConnections = ({ software }: Author): boolean => software?.name === 'brokerbench'
 
 /** True if the application has chosen the client id, and only one group uses it. */
-const isExclusive = ({ key, clientId }: Author, applications: ApplicationModel): boolean =>
+const hasExclusiveClientId = ({ key, clientId }: Author, applications: ApplicationModel): boolean =>
   !hasDefaultClientId(clientId) && new Set(applications.listGroups(key).map(it => it.groupId)).size === 1
 
 /**
@@ -149,17 +159,17 @@ const isExclusive = ({ key, clientId }: Author, applications: ApplicationModel):
  */
 function matchByClientId(fetcher: FetchConnection, traffic: PartitionTraffic): GroupConsumer | undefined {
   const { client, firstMs } = fetcher
-  if (!isExclusive(client, traffic.applications)) return undefined
-  const present = traffic.members.filter(
-    it => it.client.key === client.key && it.topics?.length !== 0 && it.firstMs <= firstMs && (it.untilMs ?? Infinity) >= firstMs,
-  )
+  if (!hasExclusiveClientId(client, traffic.applications)) return undefined
+  const subscribers = traffic.members.filter(it => it.client.key === client.key && it.topics?.length !== 0)
+  const present = subscribers.filter(it => it.firstMs <= firstMs && (it.untilMs ?? Infinity) >= firstMs)
   const member = present.findLast(it => !isClosedBefore(fetcher, it.untilMs ?? Infinity))
   const isRival = (other: FetchConnection) =>
     other !== fetcher &&
     other.client.key === client.key &&
     other.brokerRun === fetcher.brokerRun &&
     (isOpenAt(other, firstMs) || isOpenAt(fetcher, other.firstMs))
-  if (member === undefined || (!opensSpareConnections(client) && traffic.fetchers.some(isRival))) return undefined
+  if (member === undefined) return undefined
+  if (!opensSpareConnections(client) && traffic.fetchers.some(isRival)) return undefined
   const start = {
     groupId: member.groupId,
     client,

@@ -1,19 +1,26 @@
+// Summarizes what one group did with the record: its deliveries, its commits and where it fetches. `group-outcome.ts` judges the result.
 import { errorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import type { OffsetMove } from '../../../broker-core/traffic/record-history/offset-moves.ts'
-import { findSpan, type Period, type Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
-import { formatCount } from '../../shared/text/numbers.ts'
+import type { Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { DeliveryCount, HistoryEvent } from '../../contract/views/record-history.ts'
-import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
+import { clientName } from '../diagnosis/libraries.ts'
 import { attributeDeliveries, type GroupDelivery, listConsumers, type ObservedRecord } from './attribute-deliveries.ts'
 import { describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
 import { findStopAfterCommit, isAfterExit, type Interruption, listInterruptions } from './interruptions.ts'
-import type { FetchConnection, MemberAtBroker, SentRecord } from './partition-traffic.ts'
-import { byClient, createEvent, type GroupState } from './record-evidence.ts'
+import {
+  type FetchConnection,
+  isDroppedByClient,
+  mayBeDroppedByClient,
+  type MemberAtBroker,
+  type SentRecord,
+} from './partition-traffic.ts'
+import { attributeToClient, createEvent, type GroupState } from './record-evidence.ts'
+import { type Crossing, listCrossings, traceOffsets } from './trace-offsets.ts'
 
 /** What the requests and samples show of one group and the record. */
 export interface GroupObservation extends FetchPosition {
   readonly deliveries: DeliveryCount
-  /** The responses that took the record to the group, even if their arrival is not confirmed. */
+  /** The number of responses that took the record to the group, even if their arrival is not confirmed. */
   readonly fetches: number
   /** True if the application may have got the record from yet another response. */
   readonly mayHaveMore: boolean
@@ -51,32 +58,25 @@ interface FetchPosition {
   readonly isDenied: boolean
 }
 
-/** A commit that took the group past the record. */
-interface Crossing extends OffsetMove {
-  readonly time: Period
-  readonly endOffset: number
-}
-
 export function observeGroup(record: ObservedRecord, state: GroupState): GroupObservation {
   const { fate, offset, traffic } = record
   const { own, doubtful, covered } = attributeDeliveries(record, state)
   // After a truncation, commits refer to the record that has reused the offset.
   const moves = fate.outcome === 'lost' ? [] : traffic.moves.filter(it => it.source.groupId === state.group)
   const crossings = listCrossings(record, moves)
-  const isDropped = (it: SentRecord) => fate.outcome === 'aborted' && it.fetcher.isReadCommitted
-  // A read_committed consumer got it after the log was read, so its transaction has ended since, perhaps with an abort.
-  const mayBeDropped = (it: SentRecord) => it.fetcher.isReadCommitted && fate.outcome.endsWith('-transaction')
+  const isDropped = (response: SentRecord) => isDroppedByClient(fate, response)
+  // Each list is narrower than the one before it: sent, possibly delivered, fetched by this group, and certainly received.
   const sent = [...own, ...doubtful]
   const possible = sent.filter(it => !isDropped(it))
-  const fetched = own.filter(it => it.hadRecord && !isDropped(it) && !mayBeDropped(it) && !isAfterExit(it))
-  const certain = fetched.filter((it, index) => it.hasArrived || isAcknowledged(it, fetched[index + 1], crossings, possible))
+  const fetched = own.filter(it => it.hadRecord && !isDropped(it) && !mayBeDroppedByClient(fate, it) && !isAfterExit(it))
+  const certain = fetched.filter(it => it.hasArrived || (it === fetched.at(-1) && isConfirmedByCommit(it, crossings, possible)))
   const deliveries = { atLeast: certain.length, atMost: fate.isFullyObserved ? possible.length : null }
-  const isTool = (move: OffsetMove) => isMovedByTool(record, move, sent)
-  const offsets = traceOffsets(record, state, { moves, crossings, isTool, isUndelivered: deliveries.atMost === 0 })
+  const offsets = traceOffsets(record, state, { moves, crossings, sent, isUndelivered: deliveries.atMost === 0 })
   const position = findPosition(record, state.group, moves, possible.length > 0)
   const interruptions = fate.outcome === 'lost' ? [] : listInterruptions(record, state, fetched)
   const isPast = (state.committedOffset ?? -1) > offset
-  const [onlyDelivery] = fetched.length === 1 ? fetched : []
+  const onlyDelivery = fetched.length === 1 ? fetched[0] : undefined
+  const hasPassedSentRecord = isPast && fate.isFullyObserved && sent.length > 0
   return {
     ...offsets,
     ...position,
@@ -97,38 +97,28 @@ export function observeGroup(record: ObservedRecord, state: GroupState): GroupOb
       ...(position.start === undefined ? [] : [describeStart(position.start, 'Without a committed offset')]),
     ],
     isReadCommitted: sent.length > 0 && sent.every(it => it.fetcher.isReadCommitted),
-    isFiltered: possible.length === 0 && (own.some(isDropped) || (isPast && fate.isFullyObserved && sent.length > 0)),
+    isFiltered: possible.length === 0 && (own.some(isDropped) || hasPassedSentRecord),
   }
 }
 
-/** Two services that share a group id each miss the records of the other. */
+/** Names the receiver if the group had other members then, because two services that share a group id miss each other's records. */
 function nameOneOfSeveral({ traffic }: ObservedRecord, { member, time }: GroupDelivery): string | undefined {
   const isOther = ({ groupId, memberId, firstMs, untilMs }: MemberAtBroker) =>
     groupId === member?.groupId && memberId !== member.memberId && firstMs <= time.toMs && (untilMs ?? Infinity) > time.toMs
   return member !== null && traffic.members.some(isOther) ? clientName(member.client) : undefined
 }
 
-function listCrossings({ evidence, offset }: ObservedRecord, moves: readonly Run<OffsetMove>[]): Crossing[] {
-  // A proxy also remembers the commits at this offset from before a restore, or before the topic was recreated unnoticed.
-  const producedMs = evidence.source === 'proxy' ? (evidence.row?.timestampMs ?? 0) : 0
-  return moves.flatMap(run => {
-    const span = findSpan(run, offset)
-    return span !== undefined && span.time.toMs >= producedMs ? { ...run.source, ...span } : []
-  })
-}
-
-/** A consumer that stops does not fetch again. Its commit into the response, before any other with the record, shows that it arrived. */
-function isAcknowledged(
-  delivery: GroupDelivery,
-  next: GroupDelivery | undefined,
-  crossings: readonly Crossing[],
-  possible: readonly SentRecord[],
-): boolean {
+/**
+ * A consumer that stops sends no further Fetch request to confirm its last response. A commit of an offset within that response confirms it
+ * instead, unless the same connection was also sent the record in another response.
+ */
+function isConfirmedByCommit(delivery: GroupDelivery, crossings: readonly Crossing[], possible: readonly SentRecord[]): boolean {
   const { member, memberId, time, endOffset, fetcher } = delivery
+  if (possible.some(it => it !== delivery && it.fetcher === fetcher)) return false
+  // A consumer that assigns partitions itself commits with an empty member id.
   const committerId = member === null && fetcher.share === null ? '' : memberId
-  const hasRival = possible.some(it => it !== delivery && it.fetcher === fetcher)
-  const isInResponse = (it: Crossing) => it.time.toMs >= time.fromMs && it.endOffset <= endOffset
-  return next === undefined && !hasRival && crossings.some(it => it.memberId === committerId && isInResponse(it))
+  const isWithinResponse = (commit: Crossing) => commit.time.toMs >= time.fromMs && commit.endOffset <= endOffset
+  return crossings.some(it => it.memberId === committerId && isWithinResponse(it))
 }
 
 function listUncertainDeliveries(
@@ -144,71 +134,11 @@ function listUncertainDeliveries(
   ]
 }
 
-/** A change of the committed offset has an event of its own. */
+/** Returns no event for a change of the committed offset, which `traceOffsets` already reports. */
 function describeInterruption({ cause, text, atMs, delivery }: Interruption): HistoryEvent[] {
   if (cause === 'reset' || cause === 'commit-backwards' || atMs === null) return []
   const time = { fromMs: atMs, toMs: atMs }
-  return [createEvent('interrupted', text, { ...byClient(delivery.fetcher.client), memberId: delivery.memberId, time })]
-}
-
-function isMovedByTool(
-  { traffic, fate }: ObservedRecord,
-  { groupId, memberId, client }: OffsetMove,
-  sent: readonly SentRecord[],
-) {
-  if (memberId !== '') return false
-  if (isOurOwn(client)) return true
-  // A consumer that assigns partitions itself also commits without being a member.
-  const fetches = traffic.fetchers.some(it => it.client.clientId === client.clientId)
-  const hasMembers = traffic.members.some(it => it.groupId === groupId)
-  return fate.isFullyObserved && (hasMembers ? !fetches || sent.length === 0 : !fetches && sent.length === 0)
-}
-
-interface GroupMoves {
-  readonly moves: readonly Run<OffsetMove>[]
-  readonly crossings: readonly Crossing[]
-  readonly isTool: (move: OffsetMove) => boolean
-  readonly isUndelivered: boolean
-}
-
-function traceOffsets(
-  { offset, fate, evidence }: ObservedRecord,
-  state: GroupState,
-  { moves, crossings, isTool, isUndelivered }: GroupMoves,
-) {
-  const link = { kind: 'group', group: state.group } as const
-  const describe = (kind: HistoryEvent['kind'], { client, memberId }: OffsetMove, action: string, time: Period) =>
-    createEvent(kind, `${clientName(client)} ${action}.`, { clientId: client.clientId, memberId: memberId || null, time, link })
-  // Without the offset before it, a commit may have come long after the one that passed the record.
-  // A new coordinator does not know that offset, but an earlier one may have seen the group past the record.
-  const wasPast = ({ atMs }: Crossing) => moves.some(it => it.source.atMs < atMs && it.endOffset > offset)
-  const known = crossings.filter(it => it.previous !== null || (isUndelivered && isTool(it) && !wasPast(it)))
-  const passes = known.map(it =>
-    isTool(it)
-      ? describe('offset-reset', it, 'reset the committed offset to a later record', it.time)
-      : describe('committed', it, `committed an offset past it${it.memberId ? '' : ', without joining the group'}`, it.time),
-  )
-  const rewinds = moves
-    .filter(({ source, firstOffset }) => (source.previous ?? -1) > offset && firstOffset >= 0 && firstOffset <= offset)
-    .map(({ source, firstOffset }) => {
-      const action = `moved the committed offset back to ${formatCount(firstOffset)}`
-      return describe('offset-reset', source, action, { fromMs: source.atMs, toMs: source.atMs })
-    })
-  const jumps = (fate.outcome === 'lost' || passes.length + rewinds.length > 0 ? [] : state.jumps).filter(
-    it => it.cause !== 'deletion' && it.fromMs >= evidence.createdMs && it.from > offset !== it.to > offset,
-  )
-  const sampled = jumps.map(({ cause, from, to, fromMs, toMs }) => {
-    const text = `The committed offset ${cause === 'app' ? 'was reset' : 'moved back'} from ${formatCount(from)} to ${formatCount(to)}.`
-    return createEvent('offset-reset', text, { time: { fromMs, toMs }, link })
-  })
-  const isSure = crossings.length > 0 && crossings.every(it => it.previous !== null)
-  return {
-    events: [...limitEvents(passes), ...limitEvents(rewinds), ...sampled],
-    wasReset:
-      known.length > 0 ? known.every(isTool) && known.length === crossings.length : jumps.length === 1 && jumps[0]!.to > offset,
-    passedAfterMs:
-      isSure && fate.isFullyObserved ? crossings.reduce((least, it) => Math.min(least, it.time.fromMs), Infinity) : null,
-  }
+  return [createEvent('interrupted', text, { ...attributeToClient(delivery.fetcher.client), memberId: delivery.memberId, time })]
 }
 
 function findPosition(
@@ -217,28 +147,45 @@ function findPosition(
   moves: readonly Run<OffsetMove>[],
   mayBeDelivered: boolean,
 ): FetchPosition {
-  const { offset, traffic, fate } = record
+  const { offset } = record
   const consumers = listConsumers(record, groupId)
-  const current = consumers.at(-1)?.candidates.filter(it => it.connection.closedMs === null) ?? []
-  const isAhead = current.length > 0 && current.every(it => it.fetchOffset > offset)
-  // A jump to the earliest offset also passes a deleted record.
-  const jumps = fate.deletedByMs === null ? consumers.flatMap(it => it.candidates.flatMap(one => one.outOfRange ?? [])) : []
-  const firstMs = consumers.find(it => it.candidates.every(one => one.firstOffset <= offset))?.candidates[0]?.firstMs ?? Infinity
+  const connected = consumers.at(-1)?.candidates.filter(it => it.connection.closedMs === null) ?? []
+  const isAhead = connected.length > 0 && connected.every(it => it.fetchOffset > offset)
   const passedMs = moves.find(it => it.endOffset > offset)?.source.atMs ?? Infinity
   return {
     start: mayBeDelivered ? undefined : findStart(record, groupId, passedMs),
-    aheadOffset: isAhead ? Math.min(...current.map(it => it.fetchOffset)) : null,
-    outOfRangeOffset: jumps.find(({ from, to }) => from >= 0 && from <= offset && offset < to)?.from ?? null,
-    hasResumedWithoutOffset: traffic.lookups.some(
-      it => it.groupId === groupId && it.offset < 0 && it.atMs > firstMs && it.atMs <= passedMs,
-    ),
-    isDenied: current.length > 0 && current.every(isDenied),
+    aheadOffset: isAhead ? Math.min(...connected.map(it => it.fetchOffset)) : null,
+    outOfRangeOffset: findOutOfRangeOffset(record, groupId),
+    hasResumedWithoutOffset: hasResumedWithoutOffset(record, groupId, passedMs),
+    isDenied: connected.length > 0 && connected.every(isDenied),
   }
+}
+
+function findOutOfRangeOffset(record: ObservedRecord, groupId: string): number | null {
+  const { offset, fate } = record
+  // A jump to the earliest offset also passes a deleted record, but is not the reason why the group missed it.
+  if (fate.deletedByMs !== null) return null
+  const connections = listConsumers(record, groupId).flatMap(it => it.candidates)
+  const jumps = connections.flatMap(it => it.outOfRange ?? [])
+  return jumps.find(({ from, to }) => from >= 0 && from <= offset && offset < to)?.from ?? null
+}
+
+function hasResumedWithoutOffset(record: ObservedRecord, groupId: string, passedMs: number): boolean {
+  const { offset, traffic } = record
+  const startedBeforeRecord = listConsumers(record, groupId).find(({ candidates }) =>
+    candidates.every(it => it.firstOffset <= offset),
+  )
+  const startedMs = startedBeforeRecord?.candidates[0]?.firstMs ?? Infinity
+  const emptyLookups = traffic.lookups.filter(it => it.groupId === groupId && it.offset < 0)
+  return emptyLookups.some(it => it.atMs > startedMs && it.atMs <= passedMs)
 }
 
 const isDenied = ({ errorCode }: FetchConnection): boolean => errorName(errorCode) === 'TOPIC_AUTHORIZATION_FAILED'
 
-/** A group can be without an offset more than once: until its first commit, and after its offsets have expired or been deleted. */
+/**
+ * Finds the connection that began after the record because the group had no committed offset. That can happen more than once: until its
+ * first commit, and after its offsets have expired or been deleted.
+ */
 function findStart(record: ObservedRecord, groupId: string, passedMs: number): FetchConnection | undefined {
   const { offset, evidence } = record
   // Before `sinceMs`, the first fetch may have gone to a broker whose requests are missing.

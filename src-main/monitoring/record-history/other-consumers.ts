@@ -3,21 +3,21 @@ import { formatCount } from '../../shared/text/numbers.ts'
 import type { ConsumerHistory } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
 import { formatTimes } from '../diagnosis/wording.ts'
-import { listConsumers, mayBelong, type ObservedRecord } from './attribute-deliveries.ts'
+import { listConsumers, mayFetchForGroup, type ObservedRecord } from './attribute-deliveries.ts'
 import { byTime, describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
-import type { FetchConnection, SentRecord } from './partition-traffic.ts'
+import { type FetchConnection, isDroppedByClient, mayBeDroppedByClient, type SentRecord } from './partition-traffic.ts'
 
 /** Lists the clients that fetched the partition for none of the listed groups. `covered` are the responses that those account for. */
 export function listOtherConsumers(record: ObservedRecord, covered: ReadonlySet<SentRecord>): ConsumerHistory[] {
   const sent = record.traffic.sent.filter(it => !covered.has(it))
-  const byClient = groupedBy(sent, it => it.fetcher.client.key)
-  const late = groupedBy(
-    listUngrouped(record).filter(it => !byClient.has(it.client.key)),
+  const sentByClient = groupedBy(sent, it => it.fetcher.client.key)
+  const nonReceiversByClient = groupedBy(
+    listUngrouped(record).filter(it => !sentByClient.has(it.client.key)),
     it => it.client.key,
   )
   return [
-    ...[...byClient.values()].flatMap(it => describeReceiver(record, it)),
-    ...[...late.values()].flatMap(it => describeLateStart(record, it)),
+    ...[...sentByClient.values()].flatMap(it => describeReceiver(record, it)),
+    ...[...nonReceiversByClient.values()].flatMap(it => describeLateStart(record, it)),
   ]
 }
 
@@ -25,12 +25,12 @@ function listUngrouped(record: ObservedRecord): FetchConnection[] {
   const { groups } = record.evidence
   const grouped = new Set(groups.flatMap(({ group }) => listConsumers(record, group).flatMap(it => it.candidates)))
   const mayBeGrouped = (fetcher: FetchConnection) =>
-    groups.some(state => mayBelong(record, state, fetcher, { fromMs: fetcher.firstMs, toMs: fetcher.firstMs }))
+    groups.some(state => mayFetchForGroup(record, state, fetcher, { fromMs: fetcher.firstMs, toMs: fetcher.firstMs }))
   return record.traffic.fetchers.filter(it => it.share === null && !grouped.has(it) && !mayBeGrouped(it))
 }
 
-/** The restore consumer and the global consumer of Kafka Streams fetch outside their application's group. */
-function introduce({ traffic }: ObservedRecord, { client }: FetchConnection): string {
+/** Returns the subject of a summary. The restore consumer and the global consumer of Kafka Streams fetch outside their application's group. */
+function describeClient({ traffic }: ObservedRecord, { client }: FetchConnection): string {
   const application = traffic.applications.listGroups(client.key).find(it => it.evidence === 'sibling')?.groupId
   return `${clientName(client)}, ${application === undefined ? 'without a known group' : `a part of ${application}`},`
 }
@@ -39,11 +39,12 @@ function describeReceiver(record: ObservedRecord, sent: readonly SentRecord[]): 
   const { fate } = record
   const fetcher = sent[0]?.fetcher
   if (fetcher === undefined) return []
-  const isDropped = (it: SentRecord) => fate.outcome === 'aborted' && it.fetcher.isReadCommitted
-  const mayBeDropped = (it: SentRecord) => it.fetcher.isReadCommitted && fate.outcome.endsWith('-transaction')
-  const isCertain = (it: SentRecord) => it.hadRecord && it.hasArrived && !mayBeDropped(it)
-  const possible = sent.filter(it => !isDropped(it))
-  const events = sent.map(it => describeDelivery(isDropped(it) ? 'filtered' : isCertain(it) ? 'delivered' : 'unconfirmed', it))
+  const isCertain = (response: SentRecord) => response.hadRecord && response.hasArrived && !mayBeDroppedByClient(fate, response)
+  const possible = sent.filter(it => !isDroppedByClient(fate, it))
+  const events = sent.map(response => {
+    if (isDroppedByClient(fate, response)) return describeDelivery('filtered', response)
+    return describeDelivery(isCertain(response) ? 'delivered' : 'unconfirmed', response)
+  })
   const fetched = possible.every(it => it.hadRecord) ? 'fetched it' : 'may have fetched it'
   const action = possible.length > 0 ? `${fetched} ${formatTimes(possible.length)}` : 'uses read_committed, which hides it'
   const history = {
@@ -51,7 +52,7 @@ function describeReceiver(record: ObservedRecord, sent: readonly SentRecord[]): 
     clientId: fetcher.client.clientId,
     outcome: possible.length > 0 ? 'delivered' : 'filtered',
     tone: possible.length > 0 ? 'info' : 'muted',
-    summary: `${introduce(record, fetcher)} ${action}.`,
+    summary: `${describeClient(record, fetcher)} ${action}.`,
     deliveries: { atLeast: possible.filter(isCertain).length, atMost: fate.isFullyObserved ? possible.length : null },
     events: limitEvents(events.sort(byTime)),
   } as const
@@ -62,14 +63,15 @@ function describeReceiver(record: ObservedRecord, sent: readonly SentRecord[]): 
 function describeLateStart(record: ObservedRecord, fetchers: readonly FetchConnection[]): ConsumerHistory[] {
   const { fate, offset } = record
   const byStart = fetchers.toSorted((one, other) => one.firstMs - other.firstMs)
-  const first = byStart[byStart.findLastIndex(it => it.firstOffset <= offset) + 1]
+  const lastBeforeRecord = byStart.findLastIndex(it => it.firstOffset <= offset)
+  const first = byStart[lastBeforeRecord + 1]
   if (first === undefined || !fate.isFullyObserved || fate.outcome !== 'visible') return []
   const history = {
     clientKey: first.client.key,
     clientId: first.client.clientId,
     outcome: 'started-after',
     tone: 'warn',
-    summary: `${introduce(record, first)} started after it, at offset ${formatCount(first.firstOffset)}.`,
+    summary: `${describeClient(record, first)} started after it, at offset ${formatCount(first.firstOffset)}.`,
     deliveries: { atLeast: 0, atMost: 0 },
     events: [describeStart(first, 'Without a known group')],
   } as const

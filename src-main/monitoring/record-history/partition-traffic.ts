@@ -1,3 +1,4 @@
+// Merges what each broker has observed of the record's partition, and finds the Fetch responses that covered the record.
 import type { LastCommit } from '../../../broker-core/traffic/commits.ts'
 import type { Delivery, PartitionFetcher } from '../../../broker-core/traffic/record-history/deliveries.ts'
 import type { OffsetLookup, OffsetMove, RejectedCommit } from '../../../broker-core/traffic/record-history/offset-moves.ts'
@@ -47,7 +48,16 @@ export interface PartitionTraffic {
   readonly applications: ApplicationModel
 }
 
+/** A client that stays connected for this long after a response has read it from its socket. */
 const readWithinMs = 1_000
+
+/** A read_committed consumer is sent aborted records too, and drops them. */
+export const isDroppedByClient = ({ outcome }: RecordFate, { fetcher }: SentRecord): boolean =>
+  outcome === 'aborted' && fetcher.isReadCommitted
+
+/** If a read_committed consumer was sent a record that was not stable yet in the log, a transaction has ended since, perhaps with an abort. */
+export const mayBeDroppedByClient = ({ outcome }: RecordFate, { fetcher }: SentRecord): boolean =>
+  fetcher.isReadCommitted && (outcome === 'open-transaction' || outcome === 'behind-transaction')
 
 export function mergeTraffic(evidence: RecordEvidence, fate: RecordFate, offset: number): PartitionTraffic {
   const { brokers } = evidence.observed
@@ -65,7 +75,7 @@ export function mergeTraffic(evidence: RecordEvidence, fate: RecordFate, offset:
     lastCommits: brokers.flatMap(it => it.lastCommits),
     members: brokers.flatMap((broker, brokerRun) => broker.members.map(it => ({ ...it, brokerRun }))),
   }
-  return { ...traffic, applications: modelApplications(traffic) }
+  return { ...traffic, applications: buildApplicationModel(traffic) }
 }
 
 function listDeliveries(evidence: RecordEvidence, fate: RecordFate, offset: number): Pick<PartitionTraffic, 'fetchers' | 'sent'> {
@@ -92,7 +102,7 @@ interface RecordAtBroker {
   readonly brokerId: number
 }
 
-/** Returns undefined if the run is known not to contain the record. */
+/** Checks whether a run of delivered offsets included the record. Returns undefined if it is known not to. */
 function judgeDelivery(run: Run<Delivery>, record: RecordAtBroker): Omit<SentRecord, 'fetcher'> | undefined {
   const { evidence, fate, offset, brokerId } = record
   const { lostEpochs, row, source, log } = evidence
@@ -102,25 +112,26 @@ function judgeDelivery(run: Run<Delivery>, record: RecordAtBroker): Omit<SentRec
   if (time === undefined || (knowsEpochs && leaderEpoch !== fate.leaderEpoch)) return undefined
   const notBeforeMs = source === 'proxy' ? Math.max(evidence.createdMs, row?.timestampMs ?? 0) : 0
   const isSameRecord = (knowsEpochs || lostEpochs.length === 0) && time.toMs >= notBeforeMs
+  // A share group acquires the offsets of aborted records, but does not receive those records.
   const isAcquiredGap = fetcher.share !== null && fate.outcome === 'aborted'
-  // Each replica is compacted on its own schedule, so the log vouches only for earlier responses of the same broker.
+  // Each replica is compacted on its own schedule, so the log that was read is evidence only for earlier responses of the same broker.
   const isUncompacted = offset >= denseOffset || (brokerId === log?.leaderId && time.toMs <= log.readAtMs)
   const wasAtOffset = isInLog(fate.outcome) ? isUncompacted : offset >= plainOffset
+  const hasRequestedAgain = offset < responseOffset || fetcher.connection.count > request
   return {
     time,
     resumeOffset: run.firstOffset,
     endOffset: run.endOffset,
     hadRecord: isSameRecord && !isDoubtful && !isAcquiredGap && wasAtOffset,
-    hasArrived:
-      offset < responseOffset || fetcher.connection.count > request || hasStayedConnected(fetcher, time, evidence.asOfMs),
+    hasArrived: hasRequestedAgain || hasStayedConnected(fetcher, time, evidence.asOfMs),
   }
 }
 
-/** A client that is busy with a record does not fetch again. On this computer, no network can lose what its open connection was sent. */
+/** A client that is busy with a record does not fetch again. But a loopback connection that stays open cannot have lost the response. */
 const hasStayedConnected = ({ client, connection }: PartitionFetcher, { toMs }: Period, nowMs: number): boolean =>
   isLoopbackName(client.host) && (connection.closedMs ?? nowMs) - toMs >= readWithinMs
 
-function modelApplications({ fetchers, members, moves, lookups }: Omit<PartitionTraffic, 'applications'>): ApplicationModel {
+function buildApplicationModel({ fetchers, members, moves, lookups }: Omit<PartitionTraffic, 'applications'>): ApplicationModel {
   const commits = moves.flatMap(({ source }) => (source.memberId === null ? [] : { ...source, memberId: source.memberId }))
   const consumers = members.filter(it => it.topics?.length !== 0 || it.ownerships.length > 0)
   const withKey = <Row extends Pick<PartitionFetcher, 'client'>>(row: Row) => ({ ...row, client: row.client.key })

@@ -1,3 +1,4 @@
+// Finds the groups that consume a topic, and reads their committed offsets for one partition.
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { type LocatedGroup, readOffsetsOfGroups } from '../../../broker-core/client/admin/offsets-of-groups.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
@@ -23,7 +24,7 @@ export interface CommitSources {
 export interface PartitionCommits {
   /** The offset of each group that was read: null if the partition has none, and undefined if the request failed. */
   readonly offsets: ReadonlyMap<string, number | null | undefined>
-  /** The groups that have committed offsets in the topic, or are assigned to it. The next refresh also reads those that are added. */
+  /** The groups that have committed offsets in the topic, or are assigned to it. The caller may add groups, which the next refresh then reads too. */
   readonly consumers: Set<string>
   readonly groups: ReadonlyMap<string, KnownGroup>
   /** False if a broker did not list its groups, or the list is an earlier one. */
@@ -36,12 +37,13 @@ interface KnownGroup extends LocatedGroup {
   readonly state: string
 }
 
-/** Kafka cannot list the groups of a topic, so every group has to be queried. In a large cluster, refreshes reuse the result. */
+/** A search for the groups of a topic. Kafka cannot list them, so every group has to be queried. In a large cluster, refreshes reuse the result. */
 interface Survey {
   readonly atMs: number
   readonly silentBrokers: number
   readonly groups: Map<string, KnownGroup>
   readonly consumers: Set<string>
+  /** The groups that may or may not consume the topic. */
   readonly unchecked: Set<string>
   readonly errors: Map<string, KafkaClientError>
   /** Set once a group has been queried for one partition only, while its other offsets were unknown. */
@@ -62,7 +64,7 @@ const responseTimeoutMs = 2_000
 const offsetsDeadlineMs = 4_000
 const endTimeoutMs = 1_000
 
-/** A sampler lives as long as its cluster is the same and in use. */
+/** The recent surveys by partition name. They end with their sampler, which lives as long as its cluster is the same and in use. */
 const surveysBySampler = new WeakMap<ClusterSampler, Map<string, Survey>>()
 
 /** Reads the committed offsets now, because the last sample may be older than the record. Adds what is missing to `notes`. */
@@ -113,6 +115,7 @@ async function startSurvey({ client, signal, sampler }: CommitSources, { topic, 
   return survey
 }
 
+/** A group need not be queried if a recent sample shows that it consumes only other topics. */
 function skipUnrelatedGroups(
   { unchecked }: Survey,
   previous: Survey,
@@ -130,11 +133,14 @@ function skipUnrelatedGroups(
 function addSampledGroups(survey: Survey, sampler: ClusterSampler, topic: string, isReused: boolean): void {
   const isOfTopic = (it: TopicPartition) => it.topic === topic
   for (const { group: groupId, type, state, coordinatorId, topics } of sampler.now.value.groups) {
-    if (isReused && !survey.groups.has(groupId)) survey.unchecked.add(groupId)
+    if (!survey.groups.has(groupId)) {
+      // A new survey's list is the newer one, so the group has been deleted.
+      if (!isReused) continue
+      survey.unchecked.add(groupId)
+    }
     if (isReused) survey.groups.set(groupId, { groupId, type, state, coordinatorId })
-    else if (!survey.groups.has(groupId)) continue
-    if (topics.includes(topic) || sampler.description(groupId)?.members.some(it => it.assignment.some(isOfTopic)))
-      survey.consumers.add(groupId)
+    const isAssigned = () => sampler.description(groupId)?.members.some(it => it.assignment.some(isOfTopic)) === true
+    if (topics.includes(topic) || isAssigned()) survey.consumers.add(groupId)
   }
 }
 
@@ -146,17 +152,14 @@ function hasSampledAll(sampler: ClusterSampler | undefined): boolean {
 /** Queries the consumers and the unchecked groups, and updates the survey. A group that misses the deadline stays unchecked. */
 async function readOffsets({ client, signal, sampler }: CommitSources, survey: Survey, at: TopicPartition) {
   const { consumers, unchecked, errors } = survey
-  const whole =
-    client
-      .cluster()
-      .topics.get(at.topic)
-      ?.partitions.map(({ partition }) => ({ topic: at.topic, partition })) ?? []
+  const partitions = client.cluster().topics.get(at.topic)?.partitions ?? []
+  const wholeTopic = partitions.map(({ partition }) => ({ topic: at.topic, partition }))
   const groups = [...new Set([...consumers, ...unchecked])].flatMap(id => survey.groups.get(id) ?? [])
-  const needsWhole = unchecked.size > 0 && whole.length > 1 && !hasSampledAll(sampler)
-  const readsWhole = needsWhole && groups.length * whole.length <= topicEntriesMax
-  survey.skipsPartitions ||= needsWhole && !readsWhole
+  const needsWholeTopic = unchecked.size > 0 && partitions.length > 1 && !hasSampledAll(sampler)
+  const readsWholeTopic = needsWholeTopic && groups.length * partitions.length <= topicEntriesMax
+  if (needsWholeTopic && !readsWholeTopic) survey.skipsPartitions = true
   const results = await readOffsetsOfGroups(client, groups, {
-    partitions: readsWhole ? whole : [at],
+    partitions: readsWholeTopic ? wholeTopic : [at],
     signal: abortAfter(client.env.timers, offsetsDeadlineMs, signal),
     timeoutMs: responseTimeoutMs,
   })
@@ -191,16 +194,15 @@ function describeGaps({ silentBrokers, errors, skipsPartitions }: Survey, { samp
 /** Abandons a request once nothing is arriving any more. Its own timeout would close the connection, which other requests share. */
 function withResponseTimeout(client: KafkaClient): KafkaClient {
   let bytes = 0
-  const onBytes: OnBytes = (count, direction) => void (bytes += direction === 'received' ? count : 0)
+  const onBytes: OnBytes = (count, direction) => {
+    if (direction === 'received') bytes += count
+  }
+  const timeout = { timers: client.env.timers, timeoutMs: responseTimeoutMs, countBytes: () => bytes }
   return withSend(client, (api, body, to, options) => {
     const response = client.send(api, body, to, { ...options, onBytes })
     return new Promise((resolve, reject) => {
       const giveUp = () => reject(new KafkaClientError('TIMED_OUT', { api: api.name }))
-      const cancel = afterStandstill(
-        { timers: client.env.timers, timeoutMs: responseTimeoutMs, countBytes: () => bytes },
-        1,
-        giveUp,
-      )
+      const cancel = afterStandstill(timeout, 1, giveUp)
       response.then(resolve, reject).finally(cancel)
     })
   })

@@ -4,7 +4,7 @@ import type { Finding, PartitionPosition } from '../../contract/views/findings.t
 import type { ObservedHistory } from '../../local-cluster/host-traffic.ts'
 import type { OffsetJump } from '../../sampling/groups/offset-resets.ts'
 
-/** Everything that is known about one record, as plain data. `explainRecord` draws all conclusions. */
+/** Everything that is known about one record, as plain data. `buildRecordHistory` draws all conclusions. */
 export interface RecordEvidence extends Pick<RecordHistory, 'asOfMs' | 'topic' | 'row' | 'matches'> {
   readonly source: HistoryBasis['source']
   /** When the app began to sample the cluster; null without the app. */
@@ -101,7 +101,7 @@ export interface GroupState {
   readonly stall: DiagnosedStall | null
   /** The problems and risks that the doctor currently reports about the group, unless they are about other topics. */
   readonly findings: readonly Finding[]
-  /** What the samples have shown of this partition. */
+  /** The resets and deletions that the samples have shown in this partition. */
   readonly jumps: readonly OffsetJump[]
 }
 
@@ -122,8 +122,14 @@ export const createEvent = (kind: HistoryEvent['kind'], text: string, given: Par
   ...given,
 })
 
-export const byClient = ({ clientId, key }: { readonly clientId: string; readonly key: string }) =>
-  ({ clientId, link: { kind: 'client', key } }) as const
+/** The fields that attribute an event to a client. */
+export const attributeToClient = ({
+  clientId,
+  key,
+}: {
+  readonly clientId: string
+  readonly key: string
+}): Pick<HistoryEvent, 'clientId' | 'link'> => ({ clientId, link: { kind: 'client', key } })
 
 export const createDeadLetterEvent = ({ consumer, exception, ...position }: DeadLetterCopy): HistoryEvent =>
   createEvent('dead-lettered', `${consumer ?? 'A consumer'} sent it to ${position.topic}${exception && ` after ${exception}`}.`, {

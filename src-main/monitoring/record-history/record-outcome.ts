@@ -1,11 +1,12 @@
 import type { Append } from '../../../broker-core/traffic/record-history/authors.ts'
 import { findSpan, type Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
+import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import type { RejectedBatch } from '../../../broker-core/traffic/record-history/rejections.ts'
 import { isFailedRead } from '../../contract/coverage.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { HistoryEvent, RecordOutcome } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
-import { byClient, createEvent, type LogAtOffset, type RecordEvidence } from './record-evidence.ts'
+import { attributeToClient, createEvent, type LogAtOffset, type RecordEvidence } from './record-evidence.ts'
 
 /** What has happened to the record itself. The outcomes of groups build on it. */
 export interface RecordFate {
@@ -26,23 +27,17 @@ const rejectionsShown = 5
 const unobserved = { leaderEpoch: null, acks: null, isFullyObserved: false, deletedByMs: null }
 
 export function judgeRecord(evidence: RecordEvidence): RecordFate {
-  const { position, log, lostEpochs, observed } = evidence
+  const { position, log, lostEpochs } = evidence
   if (position === null) return judgeMissing(evidence)
   const { offset } = position
-  const appends = observed.brokers
-    .flatMap(it => it.appends)
-    .flatMap(run => [findSpan(run, offset)].flatMap(span => (span === undefined ? [] : { ...run.source, time: span.time })))
-    .sort((one, other) => other.leaderEpoch - one.leaderEpoch || Number(other.isTimed) - Number(one.isTimed))
+  const appends = listAppends(evidence, offset)
   // Below the high watermark, the offset has been reused even if that record is gone too.
   const isReused = log !== null && offset < log.highWatermark
-  const newest = appends.find(it => !lostEpochs.includes(it.leaderEpoch)) ?? (isReused ? undefined : appends[0])
+  const surviving = appends.find(it => !lostEpochs.includes(it.leaderEpoch))
+  const newest = surviving ?? (isReused ? undefined : appends[0])
   const leaderEpoch = position.leaderEpoch ?? log?.leaderEpoch ?? newest?.leaderEpoch ?? null
   const append = appends.find(it => it.leaderEpoch === leaderEpoch)
-  const isFullyObserved =
-    evidence.source === 'requests' &&
-    append?.isTimed === true &&
-    observed.sinceMs !== null &&
-    append.time.fromMs > observed.sinceMs
+  const isFullyObserved = append !== undefined && isObservedSince(evidence, append)
   const outcome = leaderEpoch !== null && lostEpochs.includes(leaderEpoch) ? 'lost' : findOutcome(log, offset, leaderEpoch)
   const deletion = outcome === 'deleted' ? explainDeletion(evidence, offset, isFullyObserved ? append : undefined) : undefined
   const lost = lostEpochs.filter(it => it !== leaderEpoch).map(epoch => describeEarlierLoss(epoch, appends))
@@ -53,8 +48,23 @@ export function judgeRecord(evidence: RecordEvidence): RecordFate {
     leaderEpoch,
     acks: append?.acks ?? null,
     isFullyObserved,
-    deletedByMs: deletion ? (deletion[0]?.time?.toMs ?? findDeletedBy(evidence, offset)) : null,
+    deletedByMs: deletion ? (deletion[0]?.time?.toMs ?? findDeletedByMs(evidence, offset)) : null,
   }
+}
+
+/** The appends at this offset, newest leader epoch first. There are several if the offset was reused after a truncation. */
+function listAppends({ observed }: RecordEvidence, offset: number): TimedAppend[] {
+  const runs = observed.brokers.flatMap(it => it.appends)
+  const appends = runs.flatMap(run => {
+    const span = findSpan(run, offset)
+    return span === undefined ? [] : { ...run.source, time: span.time }
+  })
+  return appends.sort((one, other) => other.leaderEpoch - one.leaderEpoch || Number(other.isTimed) - Number(one.isTimed))
+}
+
+function isObservedSince({ source, observed }: RecordEvidence, append: TimedAppend): boolean {
+  if (source !== 'requests' || observed.sinceMs === null) return false
+  return append.isTimed && append.time.fromMs > observed.sinceMs
 }
 
 function findOutcome(log: LogAtOffset | null, offset: number, leaderEpoch: number | null): RecordOutcome {
@@ -73,7 +83,7 @@ function describeAppend(append: TimedAppend | undefined, outcome: RecordOutcome)
   if (append === undefined) return isInLog(outcome) ? [createEvent('produced', 'Produced by an unknown client.')] : []
   const { author, acks, isTimed, time } = append
   const text = `Produced by ${clientName(author)} with acks=${acks < 0 ? 'all' : acks}.`
-  return [createEvent('produced', text, { ...byClient(author), time: isTimed ? time : null })]
+  return [createEvent('produced', text, { ...attributeToClient(author), time: isTimed ? time : null })]
 }
 
 export const isInLog = (outcome: RecordOutcome): boolean =>
@@ -82,7 +92,7 @@ export const isInLog = (outcome: RecordOutcome): boolean =>
 function describeEarlierLoss(epoch: number, appends: readonly TimedAppend[]): HistoryEvent {
   const author = appends.find(it => it.leaderEpoch === epoch)?.author
   const text = `An earlier record at this offset was lost with the leader of epoch ${epoch}.`
-  return createEvent('lost', text, author && byClient(author))
+  return createEvent('lost', text, author && attributeToClient(author))
 }
 
 function describeOutcome(evidence: RecordEvidence, outcome: RecordOutcome, append: TimedAppend | undefined): HistoryEvent[] {
@@ -116,61 +126,71 @@ function describeOutcome(evidence: RecordEvidence, outcome: RecordOutcome, appen
   }
 }
 
-/** Consumers learn the start of the log from every Fetch response. */
-const findDeletedBy = ({ observed, asOfMs, source }: RecordEvidence, offset: number): number =>
-  (source === 'requests' ? observed.brokers : [])
-    .flatMap(it => it.deliveries)
-    .reduce(
-      (least, { source: { fetcher } }) => (fetcher.startOffset > offset ? Math.min(least, fetcher.startOffsetMs) : least),
-      asOfMs,
-    )
+/** The earliest time at which a Fetch response reported a log start offset past the record, or the present if none did. */
+function findDeletedByMs({ observed, asOfMs, source }: RecordEvidence, offset: number): number {
+  if (source !== 'requests') return asOfMs
+  const fetchers = observed.brokers.flatMap(it => it.deliveries).map(run => run.source.fetcher)
+  return fetchers.filter(it => it.startOffset > offset).reduce((least, it) => Math.min(least, it.startOffsetMs), asOfMs)
+}
 
-/** The cause is known only if everything since the `append` was observed: each later deletion covers the record again. */
+/** Tells retention from DeleteRecords. That needs all requests since the `append`, because each later deletion covers the offset again. */
 function explainDeletion(evidence: RecordEvidence, offset: number, append: TimedAppend | undefined): HistoryEvent[] {
-  const { topic, log, observed } = evidence
+  const { topic, log } = evidence
   const link = { kind: 'topic-config', topic } as const
   const start = `The partition now starts at offset ${formatCount(log?.startOffset)}.`
   const unexplained = createEvent('deleted', `Deleted by retention or by DeleteRecords. ${start}`, { link })
   if (append === undefined) return [unexplained]
-  const deletedByMs = findDeletedBy(evidence, offset)
-  const [request] = observed.brokers
-    .flatMap(it => it.deletions)
-    .flatMap(run => [findSpan(run, offset)].flatMap(span => (span === undefined ? [] : { client: run.source, time: span.time })))
-    // A request for the high watermark whose result is unknown covers all offsets, even those of later records.
-    .filter(it => it.client !== null || it.time.toMs >= append.time.fromMs)
-    .sort((one, other) => one.time.fromMs - other.time.fromMs)
-  // An event that stands for several deletions has no offset.
-  const expiries = evidence.retention.filter(
-    it => (it.untilMs ?? it.atMs) >= append.time.fromMs && (it.offset ?? Infinity) > offset,
-  )
+  const deletedByMs = findDeletedByMs(evidence, offset)
+  const request = findFirstDeleteRequest(evidence, offset, append)
+  const expiries = listRetentionEvents(evidence, offset, append)
   if (request !== undefined) {
-    if (request.client === null) return [unexplained]
-    if (deletedByMs < request.time.fromMs || expiries.some(it => it.atMs < request.time.fromMs)) return [unexplained]
+    const mayHaveExpiredFirst = deletedByMs < request.time.fromMs || expiries.some(it => it.atMs < request.time.fromMs)
+    if (request.client === null || mayHaveExpiredFirst) return [unexplained]
     const text = `${clientName(request.client)} deleted it with DeleteRecords. ${start}`
-    return [createEvent('deleted', text, { ...byClient(request.client), time: request.time, cause: 'delete-records' })]
+    return [createEvent('deleted', text, { ...attributeToClient(request.client), time: request.time, cause: 'delete-records' })]
   }
-  const exact = expiries.find(it => it.offset !== null && it.brokerId === log?.leaderId)
-  const toMs = Math.min(deletedByMs, exact?.atMs ?? deletedByMs)
-  const time = { fromMs: Math.min(toMs, Math.max(append.time.fromMs, expiries[0]?.atMs ?? 0)), toMs }
-  const reason = expiries[0]?.offset === null ? null : expiries[0]?.reason
-  return [
-    createEvent('deleted', `Retention deleted it${reason ? `: ${reason}` : ''}. ${start}`, { time, cause: 'retention', link }),
-  ]
+  const firstExpiry = expiries[0]
+  const expiryAtLeader = expiries.find(it => it.offset !== null && it.brokerId === log?.leaderId)
+  const toMs = Math.min(deletedByMs, expiryAtLeader?.atMs ?? deletedByMs)
+  const notBeforeMs = Math.max(append.time.fromMs, firstExpiry?.atMs ?? 0)
+  const time = { fromMs: Math.min(toMs, notBeforeMs), toMs }
+  const reason = firstExpiry?.offset === null ? null : firstExpiry?.reason
+  const text = `Retention deleted it${reason ? `: ${reason}` : ''}. ${start}`
+  return [createEvent('deleted', text, { time, cause: 'retention', link })]
+}
+
+function findFirstDeleteRequest({ observed }: RecordEvidence, offset: number, append: TimedAppend) {
+  const runs = observed.brokers.flatMap(it => it.deletions)
+  const requests = runs.flatMap(run => {
+    const span = findSpan(run, offset)
+    return span === undefined ? [] : { client: run.source, time: span.time }
+  })
+  // A request for the high watermark whose result is unknown has no client. It covers all offsets, even those of later records.
+  const relevant = requests.filter(it => it.client !== null || it.time.toMs >= append.time.fromMs)
+  return relevant.sort((one, other) => one.time.fromMs - other.time.fromMs)[0]
+}
+
+/** The events that may have deleted the record. One that summarizes several deletions has no offset. */
+function listRetentionEvents({ retention }: RecordEvidence, offset: number, append: TimedAppend): TimelineEvent[] {
+  return retention.filter(it => (it.untilMs ?? it.atMs) >= append.time.fromMs && (it.offset ?? Infinity) > offset)
 }
 
 /** Returns the rejection of the newest record with the given key, unless the log has that record or a newer one, or may have had. */
-export function findRejection(evidence: Pick<RecordEvidence, 'key' | 'row' | 'matches' | 'observed' | 'logStarts'>) {
+export function findRejection(
+  evidence: Pick<RecordEvidence, 'key' | 'row' | 'matches' | 'observed' | 'logStarts'>,
+): RejectedBatch | undefined {
   const { key, row, matches, observed, logStarts = [] } = evidence
   if (key === null || matches === null || matches.coverage.gaps.some(it => it.reason !== 'limit')) return undefined
-  const isNewer = (it: RejectedBatch) =>
-    (it.keys.get(key) ?? Number.NEGATIVE_INFINITY) > (row?.timestampMs ?? Number.NEGATIVE_INFINITY)
+  const newestInLogMs = row?.timestampMs ?? -Infinity
+  const isNewer = (batch: RejectedBatch) => (batch.keys.get(key) ?? -Infinity) > newestInLogMs
   const rejection = listRejections(observed).findLast(isNewer)
   if (rejection === undefined || rejection.partition === row?.partition) return rejection
   // A retry may have succeeded and been deleted since, unless the log still begins with an older record.
-  const start = logStarts?.find(it => it.partition === rejection.partition)
-  const isComplete =
-    logStarts !== null && (start === undefined || (start.timestampMs ?? Infinity) < (rejection.keys.get(key) ?? 0))
-  return isComplete ? rejection : undefined
+  if (logStarts === null) return undefined
+  const start = logStarts.find(it => it.partition === rejection.partition)
+  if (start === undefined) return rejection
+  const beginsWithOlderRecord = (start.timestampMs ?? Infinity) < (rejection.keys.get(key) ?? 0)
+  return beginsWithOlderRecord ? rejection : undefined
 }
 
 const listRejections = ({ brokers }: RecordEvidence['observed']): RejectedBatch[] =>
@@ -179,7 +199,7 @@ const listRejections = ({ brokers }: RecordEvidence['observed']): RejectedBatch[
 function judgeMissing(evidence: RecordEvidence): RecordFate {
   const describe = ({ client, error, atMs, partition }: RejectedBatch, what: string) =>
     createEvent('rejected', `${evidence.topic}-${partition} rejected ${what} from ${clientName(client)} with ${error}.`, {
-      ...byClient(client),
+      ...attributeToClient(client),
       time: { fromMs: atMs, toMs: atMs },
       error,
     })

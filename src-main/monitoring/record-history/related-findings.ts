@@ -5,7 +5,8 @@ import type { Finding, PartitionPosition } from '../../contract/views/findings.t
 export const isSamePartition = (one: TopicPartition, other: TopicPartition): boolean =>
   one.topic === other.topic && one.partition === other.partition
 
-export const listNamedRecords = ({ about }: Finding): readonly PartitionPosition[] => ('records' in about && about.records) || []
+export const listNamedRecords = ({ about }: Finding): readonly PartitionPosition[] =>
+  'records' in about ? (about.records ?? []) : []
 
 export const namesRecord = (finding: Finding, at: PartitionPosition): boolean =>
   listNamedRecords(finding).some(it => isSamePartition(it, at) && it.offset === at.offset)

@@ -38,7 +38,7 @@ export interface ObservedKey {
 }
 
 /** Everything from which the producer of a topic can be inferred. */
-export interface Evidence {
+export interface TopologyEvidence {
   readonly group: string
   /** The source topics of each subtopology. */
   readonly sources: ReadonlyMap<string, readonly string[]>

@@ -6,7 +6,7 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import { describeGroups } from '../../../../broker-core/kafka/protocol/messages/15-describe-groups.ts'
 import type { StreamsTopology } from '../../../contract/views/topology.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
-import { averageRates } from './average-rates.ts'
+import { averageTopicRates } from './average-rates.ts'
 import type { ObservedApplication } from './evidence.ts'
 import { inferTopology, listInternalTopics } from './inferred-topology.ts'
 import { readReportedTopology } from './reported-topology.ts'
@@ -40,14 +40,8 @@ export async function fetchTopology(group: string, sources: TopologySources): Pr
           internalTopics: listInternalTopics(group, sampler.now.value),
           countPartitions: topic => cluster.topics.get(topic)?.partitions.length || undefined,
         })
-  const { subtopologies, otherStores, unattributed = [], globalTopics = [] } = topology
-  const names = new Set([
-    ...subtopologies.flatMap(it => [...it.sources, ...it.sinks.map(sink => sink.topic)]),
-    ...[...subtopologies.flatMap(it => it.stores), ...otherStores].flatMap(it => it.changelog ?? []),
-    ...unattributed.map(it => it.topic),
-    ...globalTopics,
-  ])
-  const averages = averageRates(sampler.topicRates(names), commitIntervalMs)
+  const names = listTopicNames(topology)
+  const averages = averageTopicRates(sampler.topicRates(names), commitIntervalMs)
   const findRate = (topic: string) => {
     const latest = sampler.topicRate(topic)
     return latest === null || averages === undefined ? latest : (averages.perSecond.get(topic) ?? 0)
@@ -63,8 +57,23 @@ export async function fetchTopology(group: string, sources: TopologySources): Pr
   return { ...topology, topics, ...(averages && { rateWindowMs: averages.windowMs }) }
 }
 
+function listTopicNames(topology: Omit<StreamsTopology, 'topics'>): Set<string> {
+  const { subtopologies, otherStores, unattributed = [], globalTopics = [] } = topology
+  const stores = [...subtopologies.flatMap(it => it.stores), ...otherStores]
+  return new Set([
+    ...subtopologies.flatMap(it => [...it.sources, ...it.sinks.map(sink => sink.topic)]),
+    ...stores.flatMap(it => it.changelog ?? []),
+    ...unattributed.map(it => it.topic),
+    ...globalTopics,
+  ])
+}
+
 /** Infers a topology without a sampler and without observed requests. Undefined unless the group is a running classic application. */
-export async function fetchInferredTopology(client: KafkaClient, group: string, signal: AbortSignal) {
+export async function fetchInferredTopology(
+  client: KafkaClient,
+  group: string,
+  signal: AbortSignal,
+): Promise<Omit<StreamsTopology, 'topics'> | undefined> {
   const { type, assignor } = await describeGroup(client, group, { signal })
   if (type !== 'classic' || assignor !== 'stream') return undefined
   const [cluster, listed] = await Promise.all([client.refresh(null, { signal }), listGroups(client, { signal })])

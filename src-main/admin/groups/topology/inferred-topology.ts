@@ -6,8 +6,8 @@ import { decodeVersioned } from '../../../../broker-core/kafka/protocol/message.
 import { streamsTopicSuffix } from '../../../shared/streams-topics.ts'
 import type { GroupDetail } from '../../../contract/views/groups.ts'
 import type { StateStore, StreamsTask, StreamsTopology } from '../../../contract/views/topology.ts'
-import { attributeTopics, type Attribution } from './attribute-topics.ts'
-import type { Evidence } from './evidence.ts'
+import { attributeTopics, type TopicAttribution } from './attribute-topics.ts'
+import type { TopologyEvidence } from './evidence.ts'
 
 interface KnownNames {
   readonly cluster: { readonly topics: ReadonlyMap<string, unknown> }
@@ -36,7 +36,7 @@ export function isStreamsApplication(
 export const findStoreName = (group: string, changelog: string): string =>
   changelog.slice(changelog.startsWith(`${group}-`) ? group.length + 1 : 0).replace(/-changelog$/, '')
 
-interface ClassicApplication extends Pick<Evidence, 'group' | 'countPartitions' | 'observed'> {
+interface ClassicApplication extends Pick<TopologyEvidence, 'group' | 'countPartitions' | 'observed'> {
   readonly members: readonly { readonly memberId: string; readonly memberAssignment: Uint8Array }[]
   readonly committedTopics: readonly string[]
   readonly internalTopics: readonly string[]
@@ -53,9 +53,9 @@ export function inferTopology(application: ClassicApplication): Omit<StreamsTopo
   const repartitionTopics = internalTopics.filter(it => !it.endsWith('-changelog') && consumers.has(it))
   const changelogs = internalTopics.filter(it => it.endsWith('-changelog') && !consumers.has(it))
   const { stores, sinks } = attributeTopics(evidence, changelogs, repartitionTopics)
-  const isOf = (id: string) => (it: Attribution) => it.candidates.length === 1 && it.candidates[0] === id
-  const isOpen = (it: Attribution) => it.candidates.length !== 1
-  const toStore = ({ topic, isGuess }: Attribution): StateStore => ({
+  const isAttributedTo = (id: string) => (it: TopicAttribution) => it.candidates.length === 1 && it.candidates[0] === id
+  const isUnattributed = (it: TopicAttribution) => it.candidates.length !== 1
+  const toStore = ({ topic, isGuess }: TopicAttribution): StateStore => ({
     name: findStoreName(group, topic),
     changelog: topic,
     isGuess,
@@ -66,21 +66,22 @@ export function inferTopology(application: ClassicApplication): Omit<StreamsTopo
     subtopologies: [...sources].map(([id, topics]) => ({
       id,
       sources: topics,
-      sinks: sinks.filter(isOf(id)).map(({ topic, isGuess }) => ({ topic, isGuess })),
-      stores: stores.filter(isOf(id)).map(toStore),
+      sinks: sinks.filter(isAttributedTo(id)).map(({ topic, isGuess }) => ({ topic, isGuess })),
+      stores: stores.filter(isAttributedTo(id)).map(toStore),
       processors: [],
     })),
-    otherStores: stores.filter(isOpen).map(toStore),
-    unattributed: [...sinks, ...stores].filter(isOpen).map(({ topic, candidates }) => ({ topic, candidates })),
+    otherStores: stores.filter(isUnattributed).map(toStore),
+    unattributed: [...sinks, ...stores].filter(isUnattributed).map(({ topic, candidates }) => ({ topic, candidates })),
     globalTopics: observed?.globalTopics ?? [],
     repartitionTopics,
     tasks,
   }
 }
 
-function collectEvidence({ group, members, committedTopics, countPartitions, observed }: ClassicApplication): Evidence {
+function collectEvidence({ group, members, committedTopics, countPartitions, observed }: ClassicApplication): TopologyEvidence {
   const assigned = members.flatMap(it => readTasks(it.memberId, it.memberAssignment))
   const inputs = assigned.flatMap(({ task, topic }) => (topic === null ? [] : [{ id: task.subtopology, topic }]))
+  // Without assignments, all topics with committed offsets count as the sources of one unnamed subtopology.
   const known = inputs.length > 0 ? inputs : committedTopics.map(topic => ({ id: '', topic }))
   const sources = groupValues(
     known.toSorted((one, other) => Number(one.id) - Number(other.id)),
@@ -88,11 +89,13 @@ function collectEvidence({ group, members, committedTopics, countPartitions, obs
     it => it.topic,
   )
   const threads = observed?.threads.filter(thread => members.some(it => it.memberId === thread.memberId)) ?? []
+  // A task appears once for each of its input partitions.
+  const tasksById = new Map(assigned.map(({ task }) => [`${task.memberId} ${task.subtopology}_${task.partition}`, task]))
   return {
     group,
     sources: new Map([...sources].map(([id, topics]) => [id, [...new Set(topics)].sort()])),
     consumers: new Map(known.map(it => [it.topic, it.id])),
-    tasks: [...new Map(assigned.map(({ task }) => [`${task.memberId} ${task.subtopology}_${task.partition}`, task])).values()],
+    tasks: [...tasksById.values()],
     countPartitions,
     observed: observed && threads.length > 0 ? { ...observed, threads } : undefined,
   }
@@ -123,10 +126,12 @@ function decodeTasks(memberId: string, bytes: Uint8Array): AssignedTask[] {
   if (version >= 3) from.int32()
   const readTask = (role: StreamsTask['role']): StreamsTask => {
     const task = { memberId, subtopology: String(from.int32()), partition: from.int32(), role, restore: null }
-    if (version >= 10 && from.int32() !== 0) from.fail('named topologies are not supported')
+    const topologyNameLength = version >= 10 ? from.int32() : 0
+    if (topologyNameLength !== 0) from.fail('named topologies are not supported')
     return task
   }
-  if (from.int32() !== partitions.length) from.fail('the tasks do not match the partitions')
+  const activeCount = from.int32()
+  if (activeCount !== partitions.length) from.fail('the tasks do not match the partitions')
   const tasks = partitions.sort(comparePartitions).map(({ topic, partition }): AssignedTask => {
     const task = readTask('active')
     return task.partition === partition ? { task, topic } : from.fail('the tasks do not match the partitions')

@@ -13,16 +13,10 @@ export function readReportedTopology(group: StreamsGroup): Omit<StreamsTopology,
   const globalStores = (group.topologyDescription?.globalStores ?? []).flatMap(({ source, processor }) =>
     processor.stores.map(name => ({ name, changelog: source.sourceTopics[0] ?? null, isGuess: false })),
   )
+  const globalStoreNames = globalStores.map(it => it.name)
   return {
     isInferred: false,
-    subtopologies: reported.map(it =>
-      readSubtopology(
-        group,
-        it,
-        repartitionTopics,
-        globalStores.map(store => store.name),
-      ),
-    ),
+    subtopologies: reported.map(it => readSubtopology(group, it, repartitionTopics, globalStoreNames)),
     otherStores: globalStores,
     repartitionTopics: [...repartitionTopics],
     tasks: group.members.flatMap(listTasks),

@@ -1,8 +1,8 @@
 // What the requests of a stream thread reveal. A Produce request names no task, so each clue only rules subtopologies out.
-import type { Clue, Evidence, ObservedKey, ObservedOutput, ObservedThread } from './evidence.ts'
+import type { Clue, TopologyEvidence, ObservedKey, ObservedOutput, ObservedThread } from './evidence.ts'
 
 /** One thread's records in one topic. */
-export interface Write extends ObservedOutput {
+export interface ThreadOutput extends ObservedOutput {
   readonly thread: ObservedThread
 }
 
@@ -18,11 +18,11 @@ const comparedSubtopologiesMax = 16
 
 const isChangelog = (topic: string): boolean => topic.endsWith('-changelog')
 
-/** Earlier records may come from a task that the thread has lost. */
-export const isCurrent = ({ thread, lastMs }: Write): boolean => lastMs > thread.rebalancedMs
+/** Whether the thread has produced to the topic since its last rebalance. Earlier records may come from a task that it has lost. */
+export const isCurrent = ({ thread, lastMs }: ThreadOutput): boolean => lastMs > thread.rebalancedMs
 
-/** The only proof: a thread produces for its active tasks, and task `s_p` writes to partition `p` of its changelogs. */
-export function matchTasks({ thread, partitions }: Write, { tasks }: Evidence, isOfStore: boolean): Clue {
+/** The only clue that is a proof: a thread produces for its active tasks, and task `s_p` writes to partition `p` of its changelogs. */
+export function matchTasks({ thread, partitions }: ThreadOutput, { tasks }: TopologyEvidence, isOfStore: boolean): Clue {
   const active = tasks.filter(it => it.memberId === thread.memberId && it.role === 'active')
   const needed = isOfStore ? partitions.filter(it => it.lastMs > thread.rebalancedMs) : []
   return id => {
@@ -32,10 +32,13 @@ export function matchTasks({ thread, partitions }: Write, { tasks }: Evidence, i
 }
 
 /**
- * Returns when a subtopology first got input on the thread, or Infinity. Times from an earlier run count only if all inputs began together,
+ * Returns a function that tells when a subtopology first got input on the thread, or Infinity. Times from an earlier run count only if all inputs began together,
  * because a later one suggests that the topology has changed since.
  */
-function timeFirstInputs({ thread, firstMs }: Write, { sources }: Evidence): ((id: string) => number) | undefined {
+function createFirstInputLookup(
+  { thread, firstMs }: ThreadOutput,
+  { sources }: TopologyEvidence,
+): ((id: string) => number) | undefined {
   const { firstInputsMs, joinedMs } = thread
   if (firstInputsMs === undefined) return undefined
   if (firstMs < joinedMs && [...firstInputsMs.values()].some(it => it > firstMs + startupMs)) return undefined
@@ -43,13 +46,13 @@ function timeFirstInputs({ thread, firstMs }: Write, { sources }: Evidence): ((i
 }
 
 /** A subtopology produces nothing before its first input, unless a punctuator does. */
-export function matchFirstInput(write: Write, evidence: Evidence): Clue {
-  const findFirstInputMs = timeFirstInputs(write, evidence)
+export function matchFirstInput(write: ThreadOutput, evidence: TopologyEvidence): Clue {
+  const findFirstInputMs = createFirstInputLookup(write, evidence)
   return id => findFirstInputMs === undefined || findFirstInputMs(id) < write.firstMs
 }
 
-/** One flush can coincide with any write, so this needs a second one, and silence in between. */
-function isWrittenAtFlushes(write: Write, changelog: ObservedOutput): boolean {
+/** Whether a topic is only produced to when a store is flushed. One flush can coincide with any write, so this needs two, and silence in between. */
+function isWrittenAtFlushes(write: ThreadOutput, changelog: ObservedOutput): boolean {
   const spanMs = changelog.lastMs - changelog.firstMs
   const isFlushedRarely = spanMs > 2 * flushMs && changelog.activeSeconds * 1_000 <= spanMs / 2
   const coincides = Math.abs(write.firstMs - changelog.firstMs) <= flushMs && Math.abs(write.lastMs - changelog.lastMs) <= flushMs
@@ -60,15 +63,15 @@ function isWrittenAtFlushes(write: Write, changelog: ObservedOutput): boolean {
  * A cached store forwards its updates when it is flushed, so a topic downstream is written together with the changelog. A subtopology
  * that has just got its first input explains the write equally well. Matches nothing without such a flush.
  */
-export function matchFlushes(write: Write, evidence: Evidence, owners: Owners): Clue {
-  const findFirstInputMs = timeFirstInputs(write, evidence)
+export function matchFlushes(write: ThreadOutput, evidence: TopologyEvidence, owners: Owners): Clue {
+  const findFirstInputMs = createFirstInputLookup(write, evidence)
   const flushed = write.thread.outputs.filter(it => isWrittenAtFlushes(write, it)).flatMap(it => owners.get(it.topic) ?? [])
   if (findFirstInputMs === undefined || flushed.length === 0) return () => false
   return id => flushed.includes(id) || Math.abs(findFirstInputMs(id) - write.firstMs) <= flushMs
 }
 
 /** A windowed key is followed by a timestamp, which begins with two zero bytes. */
-function isDerived(key: ObservedKey, input: ObservedKey): boolean {
+function isSameOrWindowedKey(key: ObservedKey, input: ObservedKey): boolean {
   const windowed = `${input.hex}0000`
   return key.hex === input.hex || key.hex.startsWith(windowed) || (key.isTruncated && windowed.startsWith(key.hex))
 }
@@ -77,14 +80,15 @@ function isDerived(key: ObservedKey, input: ObservedKey): boolean {
  * Returns the candidates whose input may have the keys of a topic, or undefined unless one has at least half of them. A store's keys must
  * also be in the same partitions.
  */
-export function findKeySources(topic: string, candidates: readonly string[], evidence: Evidence): string[] | undefined {
+export function findKeySources(topic: string, candidates: readonly string[], evidence: TopologyEvidence): string[] | undefined {
   const { observed, sources } = evidence
   const keys = observed?.keys.get(topic) ?? []
   if (keys.length === 0 || candidates.length > comparedSubtopologiesMax) return undefined
   const isMatch = (key: ObservedKey, input: ObservedKey) =>
-    (key.partition === input.partition || !isChangelog(topic)) && isDerived(key, input)
+    (key.partition === input.partition || !isChangelog(topic)) && isSameOrWindowedKey(key, input)
   const compared = candidates.map(id => {
-    const samples = (sources.get(id) ?? []).filter(it => it !== topic).map(it => observed?.keys.get(it))
+    const inputTopics = (sources.get(id) ?? []).filter(it => it !== topic)
+    const samples = inputTopics.map(it => observed?.keys.get(it))
     const inputs = samples.flatMap(it => it ?? [])
     const matches = keys.filter(key => inputs.some(input => isMatch(key, input))).length
     return { id, matches, isUnknown: samples.includes(undefined) }

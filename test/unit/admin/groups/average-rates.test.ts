@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { averageRates } from '../../../../src-main/admin/groups/topology/average-rates.ts'
+import { averageTopicRates } from '../../../../src-main/admin/groups/topology/average-rates.ts'
 
 function average(stepCount: number, commitIntervalMs: number, findRate: (step: number) => number) {
   const atMs = Array.from({ length: stepCount }, (_, step) => step * 5_000)
-  const result = averageRates(
+  const result = averageTopicRates(
     { atMs, topics: [{ topic: 'a', perSecond: atMs.map((_, step) => findRate(step)) }] },
     commitIntervalMs,
   )

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { attributeTopics } from '../../../../src-main/admin/groups/topology/attribute-topics.ts'
-import type { Evidence, ObservedThread } from '../../../../src-main/admin/groups/topology/evidence.ts'
+import type { TopologyEvidence, ObservedThread } from '../../../../src-main/admin/groups/topology/evidence.ts'
 
 interface ThreadOptions extends Partial<ObservedThread> {
   /** Such as `0_1`. */
@@ -9,7 +9,7 @@ interface ThreadOptions extends Partial<ObservedThread> {
   readonly topic: string
 }
 
-function buildEvidence(sources: readonly (readonly string[])[], threads: readonly ThreadOptions[] = []): Evidence {
+function buildEvidence(sources: readonly (readonly string[])[], threads: readonly ThreadOptions[] = []): TopologyEvidence {
   const toThread = (options: ThreadOptions, index: number): ObservedThread => ({
     memberId: `m${index}`,
     joinedMs: 0,

@@ -1,0 +1,125 @@
+// Follows a group's committed offset past the record and back, and tells commits from resets.
+import type { OffsetMove } from '../../../broker-core/traffic/record-history/offset-moves.ts'
+import { findSpan, type Period, type Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
+import type { HistoryEvent } from '../../contract/views/record-history.ts'
+import type { OffsetJump } from '../../sampling/groups/offset-resets.ts'
+import { formatCount } from '../../shared/text/numbers.ts'
+import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
+import type { ObservedRecord } from './attribute-deliveries.ts'
+import { limitEvents } from './delivery-events.ts'
+import type { SentRecord } from './partition-traffic.ts'
+import { createEvent, type GroupState } from './record-evidence.ts'
+
+/** A commit that took the group past the record. */
+export interface Crossing extends OffsetMove {
+  readonly time: Period
+  readonly endOffset: number
+}
+
+interface GroupTraffic {
+  readonly moves: readonly Run<OffsetMove>[]
+  readonly crossings: readonly Crossing[]
+  /** The responses with the record that may have gone to the group. */
+  readonly sent: readonly SentRecord[]
+  /** True if the group is known never to have received the record. */
+  readonly isUndelivered: boolean
+}
+
+/** `GroupObservation` explains these fields. */
+interface OffsetTrace {
+  readonly events: readonly HistoryEvent[]
+  readonly wasReset: boolean
+  readonly passedAfterMs: number | null
+}
+
+export function listCrossings({ evidence, offset }: ObservedRecord, moves: readonly Run<OffsetMove>[]): Crossing[] {
+  // A proxy also remembers the commits at this offset from before a restore, or before the topic was recreated unnoticed.
+  const producedMs = evidence.source === 'proxy' ? (evidence.row?.timestampMs ?? 0) : 0
+  return moves.flatMap(run => {
+    const span = findSpan(run, offset)
+    return span !== undefined && span.time.toMs >= producedMs ? { ...run.source, ...span } : []
+  })
+}
+
+export function traceOffsets(record: ObservedRecord, state: GroupState, traffic: GroupTraffic): OffsetTrace {
+  const { offset, fate } = record
+  const { moves, crossings, sent } = traffic
+  const isReset = (move: OffsetMove) => isMovedByTool(record, move, sent)
+  const proven = crossings.filter(it => isProvenCrossing(record, it, traffic))
+  const rewinds = moves.filter(it => isRewind(it, offset))
+  // The samples only matter if the requests show no change of the offset.
+  const usesSamples = fate.outcome !== 'lost' && proven.length === 0 && rewinds.length === 0
+  const jumps = usesSamples ? state.jumps.filter(it => isJumpOverRecord(record, it)) : []
+  const hasOnlyResets = proven.length > 0 && proven.length === crossings.length && proven.every(isReset)
+  const hasOneForwardJump = jumps.length === 1 && jumps.every(it => it.to > offset)
+  return {
+    events: [
+      ...limitEvents(proven.map(it => describeCrossing(state.group, it, isReset(it)))),
+      ...limitEvents(rewinds.map(it => describeRewind(state.group, it))),
+      ...jumps.map(it => describeJump(state.group, it)),
+    ],
+    wasReset: hasOnlyResets || hasOneForwardJump,
+    passedAfterMs: fate.isFullyObserved ? findFirstCrossingMs(crossings) : null,
+  }
+}
+
+/** If the previous offset is unknown, a commit may have come long after the one that passed the record. */
+function isProvenCrossing(record: ObservedRecord, crossing: Crossing, { moves, sent, isUndelivered }: GroupTraffic): boolean {
+  if (crossing.previous !== null) return true
+  if (!isUndelivered || !isMovedByTool(record, crossing, sent)) return false
+  // A new coordinator does not know the previous offset, but an earlier one may have seen the group past the record.
+  const wasAlreadyPast = moves.some(it => it.source.atMs < crossing.atMs && it.endOffset > record.offset)
+  return !wasAlreadyPast
+}
+
+function isMovedByTool(
+  { traffic, fate }: ObservedRecord,
+  { groupId, memberId, client }: OffsetMove,
+  sent: readonly SentRecord[],
+): boolean {
+  if (memberId !== '') return false
+  if (isOurOwn(client)) return true
+  if (!fate.isFullyObserved) return false
+  // A consumer that assigns partitions itself also commits without being a member.
+  const hasNeverFetched = !traffic.fetchers.some(it => it.client.clientId === client.clientId)
+  const wasNeverSent = sent.length === 0
+  const hasMembers = traffic.members.some(it => it.groupId === groupId)
+  return hasMembers ? hasNeverFetched || wasNeverSent : hasNeverFetched && wasNeverSent
+}
+
+const isRewind = ({ source, firstOffset }: Run<OffsetMove>, offset: number): boolean =>
+  (source.previous ?? -1) > offset && firstOffset >= 0 && firstOffset <= offset
+
+/** Whether the committed offset jumped over the record, in either direction. */
+function isJumpOverRecord({ offset, evidence }: ObservedRecord, jump: OffsetJump): boolean {
+  const wasPast = jump.from > offset
+  const isPast = jump.to > offset
+  return jump.cause !== 'deletion' && jump.fromMs >= evidence.createdMs && wasPast !== isPast
+}
+
+function findFirstCrossingMs(crossings: readonly Crossing[]): number | null {
+  if (crossings.length === 0 || crossings.some(it => it.previous === null)) return null
+  return crossings.reduce((least, it) => Math.min(least, it.time.fromMs), Infinity)
+}
+
+function describeCrossing(group: string, crossing: Crossing, isReset: boolean): HistoryEvent {
+  const name = clientName(crossing.client)
+  const details = toEventDetails(group, crossing, crossing.time)
+  if (isReset) return createEvent('offset-reset', `${name} reset the committed offset to a later record.`, details)
+  const withoutJoining = crossing.memberId ? '' : ', without joining the group'
+  return createEvent('committed', `${name} committed an offset past it${withoutJoining}.`, details)
+}
+
+function describeRewind(group: string, { source, firstOffset }: Run<OffsetMove>): HistoryEvent {
+  const text = `${clientName(source.client)} moved the committed offset back to ${formatCount(firstOffset)}.`
+  return createEvent('offset-reset', text, toEventDetails(group, source, { fromMs: source.atMs, toMs: source.atMs }))
+}
+
+function describeJump(group: string, { cause, from, to, fromMs, toMs }: OffsetJump): HistoryEvent {
+  const text = `The committed offset ${cause === 'app' ? 'was reset' : 'moved back'} from ${formatCount(from)} to ${formatCount(to)}.`
+  return createEvent('offset-reset', text, { time: { fromMs, toMs }, link: { kind: 'group', group } })
+}
+
+function toEventDetails(group: string, { client, memberId }: OffsetMove, time: Period): Partial<HistoryEvent> {
+  return { clientId: client.clientId, memberId: memberId || null, time, link: { kind: 'group', group } }
+}
