@@ -1,3 +1,4 @@
+// Reduces the views of a group with thousands of partitions to those with the highest lag, so that its page stays fast.
 import { partitionName, type TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import { takeHighest } from '../base/take-highest.ts'
 import { knownRecords, type Lag, toPartitionLag, toTotalLag } from '../contract/lag.ts'
@@ -5,12 +6,15 @@ import { abridgedPartitionsMax, wholePartitionsMax } from '../contract/limits.ts
 import type { GroupDiagnosis } from '../contract/views/findings.ts'
 import type { GroupDetail, GroupMember, GroupPartition, LagHistory, LagItem, LagSample } from '../contract/views/groups.ts'
 
-/** Choosing other partitions means sending their history. */
+/** The partitions are not selected again sooner, because that means sending their history. */
 const reselectAfterMs = 60_000
 
-/** Returns ascending indexes. A negative lag is an offset past the end, and an unknown lag may be a high one. */
-const selectHighest = (lags: readonly (number | null)[]): number[] =>
-  takeHighest(lags.keys(), abridgedPartitionsMax, at => 1 + Math.abs(lags[at] ?? 0.5)).sort((a, b) => a - b)
+/** Returns the indexes of the highest lags, in ascending order. */
+function selectHighest(lags: readonly (number | null)[]): number[] {
+  // A negative lag is an offset past the end. An unknown lag ranks just above 0, and `takeHighest` needs a positive rank.
+  const rank = (index: number) => 1 + Math.abs(lags[index] ?? 0.5)
+  return takeHighest(lags.keys(), abridgedPartitionsMax, rank).sort((a, b) => a - b)
+}
 
 /** Keeps the partitions with the highest lag, and the one with the oldest record. The totals still cover all partitions. */
 export function abridgeDetail(detail: GroupDetail): GroupDetail {
@@ -19,7 +23,11 @@ export function abridgeDetail(detail: GroupDetail): GroupDetail {
   const lags = partitions.map(it => (it === oldest ? Number.POSITIVE_INFINITY : it.lag))
   const listed = selectHighest(lags).map(at => partitions[at] as GroupPartition)
   const numbersByTopic = new Map<string, Set<number>>()
-  for (const { topic, partition } of listed) numbersByTopic.set(topic, (numbersByTopic.get(topic) ?? new Set()).add(partition))
+  for (const { topic, partition } of listed) {
+    const numbers = numbersByTopic.get(topic) ?? new Set<number>()
+    numbers.add(partition)
+    numbersByTopic.set(topic, numbers)
+  }
   const committed = partitions.filter(it => it.committed !== null)
   const memberLags = sumMemberLags(partitions)
   return {
@@ -82,12 +90,16 @@ export async function* abridgeLagItems(
   let selection: Selection | undefined
   for await (const item of items) {
     const isOutdated = item.kind === 'sample' && selection !== undefined && missesWorst(selection, item.sample)
-    const history = item.kind === 'history' ? item.history : isOutdated ? readHistory() : undefined
+    const reloaded = isOutdated ? readHistory() : undefined
+    const history = item.kind === 'history' ? item.history : reloaded
     if (history !== undefined) {
       selection = selectForHistory(history)
       yield { kind: 'history', history: selection === undefined ? history : abridgeHistory(history, selection) }
-    } else if (item.kind !== 'sample' || selection === undefined) yield item
-    else yield { kind: 'sample', sample: abridgeSample(item.sample, selection) }
+    } else if (item.kind === 'sample' && selection !== undefined) {
+      yield { kind: 'sample', sample: abridgeSample(item.sample, selection) }
+    } else {
+      yield item
+    }
   }
 }
 
@@ -98,8 +110,8 @@ interface Selection {
 
 function selectForHistory({ partitions, samples }: LagHistory): Selection | undefined {
   if (partitions.length <= wholePartitionsMax) return undefined
-  const { lags = [], atMs = 0 } = samples.at(-1) ?? {}
-  return { indexes: selectHighest(lags), atMs }
+  const latest = samples.at(-1)
+  return { indexes: selectHighest(latest?.lags ?? []), atMs: latest?.atMs ?? 0 }
 }
 
 function missesWorst({ indexes, atMs }: Selection, sample: LagSample): boolean {

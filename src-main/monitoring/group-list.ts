@@ -51,7 +51,8 @@ export async function* watchGroups(sources: Sources, signal: AbortSignal): Async
     const removed = changes.follow(groups)
     let changed: GroupChange[] = []
     for (const change of changes.takeChanged()) {
-      if (changed.push(change) < groupsPerPart) continue
+      changed.push(change)
+      if (changed.length < groupsPerPart) continue
       yield { ...common, changed, removed: [], isWhole: false }
       changed = []
       await pauseIfDue()
@@ -80,27 +81,27 @@ function listMissing({ failure, groupsFailure, groups }: ClusterSample, namedMax
 const getWorstByGroup = oncePer(findWorstByGroup)
 
 /** What a row was built from. Comparing it is much cheaper than building the row. */
-interface Inputs {
+interface RowInputs {
   readonly revision: number
   readonly diagnosis: GroupDiagnosis | undefined
   readonly finding: GroupFinding | null
   readonly isChecked: boolean
 }
 
-/** What the reader has of one group. */
-interface Sent {
+/** What the subscriber has received of one group. */
+interface SentRow {
   readonly group: ListedSampledGroup
-  inputs: Inputs | undefined
+  inputs: RowInputs | undefined
   topics: readonly string[] | undefined
   /** Only for a small cluster, where each poll samples every group, mostly with the same result. */
   content: string | undefined
 }
 
-/** Remembers what one reader has received. */
+/** Remembers what one subscriber has received. */
 class GroupChanges {
   readonly #sources: Sources
   #groups: readonly ListedSampledGroup[] = []
-  #sent: readonly Sent[] = []
+  #sent: readonly SentRow[] = []
   #diagnosis: Sources['findings']['latest']['value']
 
   constructor(sources: Sources) {
@@ -127,29 +128,30 @@ class GroupChanges {
     }
   }
 
-  #listOutdated(): Sent[] {
+  #listOutdated(): SentRow[] {
     const isDiagnosisNew = this.#sources.findings.latest.value !== this.#diagnosis
     this.#diagnosis = this.#sources.findings.latest.value
-    return this.#sent.filter(
-      ({ group, inputs }) =>
-        inputs?.revision !== group.revision || (isDiagnosisNew && !isSameDiagnosis(inputs, this.#readInputs(group))),
-    )
+    return this.#sent.filter(({ group, inputs }) => {
+      if (inputs?.revision !== group.revision) return true
+      return isDiagnosisNew && !isSameDiagnosis(inputs, this.#readInputs(group))
+    })
   }
 
-  #readInputs(group: ListedSampledGroup): Inputs {
+  #readInputs(group: ListedSampledGroup): RowInputs {
     const { monitor, findings } = this.#sources
     const diagnosis = findings.latest.value
     // A small cluster examines a new suspect within a second. Saying that it is not checked would only flicker.
-    const isPrompt = !monitor.sampler.budget.isLimited && diagnosis?.uncheckedGroups === undefined
+    const isCheckedPromptly = !monitor.sampler.budget.isLimited && diagnosis?.uncheckedGroups === undefined
     return {
       revision: group.revision,
       diagnosis: findings.lastOfGroup(group.group),
       finding: (diagnosis && getWorstByGroup(diagnosis).get(group.group)) ?? null,
-      isChecked: diagnosis !== undefined && (isPrompt ? isRead(monitor, group) : findings.isChecked(group)),
+      isChecked: diagnosis !== undefined && (isCheckedPromptly ? isRead(monitor, group) : findings.isChecked(group)),
     }
   }
 
-  #takeChange(sent: Sent): GroupChange | undefined {
+  /** Returns undefined if the row is unchanged. Its list of topics, which may be long, is only included if that has changed. */
+  #takeChange(sent: SentRow): GroupChange | undefined {
     const inputs = this.#readInputs(sent.group)
     const row = Object.assign(toListedGroup(this.#sources, sent.group, inputs.isChecked), { finding: inputs.finding })
     const { isLimited } = this.#sources.monitor.sampler.budget
@@ -167,7 +169,7 @@ class GroupChanges {
 const isRead = ({ sampler }: Sources['monitor'], { group }: ListedSampledGroup): boolean =>
   (sampler.group(group)?.now.asOfMs ?? null) !== null
 
-const isSameDiagnosis = (a: Inputs, b: Inputs): boolean =>
+const isSameDiagnosis = (a: RowInputs, b: RowInputs): boolean =>
   a.diagnosis === b.diagnosis &&
   a.isChecked === b.isChecked &&
   a.finding?.level === b.finding?.level &&

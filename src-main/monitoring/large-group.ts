@@ -38,7 +38,8 @@ export async function describeLargeGroup(monitor: ConnectionMonitor, group: stri
   const { sampler } = monitor
   const listed = sampler.listed(group)
   const tracker = sampler.group(group)
-  if (listed === undefined || tracker === undefined || !(isLarge(tracker.now) || isUnread(monitor, group))) return undefined
+  if (listed === undefined || tracker === undefined) return undefined
+  if (!isLarge(tracker.now) && !isUnread(monitor, group)) return undefined
   const description = listed.state === 'Empty' ? undefined : sampler.description(group)
   const cache = getCache(tracker)
   if (cache.last?.lag !== tracker.now || cache.last.description !== description) {

@@ -10,7 +10,7 @@ import { TopicRateLines } from './topics/topic-rate-lines.ts'
 export interface EndsResponse {
   readonly atMs: number
   readonly monotonicMs: number
-  /** From `nextRequestNumber`. A response is dropped if that to a later request has overtaken it. */
+  /** From `nextRequestNumber`. A response is dropped if the response to a later request has arrived first. */
   readonly requestNumber: number
   /** The offsets of each topic by partition, with NaN for those without a response. */
   readonly ends: ReadonlyMap<string, readonly number[]>
@@ -30,12 +30,12 @@ export class ClusterOffsets {
   readonly topics = new Map<string, TopicOffsets>()
   #cluster: ClusterMetadata | undefined
   #requestCount = 0
-  /** The brokers that reported no partition when they were last asked. */
+  /** The brokers that reported no partition in their last response. */
   readonly #silentBrokers = new Set<number>()
   /** Has no counters. It tells whether the polls span enough time for a rate. */
   readonly #polls = new RateWindow(3_000)
   readonly #lines = new TopicRateLines()
-  /** Each entry lasts for the given number of further samples of its topic. */
+  /** The topics whose growth is ignored. Each entry lasts for the given number of further samples of its topic. */
   readonly #ignored = new Map<string, { samplesLeft: number }>()
 
   /** `previousMs` is the time of the previous metadata, if that listed all topics. */
@@ -66,8 +66,10 @@ export class ClusterOffsets {
       topic.sampledAtMs = monotonicMs
       const wasQueued = topic.asOfMs !== null && wasQueuedSince?.(topic.asOfMs) === true
       topic.add({ atMs, ends: offsets, wasQueued, isGrowthIgnored: this.#isGrowthIgnored(name) })
-      for (const { partition, leaderId } of topic.metadata.partitions)
-        (topic.end(partition) === undefined ? missing : responding).add(leaderId)
+      for (const { partition, leaderId } of topic.metadata.partitions) {
+        if (topic.end(partition) === undefined) missing.add(leaderId)
+        else responding.add(leaderId)
+      }
     }
     for (const brokerId of missing) this.#silentBrokers.add(brokerId)
     for (const brokerId of responding) this.#silentBrokers.delete(brokerId)

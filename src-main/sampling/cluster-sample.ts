@@ -53,7 +53,8 @@ export function sumClusterLag(groups: readonly TrackedGroup[], areAllListed: boo
   for (const { state, protocolType, lag } of groups) {
     const { now } = lag
     const isUnknown = now.asOfMs === null || now.isStale
-    if (now.topics.length > 0 || isUnknown || (state !== 'Empty' && isConsumerProtocol(protocolType))) lags.push(now.lag)
+    const hasConsumers = state !== 'Empty' && isConsumerProtocol(protocolType)
+    if (now.topics.length > 0 || isUnknown || hasConsumers) lags.push(now.lag)
   }
   return sumLags(lags)
 }

@@ -39,7 +39,9 @@ export class LiveHistory {
     const firstRecent = earlier.findIndex(it => Math.abs(sample.atMs - it.atMs) <= liveHistoryMs)
     const expired = firstRecent === -1 ? earlier.length : firstRecent
     const count = earlier.length + 1
-    const dropped = Math.max(0, count - this.#samplesMax, Math.min(expired, count - totalsMin))
+    const overLimit = count - this.#samplesMax
+    const dispensable = Math.min(expired, count - totalsMin)
+    const dropped = Math.max(0, overLimit, dispensable)
     this.#samples = earlier.slice(dropped).concat(sample)
     this.#expired = Math.max(0, expired - dropped)
     for (let index = 0; index < this.#expired; index++) {
@@ -57,7 +59,7 @@ export class LiveHistory {
     )
   }
 
-  /** The edges of gaps stay. */
+  /** A sample is never replaced next to a gap, or where the lag becomes known or unknown. */
   #canReplaceLatest(next: LagSample): boolean {
     const before = this.#samples.at(-2)
     const latest = this.#samples.at(-1)

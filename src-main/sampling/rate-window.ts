@@ -16,7 +16,8 @@ export class RateWindow {
   add(atMs: number, counters: readonly number[], wasQueued = false): void {
     const stepMs = atMs - (this.#rows.at(-1)?.[0] ?? atMs)
     // An average across a gap, such as a night's sleep, says nothing about the current rate.
-    const earlier = stepMs < 0 || (stepMs > gapAlwaysMs && !wasQueued) ? [] : this.#rows
+    const isAfterGap = stepMs < 0 || (stepMs > gapAlwaysMs && !wasQueued)
+    const earlier = isAfterGap ? [] : this.#rows
     const first = earlier.findLastIndex(row => (row[0] as number) <= atMs - this.#windowMs)
     this.#rows = earlier.slice(Math.max(0, first)).concat([[atMs].concat(counters)])
   }

@@ -8,9 +8,15 @@ import type { GroupDetail, GroupMember, GroupPartition, GroupSummary, Stall, Gro
 import { reasonOf, brokerFailure } from '../../base/failures.ts'
 import { findHighestAgeMs, type GroupLagTracker } from '../../sampling/groups/group-lag.ts'
 import { estimateLagMs, type SampledAges } from './lag-age.ts'
-import { pastEndOf } from '../../sampling/groups/partition-lag.ts'
+import { summarizePastEnd } from '../../sampling/groups/partition-lag.ts'
 import { fetchShareOffsets } from '../../sampling/polling/kafka-probe.ts'
-import { keyOf, type Committed, type DescribedMember, type ProbedGroup, type SampledGroup } from '../../sampling/polling/probe.ts'
+import {
+  toPartitionKey,
+  type Committed,
+  type DescribedMember,
+  type ProbedGroup,
+  type SampledGroup,
+} from '../../sampling/polling/probe.ts'
 import { alterConfigs, type ConfigChange, describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { knownRecords, secondsToCatchUp, sumLags, toPartitionLag, unknownLag } from '../../contract/lag.ts'
@@ -98,14 +104,14 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
     const failed = results.filter(it => it.error !== 'NONE')
     const names = formatList(failed.map(it => partitionName(it.topic, it.partition)))
     if (failed[0] !== undefined && at === 'latest') missing.push(`${what} of ${names} (${failed[0].error})`)
-    return new Map(results.filter(it => it.error === 'NONE').map(it => [keyOf(it.topic, it.partition), it.offset]))
+    return new Map(results.filter(it => it.error === 'NONE').map(it => [toPartitionKey(it.topic, it.partition), it.offset]))
   }
   const [starts, ends] = await Promise.all([offsetsAt('earliest'), offsetsAt('latest')])
-  const offsets = new Map(committed.map(it => [keyOf(it.topic, it.partition), it]))
+  const offsets = new Map(committed.map(it => [toPartitionKey(it.topic, it.partition), it]))
   const ages = { sample: sources.lagTracker?.now, findHistory: sources.findHistory, nowMs: sources.nowMs() }
   const owners = ownersOf(description)
   const partitions = partitionsOfGroup.map(({ topic, partition }): GroupPartition => {
-    const key = keyOf(topic, partition)
+    const key = toPartitionKey(topic, partition)
     const found = offsets.get(key)
     const committedOffset = found === undefined || found.offset < 0 ? null : found.offset
     const endOffset = ends.get(key) ?? null
@@ -184,7 +190,7 @@ function summarizeFreshGroup(
     ...(uncommitted > 0 && { uncommittedPartitions: uncommitted }),
     lagMs: lag.kind === 'unknown' ? null : findHighestAgeMs(known.filter(it => (it.lag ?? 0) >= 0)),
     secondsToCatchUp: secondsToCatchUp(lag, sampled.lagGrowthPerSecond),
-    pastEnd: pastEndOf(known.map(it => ({ ...it, recordsPastEnd: Math.max(0, -(it.lag ?? 0)) }))),
+    pastEnd: summarizePastEnd(known.map(it => ({ ...it, recordsPastEnd: Math.max(0, -(it.lag ?? 0)) }))),
     removed: known.reduce((sum, it) => sum + Math.max(0, nextOffset(it) - (it.committed ?? 0)), 0),
     memberCount: description.members.length,
     topics: [...new Set(partitions.map(it => it.topic))],
@@ -204,7 +210,7 @@ const nonNegativeLag = ({ lag }: GroupPartition): number => Math.max(0, lag ?? 0
 /** All partitions with a committed offset or an assigned member, without duplicates, sorted by topic and partition. */
 function groupPartitions(description: GroupDescription, committed: readonly TopicPartition[]): TopicPartition[] {
   const all = [...committed, ...description.members.flatMap(member => member.assignment)]
-  const distinct = new Map(all.map(({ topic, partition }) => [keyOf(topic, partition), { topic, partition }]))
+  const distinct = new Map(all.map(({ topic, partition }) => [toPartitionKey(topic, partition), { topic, partition }]))
   return [...distinct.values()].sort(comparePartitions)
 }
 
@@ -212,7 +218,7 @@ function groupPartitions(description: GroupDescription, committed: readonly Topi
 const ownersOf = (description: GroupDescription): Map<string, string> =>
   new Map(
     (description.type === 'share' ? [] : description.members).flatMap(member =>
-      member.assignment.map(it => [keyOf(it.topic, it.partition), member.memberId]),
+      member.assignment.map(it => [toPartitionKey(it.topic, it.partition), member.memberId]),
     ),
   )
 

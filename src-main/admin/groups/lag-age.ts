@@ -25,9 +25,12 @@ export function estimateLagMs(fresh: FreshOffsets, { sample, findHistory, nowMs 
   const elapsedMs = Math.max(0, nowMs - (sample?.asOfMs ?? nowMs))
   const isSameRecord = fresh.next === sampled.offset + sampled.removed
   if (isSameRecord && sampled.isBehind) return sampled.lagMs === null ? null : sampled.lagMs + elapsedMs
-  const hadNoRecords = fresh.next >= (sampled.endOffset ?? Number.POSITIVE_INFINITY) || (isSameRecord && sampled.lagMs === 0)
-  if (hadNoRecords && fresh.endOffset === sampled.endOffset) return 0
-  if (hadNoRecords && elapsedMs <= recentSampleMs) return elapsedMs / 2
-  const appendedAtMs = hadNoRecords ? undefined : findHistory?.(fresh.topic)?.appendedAtMs(fresh.partition, fresh.next)
+  const wasCaughtUp = fresh.next >= (sampled.endOffset ?? Number.POSITIVE_INFINITY) || (isSameRecord && sampled.lagMs === 0)
+  if (wasCaughtUp) {
+    // Whatever is waiting now has arrived since the sample.
+    if (fresh.endOffset === sampled.endOffset) return 0
+    return elapsedMs <= recentSampleMs ? elapsedMs / 2 : null
+  }
+  const appendedAtMs = findHistory?.(fresh.topic)?.appendedAtMs(fresh.partition, fresh.next)
   return appendedAtMs === undefined ? null : Math.max(0, nowMs - appendedAtMs)
 }

@@ -11,7 +11,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { DeletedOffsets, ResetPlan, ResetResult, ResetRow } from '../../contract/views/resets.ts'
 import { nextRecordTime } from '../../records/reading/next-record-time.ts'
 import { fetchShareOffsets } from '../../sampling/polling/kafka-probe.ts'
-import { keyOf } from '../../sampling/polling/probe.ts'
+import { toPartitionKey } from '../../sampling/polling/probe.ts'
 import { fetchResetPartitions, planResetRows } from './reset-plan.ts'
 
 /** The number of rows whose target record is read to show its time. Further rows have no time. */
@@ -63,7 +63,7 @@ async function partitionsInScope(
 }
 
 function distinct(topicPartitions: readonly TopicPartition[]): TopicPartition[] {
-  const byKey = new Map(topicPartitions.map(it => [keyOf(it.topic, it.partition), it]))
+  const byKey = new Map(topicPartitions.map(it => [toPartitionKey(it.topic, it.partition), it]))
   return [...byKey.values()].sort(comparePartitions)
 }
 
@@ -98,7 +98,8 @@ async function fetchGroupOffsets(
   return (await committedOffsets(client, group, { signal })).filter(it => it.error === 'NONE' && it.offset >= 0)
 }
 
-const offsetsByPartition = (offsets: readonly Offset[]) => new Map(offsets.map(it => [keyOf(it.topic, it.partition), it.offset]))
+const offsetsByPartition = (offsets: readonly Offset[]) =>
+  new Map(offsets.map(it => [toPartitionKey(it.topic, it.partition), it.offset]))
 
 async function alterShareStartOffsets(client: KafkaClient, group: string, offsets: readonly Offset[]) {
   await alterShareOffsets(client, group, offsets)
@@ -123,7 +124,7 @@ export async function applyReset(
   const { blocked, isShare } = await fetchGroupState(client, group, signal)
   if (blocked !== null) throw refused(blocked)
   const before = offsetsByPartition(await fetchGroupOffsets(client, group, isShare, signal))
-  const moved = moves.find(move => (before.get(keyOf(move.topic, move.partition)) ?? null) !== move.from)
+  const moved = moves.find(move => (before.get(toPartitionKey(move.topic, move.partition)) ?? null) !== move.from)
   if (moved !== undefined)
     throw refused(
       `The group has committed new offsets since the preview (${moved.topic}-${moved.partition}).`,
@@ -134,12 +135,12 @@ export async function applyReset(
   const outcomes = await (isShare
     ? alterShareStartOffsets(client, group, offsets)
     : alterGroupOffsets(client, group, offsets, { signal }))
-  const errors = new Map(outcomes.map(it => [keyOf(it.topic, it.partition), it.error]))
+  const errors = new Map(outcomes.map(it => [toPartitionKey(it.topic, it.partition), it.error]))
   const after = offsetsByPartition(await fetchGroupOffsets(client, group, isShare, signal))
   return {
     group,
     rows: moves.map(({ topic, partition }) => {
-      const key = keyOf(topic, partition)
+      const key = toPartitionKey(topic, partition)
       const error = errors.get(key) ?? 'UNKNOWN_SERVER_ERROR'
       return {
         topic,
@@ -150,7 +151,7 @@ export async function applyReset(
       }
     }),
     undo: moves
-      .filter(move => move.from !== null && errors.get(keyOf(move.topic, move.partition)) === 'NONE')
+      .filter(move => move.from !== null && errors.get(toPartitionKey(move.topic, move.partition)) === 'NONE')
       .map(({ topic, partition, from, to }) => ({ topic, partition, from: to, to: from as number })),
   }
 }

@@ -19,7 +19,7 @@ const deadlineMs = 30_000
 
 type Monitor = Pick<ConnectionMonitor, 'polling' | 'sampler'>
 
-/** Lists the groups that consume these topics. The samples of a large cluster are incomplete or old, so its brokers are asked. */
+/** Lists the groups that consume these topics. The samples of a large cluster are incomplete or old, so its brokers are queried. */
 export async function checkConsumers(
   monitor: Monitor,
   topics: readonly string[],
@@ -51,8 +51,9 @@ async function requestConsumers(
   )
   const isCheap = groups.length * partitions.length <= entriesMax
   const requested = isCheap ? groups : groups.filter(it => !isGroupRead(sampler, it.groupId))
+  const namesPartitions = isCheap || partitions.length <= namedPartitionsMax
   const results = await readOffsetsOfGroups(client, requested, {
-    ...((isCheap || partitions.length <= namedPartitionsMax) && { partitions }),
+    ...(namesPartitions && { partitions }),
     signal: abortAfter(timers, deadlineMs, signal),
     timeoutMs: requestTimeoutMs,
   })

@@ -102,7 +102,8 @@ class TopicListChanges {
       const revision = (sampler.topic(topic.name)?.revision ?? 0) + facts.revision(topic)
       if (this.#revisions.get(topic) === revision) continue
       this.#revisions.set(topic, revision)
-      if (updated.push(summarizeTopic(topic, this.#monitor)) % topicsPerPart === 0) await pauseIfDue()
+      updated.push(summarizeTopic(topic, this.#monitor))
+      if (updated.length % topicsPerPart === 0) await pauseIfDue()
     }
     for (const part of diffTopicList(this.#sent, updated, { asOfMs, failure, missing: facts.missing, removed })) {
       yield part
@@ -152,8 +153,8 @@ function summarizeTopic(topic: TopicMetadata, monitor: Monitor): TopicSummary {
   const readable = { ...topic, partitions: topic.partitions.filter(it => !isElsewhere(it)) }
   const retention = facts.config(topic.name, 'retention.ms')
   const cleanupPolicy = facts.config(topic.name, 'cleanup.policy') ?? null
-  const records = recordsOf(readable, monitor)
-  const sizeBytes = sizeOf(readable, monitor)
+  const records = countRecords(readable, monitor)
+  const sizeBytes = sumSizeBytes(readable, monitor)
   const asOfMs = Math.min(facts.asOfMs(topic) ?? Infinity, sampler.topic(topic.name)?.asOfMs ?? Infinity)
   return {
     name: topic.name,
@@ -168,14 +169,14 @@ function summarizeTopic(topic: TopicMetadata, monitor: Monitor): TopicSummary {
     recordsInPerSecond: sampler.topicRate(topic.name),
     cleanupPolicy,
     retentionMs: retention === undefined || retention === null ? null : Number(retention),
-    health: healthOf(readable.partitions),
+    health: judgeHealth(readable.partitions),
     errors: topic.error === 'NONE' ? [] : [topic.error],
     ...(sampler.budget.isLimited && Number.isFinite(asOfMs) && { asOfMs }),
   }
 }
 
 /** The sum of end offsets minus start offsets. Null if one of them is unknown, because a partial sum would mislead. */
-function recordsOf(topic: TopicMetadata, { sampler, facts }: Monitor): number | null {
+function countRecords(topic: TopicMetadata, { sampler, facts }: Monitor): number | null {
   let records = 0
   for (const { partition } of topic.partitions) {
     const startOffset = facts.startOffset(topic.name, partition)
@@ -188,7 +189,7 @@ function recordsOf(topic: TopicMetadata, { sampler, facts }: Monitor): number | 
   return records
 }
 
-function sizeOf(topic: TopicMetadata, { facts }: Monitor): number | null {
+function sumSizeBytes(topic: TopicMetadata, { facts }: Monitor): number | null {
   let bytes = 0
   for (const { partition, leaderId } of topic.partitions) {
     const size = facts.sizeBytes(topic.name, partition, leaderId)
@@ -198,7 +199,7 @@ function sizeOf(topic: TopicMetadata, { facts }: Monitor): number | null {
   return bytes
 }
 
-function healthOf(partitions: readonly PartitionMetadata[]): TopicSummary['health'] {
+function judgeHealth(partitions: readonly PartitionMetadata[]): TopicSummary['health'] {
   if (partitions.some(it => it.leaderId < 0)) return 'offline'
   return partitions.some(it => it.isr.length < it.replicas.length) ? 'under-replicated' : 'ok'
 }

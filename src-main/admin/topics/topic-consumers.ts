@@ -102,7 +102,7 @@ export async function listTopicConsumers(
 
 type Figures = Omit<ConsumerRow, 'group' | 'state' | 'type' | 'asOfMs'>
 
-/** An open topic asks for the figures of all its groups every few seconds, but few of them have a new sample. */
+/** The page of a topic requests the figures of all its groups every few seconds, but few of them have a new sample. */
 const lastFigures = new WeakMap<GroupLag, { readonly topic: string; readonly figures: Figures }>()
 
 function getFigures(topic: string, now: GroupLag): Figures {
@@ -115,7 +115,7 @@ function getFigures(topic: string, now: GroupLag): Figures {
     lag: total,
     worstLag,
     worstPartition: lags.find(({ lag }) => lag !== null && lag === worstLag)?.partition ?? null,
-    lagMs: total.kind === 'unknown' ? null : ageOf(lags),
+    lagMs: total.kind === 'unknown' ? null : findGreatestAgeMs(lags),
     partitionCount: lags.length,
   }
   lastFigures.set(now, { topic, figures })
@@ -131,15 +131,15 @@ const groupByTopic = oncePer((partitions: readonly TopicPartition[]) => groupedB
 const sumTopicLag = (topic: string, lags: readonly PartitionLag[], { uncommitted }: GroupLag): Lag =>
   sumGroupLag(lags, uncommitted.length === 0 ? [] : (groupByTopic(uncommitted).get(topic) ?? []))
 
-export function toTopicReader(group: string, topic: string, now: GroupLag, sample: ConsumersSample): GroupLagOnTopic {
+export function toGroupLagOnTopic(group: string, topic: string, now: GroupLag, sample: ConsumersSample): GroupLagOnTopic {
   const lags = now.lags.listTopic(topic)
   const total = sumTopicLag(topic, lags, now)
-  const lagMs = total.kind === 'unknown' ? null : ageOf(lags)
+  const lagMs = total.kind === 'unknown' ? null : findGreatestAgeMs(lags)
   return { group, total, lag: knownRecords(total), lagMs, ...findSampleTime(now, sample) }
 }
 
 /** The greatest age; null if one is unknown. */
-const ageOf = (lags: readonly PartitionLag[]): number | null =>
+const findGreatestAgeMs = (lags: readonly PartitionLag[]): number | null =>
   lags.reduce<number | null>((oldest, { lagMs }) => (oldest === null || lagMs === null ? null : Math.max(oldest, lagMs)), 0)
 
 /** The progress of one group on one topic. */
@@ -154,7 +154,7 @@ export const listGroupProgress = (sample: ConsumersSample): GroupTopicProgress[]
     const now = sample.lagTracker(group)?.now
     if (now === undefined) return []
     return now.topics.map((topic, index) => ({
-      ...toTopicReader(group, topic, now, sample),
+      ...toGroupLagOnTopic(group, topic, now, sample),
       topic,
       perSecond: now.topicRates[index] ?? null,
     }))

@@ -1,6 +1,6 @@
 import type { TopicLag, GroupLagOnTopic } from '../../contract/views/topics.ts'
 import type { GroupLag } from '../../sampling/groups/group-lag.ts'
-import { type ConsumersSample, toTopicReader } from './topic-consumers.ts'
+import { type ConsumersSample, toGroupLagOnTopic } from './topic-consumers.ts'
 
 const topConsumersMax = 3
 
@@ -13,7 +13,8 @@ export interface TopicLagChanges {
 /** Keeps the lag of each group on each of its topics, so that an update only computes that of the groups with a new sample. */
 export class TopicLagIndex {
   #indexed = new Map<string, GroupLag>()
-  readonly #readers = new Map<string, Map<string, GroupLagOnTopic>>()
+  /** By topic and group. */
+  readonly #lags = new Map<string, Map<string, GroupLagOnTopic>>()
 
   /** Returns the changes since the last call. The first call returns all topics that are consumed. */
   async update(sample: ConsumersSample, pauseIfDue: () => Promise<void>): Promise<TopicLagChanges> {
@@ -26,15 +27,16 @@ export class TopicLagIndex {
     for (const [group, before] of this.#indexed) {
       if (current.get(group) === before) continue
       for (const topic of before.topics) {
-        this.#readers.get(topic)?.delete(group)
+        this.#lags.get(topic)?.delete(group)
         affected.add(topic)
       }
     }
     for (const [group, now] of current) {
       if (this.#indexed.get(group) === now) continue
       for (const topic of now.topics) {
-        const readers = this.#readers.get(topic) ?? new Map<string, GroupLagOnTopic>()
-        this.#readers.set(topic, readers.set(group, toTopicReader(group, topic, now, sample)))
+        const byGroup = this.#lags.get(topic) ?? new Map<string, GroupLagOnTopic>()
+        byGroup.set(group, toGroupLagOnTopic(group, topic, now, sample))
+        this.#lags.set(topic, byGroup)
         affected.add(topic)
       }
       await pauseIfDue()
@@ -47,9 +49,9 @@ export class TopicLagIndex {
     const changed: TopicLag[] = []
     const removed: string[] = []
     for (const topic of topics) {
-      const all = [...(this.#readers.get(topic)?.values() ?? [])]
+      const all = [...(this.#lags.get(topic)?.values() ?? [])]
       if (all.length === 0) {
-        this.#readers.delete(topic)
+        this.#lags.delete(topic)
         removed.push(topic)
         continue
       }

@@ -7,7 +7,7 @@ import { createLabRoom, type Lab } from './lab-room.ts'
 import { createPracticeCluster, type PracticeConnection } from './practice-cluster.ts'
 import { producerLabHandlers } from './producer/producer-lab-handlers.ts'
 
-export type LabHandlers = Pick<Handlers, Extract<keyof Handlers, `labs.${string}`>>
+type LabHandlers = Pick<Handlers, Extract<keyof Handlers, `labs.${string}`>>
 
 export interface Labs {
   readonly handlers: LabHandlers
@@ -28,7 +28,7 @@ export function labHandlers(mainFolder: string, connection: PracticeConnection):
       ...consumerLabHandlers(room),
       'labs.experiments': async () => experiments.map(({ view }) => view),
       'labs.runExperiment': ({ experiment, variant }, { signal }) =>
-        room.run(withConnection(labOf(experiment, variant), connection), signal),
+        room.run(withConnection(findLab(experiment, variant), connection), signal),
       ...producerLabHandlers(room),
     },
     close: () => room.close(),
@@ -41,7 +41,7 @@ const withConnection = (lab: Lab<ExperimentItem>, connection: PracticeConnection
     for await (const item of lab(tools)) yield item.kind === 'step' ? { ...item, connection: connection.id } : item
   }
 
-function labOf(name: string, variant: number): Lab<ExperimentItem> {
+function findLab(name: string, variant: number): Lab<ExperimentItem> {
   const lab = experiments.find(({ view }) => view.name === name)?.lab(variant)
   if (lab !== undefined) return lab
   throw new FailureError({ code: 'NOT_FOUND', message: `There is no experiment "${name}" with a variant ${variant}.` })

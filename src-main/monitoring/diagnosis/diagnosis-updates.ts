@@ -7,7 +7,8 @@ function limitGroupFindings(diagnosis: Diagnosis, max: number): DiagnosisUpdate 
   const { findings, alarmCount, adviceCount } = diagnosis
   const ofGroups = findings.filter(it => it.about.kind === 'group')
   if (ofGroups.length <= max) return diagnosis
-  const omitted = new Set([...ofGroups.filter(needsAttention), ...ofGroups.filter(it => !needsAttention(it))].slice(max))
+  const importantFirst = [...ofGroups.filter(needsAttention), ...ofGroups.filter(it => !needsAttention(it))]
+  const omitted = new Set(importantFirst.slice(max))
   const omittedAlarms = findings.slice(0, alarmCount).filter(it => omitted.has(it)).length
   return {
     ...diagnosis,
@@ -18,7 +19,7 @@ function limitGroupFindings(diagnosis: Diagnosis, max: number): DiagnosisUpdate 
   }
 }
 
-/** Returns a function that reduces each diagnosis to what its reader lacks. That is undefined if it has seen this diagnosis. */
+/** Returns a function that reduces each diagnosis to the findings that have changed, or to undefined if it is the same diagnosis. */
 export function createDiagnosisUpdates(groupFindingsMax: number): (diagnosis: Diagnosis) => DiagnosisUpdate | undefined {
   let last: Diagnosis | undefined
   let sent = new Map<string, Finding>()

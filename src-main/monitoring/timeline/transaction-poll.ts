@@ -19,7 +19,7 @@ const bytesPerSecond = 1_200
 /** Estimates for an entry of ListTransactions and of DescribeTransactions, without their names. */
 const entryBytes = { listed: 25, described: 45, partition: 10 }
 
-const spanOf = (transactionalId: string): string => `transaction ${transactionalId}`
+const toSpanId = (transactionalId: string): string => `transaction ${transactionalId}`
 
 /**
  * Polls for long-running transactions. Of the transactions that start and end between two descriptions of their id, it reports the newest.
@@ -35,7 +35,9 @@ export class TransactionPoll {
   /** The ids that have not been described in this turn. */
   #waiting: readonly ListedTransaction[] = []
   #idCount = 0
+  /** The extra pause that the listing of all ids causes once per turn. */
   #listingMs = 0
+  /** The interval of a poll without that listing. */
   #pollMs = usualIntervalMs
 
   constructor(client: KafkaClient) {
@@ -57,19 +59,19 @@ export class TransactionPoll {
     if (startsTurn) this.#startTurn(listed)
     const before = this.#open
     this.#open = new Map(listed.filter(it => it.state === 'Ongoing').map(it => [it.transactionalId, it]))
-    const lasting = [...this.#open.values()].filter(
+    const stillOpen = [...this.#open.values()].filter(
       ({ transactionalId: id, producerId }) => before.get(id)?.producerId === producerId && !this.#reported.has(id),
     )
     const ended = [...this.#reported.values()].filter(it => !this.#open.has(it.transactionalId))
     const inTurn = this.#waiting.slice(0, idsPerPoll)
-    const wanted = new Map([...ended, ...inTurn, ...lasting].map(it => [it.transactionalId, it]))
+    const wanted = new Map([...ended, ...inTurn, ...stillOpen].map(it => [it.transactionalId, it]))
     const described = await describeListedTransactions(this.#client, [...wanted.values()], options)
     this.#waiting = this.#waiting.slice(idsPerPoll)
-    this.#pace(listed, [...described.values()], startsTurn)
+    this.#adjustInterval(listed, [...described.values()], startsTurn)
     const endedIds = new Set(ended.map(it => it.transactionalId))
     for (const id of endedIds) this.#reported.delete(id)
     return [
-      ...lasting.flatMap(it => this.#reportIfLong(it, described.get(it.transactionalId), atMs)),
+      ...stillOpen.flatMap(it => this.#reportIfLong(it, described.get(it.transactionalId), atMs)),
       ...[...endedIds].map(id => toEnd(id, described.get(id), atMs)),
       ...inTurn.flatMap(({ transactionalId: id }) => {
         const activity = this.#reportActivity(described.get(id), atMs)
@@ -86,7 +88,7 @@ export class TransactionPoll {
     this.#idCount = listed.length
   }
 
-  #pace(listed: readonly ListedTransaction[], described: readonly TransactionDescription[], startsTurn: boolean): void {
+  #adjustInterval(listed: readonly ListedTransaction[], described: readonly TransactionDescription[], startsTurn: boolean): void {
     const listedBytes = listed.reduce((sum, it) => sum + entryBytes.listed + it.transactionalId.length, 0)
     const describedBytes = described.reduce(
       (sum, it) => sum + entryBytes.described + 2 * it.transactionalId.length + entryBytes.partition * it.partitions.length,
@@ -113,9 +115,11 @@ export class TransactionPoll {
   }
 }
 
+const endings: Readonly<Record<string, string>> = { CompleteCommit: ', then committed', CompleteAbort: ', then aborted' }
+
 function toEnd(transactionalId: string, found: TransactionDescription | undefined, atMs: number): EventEnd {
-  const ending = found?.state === 'CompleteCommit' ? ', then committed' : found?.state === 'CompleteAbort' ? ', then aborted' : ''
-  return { finished: spanOf(transactionalId), atMs, ending, level: found?.state === 'CompleteAbort' ? 'warning' : 'info' }
+  const ending = endings[found?.state ?? ''] ?? ''
+  return { finished: toSpanId(transactionalId), atMs, ending, level: found?.state === 'CompleteAbort' ? 'warning' : 'info' }
 }
 
 function toLongTransaction({ transactionalId, startTimestampMs, partitions }: TransactionDescription): ReportedEvent {
@@ -127,5 +131,5 @@ function toLongTransaction({ transactionalId, startTimestampMs, partitions }: Tr
     topic: topics.length === 1 ? (topics[0] ?? null) : null,
     topics: topics.length > 1 ? topics : [],
   })
-  return { event, similar: { key: '', text: () => '' }, span: spanOf(transactionalId) }
+  return { event, similar: { key: '', text: () => '' }, span: toSpanId(transactionalId) }
 }

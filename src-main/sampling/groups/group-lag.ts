@@ -10,7 +10,7 @@ import {
   findUncommitted,
   type PartitionLag,
   PartitionLags,
-  pastEndOf,
+  summarizePastEnd,
   sumGroupLag,
 } from './partition-lag.ts'
 import { areSamePartitions } from './partition-rows.ts'
@@ -33,7 +33,7 @@ export interface GroupTotals {
   /** The other partitions of its topics, unless they are empty. Their lag is unknown. */
   readonly uncommitted: readonly TopicPartition[]
   readonly lag: Lag
-  /** True if the group could not be read the last time. `partitions` then has the last known committed offsets. */
+  /** True if the group could not be read the last time. `lags` then has the last known committed offsets. */
   readonly isStale: boolean
   /** True if the start or end offset of one of its partitions could not be read. */
   readonly isPartlyRead: boolean
@@ -137,7 +137,7 @@ export class GroupLagTracker {
     return this.#history.listTotals()
   }
 
-  /** The most recent ones, oldest first. */
+  /** The most recent resets and deletions, oldest first. */
   get jumps(): readonly OffsetJump[] {
     return this.#resets.jumps
   }
@@ -153,13 +153,13 @@ export class GroupLagTracker {
     const sorted = committed.toSorted(comparePartitions)
     const earlier = sorted.map((it, row) => before.lags.find(it, row))
     const lags = sorted.map((it, row) => computePartitionLag(atMs, it, ends, findAppendedAtMs(before, earlier[row], it)))
-    const isChanged = !areSamePartitions(before.lags.partitions, lags)
-    const partitions = isChanged ? lags.map(ends.share ?? toTopicPartition) : before.lags.partitions
-    if (isChanged) this.#history.reorder(before.lags.partitions, partitions)
-    const topics = isChanged ? [...new Set(partitions.map(it => it.topic))] : before.topics
+    const hasOtherPartitions = !areSamePartitions(before.lags.partitions, lags)
+    const partitions = hasOtherPartitions ? lags.map(ends.share ?? toTopicPartition) : before.lags.partitions
+    if (hasOtherPartitions) this.#history.reorder(before.lags.partitions, partitions)
+    const topics = hasOtherPartitions ? [...new Set(partitions.map(it => it.topic))] : before.topics
     const reset = this.#resets.between(earlier, lags, { fromMs: this.#readAtMs, toMs: atMs })
     this.#readAtMs = atMs
-    this.#addToRates(atMs, lags, { isChanged, reset, wasQueued: options.wasQueued === true })
+    this.#addToRates(atMs, lags, { hasOtherPartitions, reset, wasQueued: options.wasQueued === true })
     const uncommitted = findUncommitted(lags, ends).map(ends.share ?? toTopicPartition)
     const hasHiddenTopics = options.hiddenTopics?.some(topic => !topics.includes(topic)) === true
     const totals = { ...sumUp(lags, uncommitted, this.#rates, hasHiddenTopics), ...this.#describeStep(atMs, options) }
@@ -169,7 +169,7 @@ export class GroupLagTracker {
       lags,
       options,
     )
-    return isChanged ? undefined : sample
+    return hasOtherPartitions ? undefined : sample
   }
 
   /** Adds a sample in which the committed offsets could not be read. */
@@ -187,27 +187,25 @@ export class GroupLagTracker {
   #addToRates(
     atMs: number,
     lags: readonly PartitionLag[],
-    change: { isChanged: boolean; reset: OffsetReset | null; wasQueued: boolean },
+    change: { hasOtherPartitions: boolean; reset: OffsetReset | null; wasQueued: boolean },
   ): void {
     const { reset } = change
     // The first end offset of a partition does not show any growth yet.
     const knownEnds = lags.filter(it => it.endOffset !== null).length
-    if (change.isChanged || knownEnds !== this.#knownEnds) this.#rates = new RateWindow(rateWindowMs)
+    if (change.hasOtherPartitions || knownEnds !== this.#knownEnds) this.#rates = new RateWindow(rateWindowMs)
     this.#knownEnds = knownEnds
     if (reset !== null) {
       this.#moved += reset.forward - reset.back
       this.#rates.restartFrom(counter.firstTopic)
     }
-    const byTopic: number[] = []
-    for (const [index, it] of lags.entries())
-      byTopic.push(readUpTo(it) + (it.topic === lags[index - 1]?.topic ? (byTopic.pop() as number) : 0))
+    const byTopic = sumPositionsByTopic(lags)
     const appended = sum(lags.map(it => it.endOffset ?? it.offset))
     this.#rates.add(atMs, [sum(byTopic) - this.#moved, appended].concat(byTopic), change.wasQueued)
   }
 
   #record(now: GroupLag, lags: readonly PartitionLag[], { isThinned = false }: LagSampleOptions): LagSample {
     const { asOfMs: previousMs, stepMs: previousStepMs } = this.#now
-    const isAfterGap = previousMs !== null && !now.wasQueued && isGap(now.stepMs, previousStepMs)
+    const isAfterGap = previousMs !== null && !now.wasQueued && isSamplingGap(now.stepMs, previousStepMs)
     const sample = {
       atMs: now.asOfMs as number,
       lag: now.lag,
@@ -235,7 +233,7 @@ export const isKeepingUpInTurn = ({ wasQueued, stepMs, lagMs }: GroupTotals): bo
   wasQueued && stepMs > closeSamplesMs && lagMs !== null && lagMs < lateInTurnMs
 
 /** `previousStepMs` is the interval before this one, or Infinity if there was none. */
-export function isGap(stepMs: number, previousStepMs: number): boolean {
+export function isSamplingGap(stepMs: number, previousStepMs: number): boolean {
   const usualMs = Number.isFinite(previousStepMs) ? previousStepMs : 0
   return stepMs > Math.min(gapAlwaysMs, Math.max(gapMinMs, 3 * usualMs))
 }
@@ -248,9 +246,21 @@ function findAppendedAtMs({ asOfMs }: GroupLag, earlier: PartitionLag | undefine
   return isSameRecord && earlier.lagMs !== null && asOfMs !== null ? asOfMs - earlier.lagMs : undefined
 }
 
-/** A share group keeps reading past an unfinished record, so its position is derived from its lag. */
-const readUpTo = ({ offset, shareLag, endOffset }: PartitionLag): number =>
+/** A share group keeps consuming past an unfinished record, so its position is derived from its lag. */
+const findConsumedOffset = ({ offset, shareLag, endOffset }: PartitionLag): number =>
   shareLag === undefined || endOffset === null ? offset : Math.max(offset, endOffset - shareLag)
+
+/** Returns one sum for each topic. `lags` is sorted by topic. */
+function sumPositionsByTopic(lags: readonly PartitionLag[]): number[] {
+  const sums: number[] = []
+  let topic: string | undefined
+  for (const lag of lags) {
+    if (lag.topic !== topic) sums.push(0)
+    topic = lag.topic
+    sums[sums.length - 1] = (sums.at(-1) ?? 0) + findConsumedOffset(lag)
+  }
+  return sums
+}
 
 function sumUp(
   lags: readonly PartitionLag[],
@@ -275,7 +285,7 @@ function sumUp(
     appendedPerSecond,
     growthPerSecond,
     secondsToCatchUp: secondsToCatchUp(lag, growthPerSecond),
-    pastEnd: pastEndOf(lags),
+    pastEnd: summarizePastEnd(lags),
     removed: sum(lags.map(it => it.removed)),
   }
 }

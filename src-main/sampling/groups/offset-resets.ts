@@ -1,5 +1,5 @@
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
-import { keyOf, type Committed } from '../polling/probe.ts'
+import { toPartitionKey, type Committed } from '../polling/probe.ts'
 
 /** Committed offsets that changed between two samples for a reason other than consumption. */
 export interface OffsetReset {
@@ -43,7 +43,7 @@ export class ResetDetector {
   #expected: Map<string, number> | undefined
   #jumps = noJumps
 
-  /** The most recent ones, oldest first. */
+  /** The most recent jumps, oldest first. */
   get jumps(): readonly OffsetJump[] {
     return this.#jumps
   }
@@ -51,7 +51,7 @@ export class ResetDetector {
   /** Announces offsets that the app is about to set. Otherwise, a jump forward would look like consumption. */
   expect(targets: readonly Target[]): void {
     this.#expected ??= new Map()
-    for (const { topic, partition, offset } of targets) this.#expected.set(keyOf(topic, partition), offset)
+    for (const { topic, partition, offset } of targets) this.#expected.set(toPartitionKey(topic, partition), offset)
   }
 
   /** `before` has the previous sample of each partition in `after`, at the same index. */
@@ -62,7 +62,8 @@ export class ResetDetector {
   ): OffsetReset | null {
     const jumps: OffsetJump[] = []
     for (const [index, { topic, partition, offset }] of after.entries()) {
-      const { offset: from = offset, removed = 0 } = before[index] ?? {}
+      const from = before[index]?.offset ?? offset
+      const removed = before[index]?.removed ?? 0
       const isExpected = this.#takeExpected({ topic, partition, offset }, offset !== from)
       // The start offset is read after the committed one, so only a second sample proves that the group had not moved on by then.
       if (offset === from && removed > 0) jumps.push({ topic, partition, cause: 'deletion', from, to: from + removed, ...times })
@@ -77,7 +78,7 @@ export class ResetDetector {
   /** An announcement ends when its offset is reached, or when the offset moves elsewhere. */
   #takeExpected({ topic, partition, offset }: Target, hasMoved: boolean): boolean {
     if (this.#expected === undefined || this.#expected.size === 0) return false
-    const key = keyOf(topic, partition)
+    const key = toPartitionKey(topic, partition)
     const isExpected = this.#expected.get(key) === offset
     if (hasMoved || isExpected) this.#expected.delete(key)
     return isExpected
@@ -85,7 +86,8 @@ export class ResetDetector {
 
   /** A deletion that continues replaces its earlier entry. All jumps of the newest sample are kept, however many partitions it has. */
   #remember(jumps: readonly OffsetJump[]): void {
-    const nameDeletion = (it: OffsetJump) => (it.cause === 'deletion' ? `${keyOf(it.topic, it.partition)} ${it.from}` : undefined)
+    const nameDeletion = (it: OffsetJump) =>
+      it.cause === 'deletion' ? `${toPartitionKey(it.topic, it.partition)} ${it.from}` : undefined
     const continued = new Set(jumps.map(nameDeletion))
     const earlier = this.#jumps.filter(it => it.cause !== 'deletion' || !continued.has(nameDeletion(it)))
     this.#jumps = earlier.slice(-jumpsMax).concat(jumps)

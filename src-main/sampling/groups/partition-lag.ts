@@ -23,7 +23,7 @@ export interface Ends {
   end(at: TopicPartition): number | undefined
   history(at: TopicPartition): (Pick<OffsetHistory, 'appendedAtMs'> & Partial<Pick<OffsetHistory, 'contradicts'>>) | undefined
   readonly partitionCount?: ((topic: string) => number) | undefined
-  /** Returns the object to keep for a partition. */
+  /** Returns the one object that all groups share for a partition, which saves memory. */
   readonly share?: (at: TopicPartition) => TopicPartition
   /** Without it, all logs start at offset 0. */
   readonly unread?: UnreadOffsets
@@ -50,9 +50,10 @@ export function computePartitionLag(atMs: number, committed: Committed, ends: En
   const hasLag = lag !== null && lag > 0
   const firstRecord = hasLag ? (ends.unread?.pastMarkers(committed, next) ?? next) : next
   const isBehind = hasLag && firstRecord < (endOffset ?? 0)
-  const sinceMs = isBehind
-    ? findAppendedAtMs(committed, ends, { next, firstRecord }, firstRecord === offset ? appendedAtMs : undefined)
-    : undefined
+  const earlierMs = firstRecord === offset ? appendedAtMs : undefined
+  const sinceMs = isBehind ? findAppendedAtMs(committed, ends, { next, firstRecord }, earlierMs) : undefined
+  const ageMs = sinceMs === undefined ? null : Math.max(0, atMs - sinceMs)
+  const isCaughtUp = lag !== null && !isBehind
   return {
     topic,
     partition,
@@ -62,7 +63,7 @@ export function computePartitionLag(atMs: number, committed: Committed, ends: En
     endOffset,
     lag,
     isBehind,
-    lagMs: lag !== null && !isBehind ? 0 : sinceMs === undefined ? null : Math.max(0, atMs - sinceMs),
+    lagMs: isCaughtUp ? 0 : ageMs,
     recordsPastEnd: Math.max(0, offset - (endOffset ?? offset)),
     removed: endOffset === null ? 0 : Math.max(0, Math.min(next, endOffset) - offset),
   }
@@ -79,9 +80,9 @@ function findAppendedAtMs(
   const sampledMs = history?.appendedAtMs(at.partition, firstRecord)
   if (sampledMs !== undefined) return sampledMs
   const timestampMs = ends.unread?.timestampMs(at, next) ?? earlierMs
-  return timestampMs !== undefined && history?.contradicts?.(at.partition, firstRecord, timestampMs) === true
-    ? undefined
-    : timestampMs
+  if (timestampMs === undefined) return undefined
+  const isImplausible = history?.contradicts?.(at.partition, firstRecord, timestampMs) === true
+  return isImplausible ? undefined : timestampMs
 }
 
 const column = { offset: 0, endOffset: 1, lag: 2, lagMs: 3, removed: 4, isBehind: 5, shareLag: 6 } as const
@@ -95,14 +96,14 @@ export class PartitionLags {
   /** Both lists have the same order, which is sorted. */
   constructor(partitions: readonly TopicPartition[], lags: readonly PartitionLag[]) {
     const rows = new PartitionRows<Column>(partitions, columnCount)
-    for (const [row, it] of lags.entries()) {
-      rows.set(row, column.offset, it.offset)
-      rows.set(row, column.endOffset, it.endOffset)
-      rows.set(row, column.lag, it.lag)
-      rows.set(row, column.lagMs, it.lagMs)
-      rows.set(row, column.removed, it.removed)
-      rows.set(row, column.isBehind, Number(it.isBehind))
-      rows.set(row, column.shareLag, it.shareLag ?? null)
+    for (const [row, lag] of lags.entries()) {
+      rows.set(row, column.offset, lag.offset)
+      rows.set(row, column.endOffset, lag.endOffset)
+      rows.set(row, column.lag, lag.lag)
+      rows.set(row, column.lagMs, lag.lagMs)
+      rows.set(row, column.removed, lag.removed)
+      rows.set(row, column.isBehind, Number(lag.isBehind))
+      rows.set(row, column.shareLag, lag.shareLag ?? null)
     }
     this.#rows = rows
   }
@@ -172,7 +173,7 @@ export const sumGroupLag = (committed: readonly PartitionLag[], uncommitted: rea
   sumLags([...committed.map(it => toLag(it.lag)), ...(uncommitted.length > 0 ? [unknownLag] : [])])
 
 /** Summarizes the committed offsets that are past the end of their partition. */
-export function pastEndOf(partitions: readonly (TopicPartition & { readonly recordsPastEnd: number })[]): PastEnd | null {
+export function summarizePastEnd(partitions: readonly (TopicPartition & { readonly recordsPastEnd: number })[]): PastEnd | null {
   const past = partitions.filter(it => it.recordsPastEnd > 0)
   if (past.length === 0) return null
   const { topic, partition, recordsPastEnd } = past.reduce((most, it) => (it.recordsPastEnd > most.recordsPastEnd ? it : most))

@@ -27,7 +27,7 @@ const noNumbers = new Float64Array(0)
 
 /**
  * A few numbers for each partition of a group, in one typed array. With objects, the 400,000 committed offsets of a large cluster would
- * take five times the memory, all of it on the garbage collector's way.
+ * take five times the memory, and slow down every garbage collection.
  */
 export class PartitionRows<Column extends number> {
   /** Sorted. */

@@ -1,7 +1,7 @@
 import type { RebalanceEvent, RebalanceMember } from '../../contract/views/groups.ts'
 import { takeHighest } from '../../base/take-highest.ts'
 import { feed, type Feed } from '../../base/scheduling/watch.ts'
-import { keyOf, type DescribedGroup, type DescribedMember, type SampledGroup } from '../polling/probe.ts'
+import { toPartitionKey, type DescribedGroup, type DescribedMember, type SampledGroup } from '../polling/probe.ts'
 
 /** How many groups are described per poll. If there are more, they take turns. */
 const describedPerRound = 32
@@ -198,7 +198,10 @@ function movedBetween(before: readonly DescribedMember[], after: readonly Descri
 function ownersOf(members: readonly DescribedMember[]) {
   return new Map(
     members.flatMap(it =>
-      it.assignment.map(({ topic, partition }) => [keyOf(topic, partition), { topic, partition, member: shownMember(it) }]),
+      it.assignment.map(({ topic, partition }) => [
+        toPartitionKey(topic, partition),
+        { topic, partition, member: shownMember(it) },
+      ]),
     ),
   )
 }

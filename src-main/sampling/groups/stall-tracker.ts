@@ -4,7 +4,7 @@ import { type GroupLagTracker, isKeepingUpInTurn } from './group-lag.ts'
 import { closeSamplesMs } from '../offset-history.ts'
 import type { PartitionLag } from './partition-lag.ts'
 import { PartitionRows } from './partition-rows.ts'
-import { keyOf } from '../polling/probe.ts'
+import { toPartitionKey } from '../polling/probe.ts'
 
 /** Most clients commit every 5 s, so a shorter wait means nothing. */
 const minStallThresholdMs = 10_000
@@ -16,7 +16,7 @@ const waitsMax = 8
 export interface StallTracker {
   /** Takes the groups that have a new sample and those that no longer exist, and returns the stalls that have just ended. */
   add(groups: ReadonlyMap<string, GroupLagTracker>, removed?: readonly string[]): readonly Stall[]
-  /** The partitions in which a group has lag and is not advancing, however briefly, by `keyOf`. */
+  /** The partitions in which a group has lag and is not advancing, however briefly, by `toPartitionKey`. */
   now(group: string): ReadonlyMap<string, Stall>
   /** The current waits that are long enough to count as stalls. */
   stalls(group: string): readonly Stall[]
@@ -25,6 +25,7 @@ export interface StallTracker {
 /** The times are those of the first and last sample of the current wait, and null if there is none. */
 const column = { offset: 0, fromMs: 1, untilMs: 2 } as const
 type Column = (typeof column)[keyof typeof column]
+const columnCount = Object.keys(column).length
 
 interface GroupWaits {
   readonly atMs: number
@@ -48,17 +49,17 @@ export function createStallTracker(): StallTracker {
       const ended: Stall[] = []
       for (const [group, tracker] of groups) {
         const before = known.get(group)
-        if (tracker.latest !== undefined && tracker.latest.atMs !== before?.atMs)
-          known.set(
-            group,
-            advance(before, tracker, row => ended.push(toStall(group, before as GroupWaits, row))),
-          )
+        const hasNewSample = tracker.latest !== undefined && tracker.latest.atMs !== before?.atMs
+        if (hasNewSample) {
+          const onEnded = (row: number) => ended.push(toStall(group, before as GroupWaits, row))
+          known.set(group, advance(before, tracker, onEnded))
+        }
         if (isKeepingUpInTurn(tracker.now)) known.delete(group)
       }
       for (const group of removed) known.delete(group)
       return ended
     },
-    now: group => new Map(listWaits(group, isWaiting).map(wait => [keyOf(wait.topic, wait.partition), wait])),
+    now: group => new Map(listWaits(group, isWaiting).map(wait => [toPartitionKey(wait.topic, wait.partition), wait])),
     stalls: group => listWaits(group, isStalled),
   }
 }
@@ -67,7 +68,7 @@ export function createStallTracker(): StallTracker {
 function advance(before: GroupWaits | undefined, { latest, now }: GroupLagTracker, onEnded: (row: number) => void): GroupWaits {
   const atMs = now.asOfMs as number
   const isAfterGap = latest?.gapSinceMs !== undefined
-  const next: GroupWaits = { atMs, rows: new PartitionRows(now.lags.partitions, 3), waitsMs: [] }
+  const next: GroupWaits = { atMs, rows: new PartitionRows(now.lags.partitions, columnCount), waitsMs: [] }
   for (const [row, at] of now.lags.list().entries()) {
     const earlierRow = before?.rows.find(at, row) ?? -1
     startWait(next, row, at)
@@ -76,8 +77,9 @@ function advance(before: GroupWaits | undefined, { latest, now }: GroupLagTracke
     if (waitsMs !== undefined) next.waitsMs[row] = waitsMs
     const offset = before.rows.get(earlierRow, column.offset) as number
     const isUnchanged = at.offset === offset && !isAfterGap
+    const isStillWaiting = at.isBehind && isWaiting(before, earlierRow)
     // A sample in which the lag is unknown neither extends a wait nor ends it.
-    if (isUnchanged && (at.lag === null || (at.isBehind && isWaiting(before, earlierRow)))) {
+    if (isUnchanged && (at.lag === null || isStillWaiting)) {
       next.rows.set(row, column.fromMs, before.rows.get(earlierRow, column.fromMs))
       if (at.lag === null) next.rows.set(row, column.untilMs, before.rows.get(earlierRow, column.untilMs))
       continue
@@ -106,7 +108,9 @@ function isStalled(waits: GroupWaits, row: number): boolean {
   const waitedMs = measureWaitMs(waits, row)
   if (waitedMs < minStallThresholdMs) return false
   const waitsMs = waits.waitsMs[row] ?? []
-  return waitedMs >= Math.max(waitsMs.length < waitsMin ? defaultStallThresholdMs : 0, 2 * Math.max(0, ...waitsMs))
+  const isIntervalKnown = waitsMs.length >= waitsMin
+  if (!isIntervalKnown && waitedMs < defaultStallThresholdMs) return false
+  return waitedMs >= 2 * Math.max(0, ...waitsMs)
 }
 
 function toStall(group: string, { rows }: GroupWaits, row: number): Stall {

@@ -110,7 +110,7 @@ export class TrackedGroups {
     addSample(group.lag)
     if (group.topics !== topics) {
       this.#unlink(group, topics)
-      for (const topic of group.topics) this.#byTopic.set(topic, (this.#byTopic.get(topic) ?? new Set()).add(group))
+      this.#link(group)
     }
     group.sampledAtMs = monotonicMs
     group.sampleCount += 1
@@ -142,6 +142,14 @@ export class TrackedGroups {
     this.#unlink(group, group.topics)
     this.#sampled.delete(group.group)
     this.#removed.push(group.group)
+  }
+
+  #link(group: TrackedGroup): void {
+    for (const topic of group.topics) {
+      const consumers = this.#byTopic.get(topic) ?? new Set<TrackedGroup>()
+      consumers.add(group)
+      this.#byTopic.set(topic, consumers)
+    }
   }
 
   #unlink(group: TrackedGroup, topics: readonly string[]): void {

@@ -61,8 +61,7 @@ export class UnreadRecords {
       const { topic, partition } = at
       const position = { topic, partition, offset: findNextOffset(at), endOffset: at.endOffset ?? 0 }
       const next = await probe.timeOfNext(position, signal).then(
-        (time): NextRecord =>
-          time === null ? {} : time === 'no record' ? { markersUpTo: position.endOffset } : { timestampMs: time },
+        time => toNextRecord(time, position.endOffset),
         (error: unknown): NextRecord => (error instanceof BudgetExhausted ? { retryAtMs: atMs + retryMs } : {}),
       )
       setNewest(this.#known, key, next, this.entriesMax)
@@ -106,6 +105,11 @@ export class UnreadRecords {
     const known = this.#offsets.topics.get(topic)
     return `${topic} ${known?.metadata.topicId} ${known?.truncations} ${partition} ${offset}`
   }
+}
+
+function toNextRecord(time: number | 'no record' | null, endOffset: number): NextRecord {
+  if (time === null) return {}
+  return time === 'no record' ? { markersUpTo: endOffset } : { timestampMs: time }
 }
 
 const findNextOffset = ({ offset, removed }: PartitionLag): number => offset + removed

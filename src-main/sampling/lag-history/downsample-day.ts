@@ -2,7 +2,7 @@ import { findHighest, isContinuedBy, isKnown } from './lag-series.ts'
 import { MemorySegment, type YieldPoint, type LagSegment } from './segment.ts'
 import { decodeSamples, type StoredSample } from './series-codec.ts'
 
-/** An old day keeps the highest of this many consecutive samples, and the partitions of as small a share. */
+/** An old day keeps the highest of this many consecutive samples. Of the samples with partitions, one in this many keeps them. */
 const samplesPerPeak = 8
 
 /** Merges the hours of a day. Each series is downsampled on its own, and all stalls and restarts are kept. */
@@ -45,7 +45,9 @@ function createPeakFilter(keep: (sample: StoredSample) => void): PeakFilter {
     partitionsSkipped += candidates.length
     const withPartitions = partitionsSkipped >= samplesPerPeak ? findHighest(candidates) : undefined
     if (withPartitions !== undefined) partitionsSkipped = 0
-    const kept = [findHighest(batch), withPartitions, keptMs === undefined && batch[0], endsRun && batch.at(-1)]
+    const firstOfRun = keptMs === undefined ? batch[0] : undefined
+    const lastOfRun = endsRun ? batch.at(-1) : undefined
+    const kept = [findHighest(batch), withPartitions, firstOfRun, lastOfRun]
     for (const sample of batch.filter(it => kept.includes(it))) {
       const partitions = sample === withPartitions ? sample.partitions : undefined
       keep({ ...sample, previousMs: keptMs ?? sample.previousMs, partitions })

@@ -4,7 +4,7 @@ import { xxh32 } from '../../../broker-core/kafka/base/bytes/hashes.ts'
 import type { Reader } from '../../../broker-core/kafka/base/bytes/reader.ts'
 import type { Writer } from '../../../broker-core/kafka/base/bytes/writer.ts'
 import type { Series } from './segment.ts'
-import { encode, readBytes, readText, writeAmount, writeBytes } from './series-codec.ts'
+import { encode, readBytes, readCompactString, writeAmount, writeBytes } from './series-codec.ts'
 
 export const frameHeaderBytes = 8
 
@@ -21,8 +21,10 @@ export function encodeFrame(write: (writer: Writer) => void): Uint8Array {
 export function decodeFrame(bytes: Uint8Array, position = 0): Uint8Array | undefined {
   const start = position + frameHeaderBytes
   if (start > bytes.length) return undefined
-  const payload = bytes.subarray(start, start + getUint32(bytes, position))
-  return payload.length === getUint32(bytes, position) && xxh32(payload) === getUint32(bytes, position + 4) ? payload : undefined
+  const length = getUint32(bytes, position)
+  const hash = getUint32(bytes, position + 4)
+  const payload = bytes.subarray(start, start + length)
+  return payload.length === length && xxh32(payload) === hash ? payload : undefined
 }
 
 export function writeSeries(writer: Writer, { key, peak, bytes }: Series): void {
@@ -32,7 +34,7 @@ export function writeSeries(writer: Writer, { key, peak, bytes }: Series): void 
 }
 
 export const readSeries = (reader: Reader): Series => ({
-  key: readText(reader),
+  key: readCompactString(reader),
   peak: reader.varlong(),
   bytes: readBytes(reader),
 })

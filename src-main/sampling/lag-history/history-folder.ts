@@ -73,7 +73,8 @@ export class HistoryFolder {
     }
     fill(this.current.segment)
     try {
-      if (!this.current.flush()) return
+      const hasWritten = this.current.flush()
+      if (!hasWritten) return
       if (this.isJournalFailing) this.queueMaintenance()
       this.isJournalFailing = false
     } catch (error) {
@@ -160,6 +161,7 @@ export class HistoryFolder {
       })
   }
 
+  /** Keeps a segment in memory until `saveUnsaved` has written it. */
   private hold({ period, number, type, segment }: UnsavedSegment): void {
     if (segment.sizeBytes === 0) return
     const all = [...this.unsaved, { period, number, type, segment }]

@@ -25,9 +25,9 @@ export function createJournal(path: string): LagJournal {
       mkdirSync(dirname(path), { recursive: true })
       const file = openSync(path, constants.O_WRONLY | constants.O_CREAT, 0o600)
       try {
-        for (let frame = unwritten[0]; frame !== undefined; frame = unwritten[0]) {
+        for (const frame of unwritten.slice()) {
           // Writing at a position overwrites the torn frame that a full disk has left.
-          for (let done = 0; done < frame.length; ) done += writeSync(file, frame, done, frame.length - done, writtenBytes + done)
+          writeFully(file, frame, writtenBytes)
           writtenBytes += frame.length
           unwritten.shift()
         }
@@ -37,6 +37,11 @@ export function createJournal(path: string): LagJournal {
       return true
     },
   }
+}
+
+function writeFully(file: number, bytes: Uint8Array, position: number): void {
+  let done = 0
+  while (done < bytes.length) done += writeSync(file, bytes, done, bytes.length - done, position + done)
 }
 
 function encodeEntries(entries: readonly (readonly [SeriesKind, Series])[]): Uint8Array {

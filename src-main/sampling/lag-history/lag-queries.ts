@@ -1,3 +1,4 @@
+// The queries of the stored lag history. Each one reads only the segments and series that it needs.
 import { knownRecords } from '../../contract/lag.ts'
 import { hourMs } from '../../shared/time/time-units.ts'
 import type { GroupLagLine, LagHistory, LagSample, Stall } from '../../contract/views/groups.ts'
@@ -95,7 +96,8 @@ export async function readLines(history: LagSegments, period: LagPeriod, groupsM
   const top = createTopGroups(groupsMax)
   // A segment within the period is ranked by its first few series, which raises the bar for those at the edges.
   const isInside = ({ startMs, endMs }: ListedSegment) => Number(startMs >= period.fromMs && endMs <= period.toMs)
-  for (const segment of segments.filter(it => it.endMs > period.fromMs).sort((a, b) => isInside(b) - isInside(a)))
+  const insideFirst = segments.filter(it => it.endMs > period.fromMs).sort((a, b) => isInside(b) - isInside(a))
+  for (const segment of insideFirst)
     for await (const series of segment.scan('group')) {
       if (!top.accepts(series)) break
       const peak = findPeak(decodeSamples(series.bytes), period)
@@ -130,12 +132,13 @@ export interface StallsRequest extends LagTimeRange {
 export async function readStalls(history: LagSegments, { group, ongoing, fromMs, toMs }: StallsRequest): Promise<Stall[]> {
   let newest: Stall[] = []
   let count = 0
-  const trim = () => newest.sort((a, b) => a.untilMs - b.untilMs).slice(-stallsMax)
+  const keepNewest = () => newest.sort((a, b) => a.untilMs - b.untilMs).slice(-stallsMax)
   const add = async (stalls: Iterable<Stall>) => {
     for (const stall of stalls) {
       if (stall.untilMs >= fromMs && stall.fromMs <= toMs) {
         count += 1
-        if (newest.push(stall) > 2 * stallsMax) newest = trim()
+        newest.push(stall)
+        if (newest.length > 2 * stallsMax) newest = keepNewest()
       }
       await history.pause()
     }
@@ -151,5 +154,6 @@ export async function readStalls(history: LagSegments, { group, ongoing, fromMs,
       }
   }
   await add(ongoing)
-  return trim().map((stall, index) => (index === 0 && count > stallsMax ? { ...stall, omittedBefore: count - stallsMax } : stall))
+  const omittedBefore = count - stallsMax
+  return keepNewest().map((stall, index) => (index === 0 && omittedBefore > 0 ? { ...stall, omittedBefore } : stall))
 }

@@ -20,7 +20,7 @@ interface GroupState {
   storedMs: number | undefined
   /** How many partitions may be stored now. */
   allowance: number
-  /** The highest lag since each of the last minutes, so in descending order. */
+  /** A sliding maximum: each entry has the highest lag from its minute until now, so the lags descend. */
   peaks: { readonly minute: number; readonly records: number }[]
 }
 
@@ -39,7 +39,10 @@ export function createLagRecorder(): LagRecorder {
   return {
     recordGroup(group, tracker) {
       const { latest: sample, partitionCount } = tracker
-      if (sample === undefined || partitionCount === 0) return void groups.delete(group)
+      if (sample === undefined || partitionCount === 0) {
+        groups.delete(group)
+        return undefined
+      }
       const atMs = Math.round(sample.atMs)
       const state = groups.get(group) ?? { polledMs: -1, storedMs: undefined, allowance: Number.POSITIVE_INFINITY, peaks: [] }
       if (state.polledMs === atMs) return undefined
@@ -59,8 +62,10 @@ export function createLagRecorder(): LagRecorder {
     forget: group => void groups.delete(group),
     *listRecentPeaks(nowMs) {
       const firstMinute = Math.floor((nowMs - liveHistoryMs) / minuteMs)
-      for (const [key, { peaks }] of groups)
-        yield { key, peak: (peaks.find(it => it.minute >= firstMinute) ?? peaks.at(-1))?.records ?? 0 }
+      for (const [key, { peaks }] of groups) {
+        const highest = peaks.find(it => it.minute >= firstMinute) ?? peaks.at(-1)
+        yield { key, peak: highest?.records ?? 0 }
+      }
     },
   }
 }

@@ -27,7 +27,7 @@ export const findHighest = <T extends Sample>(samples: readonly T[]): T | undefi
     undefined,
   )
 
-/** Never depends on the time between the two: a large cluster samples some groups only every few minutes. */
+/** Whether there is no gap between two samples. The time between them does not matter: a large cluster samples some groups only every few minutes. */
 export const isContinuedBy = (last: StoredSample, next: StoredSample): boolean =>
   next.previousMs !== undefined && next.previousMs <= last.atMs
 
@@ -98,8 +98,10 @@ export function buildLine(group: string, sorted: readonly Sample[], { fromMs, to
   for (const sample of [before, ...downsample(inside, max), after]) {
     if (sample === undefined) continue
     const last = points.at(-1)
-    if (last !== undefined && isKnown(last) && isKnown(sample) && sample.gapSinceMs !== undefined)
-      points.push({ atMs: Math.min(sample.atMs, Math.max(last.atMs, sample.gapSinceMs) + 1), lag: unknownLag, lagMs: null })
+    if (last !== undefined && isKnown(last) && isKnown(sample) && sample.gapSinceMs !== undefined) {
+      const gapStartMs = Math.max(last.atMs, sample.gapSinceMs) + 1
+      points.push({ atMs: Math.min(sample.atMs, gapStartMs), lag: unknownLag, lagMs: null })
+    }
     points.push(sample)
   }
   return {

@@ -24,7 +24,7 @@ export interface LagStore {
   liveLines(max: number, findTracker: (group: string) => Pick<GroupLagTracker, 'listTotals'> | undefined): readonly GroupLagLine[]
   /** The stalls of one group or of all groups that overlap the range, in the order of their end. */
   stalls(group: string | null, range: LagTimeRange): Promise<Stall[]>
-  /** The partitions in which a group currently has lag and is not advancing, by `keyOf`. */
+  /** The partitions in which a group currently has lag and is not advancing, by `toPartitionKey`. */
   currentWaits(group: string): ReadonlyMap<string, Stall>
   /** Resolves when the background work that is due has finished. */
   settled(): Promise<void>
@@ -60,7 +60,11 @@ export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly 
       const top = createTopGroups(lagLinesMax)
       for (const group of recorder.listRecentPeaks(toMs)) if (top.accepts(group) && findTracker(group.key)) top.offer(group)
       const period = { fromMs: toMs - liveHistoryMs, toMs, max }
-      return top.markLimit(top.list().map(group => buildLine(group, sortByTime(findTracker(group)?.listTotals() ?? []), period)))
+      const lines = top.list().map(group => {
+        const totals = findTracker(group)?.listTotals() ?? []
+        return buildLine(group, sortByTime(totals), period)
+      })
+      return top.markLimit(lines)
     },
     stalls(group, range) {
       const ongoing = group === null ? [] : stallTracker.stalls(group)

@@ -16,7 +16,7 @@ import { encodePartitionLags, encodePartitionList, type StoredSample } from './s
 export const formatLegacyName = (day: string): string => `${day}.jsonl`
 
 /** Returns the day of a file in format 1. */
-export const parseLegacyName = (name: string): string | undefined => /^(\d{4}-\d\d-\d\d)\.jsonl$/.exec(name)?.[1]
+export const parseLegacyName = (name: string): string | undefined => /^(?<day>\d{4}-\d\d-\d\d)\.jsonl$/.exec(name)?.groups?.day
 
 const time = z.number().min(0).max(Number.MAX_SAFE_INTEGER).transform(Math.round)
 const amount = z.number().nullable()
@@ -24,7 +24,11 @@ const lag = z.union([
   z.object({ kind: z.enum(['exact', 'at-least']), records: z.number() }),
   z.object({ kind: z.literal('unknown') }),
 ])
-/** The schema of each kind of line, by a field that only it has. */
+/**
+ * The schema of each kind of line, by a field that only it has. The short fields are `t` time, `g` group, `l` the lag of each partition,
+ * `a` its age, `c` and `e` the rates of the committed and end offsets, `u` the start of a gap, `m` partitions with an unknown lag, `p` the
+ * list of partitions, and `s` a stall.
+ */
 const lineSchemas = {
   l: z.object({
     t: time,
@@ -78,18 +82,26 @@ export async function importLegacyDay(folder: string, day: string, pause: YieldP
 async function readFirstPoll(folder: string, day: string, pause: YieldPoint): Promise<Line[]> {
   const samples: Extract<Line, { t: number }>[] = []
   for (const line of parseLines(await readFile(join(folder, formatLegacyName(day))).catch(() => Buffer.alloc(0)))) {
-    if ('start' in line || ('t' in line && line.t !== (samples[0] ?? line).t)) break
-    if ('t' in line) samples.push(line)
+    if ('start' in line) break
+    if ('t' in line) {
+      const firstPollMs = samples[0]?.t ?? line.t
+      if (line.t !== firstPollMs) break
+      samples.push(line)
+    }
     await pause()
   }
   return samples
 }
 
+const gapMinMs = 160_000
+
 /** A longer interval after a sample with lag is a gap. A full file skipped polls evenly, so the usual interval counts too. */
 function estimateGapMs(lines: readonly Line[]): number {
   const times = [...new Set(lines.flatMap(line => ('t' in line ? line.t : [])))]
   const steps = times.slice(1).map((atMs, index) => atMs - (times[index] ?? atMs))
-  return Math.max(160_000, steps.length < 8 ? 0 : 6 * (steps.sort((a, b) => a - b)[steps.length >> 2] ?? 0))
+  if (steps.length < 8) return gapMinMs
+  const lowerQuartileMs = steps.sort((a, b) => a - b)[Math.floor(steps.length / 4)] ?? 0
+  return Math.max(gapMinMs, 6 * lowerQuartileMs)
 }
 
 /** Before 0.3.0, no total was stored. A group with lag counts towards the sum until its sample is this old. */
@@ -113,14 +125,18 @@ function createImporter(segment: MemorySegment, limits: DayLimits): { add(line: 
   }
   function endPoll(): void {
     if (poll === undefined) return
-    const { atMs, gapSinceMs, total = sumGroups(latest, atMs) } = poll
+    const { atMs, gapSinceMs } = poll
+    const total = poll.total ?? sumGroups(latest, atMs)
     addSample(null, { atMs, gapSinceMs, lag: total, lagMs: null, committedPerSecond: null, appendedPerSecond: null })
     poll = undefined
   }
   function addPolled(line: Extract<Line, { t: number }>): void {
     if (line.t !== poll?.atMs) endPoll()
     poll ??= { atMs: line.t }
-    if ('total' in line) return void (poll.total = line.total)
+    if ('total' in line) {
+      poll.total = line.total
+      return
+    }
     poll.gapSinceMs ??= line.u
     const list = lists.get(line.g)
     addSample(line.g, {
@@ -170,7 +186,9 @@ function linkSample(
   if (last === undefined) return [link(hasRestarted ? undefined : atMs - gapMs)]
   if (atMs < last.atMs) return [sample]
   if (!isCaughtUp(last.lag)) return [link(atMs - last.atMs <= gapMs ? last.atMs : undefined)]
-  const zeroUntilMs = Math.min(endMs - 1, gapSinceMs ?? (atMs - last.atMs > 2 * storedEveryMs ? atMs - storedEveryMs : 0))
+  const hasSkippedZeros = atMs - last.atMs > 2 * storedEveryMs
+  const lastSkippedMs = hasSkippedZeros ? atMs - storedEveryMs : 0
+  const zeroUntilMs = Math.min(endMs - 1, gapSinceMs ?? lastSkippedMs)
   if (zeroUntilMs <= last.atMs) return [link(last.atMs)]
   const zero = { ...last, atMs: zeroUntilMs, previousMs: last.atMs, gapSinceMs: undefined }
   return [{ ...zero, committedPerSecond: null, appendedPerSecond: null }, link(zeroUntilMs)]

@@ -1,7 +1,7 @@
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { isCaughtUp } from '../../contract/lag.ts'
 import { selectPartitions } from '../../shared/lag-partitions.ts'
-import { keyOf } from '../polling/probe.ts'
+import { toPartitionKey } from '../polling/probe.ts'
 import type { YieldPoint } from './segment.ts'
 import { decodePartitionLags, decodePartitionList, type StoredSample } from './series-codec.ts'
 
@@ -26,15 +26,20 @@ export async function tabulatePartitions(samples: readonly StoredSample[], pause
   const decoded: (NumberedLags | undefined)[] = []
   const peaks: number[] = []
   for (const { partitions } of samples) {
-    const ids = partitions && (await numbering.number(partitions.list))
-    const numbered = partitions && ids && { ids, lags: decodePartitionLags(partitions.lags, ids.length) }
-    decoded.push(numbered)
-    numbered?.ids.forEach((id, index) => (peaks[id] = Math.max(peaks[id] ?? 0, numbered.lags[index] ?? 0)))
+    if (partitions === undefined) decoded.push(undefined)
+    else {
+      const ids = await numbering.number(partitions.list)
+      const lags = decodePartitionLags(partitions.lags, ids.length)
+      decoded.push({ ids, lags })
+      ids.forEach((id, index) => {
+        peaks[id] = Math.max(peaks[id] ?? 0, lags[index] ?? 0)
+      })
+    }
     await pause()
   }
   const selected = selectPartitions(peaks, samples.length)
     .map(id => ({ id, at: numbering.all[id] as TopicPartition }))
-    .map(it => ({ ...it, key: keyOf(it.at.topic, it.at.partition) }))
+    .map(it => ({ ...it, key: toPartitionKey(it.at.topic, it.at.partition) }))
     .sort((a, b) => (a.key < b.key ? -1 : 1))
   await pause()
   const columns = new Int32Array(peaks.length).fill(-1)
@@ -44,9 +49,13 @@ export async function tabulatePartitions(samples: readonly StoredSample[], pause
   let zeros: Row | undefined
   for (const [index, { lag }] of samples.entries()) {
     const numbered = decoded[index]
-    if (numbered !== undefined) zeros = toRow({ ids: numbered.ids, lags: new Float64Array(0) }, columns, unknown)
-    // A total of exactly zero also gives the lag of each partition.
-    rows.push(numbered === undefined ? (isCaughtUp(lag) ? zeros : undefined) : toRow(numbered, columns, unknown))
+    if (numbered === undefined) {
+      // A total of exactly zero also gives the lag of each partition.
+      rows.push(isCaughtUp(lag) ? zeros : undefined)
+    } else {
+      rows.push(toRow(numbered, columns, unknown))
+      zeros = toRow({ ids: numbered.ids, lags: new Float64Array(0) }, columns, unknown)
+    }
     await pause()
   }
   return { partitions: selected.map(it => it.at), omittedPartitions: peaks.length - selected.length, rows }
@@ -70,7 +79,12 @@ function createNumbering(pause: YieldPoint): { readonly all: TopicPartition[]; n
   const findId = (at: TopicPartition): number => {
     const ids = idsByTopic.get(at.topic) ?? []
     idsByTopic.set(at.topic, ids)
-    return (ids[at.partition] ??= all.push(at) - 1)
+    const known = ids[at.partition]
+    if (known !== undefined) return known
+    const id = all.length
+    ids[at.partition] = id
+    all.push(at)
+    return id
   }
   return {
     all,

@@ -12,6 +12,8 @@ import type { YieldPoint, LagSegment, Series } from './segment.ts'
 import { type SeriesKind, seriesKinds } from './series-codec.ts'
 
 const sectionBytes = 24
+/** The int64 fields of a section in the first frame. */
+const sectionField = { start: 0, indexStart: 1, indexLength: 2 } as const
 const headerBytes = frameHeaderBytes + seriesKinds.length * sectionBytes
 const indexEntryBytes = 8
 /** Series are read and written in chunks of about this size. */
@@ -62,12 +64,8 @@ async function writeSections(file: FileHandle, segment: LagSegment, pause: Yield
     position += index.length
   }
   await file.writeFile(Buffer.concat(chunk))
-  await file.write(
-    encodeFrame(writer => sections.forEach(value => writer.int64(value))),
-    0,
-    headerBytes,
-    0,
-  )
+  const header = encodeFrame(writer => sections.forEach(value => writer.int64(value)))
+  await file.write(header, 0, headerBytes, 0)
 }
 
 interface Section {
@@ -91,9 +89,9 @@ export function openSegmentFile(path: string, onDamage: () => void): LagSegment 
       const header = verify(await readAt(file, 0, headerBytes))
       if (header === undefined) return
       const readField = (field: number) => getInt64(header, seriesKinds.indexOf(kind) * sectionBytes + field * 8)
-      const index = verify(await readAt(file, readField(1), readField(2)))
+      const index = verify(await readAt(file, readField(sectionField.indexStart), readField(sectionField.indexLength)))
       if (index === undefined) return
-      for await (const frame of select({ file, start: readField(0), index })) {
+      for await (const frame of select({ file, start: readField(sectionField.start), index })) {
         const payload = verify(frame)
         if (payload !== undefined) yield readSeries(new Reader(payload))
       }

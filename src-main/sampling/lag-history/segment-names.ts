@@ -2,6 +2,7 @@
  * Decides from their names which files of the lag history are current, and which to downsample or delete. Days are counted among those
  * that have a history, not on the calendar, so a clock that jumps far ahead costs no more than one ordinary midnight.
  */
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { dayMs, hourMs } from '../../shared/time/time-units.ts'
 
 /** The longest chart shows 14 days, which touch 15 dates. One more is spare for a date that a wrong clock has made up. */
@@ -21,12 +22,12 @@ export interface SegmentName {
   readonly type: 'journal' | 'samples' | 'peaks' | 'imported'
 }
 
-const namePattern = /^(\d{4}-\d\d-\d\d(?:T\d\d)?)\.(\d+)\.(journal|samples|peaks|imported)$/
+const namePattern = /^(?<period>\d{4}-\d\d-\d\d(?:T\d\d)?)\.(?<number>\d+)\.(?<type>journal|samples|peaks|imported)$/
 
 export const formatName = ({ period, number, type }: SegmentName): string => `${period}.${number}.${type}`
 
 export function parseName(text: string): SegmentName | undefined {
-  const [, period, number, type] = namePattern.exec(text) ?? []
+  const { period, number, type } = namePattern.exec(text)?.groups ?? {}
   return period === undefined ? undefined : { period, number: Number(number), type: type as SegmentName['type'] }
 }
 
@@ -48,15 +49,16 @@ function replaces(newer: SegmentName, older: SegmentName): boolean {
 
 /** Leaves out the files whose content is in another one. They exist briefly, or after a crash. */
 export function findCurrent<T extends SegmentName>(names: readonly T[]): T[] {
-  const days = new Map<string, T[]>()
-  for (const name of names) days.set(toDay(name.period), [...(days.get(toDay(name.period)) ?? []), name])
+  const days = groupedBy(names, it => toDay(it.period))
   return [...days.values()].flatMap(ofDay => ofDay.filter(name => !ofDay.some(other => replaces(other, name))))
 }
 
 /** Days after today count separately: the clock was wrong either then or now. */
 export function findExpiredDays(periods: readonly string[], today: string): ReadonlySet<string> {
   const days = [...new Set(periods.map(toDay))].sort()
-  return new Set([...days.filter(day => day <= today).slice(0, -daysKept), ...days.filter(day => day > today).slice(daysKept)])
+  const past = days.filter(day => day <= today)
+  const future = days.filter(day => day > today)
+  return new Set([...past.slice(0, -daysKept), ...future.slice(daysKept)])
 }
 
 /** Returns the `samples` of each day that is due, in the order of their creation. A day waits until its journals are converted. */

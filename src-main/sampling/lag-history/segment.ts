@@ -18,7 +18,11 @@ export interface Series extends Ranked {
 }
 
 /** Highest peak first, then by name. */
-export const compareRanks = (a: Ranked, b: Ranked): number => b.peak - a.peak || (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)
+export function compareRanks(a: Ranked, b: Ranked): number {
+  if (a.peak !== b.peak) return b.peak - a.peak
+  if (a.key === b.key) return 0
+  return a.key < b.key ? -1 : 1
+}
 
 /** The history of an hour or a day, in memory or in a file. */
 export interface LagSegment {
@@ -95,6 +99,7 @@ export class MemorySegment implements LagSegment {
   }
 
   async *scan(kind: SeriesKind): AsyncIterable<Series> {
+    // The fields are copied, because a series may grow while the caller iterates.
     const all = Array.from(this.series.get(kind)?.values() ?? [], ({ key, peak, buffer, length }) => ({
       key,
       peak,

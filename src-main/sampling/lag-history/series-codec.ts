@@ -47,7 +47,7 @@ export function encode(write: (writer: Writer) => void): Uint8Array {
   return writer.finishBytes()
 }
 
-export const readText = (reader: Reader): string => reader.text(reader.unsignedVarint() - 1)
+export const readCompactString = (reader: Reader): string => reader.text(reader.unsignedVarint() - 1)
 
 export function writeBytes(writer: Writer, bytes: Uint8Array): void {
   writer.unsignedVarint(bytes.length)
@@ -72,10 +72,12 @@ const rateScale = 100
 export function encodeSample(sample: StoredSample, lastMs: number | undefined): Uint8Array {
   const { atMs, lag, previousMs, gapSinceMs } = sample
   const isConsecutive = previousMs !== undefined && previousMs === lastMs
-  const link = isConsecutive ? flags.isConsecutive : previousMs === undefined ? 0 : flags.hasPrevious
-  const gap = gapSinceMs === undefined ? 0 : flags.hasGap
+  let bits = lagKinds.indexOf(lag.kind)
+  if (previousMs !== undefined) bits |= isConsecutive ? flags.isConsecutive : flags.hasPrevious
+  if (gapSinceMs !== undefined) bits |= flags.hasGap
+  if (sample.partitions !== undefined) bits |= flags.hasPartitions
   return encode(writer => {
-    writer.int8(lagKinds.indexOf(lag.kind) | link | gap | (sample.partitions === undefined ? 0 : flags.hasPartitions))
+    writer.int8(bits)
     if (!isConsecutive) writer.varlong(atMs)
     if (previousMs !== undefined) writer.varlong(atMs - previousMs)
     if (gapSinceMs !== undefined) writer.varlong(atMs - Math.round(gapSinceMs))
@@ -157,7 +159,7 @@ export function decodePartitionList(list: Uint8Array): TopicPartition[] {
   const partitions: TopicPartition[] = []
   let topic = ''
   while (reader.remaining() > 0) {
-    topic = readText(reader) || topic
+    topic = readCompactString(reader) || topic
     const first = reader.varlong()
     const last = reader.varlong()
     for (let partition = first; partition <= last; partition += 1) partitions.push({ topic, partition })
@@ -202,7 +204,7 @@ export function* decodeStalls(group: string, series: Uint8Array): Generator<Stal
     let topic = ''
     let untilMs = 0
     for (let left = reader.unsignedVarint(); left > 0; left -= 1) {
-      topic = readText(reader) || topic
+      topic = readCompactString(reader) || topic
       const partition = reader.varlong()
       const offset = reader.varlong()
       untilMs += reader.varlong()

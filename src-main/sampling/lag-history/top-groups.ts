@@ -14,7 +14,7 @@ export interface TopGroups {
 }
 
 export function createTopGroups(groupsMax: number): TopGroups {
-  /** One more than is listed, which shows that some are omitted. */
+  /** Holds one group more than is listed, to know whether any are omitted. */
   let top: readonly Ranked[] = []
   const accepts = (group: Ranked) => top.length <= groupsMax || compareRanks(group, top[groupsMax] as Ranked) < 0
   return {

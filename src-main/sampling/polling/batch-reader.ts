@@ -80,6 +80,18 @@ function listTopics(results: readonly GroupResult[]): Set<string> {
   return topics
 }
 
+/** `found` has one offset for each partition with a leader, in the order of `topics`. The other partitions get NaN. */
+function indexEnds(topics: readonly TopicMetadata[], found: readonly number[]): EndsByTopic {
+  let next = 0
+  const takeEnd = ({ leaderId }: { readonly leaderId: number }): number => {
+    if (leaderId < 0) return Number.NaN
+    const end = found[next] ?? Number.NaN
+    next += 1
+    return end
+  }
+  return new Map(topics.map(({ name, partitions }) => [name, partitions.map(takeEnd)]))
+}
+
 /** Samples groups and topics: first the committed offsets, then the end offsets, then the start offsets that the lag depends on. */
 export class BatchReader {
   readonly #targets: BatchTargets
@@ -103,7 +115,8 @@ export class BatchReader {
     const topics = new Set([...optional, ...batch.topics])
     for (const topic of listTopics(oversized)) optional.delete(topic)
     const found = await this.#readEnds({ topics, optional, window }, options)
-    const results = all.filter(it => oversized.includes(it) || !listCommitted(it).some(({ topic }) => found.late.has(topic)))
+    const hasLateEnds = (result: GroupResult) => listCommitted(result).some(({ topic }) => found.late.has(topic))
+    const results = all.filter(it => oversized.includes(it) || !hasLateEnds(it))
     const committed = results.map(listCommitted)
     const atMs = options.isLong === true ? committedAtMs : found.atMs
     const ends = this.#viewEnds(atMs, found.ends)
@@ -113,7 +126,8 @@ export class BatchReader {
       if (group.requestNumber < requestNumber) this.#apply(group, result, atMs, ends)
       if (options.isLong === true) await pauseIfDue()
     }
-    return { atMs, silent: results.flatMap(({ group, result }) => (result.kind === 'silent' ? (group.coordinatorId ?? []) : [])) }
+    const withoutResponse = results.filter(it => it.result.kind === 'silent')
+    return { atMs, silent: withoutResponse.flatMap(it => it.group.coordinatorId ?? []) }
   }
 
   /** Records that the groups could not be read. */
@@ -170,15 +184,13 @@ export class BatchReader {
       const hasRoom = window?.hasRoom ?? true
       const topics = hasRoom ? planned : planned.filter(({ name }) => !optional.has(name))
       const requestNumber = offsets.nextRequestNumber()
-      const led = topics.flatMap(({ name, partitions }) =>
+      const withLeader = topics.flatMap(({ name, partitions }) =>
         partitions.filter(it => it.leaderId >= 0).map(({ partition }) => ({ topic: name, partition })),
       )
-      const found = await probe.ends(led, signal)
-      if (!hasRoom || window?.finishLookup() === false) for (const { name } of planned) late.add(name)
-      let next = 0
-      const takeEnd = ({ leaderId }: { readonly leaderId: number }) =>
-        leaderId >= 0 ? (found[next++] ?? Number.NaN) : Number.NaN
-      const ends = new Map(topics.map(({ name, partitions }) => [name, partitions.map(takeEnd)]))
+      const found = await probe.ends(withLeader, signal)
+      const isInTime = hasRoom && (window?.finishLookup() ?? true)
+      if (!isInTime) for (const { name } of planned) late.add(name)
+      const ends = indexEnds(topics, found)
       atMs = clock.nowMs()
       offsets.addEnds({ atMs, monotonicMs: clock.monotonicMs(), requestNumber, ends, wasQueuedSince })
       for (const [name, ofTopic] of ends) all.set(name, ofTopic)

@@ -18,7 +18,7 @@ import {
   sumConsumeRates,
 } from '../cluster-sample.ts'
 import { FollowUps } from './follow-ups.ts'
-import { type GroupLagTracker, isGap } from '../groups/group-lag.ts'
+import { type GroupLagTracker, isSamplingGap } from '../groups/group-lag.ts'
 import { GroupLister } from './group-lister.ts'
 import type { NoticedReset } from '../groups/offset-resets.ts'
 import { type OnScreen, ShownNames } from './on-screen.ts'
@@ -61,7 +61,10 @@ export type OnSample = (
   removed: readonly string[],
 ) => void
 
-/** Owns everything that is known about a cluster's topics and groups, and updates it with each poll. */
+/**
+ * Owns everything that is known about a cluster's topics and groups, and updates it with each poll. A survey is a poll that also renews the
+ * totals of all groups and topics. In a small cluster, every poll is one.
+ */
 export class ClusterPoller {
   readonly now = watched(emptySample)
   readonly rates = feed<RateSample>(liveSamplesMax)
@@ -129,7 +132,8 @@ export class ClusterPoller {
       } catch (error) {
         if (this.#stopped.aborted) return
         const isStopped = this.#options.isStopped?.() === true
-        this.#publishFailure(isStopped ? clusterStopped : signal.aborted ? tooSlow : describePollFailure(error))
+        if (isStopped) this.#publishFailure(clusterStopped)
+        else this.#publishFailure(signal.aborted ? tooSlow : describePollFailure(error))
       }
     })
   }
@@ -157,7 +161,8 @@ export class ClusterPoller {
     const [cluster, controllerId] = await Promise.all([metadata, probe.controllerId(signal), listing?.catch(unlessTooSlow)])
     if (this.#isAfterGap()) this.#watchedSinceMs = clock.nowMs()
     const { asOfMs: previousMs, failure: previousFailure } = this.now.value
-    this.offsets.setMetadata(cluster, wasLimited || previousMs === 0 || previousFailure !== null ? undefined : previousMs)
+    const hadAllTopics = !wasLimited && previousMs !== 0 && previousFailure === null
+    this.offsets.setMetadata(cluster, hadAllTopics ? previousMs : undefined)
     const isSurvey = this.#startSurveyIfDue()
     if (isSurvey) this.#adaptTo(cluster)
     if (wasLimited) this.#lister.listInBackground(cluster, this.#stopped)
@@ -175,7 +180,11 @@ export class ClusterPoller {
     this.#publishSample({ atMs, cluster, controllerId, groupsFailure, hasOffsets: result !== undefined, isSurvey })
     if (this.#lister.failure === null || this.budget.isLimited)
       this.#followUps.start(atMs, { isSurvey, isMeasuring: this.#schedule.isMeasuring })
-    if (!this.budget.isLimited || this.#isTakingTurns) return
+    if (this.budget.isLimited) this.#startTurnsUnlessRunning()
+  }
+
+  #startTurnsUnlessRunning(): void {
+    if (this.#isTakingTurns) return
     this.#isTakingTurns = true
     void this.#takeTurns().finally(() => (this.#isTakingTurns = false))
   }
@@ -227,8 +236,9 @@ export class ClusterPoller {
       if (batch === undefined) return
       const startMs = clock.monotonicMs()
       const read = (signal: AbortSignal) => this.#reader.read(batch, { probe: probe.inBackground, signal, isLong: true })
-      // The polls report a cluster that cannot be reached. The batch is planned again after the next one.
-      if ((await this.#untilStandstill(turnTimeoutMs, read).catch(() => undefined)) === undefined) return
+      const result = await this.#untilStandstill(turnTimeoutMs, read).catch(() => undefined)
+      // The polls report a cluster that cannot be reached. The batch is planned again after the next poll.
+      if (result === undefined) return
       await this.#notifyInSlices()
       // Leaves a third of the link and of the CPU time to the user.
       await pauseUnlessAborted(timers, (clock.monotonicMs() - startMs) / 2, this.#stopped)
@@ -283,10 +293,10 @@ export class ClusterPoller {
   #sumUp({ atMs, cluster, controllerId, groupsFailure, hasOffsets }: PollResult): Totals {
     const groups = this.groups.all
     // A cluster hides the topics that its user may not describe, and then also its controller.
-    const isBlind = !this.offsets.hasAnyEnd() && (cluster.topics.size > 0 || controllerId === -1)
+    const areTopicsHidden = !this.offsets.hasAnyEnd() && (cluster.topics.size > 0 || controllerId === -1)
     // The rates of some topics or groups would pass for those of the whole cluster.
     const isPartial = this.#schedule.isMeasuring || !hasOffsets
-    const produced = isBlind || isPartial ? { total: null, brokers: [] } : this.offsets.sumRates(atMs)
+    const produced = areTopicsHidden || isPartial ? { total: null, brokers: [] } : this.offsets.sumRates(atMs)
     return {
       brokers: produced.brokers,
       lag: sumClusterLag(groups, groupsFailure === null),
@@ -323,7 +333,7 @@ export class ClusterPoller {
     const { items } = this.rates
     const lastMs = items.at(-1)?.atMs ?? atMs
     // Without a sample of unknown values, charts would draw a line across the gap.
-    if (isGap(atMs - lastMs, lastMs - (items.at(-2)?.atMs ?? lastMs)))
+    if (isSamplingGap(atMs - lastMs, lastMs - (items.at(-2)?.atMs ?? lastMs)))
       this.rates.push({ atMs: lastMs + 1, lag: unknownLag, lagTotal: null, brokers: [], ...noConsumeRates })
     this.rates.push({ atMs, lag, lagTotal: knownRecords(lag), brokers, recordsOutPerSecond, recordsReadPerSecond })
   }
@@ -336,7 +346,7 @@ interface PollResult {
   readonly groupsFailure: Failure | null
   /** False if the totals of the previous poll are to be kept. */
   readonly isSurvey: boolean
-  /** False if they took too long. */
+  /** False if reading the offsets took too long. */
   readonly hasOffsets: boolean
 }
 

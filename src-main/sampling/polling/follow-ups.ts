@@ -98,8 +98,10 @@ export class FollowUps {
   async #readTimes(atMs: number, candidates: readonly TrackedGroup[]): Promise<void> {
     const { probe, budget, onScreen, unread, stopped } = this.#sources
     const { isLimited } = budget
-    const findDebtBytes = (group: string) =>
-      onScreen.groups.isOpen(group) ? openDebtBytes : onScreen.groups.has(group) ? shownDebtBytes : 0
+    const findDebtBytes = (group: string): number => {
+      if (onScreen.groups.isOpen(group)) return openDebtBytes
+      return onScreen.groups.has(group) ? shownDebtBytes : 0
+    }
     const mayRead = (group: string) => budget.available('ages') > -findDebtBytes(group)
     if (budget.available('ages') <= 0 && !onScreen.groups.list().some(mayRead)) return
     await unread.readTimes({
@@ -123,6 +125,7 @@ export class FollowUps {
     // A group's age needs a read from each partition, so one with thousands of them must not hold up the others.
     const meanLag = (knownRecords(lag.now.lag) ?? 0) / lag.partitionCount
     const benefit = meanLag / lag.partitionCount
+    // An empty group ranks below 1, and so after every group with members.
     return state === 'Empty' ? benefit / (1 + benefit) : 1 + benefit
   }
 }

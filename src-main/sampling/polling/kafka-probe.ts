@@ -39,7 +39,10 @@ export function createKafkaProbe(
   const breaker = createCircuitBreaker(findSilenceMs)
   const backgroundBreaker = createCircuitBreaker(findSilenceMs)
   const metered = (purpose: Purpose) => budget?.meter(baseClient(), purpose) ?? baseClient()
-  const within = (usualMs: number, signal: AbortSignal) => ({ signal, timeoutMs: breaker.retryForMs(baseClient(), usualMs) })
+  const toRetryOptions = (usualMs: number, signal: AbortSignal) => ({
+    signal,
+    timeoutMs: breaker.retryForMs(baseClient(), usualMs),
+  })
   // On the shared connection, a large response to somebody else would make a broker look unresponsive.
   const foreground = () => (budget?.isLimited === true ? onConnection(metered('turn'), 'foreground') : metered('turn'))
   let leaderId = -1
@@ -57,7 +60,7 @@ export function createKafkaProbe(
       denials.guard(`Fetch ${position.topic}`, () => timeOfNextRecord(metered('ages'), position, signal)),
     async controllerId(signal) {
       try {
-        leaderId = (await describeQuorum(breaker.skipping(baseClient()), within(1_500, signal))).leaderId
+        leaderId = (await describeQuorum(breaker.skipping(baseClient()), toRetryOptions(1_500, signal))).leaderId
       } catch (error) {
         if (isUnsupported(error)) return undefined
         // After other errors, keep the last leader so that the next response can be compared with it.
@@ -65,13 +68,13 @@ export function createKafkaProbe(
       }
       return leaderId
     },
-    describeGroup: (group, signal) => describedGroup(metered('members'), group, signal),
+    describeGroup: (group, signal) => fetchDescription(metered('members'), group, signal),
     async groups(signal) {
       const client =
         budget?.isLimited === true
           ? backgroundBreaker.skipping(onConnection(metered('listing'), 'background'))
           : breaker.skipping(metered('listing'))
-      const { groups, silentBrokers } = await listGroups(client, within(5_000, signal))
+      const { groups, silentBrokers } = await listGroups(client, toRetryOptions(5_000, signal))
       return {
         groups: groups.map(({ groupId, state, type, protocolType, coordinatorId }) => ({
           group: groupId,
@@ -94,23 +97,26 @@ const onConnection = (client: KafkaClient, name: string): KafkaClient =>
 
 function createOffsetProbe(baseClient: () => KafkaClient, breaker: CircuitBreaker, findSilenceMs: () => number): OffsetProbe {
   const client = () => breaker.skipping(baseClient())
-  const within = (usualMs: number, signal: AbortSignal) => ({ signal, timeoutMs: breaker.retryForMs(baseClient(), usualMs) })
+  const toRetryOptions = (usualMs: number, signal: AbortSignal) => ({
+    signal,
+    timeoutMs: breaker.retryForMs(baseClient(), usualMs),
+  })
   return {
-    ends: (partitions, signal) => offsetsAt('latest', client(), partitions, within(1_500, signal)),
-    starts: (partitions, signal) => offsetsAt('earliest', client(), partitions, within(1_500, signal)),
+    ends: (partitions, signal) => fetchOffsetsAt('latest', client(), partitions, toRetryOptions(1_500, signal)),
+    starts: (partitions, signal) => fetchOffsetsAt('earliest', client(), partitions, toRetryOptions(1_500, signal)),
     async committed(groups, signal) {
-      const batched = await batchedOffsets(client(), groups, { signal, timeoutMs: 3 * findSilenceMs() })
+      const batched = await fetchOffsetsInBatches(client(), groups, { signal, timeoutMs: 3 * findSilenceMs() })
       return await mapConcurrently(groups, groupsAtOnce, async (group): Promise<CommittedResult> => {
         const known = batched.get(group.group)
         if (known !== undefined) return { kind: 'offsets', committed: toCommitted(known) }
         if (breaker.hasCoordinator(group.coordinatorId ?? -1)) return { kind: 'silent' }
-        return await fetchCommitted(client(), group, within(3_000, signal))
+        return await fetchCommitted(client(), group, toRetryOptions(3_000, signal))
       })
     },
   }
 }
 
-async function offsetsAt(
+async function fetchOffsetsAt(
   at: 'earliest' | 'latest',
   client: KafkaClient,
   partitions: readonly TopicPartition[],
@@ -122,7 +128,11 @@ async function offsetsAt(
   return results.map(result => (result.error === 'NONE' ? result.offset : Number.NaN))
 }
 
-async function describedGroup(client: KafkaClient, group: ProbedGroup, signal: AbortSignal): Promise<DescribedGroup | undefined> {
+async function fetchDescription(
+  client: KafkaClient,
+  group: ProbedGroup,
+  signal: AbortSignal,
+): Promise<DescribedGroup | undefined> {
   if (group.state === 'Empty') return { state: group.state, epoch: null, members: [] }
   const found = await describeGroup(client, group.group, { type: group.type as GroupType, signal, timeoutMs: 1_500 }).catch(
     () => undefined,
@@ -146,7 +156,7 @@ async function describedGroup(client: KafkaClient, group: ProbedGroup, signal: A
  * Reads the committed offsets of many groups with one request, because thousands of groups would otherwise need thousands of
  * requests each second. Groups without a response are missing from the result.
  */
-async function batchedOffsets(
+async function fetchOffsetsInBatches(
   client: KafkaClient,
   groups: readonly ProbedGroup[],
   options: RetryOptions & { readonly signal: AbortSignal },

@@ -42,7 +42,7 @@ export type CommittedResult =
   /** The coordinator is not responding. */
   | { readonly kind: 'silent' }
 
-export const keyOf = (topic: string, partition: number): string => `${topic}/${partition}`
+export const toPartitionKey = (topic: string, partition: number): string => `${topic}/${partition}`
 
 export interface ListedTopics extends ClusterMetadata {
   /** When the cluster last listed all its topics. Absent if that has just happened. */

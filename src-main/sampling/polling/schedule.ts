@@ -170,9 +170,9 @@ export class Schedule {
       if (item === undefined || isLarge(item)) return []
       // A rate needs a second sample.
       const waitMs = item.sampleCount < 2 ? 0 : intervalMs
-      return this.#ageMs(item) < waitMs
-        ? []
-        : [{ item, overdue: Math.min(this.#ageMs(item), 60_000) / Math.max(500, intervalMs) }]
+      const ageMs = this.#ageMs(item)
+      if (ageMs < waitMs) return []
+      return [{ item, overdue: Math.min(ageMs, 60_000) / Math.max(500, intervalMs) }]
     })
     return due.sort((a, b) => b.overdue - a.overdue).map(it => it.item)
   }
@@ -180,9 +180,8 @@ export class Schedule {
   #listWorst(): Item[] {
     const candidates = this.#sources.groups.all
     const worst = takeHighest(candidates, worstGroupsMax, group => (isLarge(group) ? 0 : measureActiveLag(group)))
-    const rechecks = takeHighest(candidates, worstGroupsMax, group =>
-      group.needsRecheck && !isLarge(group) && this.#ageMs(group) >= recheckAfterMs ? 1 / this.#ageMs(group) : 0,
-    )
+    const isRecheckDue = (group: TrackedGroup) => group.needsRecheck && !isLarge(group) && this.#ageMs(group) >= recheckAfterMs
+    const rechecks = takeHighest(candidates, worstGroupsMax, group => (isRecheckDue(group) ? 1 / this.#ageMs(group) : 0))
     const due = worst.filter(group => this.#ageMs(group) >= worstIntervalMs)
     return [...due, ...rechecks].sort((a, b) => a.sampledAtMs - b.sampledAtMs)
   }
@@ -280,7 +279,8 @@ class BatchBuilder {
     this.#topics.add(topic)
     const partitions = this.#offsets.topics.get(topic)?.metadata.partitions.length ?? 0
     // Each leader's request and response repeat the name.
-    this.bytes +=
-      lookups * (partitions * listedOffsetBytes + 2 * (topic.length + 4) * Math.min(partitions, this.#brokerCount)) + 1
+    const nameBytes = 2 * (topic.length + 4) * Math.min(partitions, this.#brokerCount)
+    // The extra byte keeps a batch with only unknown topics from counting as empty.
+    this.bytes += lookups * (partitions * listedOffsetBytes + nameBytes) + 1
   }
 }

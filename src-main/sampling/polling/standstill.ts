@@ -1,3 +1,4 @@
+// Timeouts that only expire while nothing is being transferred, so that a large response can cross a slow link.
 import { setMaxListeners } from 'node:events'
 import { onCancel } from '../../../broker-core/client/cancel.ts'
 import type { CancelTimer, Timers } from '../../../broker-core/kafka/env/clock.ts'

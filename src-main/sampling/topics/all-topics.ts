@@ -68,7 +68,8 @@ export async function fetchAllTopics(
   const { bytes } = estimateMetadataBytes(client.cluster().topics)
   if (!isPaced && bytes <= largeMetadataBytes) return await listAll(client, listing, options)
   const cluster = await client.refresh(current, options)
-  const intervalMs = (1_000 * bytes * (listBrokerIds(cluster) === listing.brokerIds ? 1 : urgentShare)) / bytesPerSecond
+  const haveBrokersChanged = listBrokerIds(cluster) !== listing.brokerIds
+  const intervalMs = (1_000 * bytes * (haveBrokersChanged ? urgentShare : 1)) / bytesPerSecond
   if (listing.running === undefined && client.env.clock.monotonicMs() - monotonicMs >= intervalMs) {
     listing.running = listAll(client, listing, { timeoutMs: 0 }).finally(() => (listing.running = undefined))
     // The next call reports a cluster that cannot be reached, and tries again.

@@ -20,7 +20,7 @@ const turnBytesMin = 30_000
 const turnTopicsMax = 500
 /** The configs that a finding depends on get their turn this many times as often. */
 const priorityWeight = 8
-/** Stands for the age of a value that was never requested. It is finite, so that weights still apply. */
+/** The age of a value that was never requested. It is finite, so that weights still apply. */
 const unreadAgeMs = 2 ** 45
 
 /** The sizes on the wire, request and response together. They only size the batches. */
@@ -28,7 +28,7 @@ const replicaSizeBytes = 26
 const estimateConfigBytes = ({ metadata }: TopicEntry): number => 150 + 2 * metadata.name.length
 
 interface Turn {
-  /** Of its most overdue value. */
+  /** The age of its most overdue value. */
   readonly ageMs: number
   readonly read: () => Promise<unknown>
 }
@@ -181,7 +181,8 @@ export class ScheduledTopicDetails implements TopicDetails {
     })
     const read = async () => {
       for (const entry of entries) this.#prioritized.delete(entry)
-      if (!(await this.#reader.readConfigs(entries, 'details'))) this.#failedAtMs.set('configs', this.#sources.clock.nowMs())
+      const hasSucceeded = await this.#reader.readConfigs(entries, 'details')
+      if (!hasSucceeded) this.#failedAtMs.set('configs', this.#sources.clock.nowMs())
     }
     return { ageMs, read }
   }
@@ -191,7 +192,8 @@ export class ScheduledTopicDetails implements TopicDetails {
     const [broker] = takeHighest(brokers, 1, it => this.#findDueAgeMs(it.atMs))
     if (broker === undefined) return undefined
     const read = async () => {
-      if (!(await this.#reader.readBroker(broker.brokerId))) this.#failedAtMs.set(broker.brokerId, this.#sources.clock.nowMs())
+      const hasSucceeded = await this.#reader.readBroker(broker.brokerId)
+      if (!hasSucceeded) this.#failedAtMs.set(broker.brokerId, this.#sources.clock.nowMs())
     }
     return { ageMs: this.#findDueAgeMs(broker.atMs), read }
   }

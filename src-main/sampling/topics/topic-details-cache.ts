@@ -31,8 +31,8 @@ export function createTopicDetailsCache(given: Omit<DetailsSources, 'transaction
   /** Starts again when the cluster becomes large or small, so that no old value passes for a recent one. */
   const getDetails = (): TopicDetails => {
     const { isLimited } = sampler.budget
-    if (isLimited !== details instanceof ScheduledTopicDetails)
-      details = isLimited ? new ScheduledTopicDetails(sources) : new CompleteTopicDetails(sources)
+    const isScheduled = details instanceof ScheduledTopicDetails
+    if (isLimited !== isScheduled) details = isLimited ? new ScheduledTopicDetails(sources) : new CompleteTopicDetails(sources)
     return details
   }
   return {

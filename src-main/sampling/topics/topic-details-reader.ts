@@ -84,7 +84,8 @@ export class TopicDetailsReader {
     return this.#volumes?.map(({ replicas: _none, ...volume }) => {
       const usage = this.#usages.get(volume.brokerId)
       const logBytes = usage?.directories.find(it => it.path === volume.path)?.logBytes ?? null
-      return { ...volume, logBytes, ...(usage && logBytes !== null && { logBytesAsOfMs: usage.atMs }) }
+      if (usage === undefined || logBytes === null) return { ...volume, logBytes }
+      return { ...volume, logBytes, logBytesAsOfMs: usage.atMs }
     })
   }
 
@@ -115,7 +116,7 @@ export class TopicDetailsReader {
   async readSizes(entries: readonly TopicEntry[]): Promise<void> {
     const options = { timeoutMs: requestTimeoutMs, signal: this.#sources.sampler.stopped }
     await Promise.all(
-      [...groupedBy(listLedPartitions(entries), it => it.leaderId)].map(async ([leaderId, partitions]) => {
+      [...groupedBy(listPartitionsWithLeader(entries), it => it.leaderId)].map(async ([leaderId, partitions]) => {
         const request = describeLogDirectories(this.#clients.shown, { ...options, brokerIds: [leaderId], partitions })
         this.#storeSizes(await request.catch(() => []))
       }),
@@ -140,7 +141,7 @@ export class TopicDetailsReader {
 
   async readStarts(entries: readonly TopicEntry[], purpose: Purpose): Promise<void> {
     const { clock, sampler } = this.#sources
-    const partitions = listLedPartitions(entries)
+    const partitions = listPartitionsWithLeader(entries)
     // The sampler charges the offsets to `details`, and the names of their topics to `turn`.
     const offsetBytes = partitions.length * listedOffsetBytes
     const nameBytes = entries.reduce((sum, entry) => sum + this.estimateNameBytes(entry), 0)
@@ -195,7 +196,7 @@ export class TopicDetailsReader {
   }
 }
 
-const listLedPartitions = (entries: readonly TopicEntry[]) =>
+const listPartitionsWithLeader = (entries: readonly TopicEntry[]) =>
   entries.flatMap(({ metadata: { name, partitions } }) =>
     partitions.filter(it => it.leaderId >= 0).map(({ partition, leaderId }) => ({ topic: name, partition, leaderId })),
   )

@@ -21,7 +21,7 @@ export interface TopicDetails {
   sizeBytes(topic: string, partition: number, leaderId: number): number | undefined
   config(topic: string, name: string): string | null | undefined
   directories(): readonly SampledLogDirectory[] | undefined
-  /** Whether transactions have written to this topic, as far as its leaders remember. Also true until a large cluster has been asked. */
+  /** Whether transactions have written to this topic, as far as its leaders remember. Also true in a large cluster until that has been checked. */
   mayHaveTransactions(topic: TopicMetadata): boolean
   /** When the oldest of the topic's start offsets and sizes was read. Undefined in a small cluster, where all are recent. */
   asOfMs(topic: TopicMetadata): number | undefined

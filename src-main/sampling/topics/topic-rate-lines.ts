@@ -59,7 +59,10 @@ export class TopicRateLines {
   /** A topic that is waiting for its turn keeps its last rate. Its next sample then replaces that with the average since the last one. */
   #extend(line: Line, asOfMs: number, count: Count): void {
     const { perSecond: rates } = line
-    if (rates !== undefined && rates.push(rates.at(-1) ?? 0) > this.#times.length) rates.shift()
+    if (rates !== undefined) {
+      rates.push(rates.at(-1) ?? 0)
+      if (rates.length > this.#times.length) rates.shift()
+    }
     line.waitedSteps += 1
     if (asOfMs === line.asOfMs) return
     const { appended } = count

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Handlers } from '../../../base/calls/handlers.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import type { ConsumerLabItem } from '../../../contract/views/lab-consumer.ts'
-import type { LabHandlers } from '../lab-handlers.ts'
 import type { LabRoom } from '../lab-room.ts'
 import type { RunTools } from '../../../local-cluster/run-tools.ts'
 import { type GroupLimits, LabGroup, type ConsumerLabSettings } from './lab-group.ts'
@@ -15,10 +15,10 @@ const defaultLimits: GroupLimits = { sessionMs: 6_000, pollMs: 10_000 }
 /** Long enough to read that the group is waiting for a static member, and to start that member again. */
 const staticSessionMs = 15_000
 
-type Handlers = Pick<LabHandlers, 'labs.consumer' | 'labs.consumerAct'>
+type ConsumerLabHandlers = Pick<Handlers, 'labs.consumer' | 'labs.consumerAct'>
 
 /** An interactive consumer group. Each run creates a topic, produces to it, and starts members that consume it. */
-export function consumerLabHandlers(room: LabRoom, limits: GroupLimits = defaultLimits): Handlers {
+export function consumerLabHandlers(room: LabRoom, limits: GroupLimits = defaultLimits): ConsumerLabHandlers {
   let current: LabGroup | undefined
   let runs = 0
   async function* run(settings: ConsumerLabSettings, tools: RunTools): AsyncGenerator<ConsumerLabItem, void> {

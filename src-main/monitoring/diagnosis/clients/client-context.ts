@@ -56,7 +56,7 @@ export const offsetsOf = ({ activity }: ClientContext, { client, topic }: Consum
   rowsOfClient(activity.offsets, client).filter(it => it.topic === topic)
 
 /** The committed offsets of a partition, in each group that the consumer has used for it. */
-export const committedOf = (context: ClientContext, consumed: ConsumedTopic, partition: number) =>
+export const findCommitted = (context: ClientContext, consumed: ConsumedTopic, partition: number) =>
   offsetsOf(context, consumed).flatMap(row => row.partitions.filter(it => it.partition === partition).map(it => ({ ...it, row })))
 
 export const consumedTopicOf = ({ activity }: ClientContext, { client, topic }: Pick<ConsumedTopic, 'client' | 'topic'>) =>
@@ -120,14 +120,14 @@ export function applicationDraft({ clients, key }: Application<unknown>, draft: 
 const noCount: Count = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
 
 /** Adds up counts. Rows may be consecutive in time, so each second in which one of them began also counts as active. */
-export function sumOf<Row>(rows: readonly Row[], countOf: (row: Row) => Count): Count {
+export function sumCounts<Row>(rows: readonly Row[], countOf: (row: Row) => Count): Count {
   const counts = rows.map(countOf).filter(it => it.total > 0)
   const sum = counts.reduce(mergeCounts, noCount)
   return { ...sum, seconds: Math.max(sum.seconds, new Set(counts.map(it => Math.floor(it.firstMs / 1000))).size) }
 }
 
 /** When and how often something happened, in the fields of a draft. */
-export const timesOf = ({ firstMs, lastMs, total }: Count) => ({ sinceMs: firstMs, lastMs, occurrences: total })
+export const toOccurrences = ({ firstMs, lastMs, total }: Count) => ({ sinceMs: firstMs, lastMs, occurrences: total })
 
 /** Twice as long, in whole seconds. */
 export const raiseLimit = (ms: number): number => Math.ceil(ms / 500) * 1_000

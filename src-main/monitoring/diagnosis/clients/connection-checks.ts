@@ -4,7 +4,7 @@ import { mergeCounts, perActiveSecond } from '../../../../broker-core/traffic/ta
 import { formatRate, plural } from '../../../shared/text/numbers.ts'
 import { clientName } from '../libraries.ts'
 import { formatTimes } from '../wording.ts'
-import { clientDraft, type Check, rowsOfClient, timesOf } from './client-context.ts'
+import { clientDraft, type Check, rowsOfClient, toOccurrences } from './client-context.ts'
 
 /** Requests that any broker can serve, including the bootstrap broker. */
 const bootstrapApis = new Set(['Metadata', 'FindCoordinator', 'InitProducerId', 'SaslHandshake', 'SaslAuthenticate'])
@@ -62,7 +62,7 @@ export const wrongPort: Check = ({ activity }) =>
     cure: wrongPortTexts[kind].cure,
     about: { kind: 'cluster' },
     clients: clientId === '' ? [] : [clientId],
-    ...timesOf(count),
+    ...toOccurrences(count),
   }))
 
 const stormPerSecondMin = 2

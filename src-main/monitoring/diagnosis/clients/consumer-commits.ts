@@ -12,7 +12,7 @@ import {
   consumedTopicOf,
   rowsOfClient,
   rowsOfGroup,
-  timesOf,
+  toOccurrences,
 } from './client-context.ts'
 
 const offByOneCommitsMin = 5
@@ -93,7 +93,7 @@ export const commitsGoBackwards: Check = context =>
       cure: 'Commit from one thread and in order. With concurrent processing, commit only the offset below which all records are done.',
       groups: [row.groupId],
       topics: [row.topic],
-      ...timesOf(backwards),
+      ...toOccurrences(backwards),
     })
   })
 

@@ -2,7 +2,7 @@ import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-top
 import type { Position } from '../../../../broker-core/traffic/positions.ts'
 import { clientName, identifyLibrary, isTool } from '../libraries.ts'
 import type { Stop } from '../records/odd-records.ts'
-import { type Check, type ClientContext, clientDraft, committedOf, rowsOfGroup } from './client-context.ts'
+import { type Check, type ClientContext, clientDraft, findCommitted, rowsOfGroup } from './client-context.ts'
 import { findLoops } from './redeliveries.ts'
 
 interface Exit extends Stop {
@@ -21,12 +21,12 @@ export const findExits = (context: ClientContext): Exit[] =>
     .flatMap(consumed => consumed.positions.flatMap(it => listExits(context, consumed, it)))
     .sort((one, other) => other.atMs - one.atMs)
 
-type Committed = ReturnType<typeof committedOf>[number]
+type Committed = ReturnType<typeof findCommitted>[number]
 
 /** Consumers with one client id share a position. It tells about the last of them, and about those that exited along with it. */
 function listExits(context: ClientContext, consumed: ConsumedTopic, position: Position): Exit[] {
   if (position.isConnected) return []
-  const [last, ...earlier] = committedOf(context, consumed, position.partition).sort(
+  const [last, ...earlier] = findCommitted(context, consumed, position.partition).sort(
     (one, other) => other.row.lastMs - one.row.lastMs,
   )
   const concurrent = earlier.filter(({ row }) => row.closedMs !== null && row.closedMs >= position.receivingSinceMs)

@@ -5,7 +5,15 @@ import { Harm } from '../harm.ts'
 import { clientName, identifyLibrary, isTool } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { distinct } from '../wording.ts'
-import { type Check, type ClientContext, clientDraft, committedOf, offsetsOf, rowsOfTopic, timesOf } from './client-context.ts'
+import {
+  type Check,
+  type ClientContext,
+  clientDraft,
+  findCommitted,
+  offsetsOf,
+  rowsOfTopic,
+  toOccurrences,
+} from './client-context.ts'
 
 /** kafka-python throws once and then stops fetching, which looks the same as a slow handler. */
 const codecDoubtMs = 5_000
@@ -30,7 +38,7 @@ export const abortedRecordsRead: Check = context =>
       settings: consumed.isReadCommitted ? {} : settings.readCommitted,
       groups: groupsOf(context, consumed),
       topics: [consumed.topic],
-      ...timesOf(aborted),
+      ...toOccurrences(aborted),
     })
   })
 
@@ -39,7 +47,8 @@ export const positionLost: Check = context =>
     // An offset that the consumer reached neither by consuming nor from its group was an intentional seek.
     const jumps = (consumed.counts.jumps.total === 0 ? [] : consumed.positions).flatMap(({ jump, partition }) => {
       if (jump === null) return []
-      const isUnwanted = jump.wasReading || committedOf(context, consumed, partition).some(it => it.resumedAt.includes(jump.from))
+      const isUnwanted =
+        jump.wasReading || findCommitted(context, consumed, partition).some(it => it.resumedAt.includes(jump.from))
       return isUnwanted ? [{ ...jump, partition }] : []
     })
     const [first] = jumps
@@ -57,7 +66,7 @@ export const positionLost: Check = context =>
       settings: isToEnd ? settings.resetToEarliest : {},
       groups: groupsOf(context, consumed),
       topics: [consumed.topic],
-      ...timesOf(consumed.counts.jumps),
+      ...toOccurrences(consumed.counts.jumps),
     })
   })
 
@@ -93,7 +102,7 @@ function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic) {
   for (const position of consumed.positions.filter(it => it.isConnected || consumed.counts.deliveries.total > 0)) {
     const codec = position.codecs.find(it => library in settings.codecPackage(it) && !consumed.codecsRead.includes(it))
     if (codec === undefined) continue
-    const committed = committedOf(context, consumed, position.partition)
+    const committed = findCommitted(context, consumed, position.partition)
     if (committed.some(it => it.offset > position.offset)) continue
     // kafkajs gives up for good at the first such batch, and aiokafka fetches it again.
     const hasStopped = library === 'kafkajs' ? !position.isConnected : position.repeat !== null && position.deliveries >= 3
@@ -113,7 +122,7 @@ export const startedAtEnd: Check = context =>
     const starts = consumed.positions.flatMap(({ partition, startAtEnd }) => {
       if (startAtEnd === null) return []
       const skipped = startAtEnd.offset - (context.topics.get(consumed.topic)?.startOffset?.(partition) ?? startAtEnd.offset)
-      const [newest] = committedOf(context, consumed, partition)
+      const [newest] = findCommitted(context, consumed, partition)
         .filter(it => it.missingMs <= startAtEnd.atMs && startAtEnd.atMs - it.missingMs < resetWithinMs)
         .sort((one, other) => other.missingMs - one.missingMs)
       return newest === undefined || skipped <= 0 ? [] : [{ groupId: newest.row.groupId, skipped, ...startAtEnd }]

@@ -5,7 +5,7 @@ import { clientName } from '../libraries.ts'
 import { Harm } from '../harm.ts'
 import * as settings from '../library-settings.ts'
 import { distinct, formatTimes } from '../wording.ts'
-import { clientDraft, type Check, type ClientContext, raiseLimit, rowsOfClient, timesOf } from './client-context.ts'
+import { clientDraft, type Check, type ClientContext, raiseLimit, rowsOfClient, toOccurrences } from './client-context.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { Draft } from '../finding.ts'
 import { formatList } from '../../../shared/text/lists.ts'
@@ -133,7 +133,7 @@ export const latePoll: Check = context =>
         ? `It left ${formatTimes(count.total)} because it had not polled for ${limit}. Uncommitted records are processed again.`
         : `It left ${formatTimes(count.total)} after a whole poll interval without commits, rejoined, and fetched the same records again. Its maximum poll interval is ${limit}.`,
       cure: 'Process fewer records per poll, or allow more time between polls. A member that hangs is then noticed later.',
-      ...timesOf(count),
+      ...toOccurrences(count),
       settings: settings.pollInterval(limitMs ? raiseLimit(limitMs) : 600_000),
     })
   })
@@ -161,7 +161,7 @@ export const blockedHeartbeat: Check = ({ clientOf, activity }) =>
         sentence: `${clientName(clientOf(incidents))} missed its heartbeats and was removed from ${incidents.groupId}.`,
         evidence: `It stayed connected but sent no heartbeat for ${formatDuration(incidents.silentMs)}, and its session timeout is ${formatDuration(incidents.limitMs)}. This happened ${formatTimes(incidents.counts.silences.total)}. Uncommitted records are processed again.`,
         cure: 'Find what blocks the consumer: a long handler, a blocked event loop or a paused process. A longer session helps too, but a crash is then noticed later.',
-        ...timesOf(incidents.counts.silences),
+        ...toOccurrences(incidents.counts.silences),
         settings: settings.sessionTimeout(raiseLimit(incidents.silentMs)),
       })
     })

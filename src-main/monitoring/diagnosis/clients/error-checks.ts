@@ -20,8 +20,8 @@ import {
   rowsOfClient,
   rowsOfGroup,
   rowsOfTransactionalId,
-  sumOf,
-  timesOf,
+  sumCounts,
+  toOccurrences,
 } from './client-context.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 import { changeTopologyFix } from './streams-groups.ts'
@@ -83,7 +83,7 @@ function describeErrors(context: ClientContext, key: string, errors: readonly Cl
   const advice = adviceFor(error)
   const clients = [...new Set([...errors, ...(specific?.others ?? [])].map(it => context.clientOf(it)))]
   const who = nameOrCount(distinct(clients.map(clientName)), 'client')
-  const count = sumOf(errors, it => it.count)
+  const count = sumCounts(errors, it => it.count)
   const topics = distinct(errors.map(it => it.topic))
   const groups = distinct(errors.map(it => it.groupId))
   const target = [...topics, ...groups].length === 0 ? '' : ` for ${formatList([...topics, ...groups].map(quoteIfOdd))}`
@@ -106,7 +106,7 @@ function describeErrors(context: ClientContext, key: string, errors: readonly Cl
     error: { api, name: error, count: count.total },
     topics,
     groups,
-    ...timesOf(count),
+    ...toOccurrences(count),
   })
 }
 
@@ -331,7 +331,7 @@ export const injectedFaults: Check = ({ activity, clientOf }) => {
   const replacing = activity.faultHits.filter(it => it.replacesResponse && it.count.total > 0)
   return [...groupedBy(replacing, it => it.description)].map(([description, hits]) => {
     const clients = [...new Set(hits.map(clientOf))]
-    const count = sumOf(hits, it => it.count)
+    const count = sumCounts(hits, it => it.count)
     const apis = distinct(hits.map(it => it.api))
     const error = hits[0]?.error ?? null
     const requests = apis.length === 1 ? `${apis[0]} requests` : 'requests'
@@ -347,7 +347,7 @@ export const injectedFaults: Check = ({ activity, clientOf }) => {
       groups: distinct(clients.flatMap(it => rowsOfClient(activity.members, it.key).map(member => member.groupId))),
       topics: distinct(hits.map(it => it.topic)),
       ...(error !== null && { error: { api: formatList(apis), name: error, count: count.total } }),
-      ...timesOf(count),
+      ...toOccurrences(count),
     })
   })
 }

@@ -1,3 +1,4 @@
+// Finds topics that a group joins, but whose producers put the same key into different partitions.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import type { SampledKey } from '../../../../broker-core/traffic/record-sampler.ts'
@@ -41,24 +42,23 @@ export function listJoins({ activity, topics }: ClientContext): Join[] {
   const declared = new Map(activity.topologies.map(it => [it.groupId, it.copartitionGroups]))
   return [...groupedBy(active, it => it.groupId)].flatMap(([groupId, members]) => {
     const newest = members.reduce((one, other) => (other.lastMs > one.lastMs ? other : one))
-    const known = newest.protocol === 'streams' ? declared.get(groupId) : undefined
-    const guessed = mayJoin(newest) ? (newest.topics ?? []).filter(topic => !retryTopic.test(topic)) : []
-    return (known ?? [guessed]).flatMap(candidates =>
-      [...groupedBy(candidates, topic => topics.get(topic)?.partitions ?? 1)]
+    const declaredSets = newest.protocol === 'streams' ? declared.get(groupId) : undefined
+    const isDeclared = declaredSets !== undefined
+    const isStreams = isStreamsMember(newest)
+    return (declaredSets ?? [guessJoinedTopics(newest)]).flatMap(candidates => {
+      const byPartitionCount = groupedBy(candidates, topic => topics.get(topic)?.partitions ?? 1)
+      return [...byPartitionCount]
         .filter(([partitions, alike]) => partitions > 1 && alike.length > 1)
-        .map(([partitions, alike]) => ({
-          partitions,
-          groupId,
-          topics: distinct(alike),
-          isDeclared: known !== undefined,
-          isStreams: isStreamsMember(newest),
-        })),
-    )
+        .map(([partitions, alike]) => ({ partitions, groupId, topics: distinct(alike), isDeclared, isStreams }))
+    })
   })
 }
 
-const mayJoin = ({ protocol, assignors: [assignor = 'uniform'] }: ObservedMember): boolean =>
-  protocol === 'streams' || (protocol !== 'share' && !scatteringAssignor.test(assignor))
+function guessJoinedTopics({ protocol, assignors, topics }: ObservedMember): string[] {
+  const assignor = assignors[0] ?? 'uniform'
+  const mayJoin = protocol === 'streams' || (protocol !== 'share' && !scatteringAssignor.test(assignor))
+  return mayJoin ? (topics ?? []).filter(topic => !retryTopic.test(topic)) : []
+}
 
 export const joinedTopics: Check = context => {
   // The table of a join is often loaded long before the stream arrives.
@@ -86,7 +86,9 @@ function listSightedKeys(context: ClientContext, topic: string): SightedKey[] {
       .filter(key => key.text !== '')
       .map(key => ({ ...key, topic, client: context.clientOf(row), partitioner }))
   })
-  return [...new Map(sighted.sort((one, other) => one.lastMs - other.lastMs).map(key => [toKeyId(key), key])).values()]
+  const oldestFirst = sighted.sort((one, other) => one.lastMs - other.lastMs)
+  const latestByKey = new Map(oldestFirst.map(key => [toKeyId(key), key]))
+  return [...latestByKey.values()]
 }
 
 function findSplitKey(keys: readonly SightedKey[]): Mismatch | undefined {

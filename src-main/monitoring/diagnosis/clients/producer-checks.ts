@@ -10,8 +10,8 @@ import {
   type ClientDraft,
   clientDraft,
   groupByApplication,
-  sumOf,
-  timesOf,
+  sumCounts,
+  toOccurrences,
 } from './client-context.ts'
 
 const recordsOf = (row: ProducedTopic) => row.counts.records
@@ -38,7 +38,7 @@ export const weakAcks: Check = context => {
   const isWeak = (it: ProducedTopic) => it.acks !== -1 && recordsOf(it).total > 0 && (topics.get(it.topic)?.replicas ?? 1) > 1
   return groupByApplication(activity.produced.filter(isWeak), context).map(application => {
     const { name, rows } = application
-    const records = sumOf(rows, recordsOf)
+    const records = sumCounts(rows, recordsOf)
     const acks = distinct(rows.map(it => String(it.acks))).join(' or ')
     return applicationDraft(application, {
       id: 'weak-acks',
@@ -58,7 +58,7 @@ export const weakAcks: Check = context => {
 export const duplicates: Check = context =>
   groupByApplication(context.activity.produced.filter(hasDuplicates), context).map(application => {
     const { name, rows, clients } = application
-    const copies = sumOf(rows, it => it.counts.duplicates)
+    const copies = sumCounts(rows, it => it.counts.duplicates)
     const lacksIdempotence = clients.every(it => identifyLibrary(it)?.library === 'kafka-go')
     return applicationDraft(application, {
       id: 'duplicates-written',
@@ -69,7 +69,7 @@ export const duplicates: Check = context =>
         ? { cure: 'kafka-go has no idempotent producer. Deduplicate in the consumers, or use another library.' }
         : recommendIdempotence(rows)),
       topics: topicsOf(rows),
-      ...timesOf(copies),
+      ...toOccurrences(copies),
     })
   })
 
@@ -92,7 +92,7 @@ export const noIdempotence: Check = context => {
     .filter(({ rows }) => !rows.some(hasDuplicates))
     .map(application => {
       const { name, rows } = application
-      const records = sumOf(rows, recordsOf)
+      const records = sumCounts(rows, recordsOf)
       return applicationDraft(application, {
         id: 'no-idempotence',
         role: 'advice',

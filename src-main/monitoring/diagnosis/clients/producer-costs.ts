@@ -14,7 +14,7 @@ import {
   applicationDraft,
   groupByApplication,
   rowsOfClient,
-  sumOf,
+  sumCounts,
 } from './client-context.ts'
 
 const rateOf = (count: Count): number => Math.round(perActiveSecond(count))
@@ -32,13 +32,13 @@ const mayBeKcat = ({ clientId, software }: ObservedClient): boolean =>
 export const producerPerRecord: Check = context =>
   groupByApplication(context.activity.producers, context).flatMap(application => {
     const { activity } = context
-    const connections = sumOf(application.rows, it => it.counts.connections)
-    const records = sumOf(application.rows, it => it.counts.records)
+    const connections = sumCounts(application.rows, it => it.counts.connections)
+    const records = sumCounts(application.rows, it => it.counts.records)
     if (connections.seconds < 7 || perActiveSecond(connections) < 5 || records.total > 2 * connections.total) return []
     const opened = activity.clients.filter(it => it.apis.some(({ api }) => apisOfTests.includes(api)))
-    if (sumOf(opened, it => it.counts.opened).total >= connections.total / 2) return []
+    if (sumCounts(opened, it => it.counts.opened).total >= connections.total / 2) return []
     if (application.clients.some(mayBeKcat)) return []
-    const ids = sumOf(
+    const ids = sumCounts(
       application.clients.flatMap(it => it.apis.filter(({ api }) => api === 'InitProducerId')),
       it => it.count,
     )

@@ -15,7 +15,7 @@ import { clientName, type Library, identifyLibrary, libraryText } from '../libra
 import { Harm } from '../harm.ts'
 import * as settings from '../library-settings.ts'
 import { formatPercent } from '../wording.ts'
-import { clientDraft, type Check, type ClientContext, sumOf } from './client-context.ts'
+import { clientDraft, type Check, type ClientContext, sumCounts } from './client-context.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 
 /** A producer whose partitioner has been identified. */
@@ -141,7 +141,7 @@ export const keySpread: Check = ({ activity, clientOf }) =>
 export const hotKey: Check = ({ clientOf, topics, activity }) =>
   [...groupedBy(activity.produced, it => it.topic)].flatMap(([topic, produced]) => {
     const partitions = topics.get(topic)?.partitions ?? 1
-    const records = sumOf(produced, it => it.counts.records)
+    const records = sumCounts(produced, it => it.counts.records)
     if (partitions < 3 || records.seconds < 4 || perActiveSecond(records) < 100) return []
     const shares = produced.flatMap(row =>
       row.sample.partitions.flatMap(({ commonKey, count }) =>

@@ -9,7 +9,7 @@ import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { clientName } from '../libraries.ts'
 import { formatSeconds, joinSentences } from '../wording.ts'
-import { type Check, type ClientContext, clientDraft, committedOf, offsetsOf, rowsOfGroup } from './client-context.ts'
+import { type Check, type ClientContext, clientDraft, findCommitted, offsetsOf, rowsOfGroup } from './client-context.ts'
 
 /** Fewer redeliveries are ordinary retries or restarts. */
 const repeatsMin = 3
@@ -143,7 +143,7 @@ function describeGrowingGroup({ clientOf }: ClientContext, { topic }: ConsumedTo
  * one at which the group's commits have stopped.
  */
 function listSuspects(context: ClientContext, consumed: ConsumedTopic, partition: number, repeat: Repeat) {
-  const stopped = committedOf(context, consumed, partition).filter(({ offset, sinceMs, row }) => {
+  const stopped = findCommitted(context, consumed, partition).filter(({ offset, sinceMs, row }) => {
     // librdkafka stores the offset of a record when it hands the record over, so its automatic commit is one past the failing one.
     if (offset > repeat.offset + 1 || sinceMs > repeat.sinceMs + (offset < 0 ? 0 : commitDelayMs)) return false
     const members = rowsOfGroup(context.activity.members, row.groupId).filter(it => it.client === row.client)

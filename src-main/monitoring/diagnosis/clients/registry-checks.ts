@@ -4,7 +4,7 @@ import { registryAdviceFor, unknownSchemaIdFix } from '../error-table.ts'
 import type { Draft } from '../finding.ts'
 import type { OddRecord } from '../records/odd-records.ts'
 import { asSentence, formatTimes, joinSentences } from '../wording.ts'
-import { type ClientContext, timesOf } from './client-context.ts'
+import { type ClientContext, toOccurrences } from './client-context.ts'
 
 /** Clients probe for settings, newer APIs and a first version, and clean up subjects that may not exist. */
 const isProbe = ({ code, method, path }: RegistryFailure): boolean =>
@@ -52,6 +52,6 @@ export const checkRegistry = (
       cure: unknownId === undefined ? advice.fix : unknownSchemaIdFix,
       about: topics.has(topic) ? { kind: 'topic', topic } : { kind: 'cluster' },
       topics: topics.has(topic) ? [topic] : [],
-      ...timesOf(count),
+      ...toOccurrences(count),
     }
   })

@@ -11,12 +11,12 @@ export function findLostRecords({ brokers }: Pick<LocalState, 'brokers'>): Draft
   const missing = losses.filter(loss => loss.keptIn === undefined)
   const truncated = losses.filter(loss => loss.keptIn !== undefined)
   return [
-    ...(missing.length > 0 ? [recordsMissing(missing)] : []),
-    ...(truncated.length > 0 ? [recordsTruncated(truncated)] : []),
+    ...(missing.length > 0 ? [describeMissingRecords(missing)] : []),
+    ...(truncated.length > 0 ? [describeTruncatedRecords(truncated)] : []),
   ]
 }
 
-const recordsMissing = (losses: readonly LostRecordsView[]): Draft => ({
+const describeMissingRecords = (losses: readonly LostRecordsView[]): Draft => ({
   id: 'records-missing',
   ...describeHarm(losses),
   sentence: `${countWithVerb(countPartitions(losses), 'partition', 'has', 'have')} lost records.`,
@@ -26,7 +26,7 @@ const recordsMissing = (losses: readonly LostRecordsView[]): Draft => ({
     'If a broker has a directory ending in -stray for the partition, some of the records may be there: read it with brokerbench open.',
 })
 
-const recordsTruncated = (losses: readonly LostRecordsView[]): Draft => ({
+const describeTruncatedRecords = (losses: readonly LostRecordsView[]): Draft => ({
   id: 'committed-records-truncated',
   ...describeHarm(losses),
   sentence: `Committed records were truncated from ${countPartitions(losses) === 1 ? 'a partition' : `${countPartitions(losses)} partitions`}.`,
@@ -36,12 +36,12 @@ const recordsTruncated = (losses: readonly LostRecordsView[]): Draft => ({
 
 function describeHarm(losses: readonly LostRecordsView[]) {
   const topics = distinct(losses.map(loss => loss.topic))
-  const [topic = ''] = topics
+  const topic = topics[0] ?? ''
   const about = topics.length === 1 ? ({ kind: 'topic', topic } as const) : ({ kind: 'cluster' } as const)
   return { role: 'outage', harm: Harm.fromState('records-lost', losses), topics, about } as const
 }
 
-const countPartitions = (losses: readonly LostRecordsView[]): number => distinct(losses.map(nameOf)).length
-const nameOf = ({ topic, partition }: LostRecordsView): string => `${topic}-${partition}`
+const countPartitions = (losses: readonly LostRecordsView[]): number => distinct(losses.map(formatPartition)).length
+const formatPartition = ({ topic, partition }: LostRecordsView): string => `${topic}-${partition}`
 const listLosses = (losses: readonly LostRecordsView[]): string =>
-  formatList(distinct(losses.map(loss => `${nameOf(loss)} (${loss.offsets})`)), 10)
+  formatList(distinct(losses.map(loss => `${formatPartition(loss)} (${loss.offsets})`)), 10)

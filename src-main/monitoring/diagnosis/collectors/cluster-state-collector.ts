@@ -22,7 +22,7 @@ import { unknownLag } from '../../../contract/lag.ts'
 import { fetchAllTopics } from '../../../sampling/topics/all-topics.ts'
 import { findSecurityFault } from '../../../../broker-core/traffic/faults/fault-list.ts'
 import { toLocalPermissions } from '../../../admin/brokers/permissions.ts'
-import { keyOf, type SampledGroup } from '../../../sampling/polling/probe.ts'
+import { toPartitionKey, type SampledGroup } from '../../../sampling/polling/probe.ts'
 import { listConsumerRows, selectConsumers } from '../../../admin/topics/topic-consumers.ts'
 import { resultWithin, type Time } from '../../../base/scheduling/time.ts'
 import { createTimeSlicer } from '../../../base/scheduling/time-slicer.ts'
@@ -78,7 +78,7 @@ export class ClusterStateCollector {
     this.#permissions = every(0, undefined, async () => await sources.host?.permissions())
     this.#adding = every(2_000, new Map<string, readonly number[]>(), async () => {
       const moves = await listReassignments(polling, { signal, timeoutMs: 3_000 })
-      return new Map(moves.map(it => [keyOf(it.topic, it.partition), it.addingReplicas]))
+      return new Map(moves.map(it => [toPartitionKey(it.topic, it.partition), it.addingReplicas]))
     })
   }
 
@@ -179,7 +179,7 @@ export class ClusterStateCollector {
     const minInSync = this.#sources.monitor.facts.config(name, 'min.insync.replicas') ?? null
     const here = partitions.filter(it => !isElsewhere(it))
     const expected = (it: (typeof here)[number]) => {
-      const added = adding?.get(keyOf(name, it.partition))
+      const added = adding?.get(toPartitionKey(name, it.partition))
       return added === undefined ? it : { ...it, replicas: it.replicas.filter(id => !added.includes(id)) }
     }
     return { name, minInSync: minInSync === null ? null : Number(minInSync), partitions: here.map(expected) }

@@ -14,7 +14,7 @@ import { noOddRecords } from '../records/odd-records.ts'
 import { RecordInspector } from './record-inspector.ts'
 import type { HostTraffic } from '../../../local-cluster/host-traffic.ts'
 import { ClusterStateCollector, type DiagnosisSources } from './cluster-state-collector.ts'
-import { GroupFindings, retentionMsOf } from './group-findings.ts'
+import { GroupFindings, findRetentionMs } from './group-findings.ts'
 import { createTimeSlicer } from '../../../base/scheduling/time-slicer.ts'
 import { watched } from '../../../base/scheduling/watch.ts'
 import { ShareGroupCollector } from './share-group-collector.ts'
@@ -161,9 +161,9 @@ export class ConnectionFindings {
     const steady = scope === 'recent' && activity !== undefined ? this.#holdHints(found, activity) : found
     // While a permission is still missing, the cluster's own finding says which one.
     const denied = new Set(cluster.access?.refused.map(it => it.clientId))
-    const clients = steady.filter(
-      it => !(it.error?.name.endsWith('_AUTHORIZATION_FAILED') && it.role === 'error' && it.clients?.every(id => denied.has(id))),
-    )
+    const isKnownDenial = ({ error, role, clients: clientIds }: Draft) =>
+      role === 'error' && error?.name.endsWith('_AUTHORIZATION_FAILED') && clientIds?.every(id => denied.has(id))
+    const clients = steady.filter(it => !isKnownDenial(it))
     await pauseIfDue()
     const groups = await this.#checkGroups(scope, local, clients)
     await pauseIfDue()
@@ -181,10 +181,11 @@ export class ConnectionFindings {
 
   /** Adds what is odd about the records at which groups are stuck. */
   async #explainStuck(scope: Scope, drafts: readonly Draft[]): Promise<Draft[]> {
-    const stopsOf = ({ id, about }: Draft) => (id === 'member-stuck' && about.kind === 'group' ? (about.records ?? []) : [])
-    await this.#records?.inspect(drafts.flatMap(stopsOf), inspectedWithinMs[scope])
+    const listStuckRecords = ({ id, about }: Draft) =>
+      id === 'member-stuck' && about.kind === 'group' ? (about.records ?? []) : []
+    await this.#records?.inspect(drafts.flatMap(listStuckRecords), inspectedWithinMs[scope])
     return drafts.map(draft => {
-      const [odd] = stopsOf(draft).flatMap(it => this.#records?.at(it) ?? [])
+      const [odd] = listStuckRecords(draft).flatMap(it => this.#records?.at(it) ?? [])
       return odd ? { ...draft, evidence: `${draft.evidence} ${odd.sentence}`, cure: `${odd.fix} ${draft.cure}` } : draft
     })
   }
@@ -214,13 +215,18 @@ export class ConnectionFindings {
     return found.flat()
   }
 
+  /** All activity since the start. Only the check of joins needs it. */
   async #loadCumulative(recent: ClientContext): Promise<ClientContext | undefined> {
-    if (listJoins(recent).length === 0) return (this.#cumulative = undefined)
+    if (listJoins(recent).length === 0) {
+      this.#cumulative = undefined
+      return undefined
+    }
     const { asOfMs, sinceMs } = recent.activity
     const known = this.#cumulative?.activity
     if (known?.sinceMs === sinceMs && Math.abs(asOfMs - known.asOfMs) < cumulativeFreshMs) return this.#cumulative
     const all = await (this.#sources.host?.traffic ?? this.#proxyTraffic())?.activity('all').catch(() => undefined)
-    return (this.#cumulative = all && createClientContext(all, recent))
+    this.#cumulative = all && createClientContext(all, recent)
+    return this.#cumulative
   }
 
   /** The sampler may not know a topic yet that was created a moment ago. */
@@ -232,12 +238,12 @@ export class ConnectionFindings {
       current.length === 0 ? sampled : await fetchAllTopics(client, { current, timeoutMs: 1_000 }).catch(() => sampled)
     const hasStartAtEnd = consumed.some(it => it.positions.some(position => position.startAtEnd !== null))
     if (hasStartAtEnd || produced.some(it => it.oldestBatch !== null)) await details.refresh(topics, 10_000, 1_000)
-    const shapeOf = (name: string, partitions: readonly { readonly replicas: readonly number[] }[]): TopicShape => ({
+    const toShape = (name: string, partitions: readonly { readonly replicas: readonly number[] }[]): TopicShape => ({
       partitions: partitions.length,
       replicas: partitions[0]?.replicas.length ?? 1,
-      retentionMs: retentionMsOf(details, name),
+      retentionMs: findRetentionMs(details, name),
       startOffset: partition => details.startOffset(name, partition),
     })
-    return new Map([...topics].map(([name, { partitions }]) => [name, shapeOf(name, partitions)]))
+    return new Map([...topics].map(([name, { partitions }]) => [name, toShape(name, partitions)]))
   }
 }

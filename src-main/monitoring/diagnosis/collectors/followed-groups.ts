@@ -4,13 +4,13 @@ import type { ClusterSample } from '../../../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import { type GroupLag, isKeepingUpInTurn } from '../../../sampling/groups/group-lag.ts'
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
-import { keyOf, type SampledGroup } from '../../../sampling/polling/probe.ts'
+import { toPartitionKey, type SampledGroup } from '../../../sampling/polling/probe.ts'
 import { GroupProgress, isRebalancing } from '../groups/progress.ts'
 import { GroupObstacles, markersMax } from './group-obstacles.ts'
 
 type Sources = Pick<ConnectionMonitor, 'polling' | 'refusals' | 'sampler'>
 
-/** Obstacles are only checked after this wait. A group that commits every 5 s has none, and checking costs requests. */
+/** Obstacles, such as an open transaction, are only checked after this wait. A group that commits every 5 s has none, and checking costs requests. */
 const obstacleCheckAfterMs = 7_000
 export const obstacleFetchesPerRound = 32
 const obstacleTimeoutMs = 1_500
@@ -56,7 +56,7 @@ export class FollowedGroups {
     })
   }
 
-  /** Includes the group's last sample. Samples in which its offsets could not be read are skipped. */
+  /** Returns a group's progress, after adding its last sample. Samples in which its offsets could not be read are skipped. */
   progress(name: string): GroupProgress | undefined {
     const { sampler } = this.#sources
     const group = sampler.listed(name)
@@ -89,7 +89,7 @@ export class FollowedGroups {
     }
   }
 
-  /** Afterwards, `obstacles` is about these groups only. */
+  /** Looks for transaction markers and open transactions in front of these groups. Afterwards, `obstacles` is about them only. */
   async checkObstacles(groups: readonly SampledGroup[]): Promise<void> {
     const { polling, sampler } = this.#sources
     const { isLimited } = sampler.budget
@@ -103,11 +103,11 @@ export class FollowedGroups {
     ])
   }
 
-  /** Time in which a group was unable to consume does not count as a stall of its members. */
+  /** Restarts the wait of each blocked partition: time in which a group was unable to consume does not count as a stall of its members. */
   excuse(groups: readonly SampledGroup[], sample: ClusterSample): void {
-    const held = new Map(this.obstacles.held.map(it => [keyOf(it.topic, it.partition), it.waitingGroups]))
+    const held = new Map(this.obstacles.held.map(it => [toPartitionKey(it.topic, it.partition), it.waitingGroups]))
     const isHeld = (at: TopicPartition, group: string) =>
-      held.size > 0 && held.get(keyOf(at.topic, at.partition))?.includes(group) === true
+      held.size > 0 && held.get(toPartitionKey(at.topic, at.partition))?.includes(group) === true
     for (const group of groups) {
       for (const { at, progress } of this.#listWaiting(group)) {
         const hasRecords = this.obstacles.hasRecordsFrom(at)
@@ -119,7 +119,7 @@ export class FollowedGroups {
     }
   }
 
-  /** The partitions with lag, unless the group is unused, as thousands may be. */
+  /** The partitions with lag, unless the group is abandoned, as thousands may be. */
   #listWaiting({ group, state }: SampledGroup): Waiting[] {
     const progress = this.progress(group)
     if (progress === undefined || (state === 'Empty' && progress.commits === 0)) return []
@@ -129,9 +129,10 @@ export class FollowedGroups {
 
   #listStalled(group: SampledGroup): PartitionLag[] {
     const isStalled = ({ at, progress }: Waiting) => {
-      const { movedMs = null, waitingSinceMs = null, wasExcused = false } = progress.of(at) ?? {}
+      const known = progress.of(at)
+      if (known === undefined || known.movedMs === null || known.wasExcused) return true
       const asOfMs = progress.lastMs ?? 0
-      return movedMs === null || wasExcused || asOfMs - (waitingSinceMs ?? asOfMs) >= obstacleCheckAfterMs
+      return asOfMs - (known.waitingSinceMs ?? asOfMs) >= obstacleCheckAfterMs
     }
     return this.#listWaiting(group)
       .filter(isStalled)

@@ -57,7 +57,10 @@ const firstRoundMs = 3_000
 /** Heartbeats are usually 3 or 5 s apart. */
 const quietMs = 6_000
 
-/** Diagnoses groups from the sampler's data. Only stalled groups cause additional requests. */
+/**
+ * Diagnoses groups from the sampler's data. A cheap filter selects the suspects, and each round examines the most urgent of them. Only
+ * stalled groups cause additional requests.
+ */
 export class GroupFindings {
   readonly #sources: Sources
   readonly #followed: FollowedGroups
@@ -80,6 +83,7 @@ export class GroupFindings {
     const { polling, sampler } = this.#sources
     const troubled = findTroubledGroups(activity)
     for (const [group, shareGroup] of shareGroups) if (isTroubled(shareGroup)) troubled.add(group)
+    // A large cluster selects its groups before checking their obstacles, because the budget does not allow checking all.
     const earlySuspects = sampler.budget.isLimited ? this.#listSuspects(troubled) : undefined
     const admitted = earlySuspects && this.#admit(earlySuspects, troubled)
     await this.#checkObstacles(admitted ?? sampler.now.value.groups)
@@ -88,7 +92,8 @@ export class GroupFindings {
     const named = ofClients.filter(it => !isAdvice(it)).flatMap(draft => draft.groups?.map(group => ({ group, draft })) ?? [])
     const round: Round = { sample, activity, shareGroups, clientDrafts: groupedBy(named, it => it.group), examined: new Map() }
     this.#round = round
-    const roundNumber = ++this.#roundCount
+    this.#roundCount += 1
+    const roundNumber = this.#roundCount
     const suspects = earlySuspects ?? this.#listSuspects(troubled)
     const due = new Set(admitted ?? this.#takeMostUrgent(suspects, troubled))
     const found = new Map<string, Found>()
@@ -98,12 +103,13 @@ export class GroupFindings {
       const { group: name, revision } = group
       const result = due.has(group) ? { ...this.#conclude(group, round), roundNumber, revision } : this.#found.get(name)
       if (result !== undefined) found.set(name, result)
-      if (admitted === undefined && ((result?.drafts.length ?? 0) > 0 || troubled.has(name))) sampler.describeSoon(name)
+      const needsMembers = (result?.drafts.length ?? 0) > 0 || troubled.has(name)
+      if (admitted === undefined && needsMembers) sampler.describeSoon(name)
     }
     this.#found = found
-    const isOpenQuestion = ({ group }: SampledGroup) =>
+    const isUndecided = ({ group }: SampledGroup) =>
       found.get(group)?.isConclusive !== true && sampler.group(group)?.now.asOfMs !== null
-    this.#unchecked = suspects.filter(isOpenQuestion).length + (sample.progress?.unreadGroups ?? 0)
+    this.#unchecked = suspects.filter(isUndecided).length + (sample.progress?.unreadGroups ?? 0)
     return [...found.values()].flatMap(it => it.drafts)
   }
 
@@ -122,7 +128,7 @@ export class GroupFindings {
     if (round === undefined || group === undefined) return null
     // Without the round's check of its obstacles, a group that is waiting for a transaction would seem to be stuck.
     if (sampler.budget.isLimited && !round.examined.has(name) && this.#isSuspect(group))
-      return (this.#found.get(name) ?? unknown(round.sample, notChecked, sampler.group(name)?.now.lag)).diagnosis
+      return (this.#found.get(name) ?? createUnknownResult(round.sample, notChecked, sampler.group(name)?.now.lag)).diagnosis
     return this.#examine(group, round).diagnosis
   }
 
@@ -261,12 +267,13 @@ export class GroupFindings {
     const { facts, sampler } = this.#sources
     const { group: name, type, protocolType, coordinatorId, topics, error } = group
     const tracker = sampler.group(name)
-    if (error !== null) return unknown(sample, `Its offsets could not be read: ${error}`)
-    if (sample.failure !== null || tracker?.now.isStale === true) return unknown(sample, 'Its coordinator is not responding.')
-    if (tracker === undefined || tracker.now.asOfMs === null) return unknown(sample, notChecked)
+    if (error !== null) return createUnknownResult(sample, `Its offsets could not be read: ${error}`)
+    if (sample.failure !== null || tracker?.now.isStale === true)
+      return createUnknownResult(sample, 'Its coordinator is not responding.')
+    if (tracker === undefined || tracker.now.asOfMs === null) return createUnknownResult(sample, notChecked)
     const description = group.state === 'Empty' ? { state: 'Empty', members: [] } : sampler.description(name)
     if (description === undefined || (description.members.length === 0 && group.state === 'Stable'))
-      return unknown(sample, 'Its members are not known yet.', tracker.now.lag)
+      return createUnknownResult(sample, 'Its members are not known yet.', tracker.now.lag)
     // A description from the middle of a rebalance names no owners, so the rebalance lasts until the next one.
     const state = isRebalancing(description.state) ? description.state : group.state
     const { obstacles } = this.#followed
@@ -286,7 +293,7 @@ export class GroupFindings {
       rebalances: sampler.recentRebalances(name),
       held: obstacles.held,
       hasRecordsFrom: at => !hasOnlyMarkers(lags.find(at)) && obstacles.hasRecordsFrom(at),
-      retentionMs: topic => retentionMsOf(facts, topic),
+      retentionMs: topic => findRetentionMs(facts, topic),
     })
   }
 }
@@ -300,24 +307,26 @@ const hasLostPosition = ({ removed, pastEnd }: GroupLag): boolean => removed > 0
 const hasOnlyMarkers = (at: PartitionLag | undefined): boolean => at !== undefined && (at.lag ?? 0) > 0 && !at.isBehind
 
 /** Undefined if it is unknown, or if the topic keeps its records. */
-export function retentionMsOf(details: Pick<Sources['facts'], 'config'>, topic: string): number | undefined {
+export function findRetentionMs(details: Pick<Sources['facts'], 'config'>, topic: string): number | undefined {
   const limitMs = Number.parseInt(details.config(topic, 'retention.ms') ?? '', 10)
   return details.config(topic, 'cleanup.policy')?.includes('delete') === true && limitMs >= 0 ? limitMs : undefined
 }
 
 /** The groups that may have findings without any known lag: a member is quiet, has never committed, or members come and go. */
 function findTroubledGroups(activity: ClientActivity | undefined): Set<string> {
-  const { asOfMs = 0, members = [], commits = [] } = activity ?? {}
+  if (activity === undefined) return new Set()
+  const { asOfMs, members, commits } = activity
   const committing = new Set(commits.map(it => it.groupId))
-  const troubled = members.filter(it =>
-    it.end === null
-      ? it.disconnectedMs !== null || asOfMs - it.lastMs > quietMs || (!committing.has(it.groupId) && asOfMs - it.firstMs > oldMs)
-      : asOfMs - it.end.atMs < oldMs,
-  )
+  const troubled = members.filter(member => {
+    if (member.end !== null) return asOfMs - member.end.atMs < oldMs
+    const isQuiet = member.disconnectedMs !== null || asOfMs - member.lastMs > quietMs
+    const hasNeverCommitted = !committing.has(member.groupId) && asOfMs - member.firstMs > oldMs
+    return isQuiet || hasNeverCommitted
+  })
   return new Set(troubled.map(it => it.groupId))
 }
 
-const unknown = ({ asOfMs }: ClusterSample, why: string, lag: Lag = unknownLag): Examined => ({
+const createUnknownResult = ({ asOfMs }: ClusterSample, why: string, lag: Lag = unknownLag): Examined => ({
   drafts: [],
   diagnosis: {
     asOfMs,

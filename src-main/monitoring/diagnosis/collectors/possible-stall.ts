@@ -16,10 +16,13 @@ export function mayBeStalled(
   const thresholdMs = isAbandoned ? minStallThresholdMs : defaultStallThresholdMs
   const isUndecided = (at: PartitionLag): boolean => {
     if (!at.isBehind || (at.lagMs ?? lateInTurnMs) < lateInTurnMs) return false
-    const { movedMs = null, waits = [] } = progress.of(at) ?? {}
+    const known = progress.of(at)
+    const movedMs = known?.movedMs ?? null
+    const commitIntervalsMs = known?.waits.map(it => it.untilMs - it.fromMs) ?? []
     const withoutCommitMs = (progress.lastMs ?? 0) - (movedMs ?? progress.settledSinceMs)
-    const usualMs = Math.max(minStallThresholdMs, ...waits.map(it => 2 * (it.untilMs - it.fromMs)))
-    return withoutCommitMs < thresholdMs && (movedMs === null || withoutCommitMs >= usualMs)
+    const overdueMs = Math.max(minStallThresholdMs, 2 * Math.max(0, ...commitIntervalsMs))
+    const isCommitOverdue = movedMs === null || withoutCommitMs >= overdueMs
+    return isCommitOverdue && withoutCommitMs < thresholdMs
   }
   return lag.lags.list().some(isUndecided)
 }

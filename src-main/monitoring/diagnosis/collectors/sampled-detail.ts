@@ -3,7 +3,7 @@ import type { GroupDetail, GroupPartition } from '../../../contract/views/groups
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import type { GroupLagTracker } from '../../../sampling/groups/group-lag.ts'
 import { findPartitionIndex } from '../../../sampling/groups/partition-rows.ts'
-import { type DescribedMember, keyOf, type SampledGroup } from '../../../sampling/polling/probe.ts'
+import { type DescribedMember, toPartitionKey, type SampledGroup } from '../../../sampling/polling/probe.ts'
 
 /** Describes a group as `groups.detail` does, but from its last sample and without a request. */
 export function buildSampledDetail(
@@ -12,7 +12,7 @@ export function buildSampledDetail(
   tracker: GroupLagTracker,
   members: readonly DescribedMember[],
 ): GroupDetail {
-  const describe = (topic: string, partition: number): { -readonly [Field in keyof GroupPartition]: GroupPartition[Field] } => ({
+  const createRow = (topic: string, partition: number): { -readonly [Field in keyof GroupPartition]: GroupPartition[Field] } => ({
     topic,
     partition,
     startOffset: sampler.topic(topic)?.start(partition) ?? facts.startOffset(topic, partition) ?? 0,
@@ -26,16 +26,18 @@ export function buildSampledDetail(
   const committed = tracker.now.lags
     .list()
     .map(({ topic, partition, offset, endOffset, lag, lagMs }) =>
-      Object.assign(describe(topic, partition), { committed: offset, endOffset, lag, lagMs }),
+      Object.assign(createRow(topic, partition), { committed: offset, endOffset, lag, lagMs }),
     )
   const others = new Map(
-    tracker.now.uncommitted.map(({ topic, partition }) => [keyOf(topic, partition), describe(topic, partition)]),
+    tracker.now.uncommitted.map(({ topic, partition }) => [toPartitionKey(topic, partition), createRow(topic, partition)]),
   )
-  for (const { memberId, assignment } of group.type === 'share' ? [] : members)
+  // The members of a share group share its partitions, so none of them is the owner.
+  const owners = group.type === 'share' ? [] : members
+  for (const { memberId, assignment } of owners)
     for (const at of assignment) {
       const found = committed[findPartitionIndex(tracker.now.lags.partitions, at)]
       if (found !== undefined) found.memberId = memberId
-      else others.set(keyOf(at.topic, at.partition), { ...describe(at.topic, at.partition), memberId })
+      else others.set(toPartitionKey(at.topic, at.partition), { ...createRow(at.topic, at.partition), memberId })
     }
   return {
     summary: summarizeGroup(group, tracker, members.length),

@@ -3,7 +3,7 @@ import type { ClientActivity } from '../../../../broker-core/traffic/client-acti
 import type { Count } from '../../../../broker-core/traffic/tally.ts'
 import { oncePer } from '../../../base/once.ts'
 import type { GroupDetail, GroupPartition } from '../../../contract/views/groups.ts'
-import { rowsOfGroup, rowsOfTopic, sumOf } from '../clients/client-context.ts'
+import { rowsOfGroup, rowsOfTopic, sumCounts } from '../clients/client-context.ts'
 import type { Rebalance } from './group-input.ts'
 import type { PartitionProgress } from './progress.ts'
 
@@ -42,7 +42,7 @@ export function withEarlierProgress(
   const ofTopic = indexCommits(rowsOfGroup(activity.offsets, summary.group)).get(partition.topic)
   const commits = ofTopic?.byPartition.get(partition.partition)?.filter(it => it.offset === partition.committed) ?? []
   const produced = indexProduced(rowsOfTopic(activity.produced, partition.topic)).get(partition.partition) ?? []
-  const { firstMs, lastMs } = sumOf(produced, it => it.count)
+  const { firstMs, lastMs } = sumCounts(produced, it => it.count)
   // The application may set older timestamps, so a record cannot have waited for longer than the partition has been produced to.
   const producedMs = Math.max(asOfMs - partition.lagMs, firstMs, activity.sinceMs, activity.resumedMs)
   const committedMs = commits.length === 0 ? null : commits.reduce((first, it) => Math.min(first, it.sinceMs), Infinity)
@@ -61,9 +61,9 @@ export function withEarlierProgress(
 /** The average rates since the start, in records per second. Undefined until the group has committed for a while. */
 export function averageRates({ summary }: GroupDetail, activity: ClientActivity) {
   const offsets = rowsOfGroup(activity.offsets, summary.group)
-  const consumed = sumOf(offsets, it => it.counts.records)
+  const consumed = sumCounts(offsets, it => it.counts.records)
   const topics = [...new Set(offsets.map(it => it.topic))]
-  const produced = sumOf(
+  const produced = sumCounts(
     topics.flatMap(topic => rowsOfTopic(activity.produced, topic)),
     it => it.counts.records,
   )

@@ -1,7 +1,8 @@
 import { commitIntervalMaxMs, type LagPoint } from './lag-points.ts'
 import { computeMidpoint, type ErrorBar, findSlopeRange, measureNoise, type SlopeRange } from './slope-range.ts'
 
-// The lag right after a commit is free of the sawtooth. A sample only shows that a commit has happened since the previous sample, so
+// Lag forms a sawtooth: it rises between commits and falls with each one. The lag right after a commit is free of that.
+// A sample only shows that a commit has happened since the previous sample, so
 // it gives that lag with an error bar: the records that arrived in between.
 
 export interface CommitLag extends ErrorBar {
@@ -73,8 +74,8 @@ function estimateAmplitude(commits: readonly CommitLag[]): number {
   // The largest decline was a single event if it has not recurred within the longest commit interval.
   const short = declines.filter(isShortDecline).find((it, rank) => rank > 0 || isRecent(it))
   // Many members that commit one after the other cause long declines, but these recur often.
-  const frequent = declines.filter(isRecent)[2]
-  return Math.max(short?.records ?? 0, frequent?.records ?? 0)
+  const thirdLargestRecent = declines.filter(isRecent)[2]
+  return Math.max(short?.records ?? 0, thirdLargestRecent?.records ?? 0)
 }
 
 /** Two usual commit intervals, less some jitter. */
@@ -94,7 +95,8 @@ export function estimateSlopeRange(commits: readonly CommitLag[]): SlopeRange | 
   const amplitude = estimateAmplitude(commits)
   const periods = listPeriods(commits)
   if (periods.length === 0) return undefined
-  const variation = listDeclines(commits).reduce((most, it) => Math.max(most, it.records), noiseMargin * measureNoise(commits))
+  const largestDecline = listDeclines(commits).reduce((most, it) => Math.max(most, it.records), 0)
+  const variation = Math.max(largestDecline, noiseMargin * measureNoise(commits))
   let range: SlopeRange | undefined
   for (const period of periods) {
     const burst = period.slice(1).reduce((most, it) => Math.max(most, it.burst), 0)

@@ -50,7 +50,7 @@ function estimateCommitRate(points: readonly LagPoint[]): number {
   return averageCommitRate(firstFall < lastFall ? points.slice(firstFall + 1, lastFall + 1) : points)
 }
 
-/** In records per second. The samples can limit it long before they show the direction. */
+/** The fastest decline that the samples allow, in records per second. They can limit it long before they show the direction. */
 export function findLowestPossibleChange(points: readonly LagPoint[]): number {
   return estimateSlopeRange(listCommitLags(points, estimateCommitRate(points)))?.min ?? Number.NEGATIVE_INFINITY
 }
@@ -68,8 +68,8 @@ function measureChangeAtCommits(commits: readonly CommitLag[], commitRate: numbe
 
 /** A group that is working off a batch is still falling behind if each batch leaves a higher lag. */
 function measureGrowthAcrossBatches(commits: readonly CommitLag[]): LagChange {
-  const ends = listDeclines(commits).flatMap(it => (it.exceedsError && !isShortDecline(it) ? it.last : []))
-  const [first, second, third] = ends.slice(-3)
+  const batches = listDeclines(commits).filter(it => it.exceedsError && !isShortDecline(it))
+  const [first, second, third] = batches.slice(-3).map(it => it.last)
   const now = commits.at(-1)
   if (first === undefined || second === undefined || third === undefined || now === undefined) return null
   const isRising = first.high < second.low && second.high < third.low && third.high < now.high
@@ -77,7 +77,7 @@ function measureGrowthAcrossBatches(commits: readonly CommitLag[]): LagChange {
   return isRising && isOngoing ? ((third.high - first.high) * 1_000) / (third.atMs - first.atMs) : null
 }
 
-/** Whether the lag has outgrown its sawtooth. A few samples may rise by chance. */
+/** Whether the lag has not fallen for longer than its commit interval explains. Fewer than five samples may rise by chance. */
 function isFallOverdue(points: readonly LagPoint[], sinceFall: readonly LagPoint[], cycleMs: number): boolean {
   const fall = sinceFall[0] as LagPoint
   const spanMs = computeSpanMs(sinceFall)
@@ -96,18 +96,19 @@ function measureRise(points: readonly LagPoint[]): LagChange {
   const last = rises.at(-1)
   if (last === undefined) return computeSpanMs(points) >= quietMinMs ? 0 : null
   const recent = rises.filter((it, index) => index >= rises.length - recentRises || last.atMs - it.atMs <= rateOverMs)
-  const pauseMs = recent.reduce((most, it, index) => Math.max(most, it.atMs - (recent[index - 1] ?? it).atMs), 0)
+  const longestPauseMs = recent.reduce((most, it, index) => Math.max(most, it.atMs - (recent[index - 1] ?? it).atMs), 0)
   const quietMs = (points.at(-1) as LagPoint).atMs - last.atMs
   // A single record may be all that the window shows of a straight line.
   if (rises.length === 1 && last.change === 1) return null
-  if (quietMs >= Math.max(quietMinMs, 3 * pauseMs)) return 0
-  if (quietMs > 2 * pauseMs || computeSpanMs(rises) < riseMinMs || mayBeAliased(points)) return null
+  if (quietMs >= Math.max(quietMinMs, 3 * longestPauseMs)) return 0
+  if (quietMs > 2 * longestPauseMs || computeSpanMs(rises) < riseMinMs || mayBeAliased(points)) return null
   return computeSlope(recent[0] as LagPoint, last)
 }
 
 /** Randomly timed samples of a sawtooth all rise once in 40,320 times. */
 const irregularSamplesMin = 8
 
+/** Whether the rise may only come from samples that each land a little later in the commit interval. */
 function mayBeAliased(points: readonly LagPoint[]): boolean {
   const first = points[0] as LagPoint
   const last = points.at(-1) as LagPoint
@@ -115,16 +116,17 @@ function mayBeAliased(points: readonly LagPoint[]): boolean {
   const amplitude = estimateHiddenAmplitude(averageCommitRate(points.slice(1)), Math.max(first.stepMs, last.stepMs))
   // One burst on top of an aliased line is no growth either.
   const burst = points.reduce((most, it) => Math.max(most, it.change), 0)
-  return last.records - first.records - burst < margin * amplitude && (points.length < irregularSamplesMin || isPeriodic(points))
+  const fitsIntoSawtooth = last.records - first.records - burst < margin * amplitude
+  return fitsIntoSawtooth && (points.length < irregularSamplesMin || isPeriodic(points))
 }
 
 /** Whether the samples follow one interval, even if some were skipped. The newest one may have been taken early. */
 function isPeriodic(points: readonly LagPoint[]): boolean {
   const steps = points.slice(1, -1).map(it => it.stepMs)
   const shortestMs = steps.reduce((least, ms) => Math.min(least, ms))
-  const usualMs = steps.toSorted((one, other) => one - other)[steps.length >> 1] as number
+  const medianMs = steps.toSorted((one, other) => one - other)[Math.floor(steps.length / 2)] as number
   const isMultiple = (ms: number, ofMs: number) => Math.abs(ms - Math.round(ms / ofMs) * ofMs) <= 0.1 * ofMs
-  return [shortestMs, usualMs].some(ofMs => steps.filter(ms => isMultiple(ms, ofMs)).length >= 0.75 * steps.length)
+  return [shortestMs, medianMs].some(ofMs => steps.filter(ms => isMultiple(ms, ofMs)).length >= 0.75 * steps.length)
 }
 
 /** A short window may only show that the traffic has begun. */

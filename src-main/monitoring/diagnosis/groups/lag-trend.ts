@@ -50,7 +50,12 @@ export function judgeTrend(group: CurrentLag, totals: readonly LagTotal[], clues
   const canUseRates = totals.length === 0 || (clues.hasStopped === true && clues.consumeRate === 0)
   const change = measureLagChange(points) ?? (canUseRates ? compareRates(clues) : null)
   if (change === null) return unknownTrend
-  return { trend: change > 0 ? 'growing' : change < 0 ? 'shrinking' : 'steady', trendPerSecond: change }
+  return { trend: nameTrend(change), trendPerSecond: change }
+}
+
+function nameTrend(perSecond: number): LagTrend {
+  if (perSecond > 0) return 'growing'
+  return perSecond < 0 ? 'shrinking' : 'steady'
 }
 
 /** Whether the samples may all lie between two commits, where even a healthy lag rises. */
@@ -81,7 +86,7 @@ const medianSamples = 5
 /** Whether the produce rate only exceeds the consume rate because it still includes a burst. */
 export function isWorkingOffBurst(totals: readonly LagTotal[], consumeRate: number, produceRate: number): boolean {
   const rates = totals.slice(-medianSamples).flatMap(it => it.appendedPerSecond ?? [])
-  const median = rates.sort((one, other) => one - other)[medianSamples >> 1]
+  const median = rates.sort((one, other) => one - other)[Math.floor(medianSamples / 2)]
   if (median === undefined || rates.length < medianSamples) return false
   return isClearlyFaster(produceRate, consumeRate) && consumeRate > 2 * median
 }
@@ -115,5 +120,7 @@ export function toListedTrend(
 export function judgeLatestSample(tracker: TotalsSource | undefined): TrendVerdict {
   const latest = tracker?.latest
   if (latest === undefined) return unknownTrend
-  return (getCachedVerdict(latest).verdict ??= judgeTrend(latest, listTrendTotals(tracker)))
+  const cache = getCachedVerdict(latest)
+  cache.verdict ??= judgeTrend(latest, listTrendTotals(tracker))
+  return cache.verdict
 }

@@ -168,7 +168,7 @@ const commitsOnSchedule = ({ partitions, commitIntervalMs }: Owner): boolean =>
   )
 
 function keepsUp(context: GroupContext): Verdict | undefined {
-  const { partitions, consumeRate, waiting, produceRate } = context
+  const { partitions, waiting, produceRate } = context
   const owners = [...context.members, context.unowned]
   const commitIntervalMs = owners.reduce((most, it) => Math.max(most, it.commitIntervalMs ?? 0), 0)
   const lastWaitMs = owners.reduce((most, it) => Math.max(most, it.lastWaitMs), 0)
@@ -180,20 +180,20 @@ function keepsUp(context: GroupContext): Verdict | undefined {
     isLittle || (waiting <= (produceRate ?? 0) * (commitIntervalMs / 1_000 + normalLagSeconds) && owners.every(commitsOnSchedule))
   if (!isUsual && !(isRare && partitions.every(it => it.stalledMs <= 2 * commitIntervalMs))) return undefined
   if (hasUnknownLag(partitions)) return partlyUnknown(context)
+  const mentionsInterval = isRare && !isShareGroup(context.detail.summary) && lastWaitMs >= rareMinMs && waiting > 0
   const rest = joinSentences(
-    consumeRate !== null && consumeRate > 0
-      ? `It consumes ${formatRecordRate(consumeRate)}.`
-      : waiting === 0
-        ? `It has consumed all records of ${plural(partitions.length, 'partition')}.`
-        : `Its lag is ${describeLag(context)}.`,
-    isRare &&
-      !isShareGroup(context.detail.summary) &&
-      lastWaitMs >= rareMinMs &&
-      waiting > 0 &&
-      `Last commit interval: ${formatSeconds(lastWaitMs)}.`,
+    describeConsumption(context),
+    mentionsInterval && `Last commit interval: ${formatSeconds(lastWaitMs)}.`,
     explainEmptyLag(context),
   )
   return plainVerdict('good', 'The group is keeping up.', rest)
+}
+
+function describeConsumption(context: GroupContext): string {
+  const { partitions, consumeRate, waiting } = context
+  if (consumeRate !== null && consumeRate > 0) return `It consumes ${formatRecordRate(consumeRate)}.`
+  if (waiting === 0) return `It has consumed all records of ${plural(partitions.length, 'partition')}.`
+  return `Its lag is ${describeLag(context)}.`
 }
 
 /** The group has consumed everything that it can. A transaction that is blocking has a finding instead. */
@@ -255,16 +255,18 @@ function notCommitted(context: GroupContext): Verdict | undefined {
       `The start offset has not advanced for ${formatSeconds(pauseMs)}.`,
       asSentence(formatWaiting(partitions, 'not accepted yet')),
     )
-  const rest =
-    members.length === 0
-      ? 'Its consumer is still connected.'
-      : members.every(it => fetchStatus(context, it) !== 'stopped') && members.some(it => fetchStatus(context, it) === 'active')
-        ? 'Its members are still fetching, so they may just commit rarely.'
-        : 'Either its members commit rarely, or they are blocked.'
   const count = asSentence(
     `${formatWaiting(partitions, 'not committed')}${produceRate === 0 ? ', and nothing is being produced' : ''}`,
   )
-  return plainVerdict('info', `No commit was seen for ${formatSeconds(pauseMs)}.`, `${count} ${rest}`)
+  return plainVerdict('info', `No commit was seen for ${formatSeconds(pauseMs)}.`, `${count} ${explainMissingCommits(context)}`)
+}
+
+function explainMissingCommits(context: GroupContext): string {
+  if (context.members.length === 0) return 'Its consumer is still connected.'
+  const statuses = context.members.map(member => fetchStatus(context, member))
+  return statuses.includes('active') && !statuses.includes('stopped')
+    ? 'Its members are still fetching, so they may just commit rarely.'
+    : 'Either its members commit rarely, or they are blocked.'
 }
 
 function catchesUp(context: JudgedContext): Verdict | undefined {
