@@ -1,5 +1,5 @@
 import { emptyClassicGroup } from '../../broker-core/broker/coordinator/groups/classic/classic-group.ts'
-import type { ConsumerContext } from '../../broker-core/broker/coordinator/groups/consumer/context.ts'
+import type { GroupContext } from '../../broker-core/broker/coordinator/groups/common/context.ts'
 import { describeConsumerGroup } from '../../broker-core/broker/coordinator/groups/consumer/describe.ts'
 import { describeClassicGroup, listGroupsIn } from '../../broker-core/broker/coordinator/groups/describe.ts'
 import type { GroupCoordinator } from '../../broker-core/broker/coordinator/groups/group-coordinator.ts'
@@ -78,7 +78,7 @@ function addGroupsWithOffsetsOnly({ groups, offsets }: GroupsState, nowMs: numbe
   for (const groupId of offsets.groupIds()) if (!groups.has(groupId)) groups.set(groupId, emptyClassicGroup(groupId, nowMs))
 }
 
-function contextOf(directory: OpenedDirectory): ConsumerContext {
+function contextOf(directory: OpenedDirectory): GroupContext {
   const names = storedTopicNames(directory)
   return {
     settings: defaultGroupSettings,

@@ -163,7 +163,7 @@ export const coordinatorMutants = [
   {
     name: 'forgets fencing: members of an old generation can commit offsets',
     why: 'a zombie turns back what its successor has committed (TXN-09)',
-    file: `${groups}/offsets/commit.ts`,
+    file: `${groups}/classic/commit.ts`,
     find: `    const refusal = memberRefusal(group, command)
     if (refusal !== undefined) return refusal
     if (generationId !== group.generationId) return 'ILLEGAL_GENERATION'`,

@@ -47,6 +47,21 @@ describe('imports', () => {
     expect(outside).toEqual([])
   })
 
+  it('group types share code through groups/common; only consumer groups import classic ones, for migration', () => {
+    const groups = 'broker-core/broker/coordinator/groups'
+    const types = ['classic', 'consumer', 'share', 'streams']
+    const wrong = ['common', ...types].flatMap(folder => {
+      const allowed = folder === 'consumer' ? ['consumer', 'classic'] : [folder]
+      const forbidden = types.filter(type => !allowed.includes(type))
+      return sourceFiles([`${groups}/${folder}`]).flatMap(file =>
+        importsOf(file)
+          .filter(target => forbidden.some(type => target.startsWith(`${groups}/${type}/`)))
+          .map(target => `${file.path} -> ${target}`),
+      )
+    })
+    expect(wrong).toEqual([])
+  })
+
   it('only the topic reader scans or follows a topic, so that no feature loses records without a gap', () => {
     const readers = sourceFiles(['src-main']).filter(file => /(?<![.\w])(?:readRanges|tailPartitions)\(/.test(file.text))
     expect(readers.map(file => file.path).sort()).toEqual([

@@ -14,7 +14,7 @@ export interface LogEndReport {
   readonly leaderEpoch: number
   /** The leader epoch of the record before `endOffset`; -1 if the log has none. */
   readonly lastEpoch: number
-  /** The log end, but for a log with a gap only the end of its committed part. So an intact replica that has this part wins. */
+  /** The log end offset. A log with a gap reports only its committed part, so that an intact replica with that part is elected. */
   readonly endOffset: number
   readonly logEndOffset: number
   /** DISK-42: the replica knows that it has lost records. */

@@ -35,9 +35,9 @@ export function findLastUnfencedEpoch(directory: string, brokerId: number, env: 
       // A record begins with the version of its frame and its type, one byte each.
       if (value === null || !registrationTypes.includes(value[1])) continue
       const record = decodeMetadataRecord(value)
-      if (record.type === 'RegisterBrokerRecord' && record.brokerId === brokerId && !record.fenced) epoch = record.brokerEpoch
-      if (record.type === 'BrokerRegistrationChangeRecord' && record.brokerId === brokerId && record.fenced === -1)
-        epoch = record.brokerEpoch
+      const isRegisteredUnfenced = record.type === 'RegisterBrokerRecord' && !record.fenced
+      const isUnfencing = record.type === 'BrokerRegistrationChangeRecord' && record.fenced === -1
+      if ((isRegisteredUnfenced || isUnfencing) && record.brokerId === brokerId) epoch = record.brokerEpoch
     }
   })
   return epoch

@@ -99,14 +99,14 @@ export class LogDirectories {
 
   /** If the log existed and was lost, the one that takes its place inherits the record of the loss (DISK-42). */
   #replaceMissingLog(spec: LogSpec, requestedPath: string | undefined): PartitionLog {
-    const loser = this.online.find(
+    const oldDirectory = this.online.find(
       directory => directory.log(spec.topic, spec.partition) === undefined && directory.missingRecords.get(spec).length > 0,
     )
     const log = this.#promoted(spec) ?? (this.#directoryAt(requestedPath) ?? this.#emptiest()).createLog(spec)
-    const heir = this.online.find(directory => this.isInSame(log, directory))
-    if (loser !== undefined && heir !== loser) {
-      heir?.missingRecords.set(spec, loser.missingRecords.get(spec))
-      loser.missingRecords.set(spec, [])
+    const newDirectory = this.online.find(directory => this.isInSame(log, directory))
+    if (oldDirectory !== undefined && newDirectory !== oldDirectory) {
+      newDirectory?.missingRecords.set(spec, oldDirectory.missingRecords.get(spec))
+      oldDirectory.missingRecords.set(spec, [])
     }
     return log
   }

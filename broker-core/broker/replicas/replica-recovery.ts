@@ -33,7 +33,10 @@ export class ReplicaRecovery {
   /** To be called after the replica has applied `state`, and before it fetches from a new leader. */
   update(replica: Partition, state: PartitionImage): void {
     if (replica.log.missing.length > 0) this.#advanceRepair(replica, state)
-    if (!needsUncleanRecovery(state)) return void this.#awaitingElection.delete(replica)
+    if (!needsUncleanRecovery(state)) {
+      this.#awaitingElection.delete(replica)
+      return
+    }
     this.#awaitingElection.add(replica)
     this.#options.reportLogEnds(this.#listLogEnds)
   }

@@ -41,7 +41,7 @@ export async function readOffsetsOfGroups(
   return results
 }
 
-/** Leaves out the groups that another attempt may read: all of them if the broker is too old for batches, or gone. */
+/** Adds no result for a group with a retriable error, and stops if the broker is too old for batches or unreachable. */
 async function readBatches(
   client: KafkaClient,
   coordinatorId: number,

@@ -120,19 +120,19 @@ function createIdSharing(): ShareIds {
 
 function mergeTopic(known: TopicMetadata | undefined, topic: ReplyTopic, shareIds: ShareIds): TopicMetadata {
   const before = known?.topicId === topic.topicId ? known : undefined
-  const partitions = topic.partitions.map((it): PartitionMetadata => {
-    const was = before?.partitions[it.partitionIndex]
+  const partitions = topic.partitions.map((replied): PartitionMetadata => {
+    const previous = before?.partitions[replied.partitionIndex]
     // An outdated broker may name an older leader than the known one. The higher epoch of the same topic wins (KIP-320).
-    const isOutdated = was !== undefined && was.leaderEpoch > it.leaderEpoch && topic.topicId !== zeroUuid
-    if (was !== undefined && (isOutdated || isSamePartition(was, it))) return was
+    const isOutdated = previous !== undefined && previous.leaderEpoch > replied.leaderEpoch && topic.topicId !== zeroUuid
+    if (previous !== undefined && (isOutdated || isSamePartition(previous, replied))) return previous
     return {
-      partition: it.partitionIndex,
-      leaderId: it.leaderId,
-      leaderEpoch: it.leaderEpoch,
-      replicas: shareIds(it.replicaNodes),
-      isr: shareIds(it.isrNodes),
-      offlineReplicas: shareIds(it.offlineReplicas),
-      error: errorName(it.errorCode),
+      partition: replied.partitionIndex,
+      leaderId: replied.leaderId,
+      leaderEpoch: replied.leaderEpoch,
+      replicas: shareIds(replied.replicaNodes),
+      isr: shareIds(replied.isrNodes),
+      offlineReplicas: shareIds(replied.offlineReplicas),
+      error: errorName(replied.errorCode),
     }
   })
   partitions.sort((a, b) => a.partition - b.partition)

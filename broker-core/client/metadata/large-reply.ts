@@ -12,8 +12,8 @@ export const largeReplyBytes = 250_000
 const sliceBytes = 100_000
 
 /**
- * A Metadata response that has not been decoded yet. At once, 100,000 partitions would block the thread for half a second, most of it to
- * collect objects that are only compared with the known ones.
+ * A Metadata response that has not been decoded yet. Decoding 100,000 partitions in one step would block the thread for half a
+ * second, mostly in garbage collection.
  */
 export class LargeReply {
   readonly #layout: Layout<Reply>

@@ -220,7 +220,12 @@ export class MetadataCache {
     const from = known.length === 0 ? 0 : this.#requestCount++ % known.length
     const all = [...known.slice(from), ...known.slice(0, from), ...this.#settings.bootstrap]
     const seen = new Set<string>()
-    const distinct = all.filter(({ host, port }) => seen.size < seen.add(`${host}:${port}`).size)
+    const distinct: Endpoint[] = []
+    for (const endpoint of all) {
+      const address = `${endpoint.host}:${endpoint.port}`
+      if (!seen.has(address)) distinct.push(endpoint)
+      seen.add(address)
+    }
     return [...distinct.filter(it => !this.#pool.failedRecently(it)), ...distinct.filter(it => this.#pool.failedRecently(it))]
   }
 

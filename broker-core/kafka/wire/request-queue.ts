@@ -7,7 +7,7 @@ import { ConnectionBusy, ConnectionLost, RequestTimeout } from './connection-err
 /** Gets the size of a request, and of each piece of its response as it arrives. */
 export type OnBytes = (bytes: number, direction: 'sent' | 'received') => void
 
-interface Question<T> {
+interface PendingRequest<T> {
   readonly timeoutMs: number
   /** The request's name in errors. */
   label(): string
@@ -22,9 +22,9 @@ interface Question<T> {
 
 /** The requests of one connection: sent and answered in order, with limits for those in flight and those waiting. */
 export interface RequestQueue {
-  ask<T>(question: Question<T>): Promise<T>
+  ask<T>(request: PendingRequest<T>): Promise<T>
   /** Sends a request without a response, after all waiting ones. */
-  send(encode: Question<unknown>['encode']): void
+  send(encode: PendingRequest<unknown>['encode']): void
   /** Takes a frame from the peer. Throws WireFormatError when it does not answer the oldest request. */
   answer(frame: Uint8Array): void
   /** Call this for all data from the peer, before it is split into frames. */
@@ -53,7 +53,7 @@ interface ExpectedReply {
   decode(frame: Uint8Array): void
   reject(reason: Error): void
   readonly cancelTimer: CancelTimer
-  readonly onBytes: Question<unknown>['onBytes']
+  readonly onBytes: PendingRequest<unknown>['onBytes']
 }
 
 /** The totals of a connection. */
@@ -102,11 +102,11 @@ export function createRequestQueue(socket: Socket, limits: Limits, timers: Timer
   }
 
   return {
-    ask: question =>
+    ask: request =>
       new Promise((resolve, reject) => {
-        const entry = encodeEntry(takeTurn(), question)
-        const cancelTimer = deadline(timers, question, received, [reject, giveUp])
-        entry.expected = { decode: frame => resolve(question.decode(frame)), reject, cancelTimer, onBytes: question.onBytes }
+        const entry = encodeEntry(takeTurn(), request)
+        const cancelTimer = deadline(timers, request, received, [reject, giveUp])
+        entry.expected = { decode: frame => resolve(request.decode(frame)), reject, cancelTimer, onBytes: request.onBytes }
         enqueue(entry)
       }),
     send: encode => enqueue(encodeEntry(takeTurn(), { encode })),
@@ -138,13 +138,13 @@ export function createRequestQueue(socket: Socket, limits: Limits, timers: Timer
   }
 }
 
-function encodeEntry(correlationId: number, question: Pick<Question<unknown>, 'encode' | 'isUrgent' | 'onBytes'>): Entry {
-  const chunks = question.encode(correlationId)
-  question.onBytes?.(
+function encodeEntry(correlationId: number, request: Pick<PendingRequest<unknown>, 'encode' | 'isUrgent' | 'onBytes'>): Entry {
+  const chunks = request.encode(correlationId)
+  request.onBytes?.(
     chunks.reduce((bytes, chunk) => bytes + chunk.length, 0),
     'sent',
   )
-  return { correlationId, chunks, isUrgent: question.isUrgent ?? false, expected: undefined }
+  return { correlationId, chunks, isUrgent: request.isUrgent ?? false, expected: undefined }
 }
 
 /** The entry stays in the list when the frame does not answer it. */
@@ -156,19 +156,24 @@ function answerFirst(inFlight: Entry[], frame: Uint8Array): void {
   inFlight.shift()
 }
 
-function deadline(timers: Timers, question: Question<unknown>, received: Received, callbacks: readonly GiveUp[]): CancelTimer {
+function deadline(
+  timers: Timers,
+  request: PendingRequest<unknown>,
+  received: Received,
+  callbacks: readonly GiveUp[],
+): CancelTimer {
   let before = { ...received }
-  let cancel = timers.after(question.timeoutMs, expire)
+  let cancel = timers.after(request.timeoutMs, expire)
   function expire(): void {
     // On a slow broker, a few small requests in front of this one take longer than its timeout.
     const hasAdvanced = received.responses > before.responses
-    const isArriving = received.bytes - before.bytes >= progressBytesPerMs * question.timeoutMs
-    if (question.waitsWhileReceiving === true && (hasAdvanced || isArriving)) {
+    const isArriving = received.bytes - before.bytes >= progressBytesPerMs * request.timeoutMs
+    if (request.waitsWhileReceiving === true && (hasAdvanced || isArriving)) {
       before = { ...received }
-      cancel = timers.after(question.timeoutMs, expire)
+      cancel = timers.after(request.timeoutMs, expire)
       return
     }
-    const late = overdue(question)
+    const late = overdue(request)
     for (const send of callbacks) send(late)
   }
   return () => cancel()
@@ -181,7 +186,7 @@ function rejectEntries(entries: readonly Entry[], reason: ConnectionLost): void 
   }
 }
 
-const overdue = ({ label, timeoutMs }: Question<unknown>): RequestTimeout =>
+const overdue = ({ label, timeoutMs }: PendingRequest<unknown>): RequestTimeout =>
   new RequestTimeout(`${label()}: no answer within ${Math.round(timeoutMs)} ms`)
 
 function checkCorrelation(entry: Entry | undefined, correlationId: number): void {

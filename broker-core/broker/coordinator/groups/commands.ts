@@ -2,7 +2,8 @@ import type { TopicPartition } from '../../../kafka/model/ids.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { FactProducer, Ticket } from '../runtime/machine.ts'
 import type { ClassicProtocol, JoinReply, SyncReply } from './classic/classic-group.ts'
-import type { ConsumerCommand } from './consumer/commands.ts'
+import type { MemberTimeoutCommand } from './common/members.ts'
+import type { ConsumerHeartbeatCommand } from './consumer/commands.ts'
 import type { ShareCommand } from './share/commands.ts'
 import type { DescriptionCommand, StreamsHeartbeatCommand } from './streams/commands.ts'
 
@@ -134,7 +135,8 @@ export type GroupCommand =
   | CompleteTransactionCommand
   | ClassicTimerCommand
   | HousekeepingCommand
-  | ConsumerCommand
+  | ConsumerHeartbeatCommand
+  | MemberTimeoutCommand
   | ShareCommand
   | StreamsHeartbeatCommand
   | DescriptionCommand

@@ -18,17 +18,18 @@ import type {
   LeaveReply,
   SyncCommand,
 } from './commands.ts'
-import type { ConsumerHeartbeatCommand, ConsumerHeartbeatReply } from './consumer/commands.ts'
-import type { ConsumerContext } from './consumer/context.ts'
+import type { GroupContext } from './common/context.ts'
+import { type GroupHeartbeatReply, refusedHeartbeat } from './common/heartbeat-reply.ts'
+import type { ConsumerHeartbeatCommand } from './consumer/commands.ts'
 import { type DescribedConsumerGroup, describeConsumerGroup } from './consumer/describe.ts'
-import { refusedHeartbeat, requestRefusal } from './consumer/heartbeat.ts'
+import { requestRefusal } from './consumer/heartbeat.ts'
 import { type GroupReport, describeClassicGroup, type GroupFilters, listGroupsIn, type GroupInList } from './describe.ts'
 import { groupMachine, type GroupShards } from './machine.ts'
 import { fetchOffsetsIn, type FetchedOffsets, type OffsetsToFetch } from './offsets/fetch.ts'
 import { rebalanceWatch } from './rebalance-watch.ts'
 import { defaultGroupSettings, type GroupSettings } from './settings.ts'
-import { type ShareRequests, shareRequests } from './share/requests.ts'
 import type { ShareParts } from './share/members.ts'
+import { type ShareRequests, shareRequests } from './share/requests.ts'
 import { StateWork } from './share/state-work.ts'
 import { consumerGroupIn } from './state.ts'
 import { type StreamsRequests, streamsRequests } from './streams/requests.ts'
@@ -68,7 +69,7 @@ export interface GroupCoordinator extends ShareRequests, StreamsRequests {
   listGroups(filters: GroupFilters): Promise<{ readonly error: KafkaErrorName; readonly groups: readonly GroupInList[] }>
   /** WriteTxnMarkers for one partition of the offsets topic: commits or drops pending offsets and writes the marker. */
   endTransaction(partition: number, end: TransactionEnd): Promise<KafkaErrorName>
-  consumerHeartbeat(request: Requested<ConsumerHeartbeatCommand>): Promise<ConsumerHeartbeatReply>
+  consumerHeartbeat(request: Requested<ConsumerHeartbeatCommand>): Promise<GroupHeartbeatReply>
   /** Undefined when there is no such consumer group. */
   describeConsumerGroup(groupId: string): Promise<DescribedConsumerGroup | KafkaErrorName | undefined>
   close(): void
@@ -158,7 +159,7 @@ function groupRequests(shards: GroupShards, ports: CoordinatorPorts) {
   }
 }
 
-/** SH-11: a share group goes only after its state. */
+/** SH-11: a share group is deleted only after its state in the share coordinators. */
 async function deleteGroup(share: ShareParts, groupId: string): Promise<KafkaErrorName> {
   if (groupId === '') return 'INVALID_GROUP_ID'
   const remove = () =>
@@ -173,9 +174,9 @@ async function deleteGroup(share: ShareParts, groupId: string): Promise<KafkaErr
 /** The consumer protocol exists from this level of `group.version` on. */
 const consumerProtocolSince = 1
 
-function consumerRequests(shards: GroupShards, ports: CoordinatorPorts, context: ConsumerContext) {
+function consumerRequests(shards: GroupShards, ports: CoordinatorPorts, context: GroupContext) {
   return {
-    consumerHeartbeat(request: Requested<ConsumerHeartbeatCommand>): Promise<ConsumerHeartbeatReply> {
+    consumerHeartbeat(request: Requested<ConsumerHeartbeatCommand>): Promise<GroupHeartbeatReply> {
       // META-11: an operator may have switched the protocol off.
       const isBelow = ports.metadata.featureLevel('group.version') < consumerProtocolSince
       const isOff = isBelow || !context.settings.hasConsumerProtocol
@@ -189,7 +190,7 @@ function consumerRequests(shards: GroupShards, ports: CoordinatorPorts, context:
       const freshId = uuidFromRandom(ports.random.bytes(16))
       return shards.ask(
         request.groupId,
-        (ticket: Ticket<ConsumerHeartbeatReply>) => ({ ...request, kind: 'consumer-heartbeat', ticket, freshId }),
+        (ticket: Ticket<GroupHeartbeatReply>) => ({ ...request, kind: 'consumer-heartbeat', ticket, freshId }),
         refusedHeartbeat,
       )
     },

@@ -1,4 +1,5 @@
-import { consumerGroupState, subscribedTopicsIn } from './consumer/consumer-group.ts'
+import { computeAssignmentState } from './common/members.ts'
+import { subscribedTopicsIn } from './consumer/consumer-group.ts'
 import type { GroupFact } from './facts.ts'
 import { shareGroupState, shareGroupTombstones } from './share/share-group.ts'
 import type { Group } from './state.ts'
@@ -9,7 +10,7 @@ import { findConsumingSubtopology } from './streams/topology.ts'
 export function stateNameOf(group: Group): string {
   if (group.type === 'classic') return group.state
   if (group.type === 'streams') return streamsGroupState(group)
-  return group.type === 'consumer' ? consumerGroupState(group) : shareGroupState(group)
+  return group.type === 'consumer' ? computeAssignmentState(group) : shareGroupState(group)
 }
 
 export const isEmptyGroup = (group: Group): boolean =>

@@ -2,25 +2,28 @@ import { unreachable } from '../../../kafka/base/assert.ts'
 import { answer, type Machine, nothing, replyTo } from '../runtime/machine.ts'
 import type { Shards } from '../runtime/shards.ts'
 import { type ClassicGroup, emptyClassicGroup } from './classic/classic-group.ts'
-import { ClassicDraft, type GroupDecision, joinRefusal } from './classic/draft.ts'
+import { decideCommit } from './classic/commit.ts'
+import { ClassicDraft, joinRefusal } from './classic/draft.ts'
 import { decideHeartbeat, decideLeave, decideSessionExpired } from './classic/membership.ts'
 import { initialDelayOver, joinTimedOut, prepareRebalance, syncTimedOut } from './classic/rebalance.ts'
 import { decideSync } from './classic/sync.ts'
 import type { CompleteTransactionCommand, GroupCommand } from './commands.ts'
+import { type GroupContext, sessionTimeoutMs } from './common/context.ts'
+import type { GroupDecision, ShareCatchUp } from './common/decision.ts'
+import { refusedHeartbeat } from './common/heartbeat-reply.ts'
 import { type ConsumerGroup, evolveConsumerGroup } from './consumer/consumer-group.ts'
-import { type ConsumerContext, sessionTimeoutMs } from './consumer/context.ts'
 import { ConsumerDraft } from './consumer/draft.ts'
-import { decideConsumerHeartbeat, refusedHeartbeat } from './consumer/heartbeat.ts'
+import { decideConsumerHeartbeat } from './consumer/heartbeat.ts'
 import { decideRevocationExpired, decideConsumerSessionExpired } from './consumer/leave.ts'
 import { decideAnyJoin, groupForConsumer } from './consumer/migration.ts'
 import { decideMixedHeartbeat, decideMixedLeave, decideMixedSync } from './consumer/mixed.ts'
 import type { GroupFact } from './facts.ts'
-import { decideCommit, decideMemberCommit } from './offsets/commit.ts'
+import { decideMemberCommit } from './offsets/commit.ts'
 import { decideDeleteGroup, decideDeleteOffsets } from './offsets/deletion.ts'
 import { decideExpireOffsets, decideTopicsDeleted, expiryTimer } from './offsets/expiry.ts'
 import { decodeGroupFact, encodeGroupFact } from './records.ts'
 import { type GroupSettings, groupsPerPartitionMax } from './settings.ts'
-import { type CatchUp, isShareCommand } from './share/commands.ts'
+import { isShareCommand } from './share/commands.ts'
 import { createsShareGroup, decideShare, refusedShareCommand, shareGroupResumed } from './share/decide.ts'
 import { evolveShareGroup, isShareFact } from './share/share-group.ts'
 import {
@@ -63,11 +66,11 @@ function otherTypeRefusal(state: GroupsState, command: GroupCommand): GroupDecis
   }
 }
 
-type GroupMachine = Machine<GroupsState, GroupCommand, GroupFact, CatchUp>
-export type GroupShards = Shards<GroupsState, GroupCommand, GroupFact, CatchUp>
+type GroupMachine = Machine<GroupsState, GroupCommand, GroupFact, ShareCatchUp>
+export type GroupShards = Shards<GroupsState, GroupCommand, GroupFact, ShareCatchUp>
 
 /** The groups and offsets of one partition of `__consumer_offsets`. */
-export function groupMachine(context: ConsumerContext): GroupMachine {
+export function groupMachine(context: GroupContext): GroupMachine {
   return {
     initial: emptyGroupsState,
     decide: (state, command, nowMs) => decide(state, command, nowMs, context),
@@ -75,12 +78,12 @@ export function groupMachine(context: ConsumerContext): GroupMachine {
     encode: encodeGroupFact,
     decode: decodeGroupFact,
     loaded: (state, nowMs) => loaded(state, nowMs, context),
-    // Members that are gone would hold their partitions, and those that still run would commit positions that no longer exist.
-    isDueAfterRestore: ({ kind }) => ['session-expired', 'consumer-session-expired', 'share-session-expired'].includes(kind),
+    // Sessions expire after a restore: departed members would hold their partitions, and running ones would commit stale offsets.
+    isDueAfterRestore: ({ kind }) => ['session-expired', 'member-session-expired', 'share-session-expired'].includes(kind),
   }
 }
 
-function decide(state: GroupsState, command: GroupCommand, nowMs: number, context: ConsumerContext): GroupDecision {
+function decide(state: GroupsState, command: GroupCommand, nowMs: number, context: GroupContext): GroupDecision {
   const { settings } = context
   const refused = overflowRefusal(state, command) ?? otherTypeRefusal(state, command) ?? zombieRefusal(state, command)
   if (refused !== undefined) return refused
@@ -117,9 +120,9 @@ function decide(state: GroupsState, command: GroupCommand, nowMs: number, contex
       return onGroup(state, command.groupId, nowMs, draft => syncTimedOut(draft, command.generationId, settings))
     case 'consumer-heartbeat':
       return decideConsumerHeartbeat(groupForConsumer(state, command, nowMs, context), command, nowMs, context)
-    case 'consumer-session-expired':
+    case 'member-session-expired':
       return decideConsumerSessionExpired(consumerGroupIn(state, command.groupId), command.memberId, nowMs, context)
-    case 'consumer-revocation-expired':
+    case 'member-revocation-expired':
       return decideRevocationExpired(consumerGroupIn(state, command.groupId), command, nowMs, context)
     case 'streams-heartbeat':
       return decideStreamsHeartbeat(state.groups.get(command.groupId), command, nowMs, context)
@@ -180,12 +183,7 @@ function withoutLeftover({ offsets }: GroupsState, decision: GroupDecision): Gro
 }
 
 /** Requests of the classic protocol for a consumer group (CG-11); undefined for all others. */
-function decideMixed(
-  state: GroupsState,
-  command: GroupCommand,
-  nowMs: number,
-  context: ConsumerContext,
-): GroupDecision | undefined {
+function decideMixed(state: GroupsState, command: GroupCommand, nowMs: number, context: GroupContext): GroupDecision | undefined {
   const group = 'groupId' in command ? consumerGroupIn(state, command.groupId) : undefined
   if (group === undefined) return undefined
   switch (command.kind) {
@@ -207,12 +205,12 @@ function decideForStreamsMember(
   state: GroupsState,
   command: GroupCommand,
   nowMs: number,
-  context: ConsumerContext,
+  context: GroupContext,
 ): GroupDecision | undefined {
   const group = 'groupId' in command ? streamsGroupIn(state, command.groupId) : undefined
   if (group === undefined) return undefined
   if (command.kind === 'commit-offsets') return decideMemberCommit(group, command, nowMs, context.settings)
-  const isTimeout = command.kind === 'consumer-session-expired' || command.kind === 'consumer-revocation-expired'
+  const isTimeout = command.kind === 'member-session-expired' || command.kind === 'member-revocation-expired'
   return isTimeout ? decideStreamsTimeout(group, command, nowMs) : undefined
 }
 
@@ -272,11 +270,11 @@ function evolveOffset({ offsets }: GroupsState, fact: GroupFact & { kind: 'offse
 }
 
 /** Sessions start again at a new coordinator (GRP-13). A group that only stores offsets exists too. */
-function loaded(state: GroupsState, nowMs: number, context: ConsumerContext): GroupDecision {
+function loaded(state: GroupsState, nowMs: number, context: GroupContext): GroupDecision {
   const { settings } = context
   const facts: GroupFact[] = []
   const timers: GroupDecision['timers'][number][] = [expiryTimer(settings)]
-  const effects: CatchUp[] = []
+  const effects: ShareCatchUp[] = []
   for (const groupId of state.offsets.groupIds()) {
     if (state.groups.has(groupId)) continue
     facts.push({ kind: 'classic-group', groupId, group: emptyClassicGroup(groupId, nowMs), stored: false })
@@ -290,7 +288,7 @@ function loaded(state: GroupsState, nowMs: number, context: ConsumerContext): Gr
   return { facts, replies: [], timers, effects }
 }
 
-function groupResumed(group: Group, nowMs: number, context: ConsumerContext): GroupDecision {
+function groupResumed(group: Group, nowMs: number, context: GroupContext): GroupDecision {
   if (group.type === 'classic') return classicResumed(group, nowMs, context.settings)
   if (group.type === 'streams') return resumeStreamsGroup(group, nowMs, context)
   return group.type === 'consumer' ? consumerResumed(group, context) : shareGroupResumed(group, nowMs, context)
@@ -306,7 +304,7 @@ function classicResumed(group: ClassicGroup, nowMs: number, settings: GroupSetti
   return draft.decision()
 }
 
-function consumerResumed(group: ConsumerGroup, context: ConsumerContext): GroupDecision {
+function consumerResumed(group: ConsumerGroup, context: GroupContext): GroupDecision {
   const draft = new ConsumerDraft(group, group.groupId)
   for (const member of group.members.values()) {
     draft.sessionTimer(member.memberId, member.classic?.sessionTimeoutMs ?? sessionTimeoutMs(context, group.groupId))

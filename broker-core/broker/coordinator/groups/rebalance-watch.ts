@@ -1,7 +1,7 @@
 import type { Logger } from '../../../kafka/env/logger.ts'
 import type { MachineWatch } from '../runtime/watched-machine.ts'
 import type { GroupCommand } from './commands.ts'
-import { joinEpoch, leaveEpoch, staticLeaveEpoch } from './consumer/consumer-group.ts'
+import { joinEpoch, leaveEpoch, staticLeaveEpoch } from './common/members.ts'
 import type { GroupFact } from './facts.ts'
 import { stateNameOf } from './group-view.ts'
 import type { Group, GroupsState } from './state.ts'
@@ -128,13 +128,13 @@ function causeOf({ command, original, before, after }: Change): string | undefin
       return first === undefined ? undefined : `${nameOf(first.memberId)} left${because(first.reason)}`
     }
     case 'session-expired':
-    case 'consumer-session-expired':
+    case 'member-session-expired':
       return `${nameOf(command.memberId)} sent no heartbeat in time`
     case 'join-timeout':
       return 'some members did not join again in time'
     case 'sync-timeout':
       return 'some members did not ask for their partitions in time'
-    case 'consumer-revocation-expired':
+    case 'member-revocation-expired':
       return `${nameOf(command.memberId)} did not give up its partitions in time`
     case 'consumer-heartbeat':
     case 'streams-heartbeat':

@@ -8,7 +8,7 @@ export interface MachineWatch<State, Command, Fact> {
 }
 
 /**
- * The same machine, with somebody who watches what commands change. Facts that are loaded from the log are not reported: another
+ * Wraps a machine, and reports what commands change to a watcher. Facts that are loaded from the log are not reported: another
  * coordinator has done so.
  */
 export function watchedMachine<State, Command, Fact, Effect>(

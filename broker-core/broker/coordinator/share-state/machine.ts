@@ -106,7 +106,7 @@ function initialize(id: SharePartitionId, before: SharePartitionState | undefine
     createTimestamp: context.nowMs,
     updateCount: 0,
     stateEpoch: start.stateEpoch,
-    // Kafka writes 0 here, so that its next coordinator would let a former leader in.
+    // Kafka writes 0 here, which would let a former leader pass the epoch check at the next coordinator.
     leaderEpoch: before?.leaderEpoch ?? 0,
     startOffset: start.startOffset,
     deliveryCompleteCount: start.startOffset === notGiven ? -1 : 0,

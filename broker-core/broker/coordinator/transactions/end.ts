@@ -74,7 +74,7 @@ function verdictWithEpochs(transaction: Transaction, command: EndCommand): Verdi
     case 'PrepareCommit':
     case 'PrepareAbort':
     case 'PrepareEpochFence':
-      // Whatever epoch or producer id the request has: it may belong to the next transaction, and use those from the end of this
+      // The epoch and producer id are not checked: the request may belong to the next transaction, and use those from the end of this
       // one.
       return 'CONCURRENT_TRANSACTIONS'
     case 'CompleteCommit':

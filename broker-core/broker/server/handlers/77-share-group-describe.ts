@@ -1,4 +1,4 @@
-import { listed } from '../../coordinator/groups/consumer/reconcile.ts'
+import { listPartitions } from '../../coordinator/groups/common/reconcile.ts'
 import type { GroupCoordinator } from '../../coordinator/groups/group-coordinator.ts'
 import { shareAssignorName } from '../../coordinator/groups/share/assignor.ts'
 import { type ShareMember, shareGroupState } from '../../coordinator/groups/share/share-group.ts'
@@ -48,7 +48,7 @@ export function shareGroupDescribeHandler(deps: {
 
 function describedMember(member: ShareMember, topics: Topics): GroupResponse['members'][number] {
   const { memberId, rackId, clientId, clientHost } = member
-  const topicPartitions = listed(member.assigned).flatMap(assigned => {
+  const topicPartitions = listPartitions(member.assigned).flatMap(assigned => {
     const topic = topics.topicById(assigned.topicId)
     return topic === undefined ? [] : [{ ...assigned, topicName: topic.name }]
   })

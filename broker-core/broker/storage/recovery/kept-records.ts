@@ -7,7 +7,7 @@ import type { Segment } from '../segments/segment.ts'
 const copyBytes = 1024 * 1024
 
 /**
- * DISK-44: takes the committed records that a log is about to lose into a `-stray` directory beside it, which no broker deletes. They are
+ * DISK-44: saves committed records that are about to be truncated in a `-stray` directory, which no broker deletes. The records are
  * durable there when a method returns.
  */
 export class KeptRecords {

@@ -137,7 +137,8 @@ class LoadingLog {
     const { active } = this.#segments
     const logEndOffset = active.nextOffset()
     const isShort = logEndOffset < (this.#spec.expectedEndOffset ?? 0) && active.sizeBytes > 0
-    return (isShort ? this.#recover([active]) : undefined) ?? logEndOffset
+    if (!isShort) return logEndOffset
+    return this.#recover([active]) ?? logEndOffset
   }
 
   /** DISK-42. `firstEpochOffset` is the log start as `leader-epoch-checkpoint` had it. */
@@ -235,7 +236,7 @@ class LoadingLog {
     return result
   }
 
-  /** DISK-44: otherwise the bytes at this offset are those of an append that a crash interrupted. */
+  /** DISK-44: whether the log is known to have passed this offset. If not, its bytes are from an append that a crash interrupted. */
   #wasStored(offset: number): boolean {
     return offset < (this.#spec.expectedEndOffset ?? 0)
   }

@@ -3,6 +3,9 @@ import { array } from '../schema/array.ts'
 import { int32, nullableBytes, nullableString, string } from '../schema/primitives.ts'
 import { field, struct } from '../schema/struct.ts'
 
+/** The protocol type of groups that use these formats. */
+export const consumerProtocolType = 'consumer'
+
 const topicPartition = struct({
   topic: string,
   partitions: array(int32),

@@ -1,8 +1,7 @@
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
-import { type Decision, type TicketReply, replyTo, type Ticket, type TimerChange } from '../../runtime/machine.ts'
+import { type TicketReply, replyTo, type Ticket, type TimerChange } from '../../runtime/machine.ts'
 import type { GroupCommand } from '../commands.ts'
-import type { GroupFact } from '../facts.ts'
-import type { CatchUp } from '../share/commands.ts'
+import type { GroupDecision } from '../common/decision.ts'
 import {
   type ClassicGroup,
   type ClassicMember,
@@ -13,8 +12,6 @@ import {
   noBytes,
   type SyncReply,
 } from './classic-group.ts'
-
-export type GroupDecision = Decision<GroupCommand, GroupFact, CatchUp>
 
 /**
  * Prepares a decision on one classic group: the next value of the group, with responses and timers. The group in the state stays as

@@ -2,6 +2,7 @@ import { assert, unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { answer } from '../../runtime/machine.ts'
 import type { JoinCommand } from '../commands.ts'
+import type { GroupDecision } from '../common/decision.ts'
 import { type GroupSettings, membersPerGroupMax, newMemberJoinTimeoutMs, protocolBytesMax } from '../settings.ts'
 import {
   type ClassicGroup,
@@ -13,7 +14,7 @@ import {
   selectProtocol,
   supportsProtocols,
 } from './classic-group.ts'
-import { ClassicDraft, type GroupDecision, joinedReply, joinRefusal, memberList } from './draft.ts'
+import { ClassicDraft, joinedReply, joinRefusal, memberList } from './draft.ts'
 import { completeJoinIfAllThere, rebalanceOrCompleteJoin } from './rebalance.ts'
 
 /** JoinGroup: the table in docs/rules/groups.md, GRP-01 to GRP-06, GRP-10. */
@@ -210,7 +211,7 @@ function replaceStaticMember(draft: ClassicDraft, { command, memberId, replaced 
   const skipsAssignment = command.caller.apiVersion >= 9
   const reply = skipsAssignment
     ? joinedReply(group, memberId, { skipAssignment: wasLeader, members: wasLeader ? memberList(group) : [] })
-    : // Before KIP-814 a leader would assign anew; told of its former self as the leader it just syncs.
+    : // Before KIP-814, a leader always reassigns. Naming its old member id as the leader makes it only sync.
       joinedReply(group, memberId, { leader: formerLeader ?? '', members: [] })
   draft.reply(command.ticket, reply)
   const { join: _answered, ...member } = memberOf(memberId, command)

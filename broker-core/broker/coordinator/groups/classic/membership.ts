@@ -2,9 +2,10 @@ import { unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { answer, nothing } from '../../runtime/machine.ts'
 import type { HeartbeatCommand, LeaveCommand, LeaveReply, MemberIdentity } from '../commands.ts'
+import type { GroupDecision } from '../common/decision.ts'
 import type { GroupSettings } from '../settings.ts'
 import { type ClassicGroup, memberRefusal } from './classic-group.ts'
-import { ClassicDraft, type GroupDecision } from './draft.ts'
+import { ClassicDraft } from './draft.ts'
 import { rebalanceOrCompleteJoin } from './rebalance.ts'
 
 /** Heartbeat: the table in docs/rules/groups.md. */

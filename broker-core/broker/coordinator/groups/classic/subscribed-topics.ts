@@ -1,9 +1,7 @@
 import { WireFormatError } from '../../../../kafka/base/bytes/wire-format-error.ts'
 import { decodeVersioned, type MessageOf } from '../../../../kafka/protocol/message.ts'
-import { consumerProtocolSubscription } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
+import { consumerProtocolSubscription, consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import { type ClassicGroup, metadataFor } from './classic-group.ts'
-
-export const consumerProtocolType = 'consumer'
 
 /** The subscription in a member's metadata of the consumer protocol; undefined for any other bytes. */
 export function subscriptionIn(metadata: Uint8Array): MessageOf<typeof consumerProtocolSubscription> | undefined {

@@ -2,8 +2,9 @@ import { unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { answer } from '../../runtime/machine.ts'
 import type { SyncCommand } from '../commands.ts'
+import type { GroupDecision } from '../common/decision.ts'
 import { type ClassicGroup, memberRefusal, noBytes } from './classic-group.ts'
-import { ClassicDraft, type GroupDecision, syncedReply, syncRefusal, withoutTickets } from './draft.ts'
+import { ClassicDraft, syncedReply, syncRefusal, withoutTickets } from './draft.ts'
 
 /** SyncGroup: GRP-09, GRP-13. */
 export function decideSync(group: ClassicGroup | undefined, command: SyncCommand, nowMs: number): GroupDecision {

@@ -1,7 +1,7 @@
-import type { TopicIdPartitions } from './commands.ts'
-import { noTarget, ownerOf } from './consumer-group.ts'
+import { type TopicIdPartitions, noTarget } from '../common/members.ts'
+import { reconcile } from '../common/reconcile.ts'
+import { ownerOf } from './consumer-group.ts'
 import type { ConsumerDraft } from './draft.ts'
-import { reconcile } from './reconcile.ts'
 
 /** CG-05: the member's next step towards its target, after it reported its partitions (null: it did not). */
 export function advance(

@@ -1,5 +1,5 @@
 import { unreachable } from '../../../../kafka/base/assert.ts'
-import type { TargetAssignment } from './consumer-group.ts'
+import type { TargetAssignment } from '../common/members.ts'
 
 export interface AssignableTopic {
   readonly topicId: string

@@ -1,14 +1,7 @@
+import { freshProgress, type MemberProgress, type TargetAssignment } from '../common/members.ts'
+import { withEntry } from '../common/with-entry.ts'
 import type { ClassicProtocol } from '../classic/classic-group.ts'
 import type { ConsumerFact } from './facts.ts'
-
-/** Kafka's numbers, as stored. */
-export const memberStates = ['stable', 'unrevoked', 'unreleased'] as const
-export type MemberState = (typeof memberStates)[number]
-
-/** For each partition the member epoch in which it was assigned; by topic id. */
-export type Owned = ReadonlyMap<string, ReadonlyMap<number, number>>
-/** Partitions by topic id. */
-export type TargetAssignment = ReadonlyMap<string, ReadonlySet<number>>
 
 /** What a member asked for. */
 export interface MemberMetadata {
@@ -23,16 +16,6 @@ export interface MemberMetadata {
   readonly serverAssignor: string | null
   /** For a member that uses the classic protocol (CG-11). */
   readonly classic: { readonly sessionTimeoutMs: number; readonly protocols: readonly ClassicProtocol[] } | null
-}
-
-/** A member's progress towards its target. */
-export interface MemberProgress {
-  readonly epoch: number
-  /** Also accepted, in case the response with the new epoch was lost (CG-07). */
-  readonly previousEpoch: number
-  readonly state: MemberState
-  readonly assigned: Owned
-  readonly pendingRevocation: Owned
 }
 
 export interface ConsumerMember extends MemberMetadata, MemberProgress {
@@ -68,16 +51,6 @@ export interface ConsumerGroup {
   readonly regexes: ReadonlyMap<string, ResolvedRegex>
 }
 
-export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable'
-
-/** Member epochs with a special meaning (CG-01). */
-export const joinEpoch = 0
-export const leaveEpoch = -1
-export const staticLeaveEpoch = -2
-
-export const nothingOwned: Owned = new Map()
-export const noTarget: TargetAssignment = new Map()
-
 export const emptyConsumerGroup = (groupId: string): ConsumerGroup => ({
   type: 'consumer',
   groupId,
@@ -94,18 +67,6 @@ export const emptyConsumerGroup = (groupId: string): ConsumerGroup => ({
   regexes: new Map(),
 })
 
-/** CG-12. It depends only on epochs and members, and is never set directly. */
-export function consumerGroupState(
-  group: Pick<ConsumerGroup, 'epoch' | 'targetEpoch'> & { readonly members: ReadonlyMap<string, MemberProgress> },
-): ConsumerGroupState {
-  if (group.members.size === 0) return 'Empty'
-  if (group.epoch > group.targetEpoch) return 'Assigning'
-  for (const member of group.members.values()) {
-    if (member.state !== 'stable' || member.epoch !== group.targetEpoch) return 'Reconciling'
-  }
-  return 'Stable'
-}
-
 /** Topics that members subscribe to by name, or through a resolved regular expression. */
 export function subscribedTopicsIn(group: ConsumerGroup): ReadonlySet<string> {
   const topics = new Set<string>()
@@ -121,14 +82,6 @@ export function topicsOfMember(
   const resolved = member.subscribedRegex === null ? undefined : group.regexes.get(member.subscribedRegex)
   for (const topic of resolved?.topics ?? []) topics.add(topic)
   return topics
-}
-
-export const freshProgress: MemberProgress = {
-  epoch: joinEpoch,
-  previousEpoch: -1,
-  state: 'stable',
-  assigned: nothingOwned,
-  pendingRevocation: nothingOwned,
 }
 
 const unknownMetadata: MemberMetadata = {
@@ -219,20 +172,15 @@ function marked(memberIds: ReadonlySet<string>, memberId: string, isMarked: bool
   return next
 }
 
-/** A copy with the value for this key; without the key for undefined. */
-export function withEntry<K, V>(map: ReadonlyMap<K, V>, key: K, value: V | undefined): ReadonlyMap<K, V> {
-  const next = new Map(map)
-  if (value === undefined) next.delete(key)
-  else next.set(key, value)
-  return next
-}
-
 const ownersOf = new WeakMap<ConsumerGroup['members'], ReadonlyMap<string, ReadonlyMap<number, string>>>()
 
 /** CG-05: the member that has a partition or still has to give it up; undefined when the partition is free. */
 export function ownerOf(group: ConsumerGroup, topicId: string, partition: number): string | undefined {
   let owners = ownersOf.get(group.members)
-  if (owners === undefined) ownersOf.set(group.members, (owners = computeOwners(group)))
+  if (owners === undefined) {
+    owners = computeOwners(group)
+    ownersOf.set(group.members, owners)
+  }
   return owners.get(topicId)?.get(partition)
 }
 
@@ -242,7 +190,10 @@ function computeOwners(group: ConsumerGroup): ReadonlyMap<string, ReadonlyMap<nu
     for (const owned of [assigned, pendingRevocation]) {
       for (const [topicId, partitions] of owned) {
         let byPartition = owners.get(topicId)
-        if (byPartition === undefined) owners.set(topicId, (byPartition = new Map()))
+        if (byPartition === undefined) {
+          byPartition = new Map()
+          owners.set(topicId, byPartition)
+        }
         for (const partition of partitions.keys()) byPartition.set(partition, memberId)
       }
     }

@@ -1,13 +1,7 @@
 import type { CoordinatorMetadata } from '../../ports.ts'
-import {
-  type ConsumerGroup,
-  type ConsumerGroupState,
-  consumerGroupState,
-  type ConsumerMember,
-  noTarget,
-  type TargetAssignment,
-} from './consumer-group.ts'
-import type { ConsumerContext } from './context.ts'
+import type { GroupContext } from '../common/context.ts'
+import { type AssignmentState, computeAssignmentState, noTarget, type TargetAssignment } from '../common/members.ts'
+import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
 import { preferredAssignor } from './target.ts'
 
 interface DescribedPartitions {
@@ -27,7 +21,7 @@ interface DescribedConsumerMember
 }
 
 export interface DescribedConsumerGroup {
-  readonly state: ConsumerGroupState
+  readonly state: AssignmentState
   readonly epoch: number
   readonly targetEpoch: number
   readonly assignor: string
@@ -35,10 +29,10 @@ export interface DescribedConsumerGroup {
 }
 
 /** ConsumerGroupDescribe: CG-12. Deleted topics have no name and are left out. */
-export function describeConsumerGroup(group: ConsumerGroup, context: ConsumerContext): DescribedConsumerGroup {
+export function describeConsumerGroup(group: ConsumerGroup, context: GroupContext): DescribedConsumerGroup {
   const named = (owned: TargetAssignment): readonly DescribedPartitions[] => partitionsOf(owned, context.metadata)
   return {
-    state: consumerGroupState(group),
+    state: computeAssignmentState(group),
     epoch: group.epoch,
     targetEpoch: group.targetEpoch,
     assignor: preferredAssignor({ group }, context),

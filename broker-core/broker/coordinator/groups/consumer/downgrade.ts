@@ -1,15 +1,17 @@
+import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import { type ClassicGroup, type ClassicMember, emptyClassicGroup, noBytes, selectProtocol } from '../classic/classic-group.ts'
 import { ClassicDraft } from '../classic/draft.ts'
 import { prepareRebalance } from '../classic/rebalance.ts'
-import { consumerProtocolType, subscribedTopicsOf } from '../classic/subscribed-topics.ts'
+import { subscribedTopicsOf } from '../classic/subscribed-topics.ts'
+import type { GroupContext } from '../common/context.ts'
+import type { Owned } from '../common/members.ts'
 import { groupTombstones } from '../group-view.ts'
-import type { ConsumerGroup, ConsumerMember, Owned } from './consumer-group.ts'
-import type { ConsumerContext } from './context.ts'
+import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
 import type { ConsumerDraft } from './draft.ts'
 import { embeddedAssignment } from './embedded-assignment.ts'
 
 /** CG-11: all remaining members use the classic protocol, and the broker allows the change. */
-export function mayDowngrade(group: ConsumerGroup, { settings }: ConsumerContext): boolean {
+export function mayDowngrade(group: ConsumerGroup, { settings }: GroupContext): boolean {
   const { consumerMigrationPolicy: policy, groupSizeMax } = settings
   if (policy !== 'downgrade' && policy !== 'bidirectional') return false
   if (group.members.size === 0 || group.members.size > groupSizeMax) return false
@@ -17,7 +19,7 @@ export function mayDowngrade(group: ConsumerGroup, { settings }: ConsumerContext
 }
 
 /** CG-11: the last member of the consumer protocol has left. The others keep their partitions and are asked to rebalance. */
-export function downgrade(draft: ConsumerDraft, nowMs: number, context: ConsumerContext): void {
+export function downgrade(draft: ConsumerDraft, nowMs: number, context: GroupContext): void {
   const { group } = draft
   draft.include({ facts: groupTombstones(group), replies: [], timers: [] })
   const classic = new ClassicDraft(classicGroupOf(group, nowMs, context), nowMs, true)
@@ -30,7 +32,7 @@ export function downgrade(draft: ConsumerDraft, nowMs: number, context: Consumer
   draft.include(classic.decision())
 }
 
-function classicGroupOf(group: ConsumerGroup, nowMs: number, context: ConsumerContext): ClassicGroup {
+function classicGroupOf(group: ConsumerGroup, nowMs: number, context: GroupContext): ClassicGroup {
   const members = new Map([...group.members.values()].map(member => [member.memberId, classicMemberOf(member, context)]))
   const base: ClassicGroup = {
     ...emptyClassicGroup(group.groupId, nowMs),
@@ -46,7 +48,7 @@ function classicGroupOf(group: ConsumerGroup, nowMs: number, context: ConsumerCo
   return { ...named, subscribedTopics: subscribedTopicsOf(named) }
 }
 
-function classicMemberOf(member: ConsumerMember, { metadata, settings }: ConsumerContext): ClassicMember {
+function classicMemberOf(member: ConsumerMember, { metadata, settings }: GroupContext): ClassicMember {
   const protocols = member.classic?.protocols ?? []
   const held = heldBy(member)
   return {

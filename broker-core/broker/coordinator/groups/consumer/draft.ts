@@ -1,13 +1,13 @@
+import { MemberDraft } from '../common/member-draft.ts'
+import type { MemberProgress } from '../common/members.ts'
 import {
   type ConsumerGroup,
   type ConsumerMember,
   emptyConsumerGroup,
   evolveConsumerGroup,
   type MemberMetadata,
-  type MemberProgress,
 } from './consumer-group.ts'
 import type { ConsumerFact } from './facts.ts'
-import { MemberDraft } from './member-draft.ts'
 
 export class ConsumerDraft extends MemberDraft<ConsumerMember, ConsumerGroup, ConsumerFact> {
   constructor(group: ConsumerGroup | undefined, groupId: string) {
@@ -55,7 +55,7 @@ export class ConsumerDraft extends MemberDraft<ConsumerMember, ConsumerGroup, Co
     const { groupId } = this.group
     const key = rejoinKey(groupId, memberId)
     if (delayMs === undefined) this.timers.push({ key, cancel: true })
-    else this.timers.push({ key, delayMs, command: { kind: 'consumer-session-expired', groupId, memberId } })
+    else this.timers.push({ key, delayMs, command: { kind: 'member-session-expired', groupId, memberId } })
     this.emit({ kind: 'consumer-awaited', groupId, memberId, isAwaited: delayMs !== undefined })
   }
 }

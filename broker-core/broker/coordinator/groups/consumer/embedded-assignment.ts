@@ -1,10 +1,9 @@
 import { Reader } from '../../../../kafka/base/bytes/reader.ts'
 import { WireFormatError } from '../../../../kafka/base/bytes/wire-format-error.ts'
-import { decodeVersioned, encodeVersioned } from '../../../../kafka/protocol/message.ts'
 import { consumerProtocolAssignment } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
+import { decodeVersioned, encodeVersioned } from '../../../../kafka/protocol/message.ts'
 import type { CoordinatorMetadata } from '../../ports.ts'
-import type { TopicIdPartitions } from './commands.ts'
-import type { Owned, TargetAssignment } from './consumer-group.ts'
+import type { TopicIdPartitions, Owned, TargetAssignment } from '../common/members.ts'
 
 /** An assignment in the format of the classic consumer protocol, in the version of the member's own subscription. */
 export function embeddedAssignment(

@@ -1,4 +1,5 @@
-import type { MemberMetadata, MemberProgress, ResolvedRegex, TargetAssignment } from './consumer-group.ts'
+import type { MemberProgress, TargetAssignment } from '../common/members.ts'
+import type { MemberMetadata, ResolvedRegex } from './consumer-group.ts'
 
 interface OfGroup {
   readonly groupId: string

@@ -1,34 +1,17 @@
-import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { answer } from '../../runtime/machine.ts'
-import type { GroupDecision } from '../classic/draft.ts'
-import type { ConsumerHeartbeatCommand, ConsumerHeartbeatReply } from './commands.ts'
-import {
-  type ConsumerGroup,
-  type ConsumerMember,
-  joinEpoch,
-  leaveEpoch,
-  type MemberMetadata,
-  noTarget,
-  nothingOwned,
-  staticLeaveEpoch,
-} from './consumer-group.ts'
+import { type GroupContext, heartbeatIntervalMs, sessionTimeoutMs } from '../common/context.ts'
+import type { GroupDecision } from '../common/decision.ts'
+import { refusedHeartbeat, type GroupHeartbeatReply } from '../common/heartbeat-reply.ts'
+import { checkMember } from '../common/member-checks.ts'
+import { joinEpoch, leaveEpoch, noTarget, nothingOwned, staticLeaveEpoch } from '../common/members.ts'
+import { isAllOf, listPartitions, sameOwned } from '../common/reconcile.ts'
 import { advance } from './advance.ts'
-import { type ConsumerContext, heartbeatIntervalMs, sessionTimeoutMs } from './context.ts'
+import type { ConsumerHeartbeatCommand } from './commands.ts'
+import type { ConsumerGroup, ConsumerMember, MemberMetadata } from './consumer-group.ts'
 import { ConsumerDraft } from './draft.ts'
 import { decideConsumerLeave } from './leave.ts'
-import { checkMember } from './member-checks.ts'
-import { isAllOf, listed, sameOwned } from './reconcile.ts'
 import { refreshEpoch, seesAllTopics, updateTarget } from './target.ts'
 import { PatternError, topicPattern } from './topic-pattern.ts'
-
-export const refusedHeartbeat = (error: KafkaErrorName, message: string | null = null): ConsumerHeartbeatReply => ({
-  error,
-  message,
-  memberId: '',
-  memberEpoch: 0,
-  heartbeatIntervalMs: 0,
-  assignment: null,
-})
 
 /** The group for a consumer heartbeat. */
 export interface FoundGroup {
@@ -45,7 +28,7 @@ export function decideConsumerHeartbeat(
   found: FoundGroup,
   command: ConsumerHeartbeatCommand,
   nowMs: number,
-  context: ConsumerContext,
+  context: GroupContext,
 ): GroupDecision {
   const { group } = found
   const isLeaving = command.memberEpoch === leaveEpoch || command.memberEpoch === staticLeaveEpoch
@@ -78,7 +61,7 @@ export function decideConsumerHeartbeat(
 export function requestRefusal(
   request: Omit<ConsumerHeartbeatCommand, 'kind' | 'ticket' | 'freshId'>,
   assignors: readonly string[],
-): ConsumerHeartbeatReply | undefined {
+): GroupHeartbeatReply | undefined {
   const invalid = (message: string) => refusedHeartbeat('INVALID_REQUEST', message)
   const { groupId, memberId, memberEpoch, instanceId, rackId, caller } = request
   if (groupId.trim() === '') return invalid("GroupId can't be empty.")
@@ -103,8 +86,8 @@ export function requestRefusal(
   return regexRefusal(request.subscribedTopicRegex)
 }
 
-/** CG-10 */
-function regexRefusal(regex: string | null): ConsumerHeartbeatReply | undefined {
+/** CG-10: rejects a subscription pattern that RE2 cannot compile. */
+function regexRefusal(regex: string | null): GroupHeartbeatReply | undefined {
   if (regex === null || regex === '') return undefined
   try {
     topicPattern(regex)
@@ -118,8 +101,8 @@ function regexRefusal(regex: string | null): ConsumerHeartbeatReply | undefined 
 function memberRefusal(
   group: ConsumerGroup | undefined,
   command: ConsumerHeartbeatCommand,
-  { settings }: ConsumerContext,
-): ConsumerHeartbeatReply | undefined {
+  { settings }: GroupContext,
+): GroupHeartbeatReply | undefined {
   if (group === undefined) return undefined
   const holderId = command.instanceId === null ? undefined : group.staticMembers.get(command.instanceId)
   const holder = holderId === undefined ? undefined : group.members.get(holderId)
@@ -212,13 +195,13 @@ function noteUnconfirmed(
   if (isUnconfirmed !== wasUnconfirmed) draft.emit({ kind: 'consumer-unconfirmed', groupId, memberId, isUnconfirmed })
 }
 
-/** CG-08 */
+/** CG-08: builds the response, which includes the assignment only if the member may not know it. */
 function answerTo(
   draft: ConsumerDraft,
   memberId: string,
   command: ConsumerHeartbeatCommand,
-  context: ConsumerContext,
-): ConsumerHeartbeatReply {
+  context: GroupContext,
+): GroupHeartbeatReply {
   const member = draft.member(memberId)
   const isFullRequest =
     command.rebalanceTimeoutMs >= 0 &&
@@ -231,6 +214,6 @@ function answerTo(
     memberId,
     memberEpoch: member.epoch,
     heartbeatIntervalMs: heartbeatIntervalMs(context, command.groupId),
-    assignment: command.memberEpoch === joinEpoch || isFullRequest || isNews ? listed(member.assigned) : null,
+    assignment: command.memberEpoch === joinEpoch || isFullRequest || isNews ? listPartitions(member.assigned) : null,
   }
 }

@@ -1,18 +1,20 @@
 import { answer, nothing } from '../../runtime/machine.ts'
-import type { GroupDecision } from '../classic/draft.ts'
-import type { ConsumerHeartbeatCommand, ConsumerHeartbeatReply } from './commands.ts'
-import { type ConsumerGroup, leaveEpoch, nothingOwned, staticLeaveEpoch } from './consumer-group.ts'
-import { type ConsumerContext, sessionTimeoutMs } from './context.ts'
-import { ConsumerDraft } from './draft.ts'
+import { type GroupContext, sessionTimeoutMs } from '../common/context.ts'
+import type { GroupDecision } from '../common/decision.ts'
+import type { GroupHeartbeatReply } from '../common/heartbeat-reply.ts'
+import { leaveEpoch, nothingOwned, staticLeaveEpoch } from '../common/members.ts'
+import type { ConsumerHeartbeatCommand } from './commands.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
 import { downgrade, mayDowngrade } from './downgrade.ts'
+import { ConsumerDraft } from './draft.ts'
 import { refreshEpoch } from './target.ts'
 
-/** CG-01: for good with epoch -1, temporarily with -2. */
+/** CG-01: a member leaves permanently with epoch -1. A static member leaves temporarily with -2. */
 export function decideConsumerLeave(
   group: ConsumerGroup,
   command: ConsumerHeartbeatCommand,
   nowMs: number,
-  context: ConsumerContext,
+  context: GroupContext,
 ): GroupDecision {
   const { instanceId, memberEpoch, memberId, ticket } = command
   const holder = instanceId === null ? memberId : group.staticMembers.get(instanceId)
@@ -36,7 +38,7 @@ export function decideConsumerLeave(
   return draft.decision()
 }
 
-const left = (error: ConsumerHeartbeatReply['error'], memberId: string, memberEpoch: number): ConsumerHeartbeatReply => ({
+const left = (error: GroupHeartbeatReply['error'], memberId: string, memberEpoch: number): GroupHeartbeatReply => ({
   error,
   message: null,
   memberId,
@@ -49,7 +51,7 @@ const left = (error: ConsumerHeartbeatReply['error'], memberId: string, memberEp
  * Removes the member and frees its partitions. The next heartbeat of any member computes the new assignment (CG-03). If only
  * classic members remain, the group becomes classic (CG-11).
  */
-export function fence(draft: ConsumerDraft, memberId: string, nowMs: number, context: ConsumerContext): void {
+export function fence(draft: ConsumerDraft, memberId: string, nowMs: number, context: GroupContext): void {
   draft.removeMember(memberId)
   if (mayDowngrade(draft.group, context)) downgrade(draft, nowMs, context)
   else refreshEpoch(draft, context, nowMs, true)
@@ -57,12 +59,12 @@ export function fence(draft: ConsumerDraft, memberId: string, nowMs: number, con
   if (members.size === 0) draft.emit({ kind: 'consumer-target-epoch', groupId, epoch, timestampMs: nowMs })
 }
 
-/** CG-06 */
+/** CG-06: fences a member whose session has expired. */
 export function decideConsumerSessionExpired(
   group: ConsumerGroup | undefined,
   memberId: string,
   nowMs: number,
-  context: ConsumerContext,
+  context: GroupContext,
 ): GroupDecision {
   if (group === undefined || !group.members.has(memberId)) return nothing
   const draft = new ConsumerDraft(group, group.groupId)
@@ -75,7 +77,7 @@ export function decideRevocationExpired(
   group: ConsumerGroup | undefined,
   command: { readonly memberId: string; readonly memberEpoch: number },
   nowMs: number,
-  context: ConsumerContext,
+  context: GroupContext,
 ): GroupDecision {
   const member = group?.members.get(command.memberId)
   if (group === undefined || member?.state !== 'unrevoked' || member.epoch !== command.memberEpoch) return nothing

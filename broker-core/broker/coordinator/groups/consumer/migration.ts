@@ -1,20 +1,22 @@
+import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import type { ClassicGroup, ClassicMember } from '../classic/classic-group.ts'
-import { ClassicDraft, type GroupDecision, joinRefusal, syncRefusal } from '../classic/draft.ts'
+import { ClassicDraft, joinRefusal, syncRefusal } from '../classic/draft.ts'
 import { decideJoin } from '../classic/join.ts'
-import { consumerProtocolType, subscriptionIn } from '../classic/subscribed-topics.ts'
+import { subscriptionIn } from '../classic/subscribed-topics.ts'
 import type { JoinCommand } from '../commands.ts'
+import type { GroupContext } from '../common/context.ts'
+import type { GroupDecision } from '../common/decision.ts'
+import { type TopicIdPartitions, joinEpoch, type Owned, type TargetAssignment } from '../common/members.ts'
 import { groupTombstones, isEmptyGroup } from '../group-view.ts'
 import { classicGroupIn, consumerGroupIn, type GroupsState } from '../state.ts'
-import type { ConsumerHeartbeatCommand, TopicIdPartitions } from './commands.ts'
-import { joinEpoch, type Owned, type TargetAssignment } from './consumer-group.ts'
-import type { ConsumerContext } from './context.ts'
+import type { ConsumerHeartbeatCommand } from './commands.ts'
 import { ConsumerDraft } from './draft.ts'
 import { partitionsInAssignment } from './embedded-assignment.ts'
 import type { FoundGroup } from './heartbeat.ts'
 import { decideMixedJoin } from './mixed.ts'
 
 /** JoinGroup. An empty consumer group or streams group becomes classic when a member joins (CG-11, GRP-17). */
-export function decideAnyJoin(state: GroupsState, command: JoinCommand, nowMs: number, context: ConsumerContext): GroupDecision {
+export function decideAnyJoin(state: GroupsState, command: JoinCommand, nowMs: number, context: GroupContext): GroupDecision {
   const group = state.groups.get(command.groupId)
   if (group === undefined || group.type === 'classic') return decideJoin(group, command, nowMs, context.settings)
   if (group.type === 'consumer' && !isEmptyGroup(group)) return decideMixedJoin(group, command, nowMs, context)
@@ -27,7 +29,7 @@ export function groupForConsumer(
   state: GroupsState,
   command: ConsumerHeartbeatCommand,
   nowMs: number,
-  context: ConsumerContext,
+  context: GroupContext,
 ): FoundGroup {
   const { groupId } = command
   const group = consumerGroupIn(state, groupId) ?? classicGroupIn(state, groupId)
@@ -46,14 +48,14 @@ function startedAnew(group: ClassicGroup): ConsumerDraft {
   return draft
 }
 
-function mayUpgrade(group: ClassicGroup, { settings }: ConsumerContext): boolean {
+function mayUpgrade(group: ClassicGroup, { settings }: GroupContext): boolean {
   const { consumerGroupSizeMax, consumerMigrationPolicy: policy } = settings
   if (policy !== 'upgrade' && policy !== 'bidirectional') return false
   return group.protocolType === consumerProtocolType && group.members.size <= consumerGroupSizeMax
 }
 
 /** CG-11. Undefined when the members' metadata is unreadable; then the group stays classic. */
-function upgrade(group: ClassicGroup, nowMs: number, context: ConsumerContext): ConsumerDraft | undefined {
+function upgrade(group: ClassicGroup, nowMs: number, context: GroupContext): ConsumerDraft | undefined {
   const members: Translated[] = []
   for (const member of group.members.values()) {
     const translated = translate(group, member, context)
@@ -105,7 +107,7 @@ interface Translated {
   readonly partitions: readonly TopicIdPartitions[]
 }
 
-function translate(group: ClassicGroup, member: ClassicMember, { metadata }: ConsumerContext): Translated | undefined {
+function translate(group: ClassicGroup, member: ClassicMember, { metadata }: GroupContext): Translated | undefined {
   const protocol = member.protocols.find(({ name }) => name === group.protocolName) ?? member.protocols[0]
   const subscription = protocol && subscriptionIn(protocol.metadata)
   const partitions = partitionsInAssignment(member.assignment, metadata)

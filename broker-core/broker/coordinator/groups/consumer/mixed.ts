@@ -1,19 +1,15 @@
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
+import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import { answer } from '../../runtime/machine.ts'
-import { type GroupDecision, joinRefusal, syncRefusal } from '../classic/draft.ts'
-import { consumerProtocolType, subscriptionIn } from '../classic/subscribed-topics.ts'
+import { joinRefusal, syncRefusal } from '../classic/draft.ts'
+import { subscriptionIn } from '../classic/subscribed-topics.ts'
 import type { HeartbeatCommand, JoinCommand, LeaveCommand, LeaveReply, MemberIdentity, SyncCommand } from '../commands.ts'
+import type { GroupContext } from '../common/context.ts'
+import type { GroupDecision } from '../common/decision.ts'
+import { joinEpoch, noTarget, nothingOwned } from '../common/members.ts'
 import { membersPerGroupMax } from '../settings.ts'
 import { advance, canAdvance } from './advance.ts'
-import {
-  type ConsumerGroup,
-  type ConsumerMember,
-  joinEpoch,
-  type MemberMetadata,
-  noTarget,
-  nothingOwned,
-} from './consumer-group.ts'
-import type { ConsumerContext } from './context.ts'
+import type { ConsumerGroup, ConsumerMember, MemberMetadata } from './consumer-group.ts'
 import { downgrade, mayDowngrade } from './downgrade.ts'
 import { ConsumerDraft } from './draft.ts'
 import { embeddedAssignment, withTopicIds } from './embedded-assignment.ts'
@@ -24,12 +20,7 @@ import { refreshEpoch, updateTarget } from './target.ts'
  * CG-11: members of the classic protocol in a consumer group. Joining is a full heartbeat, the generation is the member's epoch,
  * and the coordinator assigns partitions instead of a leader.
  */
-export function decideMixedJoin(
-  group: ConsumerGroup,
-  command: JoinCommand,
-  nowMs: number,
-  context: ConsumerContext,
-): GroupDecision {
+export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowMs: number, context: GroupContext): GroupDecision {
   const { caller, groupInstanceId, ticket } = command
   const metadata = command.protocols[0]?.metadata
   const subscription = metadata && subscriptionIn(metadata)
@@ -62,7 +53,7 @@ export function decideMixedJoin(
   return draft.decision()
 }
 
-function mixedJoinRefusal(group: ConsumerGroup, command: JoinCommand, { settings }: ConsumerContext): KafkaErrorName | undefined {
+function mixedJoinRefusal(group: ConsumerGroup, command: JoinCommand, { settings }: GroupContext): KafkaErrorName | undefined {
   const { sessionTimeoutMs, groupInstanceId, memberId } = command
   const isInRange = sessionTimeoutMs >= settings.sessionTimeoutMsMin && sessionTimeoutMs <= settings.sessionTimeoutMsMax
   if (!isInRange) return 'INVALID_SESSION_TIMEOUT'
@@ -141,7 +132,7 @@ function classicMemberIn(group: ConsumerGroup, identity: MemberIdentity): Consum
 }
 
 /** SyncGroup: returns the assignment at once, unless the member must join again first. */
-export function decideMixedSync(group: ConsumerGroup, command: SyncCommand, { metadata }: ConsumerContext): GroupDecision {
+export function decideMixedSync(group: ConsumerGroup, command: SyncCommand, { metadata }: GroupContext): GroupDecision {
   const { protocolName, protocolType, ticket } = command
   const member = classicMemberIn(group, command)
   if (typeof member === 'string') return answer(ticket, syncRefusal(member))
@@ -171,7 +162,7 @@ export function decideMixedHeartbeat(
   group: ConsumerGroup,
   command: HeartbeatCommand,
   nowMs: number,
-  context: ConsumerContext,
+  context: GroupContext,
 ): GroupDecision {
   const member = classicMemberIn(group, command)
   if (typeof member === 'string') return answer(command.ticket, member)
@@ -193,7 +184,7 @@ export function decideMixedLeave(
   group: ConsumerGroup,
   command: LeaveCommand,
   nowMs: number,
-  context: ConsumerContext,
+  context: GroupContext,
 ): GroupDecision {
   const leavers = new Set<string>()
   const members = command.members.map((identity): LeaveReply['members'][number] => {

@@ -1,3 +1,4 @@
+import type { RecordValueOf } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import {
   consumerGroupCurrentMemberAssignmentRecord,
   consumerGroupMemberMetadataRecord,
@@ -6,18 +7,12 @@ import {
   consumerGroupTargetAssignmentMemberRecord,
   consumerGroupTargetAssignmentMetadataRecord,
 } from '../../../../kafka/protocol/persisted/group/consumer-group.ts'
-import type { RecordValueOf } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import type { GroupRecord } from '../../../../kafka/protocol/persisted/group/group-record.ts'
 import type { PersistedRecord } from '../../runtime/machine.ts'
+import { type MemberProgress, type MemberState, memberStates, type Owned, type TargetAssignment } from '../common/members.ts'
+import { decodeOwned } from '../common/stored-assignment.ts'
 import { groupRecord } from '../group-record.ts'
-import {
-  type MemberMetadata,
-  type MemberProgress,
-  type MemberState,
-  memberStates,
-  type Owned,
-  type TargetAssignment,
-} from './consumer-group.ts'
+import type { MemberMetadata } from './consumer-group.ts'
 import type { ConsumerFact } from './facts.ts'
 
 type StoredOwned = RecordValueOf<typeof consumerGroupCurrentMemberAssignmentRecord>['assignedPartitions']
@@ -162,15 +157,7 @@ function progressOf(value: RecordValueOf<typeof consumerGroupCurrentMemberAssign
     epoch: value.memberEpoch,
     previousEpoch: value.previousMemberEpoch,
     state,
-    assigned: ownedIn(value.assignedPartitions, value.memberEpoch),
-    pendingRevocation: ownedIn(value.partitionsPendingRevocation, value.memberEpoch),
+    assigned: decodeOwned(value.assignedPartitions, value.memberEpoch),
+    pendingRevocation: decodeOwned(value.partitionsPendingRevocation, value.memberEpoch),
   }
 }
-
-export const ownedIn = (stored: StoredOwned, epoch: number): Owned =>
-  new Map(
-    stored.map(({ topicId, partitions, assignmentEpochs }) => [
-      topicId,
-      new Map(partitions.map((partition, at) => [partition, assignmentEpochs?.[at] ?? epoch])),
-    ]),
-  )

@@ -1,9 +1,11 @@
+import { assignmentIntervalMs, type GroupContext } from '../common/context.ts'
+import { noTarget } from '../common/members.ts'
+import { hashTopicMetadata } from '../common/metadata-hash.ts'
+import { sameTarget } from '../common/reconcile.ts'
 import { type AssignableMember, type AssignableTopic, assign, type ServerAssignorName, assignorNames } from './assignors.ts'
 import type { TopicViewer } from './commands.ts'
-import { noTarget, subscribedTopicsIn, topicsOfMember } from './consumer-group.ts'
-import { assignmentIntervalMs, type ConsumerContext } from './context.ts'
+import { subscribedTopicsIn, topicsOfMember } from './consumer-group.ts'
 import type { ConsumerDraft } from './draft.ts'
-import { sameTarget } from './reconcile.ts'
 import { PatternError, topicPattern } from './topic-pattern.ts'
 
 export const seesAllTopics: TopicViewer = { maySee: () => true, version: 0 }
@@ -14,7 +16,7 @@ export const seesAllTopics: TopicViewer = { maySee: () => true, version: 0 }
  */
 export function refreshEpoch(
   draft: ConsumerDraft,
-  context: ConsumerContext,
+  context: GroupContext,
   nowMs: number,
   hasChangedMembers: boolean,
   viewer?: TopicViewer,
@@ -23,7 +25,7 @@ export function refreshEpoch(
   if (!isStale && !hasChangedMembers) return
   const due = regexesInUse(draft).filter(regex => isStale || !draft.group.regexes.has(regex))
   if (viewer !== undefined) resolveRegexes(draft, due, { ...context, viewer }, nowMs)
-  const hash = hashOf(subscribedTopicsIn(draft.group), context)
+  const hash = hashTopicMetadata(subscribedTopicsIn(draft.group), context)
   if (hasChangedMembers || hash !== draft.group.metadataHash) draft.bumpEpoch(hash)
   // Without a viewer the patterns stay outdated, so that the next heartbeat resolves them.
   if (viewer === undefined && draft.group.regexes.size > 0) return
@@ -32,7 +34,7 @@ export function refreshEpoch(
 }
 
 /** A change of permissions matters only to a group with patterns. */
-const versionFor = ({ group }: ConsumerDraft, context: ConsumerContext, viewer: TopicViewer | undefined): number =>
+const versionFor = ({ group }: ConsumerDraft, context: GroupContext, viewer: TopicViewer | undefined): number =>
   context.metadataVersion() + (group.regexes.size > 0 ? (viewer?.version ?? 0) : 0)
 
 /** CG-10: returns the patterns of the members, and forgets all others. */
@@ -50,7 +52,7 @@ function regexesInUse(draft: ConsumerDraft): readonly string[] {
 function resolveRegexes(
   draft: ConsumerDraft,
   regexes: readonly string[],
-  { metadata, viewer }: ConsumerContext & { readonly viewer: TopicViewer },
+  { metadata, viewer }: GroupContext & { readonly viewer: TopicViewer },
   nowMs: number,
 ): void {
   const { groupId } = draft.group
@@ -70,7 +72,7 @@ function resolveRegexes(
 }
 
 /** Empty for a pattern from another coordinator that is invalid here: its member waits, the others continue. */
-function matchingTopics(regex: string, metadata: ConsumerContext['metadata']): readonly string[] {
+function matchingTopics(regex: string, metadata: GroupContext['metadata']): readonly string[] {
   try {
     const pattern = topicPattern(regex)
     return [...metadata.topicNames()].filter(name => pattern.matches(name)).toSorted()
@@ -80,38 +82,11 @@ function matchingTopics(regex: string, metadata: ConsumerContext['metadata']): r
   }
 }
 
-/** Changes when a subscribed topic is created, deleted, created again or extended, or when its replicas change racks. */
-export function hashOf(topics: ReadonlySet<string>, { metadata }: ConsumerContext): bigint {
-  const lines: string[] = []
-  for (const name of [...topics].toSorted()) {
-    const topic = metadata.topic(name)
-    if (topic === undefined) continue
-    lines.push(`${topic.topicId} ${topic.partitionCount}\n`)
-    for (let partition = 0; partition < topic.partitionCount; partition++) {
-      const racks = metadata.partitionRacks(name, partition)
-      if (racks.length > 0) lines.push(`${partition} ${[...racks].toSorted().join()}\n`)
-    }
-  }
-  return topics.size === 0 ? 0n : hashOfLines(lines)
-}
-
-export function hashOfLines(lines: readonly string[]): bigint {
-  let high = 0x9dc5811c
-  let low = 0x01000193
-  for (const line of lines) {
-    for (let i = 0; i < line.length; i++) {
-      low = Math.imul(low ^ line.charCodeAt(i), 0x01000193)
-      high = Math.imul(high ^ line.charCodeAt(i), 0x85ebca6b) ^ (low >>> 13)
-    }
-  }
-  return BigInt((high & 0x1fffff) * 0x1_0000_0000 + (low >>> 0))
-}
-
 /**
  * CG-04: computes a target for all members in the group's epoch. A heartbeat that comes too soon after the last target leaves
  * this to a later one.
  */
-export function updateTarget(draft: ConsumerDraft, context: ConsumerContext, nowMs: number): void {
+export function updateTarget(draft: ConsumerDraft, context: GroupContext, nowMs: number): void {
   const { group } = draft
   if (group.epoch <= group.targetEpoch) return
   // A negative value means that the clock was set back. The group must not wait until it has caught up.
@@ -141,7 +116,7 @@ export function updateTarget(draft: ConsumerDraft, context: ConsumerContext, now
 }
 
 /** The assignor that most members request, otherwise the broker's first one. */
-export function preferredAssignor({ group }: Pick<ConsumerDraft, 'group'>, { settings }: ConsumerContext): ServerAssignorName {
+export function preferredAssignor({ group }: Pick<ConsumerDraft, 'group'>, { settings }: GroupContext): ServerAssignorName {
   const votes = new Map<string, number>()
   for (const { serverAssignor } of group.members.values()) {
     if (serverAssignor !== null) votes.set(serverAssignor, (votes.get(serverAssignor) ?? 0) + 1)

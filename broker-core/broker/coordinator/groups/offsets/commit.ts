@@ -1,39 +1,17 @@
-import { unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { answer, replyTo } from '../../runtime/machine.ts'
-import { type ClassicGroup, emptyClassicGroup, memberRefusal } from '../classic/classic-group.ts'
-import { ClassicDraft, type GroupDecision } from '../classic/draft.ts'
-import { touchSession } from '../classic/membership.ts'
 import type { CommitOffsetsCommand, OffsetInCommit } from '../commands.ts'
+import type { GroupDecision } from '../common/decision.ts'
+import type { EpochMember } from '../common/member-checks.ts'
 import type { ConsumerGroup } from '../consumer/consumer-group.ts'
-import type { EpochMember } from '../consumer/member-checks.ts'
 import type { GroupFact } from '../facts.ts'
 import type { GroupSettings } from '../settings.ts'
 import type { StreamsGroup } from '../streams/streams-group.ts'
 import { taskKey } from '../streams/tasks.ts'
 import { findConsumingSubtopology } from '../streams/topology.ts'
 
-/** OffsetCommit and TxnOffsetCommit of a classic group: OFF-01, OFF-02, TXN-08, TXN-09. */
-export function decideCommit(
-  group: ClassicGroup | undefined,
-  command: CommitOffsetsCommand,
-  nowMs: number,
-  settings: GroupSettings,
-): GroupDecision {
-  const refusal = group === undefined ? absentGroupRefusal(command) : commitRefusal(group, command)
-  if (refusal !== undefined) return answer(command.ticket, refusal)
-  const draft = new ClassicDraft(group ?? emptyClassicGroup(command.groupId, nowMs), nowMs, group === undefined)
-  touchSession(draft, command.memberId)
-  const soft = draft.decision()
-  const written = offsetsWritten(command, nowMs, settings)
-  return {
-    ...soft,
-    facts: [...soft.facts, ...written.facts],
-    replies: [replyTo(command.ticket, written.errors)],
-  }
-}
-
-function offsetsWritten(
+/** Returns the facts for the accepted offsets, and an error code for each offset in the request. */
+export function writeOffsets(
   command: CommitOffsetsCommand,
   nowMs: number,
   settings: GroupSettings,
@@ -57,7 +35,7 @@ function offsetsWritten(
  * A group that does not exist has no generation. A consumer that manages its partitions itself creates the group with its commit
  * (OFF-01).
  */
-function absentGroupRefusal({
+export function absentGroupRefusal({
   apiVersion,
   generationIdOrMemberEpoch,
   producer,
@@ -76,7 +54,7 @@ export function decideMemberCommit(
 ): GroupDecision {
   const refusal = memberCommitRefusal(group, command)
   if (refusal !== undefined) return answer(command.ticket, refusal)
-  const { errors, facts } = offsetsWritten(command, nowMs, settings, isZombieCommit(group, command))
+  const { errors, facts } = writeOffsets(command, nowMs, settings, isZombieCommit(group, command))
   // All or nothing, as in Kafka: a transaction must not contain half of the offsets of a member that is behind.
   if (errors.includes('STALE_MEMBER_EPOCH')) return answer(command.ticket, 'STALE_MEMBER_EPOCH')
   return { facts, replies: [replyTo(command.ticket, errors)], timers: [], effects: [] }
@@ -115,33 +93,4 @@ function isZombieCommit(group: ConsumerGroup | StreamsGroup, command: CommitOffs
 function findActiveKey({ topology }: StreamsGroup, topic: string): string | undefined {
   const subtopologyId = findConsumingSubtopology(topology, topic)
   return subtopologyId === undefined ? undefined : taskKey('activeTasks', subtopologyId)
-}
-
-function commitRefusal(group: ClassicGroup, command: CommitOffsetsCommand): KafkaErrorName | undefined {
-  const { generationIdOrMemberEpoch: generationId, memberId, groupInstanceId } = command
-  const isTransactional = command.producer !== undefined
-  if (generationId < 0 && group.state === 'Empty') return undefined
-  if (generationId >= 0 || memberId !== '' || groupInstanceId !== null) {
-    const refusal = memberRefusal(group, command)
-    if (refusal !== undefined) return refusal
-    if (generationId !== group.generationId) return 'ILLEGAL_GENERATION'
-  } else if (!isTransactional) {
-    return 'UNKNOWN_MEMBER_ID'
-  }
-  return isTransactional ? undefined : stateRefusal(group)
-}
-
-function stateRefusal({ state }: ClassicGroup): KafkaErrorName | undefined {
-  switch (state) {
-    case 'CompletingRebalance':
-      return 'REBALANCE_IN_PROGRESS'
-    case 'Empty':
-    case 'PreparingRebalance':
-    case 'Stable':
-      return undefined
-    case 'Dead':
-      return 'COORDINATOR_NOT_AVAILABLE'
-    default:
-      return unreachable(state)
-  }
 }

@@ -1,6 +1,6 @@
 import { zeroUuid } from '../../../../kafka/base/bytes/uuid.ts'
-import type { GroupDecision } from '../classic/draft.ts'
-import type { ConsumerContext } from '../consumer/context.ts'
+import type { GroupContext } from '../common/context.ts'
+import type { GroupDecision } from '../common/decision.ts'
 import type { GroupFact } from '../facts.ts'
 import { groupTombstones, isDeserted, maySubscribeTo } from '../group-view.ts'
 import type { GroupSettings } from '../settings.ts'
@@ -41,7 +41,7 @@ function isExpired(group: Group, topic: string, stored: StoredOffset, nowMs: num
 export function decideExpireOffsets(
   state: GroupsState,
   nowMs: number,
-  { metadata, settings }: Pick<ConsumerContext, 'metadata' | 'settings'>,
+  { metadata, settings }: Pick<GroupContext, 'metadata' | 'settings'>,
 ): GroupDecision {
   const facts: GroupFact[] = []
   const isOver = (group: Group, topic: string, stored: StoredOffset): boolean => {

@@ -1,4 +1,4 @@
-import type { TargetAssignment } from '../consumer/consumer-group.ts'
+import type { TargetAssignment } from '../common/members.ts'
 
 export const shareAssignorName = 'simple'
 

@@ -1,7 +1,7 @@
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import type { Ticket } from '../../runtime/machine.ts'
 import type { GroupCaller } from '../commands.ts'
-import type { ConsumerHeartbeatReply } from '../consumer/commands.ts'
+import type { GroupHeartbeatReply } from '../common/heartbeat-reply.ts'
 
 /** Null means "unchanged". */
 export interface ShareHeartbeat {
@@ -13,7 +13,7 @@ export interface ShareHeartbeat {
   readonly subscribedTopicNames: readonly string[] | null
 }
 
-export interface ShareHeartbeatReply extends ConsumerHeartbeatReply {
+export interface ShareHeartbeatReply extends GroupHeartbeatReply {
   /** Partitions are missing from the assignment, because their state is being initialized. */
   readonly isIncomplete?: boolean
 }
@@ -65,8 +65,3 @@ export type ShareCommand = { readonly groupId: string } & (
 )
 
 export const isShareCommand = (command: { readonly kind: string }): command is ShareCommand => command.kind.startsWith('share-')
-
-/** The only effect of the group coordinator: a share group needs something from the share coordinators. */
-export interface CatchUp {
-  readonly groupId: string
-}

@@ -1,8 +1,8 @@
 import { answer, nothing } from '../../runtime/machine.ts'
-import type { GroupDecision } from '../classic/draft.ts'
-import { joinEpoch } from '../consumer/consumer-group.ts'
-import { type ConsumerContext, shareTimeMs } from '../consumer/context.ts'
-import { refusedHeartbeat } from '../consumer/heartbeat.ts'
+import { type GroupContext, shareTimeMs } from '../common/context.ts'
+import type { GroupDecision } from '../common/decision.ts'
+import { refusedHeartbeat } from '../common/heartbeat-reply.ts'
+import { joinEpoch } from '../common/members.ts'
 import { type GroupsState, shareGroupIn } from '../state.ts'
 import type { ShareCommand, ShareRefusal, StartOfPartition, StateOutcome, StatePlan, StatePurpose } from './commands.ts'
 import { ShareDraft } from './draft.ts'
@@ -20,7 +20,7 @@ import {
 } from './ledger.ts'
 import { emptyShareGroup, type ShareFact, type ShareGroup } from './share-group.ts'
 
-export function decideShare(state: GroupsState, command: ShareCommand, nowMs: number, context: ConsumerContext): GroupDecision {
+export function decideShare(state: GroupsState, command: ShareCommand, nowMs: number, context: GroupContext): GroupDecision {
   const group = shareGroupIn(state, command.groupId) ?? createdGroup(state, command)
   if (group === undefined) return refusedShareCommand(command, noShareGroup(state, command.groupId))
   if (command.kind === 'share-heartbeat') return decideShareHeartbeat(group, command, nowMs, context)
@@ -73,11 +73,11 @@ export function refusedShareCommand(command: ShareCommand, refusal: ShareRefusal
 }
 
 /** SH-10, SH-11 */
-function plan(draft: ShareDraft, purpose: StatePurpose, { metadata }: ConsumerContext): StatePlan | ShareRefusal {
+function plan(draft: ShareDraft, purpose: StatePurpose, { metadata }: GroupContext): StatePlan | ShareRefusal {
   const { group } = draft
   if (purpose.kind !== 'catch-up' && group.members.size > 0) return { error: 'NON_EMPTY_GROUP' }
   const wanted = wantedFor(group, purpose, metadata)
-  // Its deletion would come later and take the new state with it.
+  // Skip topics whose state is being deleted: the pending deletion would also remove the new state.
   const toInitialize = wanted.partitions.filter(({ topicId }) => !group.ledger.deleting.has(topicId))
   // A new state epoch fences the leaders of these partitions, and an earlier attempt that is still on its way.
   if (toInitialize.length > 0) draft.bumpEpoch()
@@ -92,7 +92,7 @@ function plan(draft: ShareDraft, purpose: StatePurpose, { metadata }: ConsumerCo
 function wantedFor(
   group: ShareGroup,
   purpose: StatePurpose,
-  metadata: ConsumerContext['metadata'],
+  metadata: GroupContext['metadata'],
 ): { readonly partitions: readonly StartOfPartition[]; readonly topicIds: readonly string[] } {
   switch (purpose.kind) {
     case 'catch-up': {
@@ -118,14 +118,14 @@ function noteOutcome(draft: ShareDraft, { initialized, deletedTopicIds }: StateO
   draft.putLedger(withoutTopics(withInitialized(ledger, initialized), isDeleted))
 }
 
-function goOn(draft: ShareDraft, hasFailed: boolean, nowMs: number, { metadata }: ConsumerContext): void {
+function goOn(draft: ShareDraft, hasFailed: boolean, nowMs: number, { metadata }: GroupContext): void {
   if (!isBehind(draft.group, metadata)) draft.stopWaiting()
   else if (hasFailed) draft.retryLater(nowMs)
   else draft.catchUp(nowMs)
 }
 
 /** At a new coordinator sessions start again, and what the last one left unfinished is done again. */
-export function shareGroupResumed(group: ShareGroup, nowMs: number, context: ConsumerContext): GroupDecision {
+export function shareGroupResumed(group: ShareGroup, nowMs: number, context: GroupContext): GroupDecision {
   const draft = new ShareDraft(group)
   const timeoutMs = shareTimeMs(context, group.groupId, 'session.timeout.ms')
   for (const memberId of group.members.keys()) draft.sessionTimer(memberId, timeoutMs)

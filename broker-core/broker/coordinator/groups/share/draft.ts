@@ -1,6 +1,6 @@
 import { replyTo, type Ticket, type TicketReply, type TimerChange } from '../../runtime/machine.ts'
-import type { GroupDecision } from '../classic/draft.ts'
-import type { CatchUp, ShareCommand } from './commands.ts'
+import type { GroupDecision, ShareCatchUp } from '../common/decision.ts'
+import type { ShareCommand } from './commands.ts'
 import { emptyShareGroup, evolveShareGroup, type ShareFact, type ShareGroup, type StateLedger } from './share-group.ts'
 
 const retryDelayMsMin = 500
@@ -13,7 +13,7 @@ export class ShareDraft {
   readonly #replies: TicketReply[] = []
   readonly #timers: TimerChange<ShareCommand>[] = []
   readonly #renewals: TimerChange<ShareCommand>[] = []
-  readonly #effects: CatchUp[] = []
+  readonly #effects: ShareCatchUp[] = []
 
   constructor(group: ShareGroup) {
     this.#group = group
@@ -39,17 +39,20 @@ export class ShareDraft {
     if (ledger !== this.#group.ledger) this.emit({ kind: 'share-ledger', groupId: this.#group.groupId, ledger })
   }
 
-  /** SH-09; undefined for a member that is gone. A session restarts even if the log refuses the result of the request. */
+  /** SH-09: restarts a member's session, even if the log rejects the request's records. Undefined cancels the timer. */
   sessionTimer(memberId: string, delayMs: number | undefined): void {
     const { groupId } = this.#group
     const key = `share-session\0${groupId}\0${memberId}`
-    if (delayMs === undefined) return void this.#timers.push({ key, cancel: true })
+    if (delayMs === undefined) {
+      this.#timers.push({ key, cancel: true })
+      return
+    }
     const timer = { key, delayMs, command: { kind: 'share-session-expired', groupId, memberId } } as const
     this.#timers.push(timer)
     this.#renewals.push(timer)
   }
 
-  /** Turns to the share coordinators now, and again later in case that fails. */
+  /** Calls the share coordinators now, and schedules a retry in case that fails. */
   catchUp(nowMs: number): void {
     this.#effects.push({ groupId: this.#group.groupId })
     this.retryLater(nowMs)

@@ -1,10 +1,10 @@
 import { answer, type Ticket } from '../../runtime/machine.ts'
-import type { GroupDecision } from '../classic/draft.ts'
-import { joinEpoch, leaveEpoch, noTarget } from '../consumer/consumer-group.ts'
-import { type ConsumerContext, shareTimeMs } from '../consumer/context.ts'
-import { refusedHeartbeat } from '../consumer/heartbeat.ts'
-import { listed, sameTarget } from '../consumer/reconcile.ts'
-import { hashOfLines } from '../consumer/target.ts'
+import { type GroupContext, shareTimeMs } from '../common/context.ts'
+import type { GroupDecision } from '../common/decision.ts'
+import { refusedHeartbeat } from '../common/heartbeat-reply.ts'
+import { joinEpoch, leaveEpoch, noTarget } from '../common/members.ts'
+import { hashLines } from '../common/metadata-hash.ts'
+import { listPartitions, sameTarget } from '../common/reconcile.ts'
 import { assignShares } from './assignor.ts'
 import type { ShareHeartbeat, ShareHeartbeatReply } from './commands.ts'
 import { ShareDraft } from './draft.ts'
@@ -30,7 +30,7 @@ export function decideShareHeartbeat(
   group: ShareGroup,
   command: ShareHeartbeat & { readonly ticket: Ticket<ShareHeartbeatReply> },
   nowMs: number,
-  context: ConsumerContext,
+  context: GroupContext,
 ): GroupDecision {
   const { groupId, memberId, ticket } = command
   const refusal = memberRefusal(group, command, context)
@@ -61,7 +61,7 @@ export function removeShareMember(draft: ShareDraft, memberId: string): void {
 function memberRefusal(
   { groupId, members }: ShareGroup,
   { memberEpoch, memberId }: ShareHeartbeat,
-  { settings }: ConsumerContext,
+  { settings }: GroupContext,
 ): ShareHeartbeatReply | undefined {
   const member = members.get(memberId)
   if (member === undefined) {
@@ -90,9 +90,9 @@ function takeSubscription(draft: ShareDraft, { caller, groupId, memberId, ...req
 }
 
 /** A new epoch begins when members or partitions have changed. Its targets wait if the last ones are too recent. */
-function refreshAssignment(draft: ShareDraft, hasNewTopics: boolean, nowMs: number, context: ConsumerContext): void {
+function refreshAssignment(draft: ShareDraft, hasNewTopics: boolean, nowMs: number, context: GroupContext): void {
   const assignable = assignablePartitions(draft.group, context.metadata)
-  const hash = hashOfLines([...assignable].map(([topicId, partitions]) => `${topicId} ${partitions.size}\n`))
+  const hash = hashLines([...assignable].map(([topicId, partitions]) => `${topicId} ${partitions.size}\n`))
   if (hasNewTopics || hash !== draft.group.metadataHash) draft.bumpEpoch(hash)
   const { groupId, epoch, members, targetEpoch, targets, targetSinceMs } = draft.group
   if (epoch <= targetEpoch) return
@@ -124,11 +124,11 @@ function answerTo(group: ShareGroup, request: ShareHeartbeat): ShareHeartbeatRep
   const { memberId } = request
   const { epoch = joinEpoch, assigned = noTarget } = group.members.get(memberId) ?? {}
   const isKnown = request.memberEpoch === epoch && request.subscribedTopicNames === null
-  return { ...refusedHeartbeat('NONE'), memberId, memberEpoch: epoch, assignment: isKnown ? null : listed(assigned) }
+  return { ...refusedHeartbeat('NONE'), memberId, memberEpoch: epoch, assignment: isKnown ? null : listPartitions(assigned) }
 }
 
 /** While partitions are being initialized, members return soon; the longer it takes, the less often. */
-function intervalMs(group: ShareGroup, isIncomplete: boolean, nowMs: number, context: ConsumerContext): number {
+function intervalMs(group: ShareGroup, isIncomplete: boolean, nowMs: number, context: GroupContext): number {
   const usualMs = shareTimeMs(context, group.groupId, 'heartbeat.interval.ms')
   if (!isIncomplete) return usualMs
   const waitedMs = nowMs - (group.waitingSinceMs ?? nowMs)

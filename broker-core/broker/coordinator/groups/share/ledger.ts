@@ -1,10 +1,10 @@
 import type { CoordinatorTopic } from '../../ports.ts'
-import type { TargetAssignment } from '../consumer/consumer-group.ts'
-import type { ConsumerContext } from '../consumer/context.ts'
+import type { GroupContext } from '../common/context.ts'
+import type { TargetAssignment } from '../common/members.ts'
 import type { NamedPartition } from './commands.ts'
 import type { NamedPartitions, ShareGroup, StateLedger } from './share-group.ts'
 
-type Topics = ConsumerContext['metadata']
+type Topics = GroupContext['metadata']
 
 const holds = (topics: NamedPartitions, { topicId, partition }: NamedPartition): boolean =>
   topics.get(topicId)?.partitions.has(partition) === true

@@ -1,6 +1,6 @@
 import type { CoordinatorPorts } from '../../ports.ts'
-import { joinEpoch } from '../consumer/consumer-group.ts'
-import { refusedHeartbeat } from '../consumer/heartbeat.ts'
+import { refusedHeartbeat } from '../common/heartbeat-reply.ts'
+import { joinEpoch } from '../common/members.ts'
 import type { GroupShards } from '../machine.ts'
 import { shareGroupIn } from '../state.ts'
 import type { ShareHeartbeat, ShareHeartbeatReply, ShareRefusal } from './commands.ts'

@@ -76,7 +76,7 @@ async function positionsIn({ ports }: ShareParts, groupId: string, { topicName, 
     ports.shareStore.summary({ groupId, topicId, partition }),
   )
   const byIndex = new Map([...summaries].map(([{ partition }, summary]) => [partition, summary]))
-  // Asked second, so that no end is older than its start offset.
+  // End offsets are requested after the start offsets, so that an end offset is never the older of the two.
   const ends = await ports.partitionEnds(topicName, [...byIndex.keys()])
   return partitions.map(partitionIndex => {
     const summary = byIndex.get(partitionIndex)

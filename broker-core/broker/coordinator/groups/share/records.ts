@@ -9,9 +9,8 @@ import {
   shareGroupTargetAssignmentMetadataRecord,
 } from '../../../../kafka/protocol/persisted/group/share-group.ts'
 import type { PersistedRecord } from '../../runtime/machine.ts'
-import type { TopicIdPartitions } from '../consumer/commands.ts'
-import { memberStates, type TargetAssignment } from '../consumer/consumer-group.ts'
-import { listed } from '../consumer/reconcile.ts'
+import { type TopicIdPartitions, memberStates, type TargetAssignment } from '../common/members.ts'
+import { listPartitions } from '../common/reconcile.ts'
 import { groupRecord } from '../group-record.ts'
 import { withInitializing } from './ledger.ts'
 import type { NamedPartitions, ShareFact, ShareProgress, ShareSubscription, StateLedger } from './share-group.ts'
@@ -34,7 +33,11 @@ export function encodeShareFact(fact: ShareFact): PersistedRecord | undefined {
       return groupRecord(shareGroupTargetAssignmentMetadataRecord, fact, value)
     }
     case 'share-target':
-      return groupRecord(shareGroupTargetAssignmentMemberRecord, fact, fact.target && { topicPartitions: listed(fact.target) })
+      return groupRecord(
+        shareGroupTargetAssignmentMemberRecord,
+        fact,
+        fact.target && { topicPartitions: listPartitions(fact.target) },
+      )
     case 'share-current':
       return groupRecord(shareGroupCurrentMemberAssignmentRecord, fact, fact.progress && storedProgress(fact.progress))
     case 'share-ledger':
@@ -78,7 +81,7 @@ const storedProgress = (progress: ShareProgress): StoredProgress => ({
   memberEpoch: progress.epoch,
   previousMemberEpoch: progress.previousEpoch,
   state: memberStates.indexOf('stable'),
-  assignedPartitions: listed(progress.assigned),
+  assignedPartitions: listPartitions(progress.assigned),
 })
 
 const progressOf = (stored: StoredProgress): ShareProgress => ({

@@ -1,4 +1,5 @@
-import { noTarget, type TargetAssignment, withEntry } from '../consumer/consumer-group.ts'
+import { noTarget, type TargetAssignment } from '../common/members.ts'
+import { withEntry } from '../common/with-entry.ts'
 
 export interface ShareSubscription {
   readonly rackId: string | null

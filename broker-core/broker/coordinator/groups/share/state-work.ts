@@ -52,7 +52,7 @@ export class StateWork {
     return result
   }
 
-  /** One that has not begun yet also does what has become necessary since it was asked for. */
+  /** A catch-up that is still queued also covers the work that has become necessary since it was requested. */
   catchUp(groupId: string): void {
     if (this.#lines.get(groupId)?.hasCatchUp !== true) void this.change(groupId, { kind: 'catch-up' })
   }

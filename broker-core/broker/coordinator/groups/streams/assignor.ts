@@ -1,5 +1,5 @@
 import { groupedBy } from '../../../../kafka/base/grouped-by.ts'
-import type { TargetAssignment } from '../consumer/consumer-group.ts'
+import type { TargetAssignment } from '../common/members.ts'
 import type { TaskOffsets } from './streams-group.ts'
 import { listTasks, taskKey, type TaskRole } from './tasks.ts'
 

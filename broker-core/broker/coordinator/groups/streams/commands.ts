@@ -2,7 +2,7 @@ import type { RequestOf, ResponseOf } from '../../../../kafka/protocol/api.ts'
 import type { streamsGroupHeartbeat } from '../../../../kafka/protocol/messages/88-streams-group-heartbeat.ts'
 import type { Ticket } from '../../runtime/machine.ts'
 import type { GroupCaller } from '../commands.ts'
-import type { Rejection } from '../consumer/member-checks.ts'
+import type { Rejection } from '../common/member-checks.ts'
 import type { InternalTopic, Topology } from './topology.ts'
 
 export type StreamsHeartbeat = RequestOf<typeof streamsGroupHeartbeat> & { readonly caller: GroupCaller }
@@ -11,7 +11,7 @@ export interface StreamsHeartbeatReply {
   readonly response: ResponseOf<typeof streamsGroupHeartbeat>
   /** STR-04: the handler creates them, because it knows the user's permissions. */
   readonly missingTopics: readonly InternalTopic[]
-  /** Of the group, if the member is in it. */
+  /** Set only if the member is in the group. */
   readonly topology?: Topology
 }
 

@@ -3,7 +3,7 @@ import { decodeVersioned, encodeVersioned, message, type MessageOf } from '../..
 import { bytes } from '../../../../kafka/protocol/schema/primitives.ts'
 import { topologyDescription } from '../../../../kafka/protocol/streams-group-parts.ts'
 import { answer } from '../../runtime/machine.ts'
-import type { GroupDecision } from '../classic/draft.ts'
+import type { GroupDecision } from '../common/decision.ts'
 import type { DescriptionCommand } from './commands.ts'
 import { StreamsDraft } from './draft.ts'
 import type { StreamsGroup } from './streams-group.ts'

@@ -1,5 +1,5 @@
-import type { MemberProgress } from '../consumer/consumer-group.ts'
-import { MemberDraft } from '../consumer/member-draft.ts'
+import { MemberDraft } from '../common/member-draft.ts'
+import type { MemberProgress } from '../common/members.ts'
 import {
   emptyStreamsGroup,
   evolveStreamsGroup,

@@ -2,10 +2,10 @@ import { encodeRecordValue } from '../../../../kafka/protocol/persisted/coordina
 import { streamsGroupTopologyRecord } from '../../../../kafka/protocol/persisted/group/streams-group.ts'
 import { bytes } from '../../../../kafka/protocol/schema/primitives.ts'
 import { answer } from '../../runtime/machine.ts'
-import type { GroupDecision } from '../classic/draft.ts'
-import { freshProgress, joinEpoch, noTarget, staticLeaveEpoch } from '../consumer/consumer-group.ts'
-import { type ConsumerContext, streamsSetting } from '../consumer/context.ts'
-import { checkMember, type Rejection } from '../consumer/member-checks.ts'
+import { type GroupContext, streamsSetting } from '../common/context.ts'
+import type { GroupDecision } from '../common/decision.ts'
+import { checkMember, type Rejection } from '../common/member-checks.ts'
+import { freshProgress, joinEpoch, noTarget, staticLeaveEpoch } from '../common/members.ts'
 import { groupTombstones, isEmptyGroup } from '../group-view.ts'
 import type { Group } from '../state.ts'
 import type { StreamsHeartbeat, StreamsHeartbeatCommand } from './commands.ts'
@@ -29,7 +29,7 @@ export function decideStreamsHeartbeat(
   present: Group | undefined,
   command: StreamsHeartbeatCommand,
   nowMs: number,
-  context: ConsumerContext,
+  context: GroupContext,
 ): GroupDecision {
   const { groupId, memberEpoch, ticket } = command
   const reject = (rejection: Rejection): GroupDecision => answer(ticket, rejectHeartbeat(rejection))
@@ -67,7 +67,7 @@ function describeMissingGroup(groupId: string, present: Group | undefined): Reje
   return { error, message: `Group ${groupId} is not a streams group, but a ${present.type} group.${advice}` }
 }
 
-function leave(draft: StreamsDraft, command: StreamsHeartbeatCommand, nowMs: number, context: ConsumerContext): void {
+function leave(draft: StreamsDraft, command: StreamsHeartbeatCommand, nowMs: number, context: GroupContext): void {
   const { groupId, memberId } = command
   if (command.memberEpoch === staticLeaveEpoch) {
     const { assigned, epoch } = draft.member(memberId)
@@ -84,7 +84,7 @@ function stay(
   draft: StreamsDraft,
   command: StreamsHeartbeatCommand,
   { reported, nowMs }: { readonly reported: ReportedTasks; readonly nowMs: number },
-  context: ConsumerContext,
+  context: GroupContext,
 ): Rejection | undefined {
   const { groupId, memberId } = command
   const topology = draft.group.topology ?? command.topology

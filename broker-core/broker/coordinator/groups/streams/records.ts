@@ -10,8 +10,8 @@ import {
 } from '../../../../kafka/protocol/persisted/group/streams-group.ts'
 import { findUnknownTag, withUnknownTag } from '../../../../kafka/protocol/schema/struct.ts'
 import type { PersistedRecord } from '../../runtime/machine.ts'
-import { type MemberProgress, memberStates, type Owned } from '../consumer/consumer-group.ts'
-import { ownedIn } from '../consumer/records.ts'
+import { type MemberProgress, memberStates, type Owned } from '../common/members.ts'
+import { decodeOwned } from '../common/stored-assignment.ts'
 import { groupRecord } from '../group-record.ts'
 import type { StreamsFact } from './streams-group.ts'
 import { keyTasks, listTasks, type TaskIds, taskKey } from './tasks.ts'
@@ -123,7 +123,7 @@ function decodeProgress(value: StoredProgress): MemberProgress {
     previousEpoch: value.previousMemberEpoch,
     // An unknown state of a newer coordinator: the member must report its tasks before it continues.
     state: memberStates[value.state - firstStateCode] ?? 'unrevoked',
-    assigned: ownedIn(keyTasks(value), value.memberEpoch),
-    pendingRevocation: ownedIn(revoking, value.memberEpoch),
+    assigned: decodeOwned(keyTasks(value), value.memberEpoch),
+    pendingRevocation: decodeOwned(revoking, value.memberEpoch),
   }
 }

@@ -2,7 +2,7 @@ import { errorMessage, type KafkaErrorName } from '../../../../kafka/model/kafka
 import type { RequestOf } from '../../../../kafka/protocol/api.ts'
 import type { streamsGroupTopologyDescriptionUpdate } from '../../../../kafka/protocol/messages/93-streams-group-topology-description-update.ts'
 import type { CoordinatorMetadata } from '../../ports.ts'
-import type { Rejection } from '../consumer/member-checks.ts'
+import type { Rejection } from '../common/member-checks.ts'
 import type { GroupShards } from '../machine.ts'
 import type { GroupSettings } from '../settings.ts'
 import { streamsGroupIn } from '../state.ts'

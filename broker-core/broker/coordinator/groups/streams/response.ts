@@ -1,11 +1,10 @@
 import { errorCode } from '../../../../kafka/model/kafka-errors.ts'
 import { streamsGroupHeartbeat } from '../../../../kafka/protocol/messages/88-streams-group-heartbeat.ts'
 import { listInputTopics, streamsStatus } from '../../../../kafka/protocol/streams-group-parts.ts'
-import type { TopicIdPartitions } from '../consumer/commands.ts'
-import { joinEpoch } from '../consumer/consumer-group.ts'
-import { type ConsumerContext, streamsSetting } from '../consumer/context.ts'
-import type { Rejection } from '../consumer/member-checks.ts'
-import { isAllOf, sameOwned } from '../consumer/reconcile.ts'
+import { type GroupContext, streamsSetting } from '../common/context.ts'
+import type { Rejection } from '../common/member-checks.ts'
+import { type TopicIdPartitions, joinEpoch } from '../common/members.ts'
+import { isAllOf, sameOwned } from '../common/reconcile.ts'
 import type { StreamsHeartbeat, StreamsHeartbeatReply } from './commands.ts'
 import type { StreamsGroup, StreamsMember } from './streams-group.ts'
 import { listRequiredTags } from './target.ts'
@@ -39,11 +38,11 @@ export const acceptLeave = ({ memberId, memberEpoch }: StreamsHeartbeat): Stream
 })
 
 /** STR-08 */
-export function acceptHeartbeat(request: StreamsHeartbeat, outcome: Outcome, context: ConsumerContext): StreamsHeartbeatReply {
+export function acceptHeartbeat(request: StreamsHeartbeat, outcome: Outcome, context: GroupContext): StreamsHeartbeatReply {
   const { group, member, before, reported } = outcome
   const isJoining = request.memberEpoch === joinEpoch
   const hasChanged = before === undefined || !sameOwned(before.assigned, member.assigned)
-  // A client reports its tasks after a heartbeat has failed. The response that it missed may have had others.
+  // A client reports its tasks after a failed heartbeat. The response that it missed may have changed its assignment.
   const isBehind = reported !== null && !isAllOf(reported, member.assigned)
   const lacksDescription = isJoining || (group.description === undefined && !group.isDescriptionRejected)
   const response: Response = {
@@ -63,7 +62,7 @@ export function acceptHeartbeat(request: StreamsHeartbeat, outcome: Outcome, con
   return { response, missingTopics: outcome.resolved.missingTopics, topology: outcome.topology }
 }
 
-function listStatuses({ caller }: StreamsHeartbeat, outcome: Outcome, context: ConsumerContext): Status[] {
+function listStatuses({ caller }: StreamsHeartbeat, outcome: Outcome, context: GroupContext): Status[] {
   const { group, member, topology, delayedBy } = outcome
   const { problem } = outcome.resolved
   const statuses: Status[] = []
@@ -82,7 +81,7 @@ function listStatuses({ caller }: StreamsHeartbeat, outcome: Outcome, context: C
 }
 
 /** For interactive queries: the input partitions of each member that has an `application.server`. */
-function listEndpoints({ group, topology }: Outcome, { metadata }: ConsumerContext): Response['partitionsByUserEndpoint'] {
+function listEndpoints({ group, topology }: Outcome, { metadata }: GroupContext): Response['partitionsByUserEndpoint'] {
   const inputs = new Map(topology.subtopologies.map(it => [it.subtopologyId, listInputTopics(it)]))
   const listPartitions = ({ subtopologyId, partitions }: TaskIds) =>
     (inputs.get(subtopologyId) ?? []).map(topic => {

@@ -4,14 +4,14 @@ import {
   streamsGroupMetadataRecord,
 } from '../../../../kafka/protocol/persisted/group/streams-group.ts'
 import {
-  consumerGroupState,
-  type ConsumerGroupState,
+  computeAssignmentState,
+  type AssignmentState,
   freshProgress,
   type MemberProgress,
   type TargetAssignment,
-  withEntry,
-} from '../consumer/consumer-group.ts'
-import { sameOwned } from '../consumer/reconcile.ts'
+} from '../common/members.ts'
+import { sameOwned } from '../common/reconcile.ts'
+import { withEntry } from '../common/with-entry.ts'
 import type { GroupFact } from '../facts.ts'
 import type { StreamsHeartbeat } from './commands.ts'
 import type { ResolvedTopology, Topology } from './topology.ts'
@@ -26,12 +26,12 @@ interface ReportedOffsets {
   readonly taskEndOffsets: TaskOffsets
 }
 
-/** Its tasks are under task keys. */
+/** A member's assignment is keyed by `taskKey` instead of by topic id. */
 export interface StreamsMember extends StreamsMemberMetadata, MemberProgress, ReportedOffsets {
   readonly memberId: string
 }
 
-/** What a new coordinator starts without. */
+/** State that is not stored, and is therefore lost when the coordinator moves. */
 interface SoftState {
   /** The topology with the partition counts of the metadata version `seenVersion`. */
   readonly resolved: ResolvedTopology | undefined
@@ -98,8 +98,8 @@ export const emptyStreamsGroup = (groupId: string): StreamsGroup => ({
 })
 
 /** STR-05 */
-export const streamsGroupState = (group: StreamsGroup): ConsumerGroupState | 'NotReady' =>
-  group.members.size > 0 && group.validatedTopologyEpoch !== group.topology?.epoch ? 'NotReady' : consumerGroupState(group)
+export const streamsGroupState = (group: StreamsGroup): AssignmentState | 'NotReady' =>
+  group.members.size > 0 && group.validatedTopologyEpoch !== group.topology?.epoch ? 'NotReady' : computeAssignmentState(group)
 
 export const findInstance = ({ members }: StreamsGroup, instanceId: string | null): StreamsMember | undefined =>
   instanceId === null ? undefined : [...members.values()].find(member => member.instanceId === instanceId)
@@ -137,7 +137,7 @@ const newMember = (memberId: string): StreamsMember => ({
   taskEndOffsets: [],
 })
 
-/** Without a change, the member is removed. */
+/** Applies `change` to a member, or removes the member if `change` is undefined. */
 function withMember(group: StreamsGroup, memberId: string, change: Partial<StreamsMember> | undefined): StreamsGroup {
   const before = group.members.get(memberId)
   const after = change && { ...(before ?? newMember(memberId)), ...change }

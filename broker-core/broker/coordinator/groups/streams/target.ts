@@ -1,10 +1,9 @@
 import { listItemsOf } from '../../../../kafka/model/config-value.ts'
 import { listTopologyTopics } from '../../../../kafka/protocol/streams-group-parts.ts'
-import { noTarget } from '../consumer/consumer-group.ts'
-import { type ConsumerContext, streamsSetting } from '../consumer/context.ts'
-import { reconcile, sameTarget } from '../consumer/reconcile.ts'
-import type { TopicIdPartitions } from '../consumer/commands.ts'
-import { hashOf } from '../consumer/target.ts'
+import { type GroupContext, streamsSetting } from '../common/context.ts'
+import { noTarget, type TopicIdPartitions } from '../common/members.ts'
+import { hashTopicMetadata } from '../common/metadata-hash.ts'
+import { reconcile, sameTarget } from '../common/reconcile.ts'
 import { assignTasks } from './assignor.ts'
 import type { StreamsDraft } from './draft.ts'
 import type { StreamsGroup, StreamsMember } from './streams-group.ts'
@@ -12,12 +11,12 @@ import { subtopologyInKey, taskKey, taskRoles } from './tasks.ts'
 import { type ResolvedTopology, resolveTopology, type Topology } from './topology.ts'
 
 /** STR-08: the client tags that every member should have. */
-export function listRequiredTags({ metadata, settings }: ConsumerContext, groupId: string): readonly string[] {
+export function listRequiredTags({ metadata, settings }: GroupContext, groupId: string): readonly string[] {
   const own = metadata.groupConfig(groupId).get('streams.rack.aware.assignment.tags')
   return own === undefined ? settings.streamsRackAwareTags : listItemsOf(own)
 }
 
-function listAssignmentConfigs(context: ConsumerContext, groupId: string): { key: string; value: string }[] {
+function listAssignmentConfigs(context: GroupContext, groupId: string): { key: string; value: string }[] {
   const standbys = { key: 'num.standby.replicas', value: String(streamsSetting(context, groupId, 'num.standby.replicas')) }
   const tags = listRequiredTags(context, groupId).join()
   return tags === '' ? [standbys] : [standbys, { key: 'rack.aware.assignment.tags', value: tags }]
@@ -28,12 +27,14 @@ export function refreshStreamsEpoch(
   draft: StreamsDraft,
   { topology, hasChangedMember }: { readonly topology: Topology; readonly hasChangedMember: boolean },
   nowMs: number,
-  context: ConsumerContext,
+  context: GroupContext,
 ): ResolvedTopology {
   const { group } = draft
   const seenVersion = context.metadataVersion()
   const metadataHash =
-    seenVersion === group.seenVersion ? group.metadataHash : hashOf(listTopologyTopics(topology.subtopologies), context)
+    seenVersion === group.seenVersion
+      ? group.metadataHash
+      : hashTopicMetadata(listTopologyTopics(topology.subtopologies), context)
   const known = metadataHash === group.metadataHash ? group.resolved : undefined
   const resolved = known ?? resolveTopology(topology, name => context.metadata.topic(name)?.partitionCount)
   if (seenVersion !== group.seenVersion) draft.remember({ resolved, seenVersion })
@@ -53,7 +54,7 @@ export function updateStreamsTarget(
   draft: StreamsDraft,
   resolved: ResolvedTopology,
   nowMs: number,
-  context: ConsumerContext,
+  context: GroupContext,
 ): string | undefined {
   const { groupId, epoch, targetEpoch, targetSinceMs, delayedSinceMs, members, targets } = draft.group
   if (epoch <= targetEpoch) return undefined

@@ -1,8 +1,7 @@
-import type { TopicIdPartitions } from '../consumer/commands.ts'
-import type { Owned, TargetAssignment } from '../consumer/consumer-group.ts'
+import type { TopicIdPartitions, Owned, TargetAssignment } from '../common/members.ts'
 
 /**
- * Streams groups reconcile their members with the code of consumer groups (CG-05). Where that has a topic id, they have a task key:
+ * Streams groups reconcile their members with `common/reconcile.ts` (CG-05). In place of a topic id, they use a task key:
  * a role and a subtopology. The partition is the task's number.
  */
 export const taskRoles = ['activeTasks', 'standbyTasks', 'warmupTasks'] as const

@@ -1,20 +1,20 @@
 import { nothing } from '../../runtime/machine.ts'
-import type { GroupDecision } from '../classic/draft.ts'
-import { type ConsumerContext, streamsSetting } from '../consumer/context.ts'
+import { type GroupContext, streamsSetting } from '../common/context.ts'
+import type { GroupDecision } from '../common/decision.ts'
+import type { MemberTimeoutCommand } from '../common/members.ts'
 import { StreamsDraft } from './draft.ts'
 import type { StreamsGroup } from './streams-group.ts'
 
-/** CG-06: the session of a member has expired. With `memberEpoch`, its time to give up tasks in that epoch has. */
-export function decideStreamsTimeout(
-  group: StreamsGroup,
-  { memberId, memberEpoch }: { readonly memberId: string; readonly memberEpoch?: number },
-  nowMs: number,
-): GroupDecision {
-  const member = group.members.get(memberId)
+/** CG-06: fences a member whose session or rebalance timeout has expired. */
+export function decideStreamsTimeout(group: StreamsGroup, timeout: MemberTimeoutCommand, nowMs: number): GroupDecision {
+  const member = group.members.get(timeout.memberId)
   if (member === undefined) return nothing
-  if (memberEpoch !== undefined && (member.state !== 'unrevoked' || member.epoch !== memberEpoch)) return nothing
+  if (timeout.kind === 'member-revocation-expired') {
+    const isStillRevoking = member.state === 'unrevoked' && member.epoch === timeout.memberEpoch
+    if (!isStillRevoking) return nothing
+  }
   const draft = new StreamsDraft(group)
-  draft.fence(memberId, nowMs)
+  draft.fence(member.memberId, nowMs)
   return draft.decision()
 }
 
@@ -22,13 +22,13 @@ export function decideStreamsTimeout(
 const endpointEpochRange = 2 ** 30
 
 /** STR-10: restarts the timers at a new coordinator. */
-export function resumeStreamsGroup(group: StreamsGroup, nowMs: number, context: ConsumerContext): GroupDecision {
+export function resumeStreamsGroup(group: StreamsGroup, nowMs: number, context: GroupContext): GroupDecision {
   const draft = new StreamsDraft(group)
   for (const { memberId, state, rebalanceTimeoutMs } of group.members.values()) {
     draft.sessionTimer(memberId, streamsSetting(context, group.groupId, 'session.timeout.ms'))
     if (state === 'unrevoked') draft.revocationTimer(memberId, rebalanceTimeoutMs)
   }
-  // Counting on from a compacted log could repeat an epoch that a member knows with other endpoints.
+  // The endpoint epoch is not stored. Starting from the clock avoids reusing one that a member knows with other endpoints.
   if (group.endpointEpoch > 0) draft.remember({ endpointEpoch: nowMs % endpointEpochRange })
   return draft.decision()
 }

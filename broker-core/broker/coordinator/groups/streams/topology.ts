@@ -93,7 +93,7 @@ const largest = (counts: readonly number[]): number => counts.reduce((a, b) => M
 
 /**
  * A repartition topic without a count of its own gets the largest one among the inputs of its producer. Foreign-key joins form
- * cycles, so the inputs that are known by then have to do.
+ * cycles, so only the inputs whose counts are already known are used.
  */
 function deriveRepartitionCounts(subtopologies: readonly Subtopology[], existing: PartitionCount): Map<string, number> {
   const fixed = subtopologies.flatMap(it => it.repartitionSourceTopics).filter(it => it.partitions > 0)

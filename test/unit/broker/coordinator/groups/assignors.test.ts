@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type AssignableMember, assign } from '../../../../../broker-core/broker/coordinator/groups/consumer/assignors.ts'
-import type { TargetAssignment } from '../../../../../broker-core/broker/coordinator/groups/consumer/consumer-group.ts'
+import type { TargetAssignment } from '../../../../../broker-core/broker/coordinator/groups/common/members.ts'
 
 const topicIds = ['t0', 't1', 't2', 't3']
 

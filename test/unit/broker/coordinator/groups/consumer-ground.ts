@@ -1,8 +1,6 @@
-import type {
-  ConsumerHeartbeatCommand,
-  ConsumerHeartbeatReply,
-  TopicIdPartitions,
-} from '../../../../../broker-core/broker/coordinator/groups/consumer/commands.ts'
+import type { ConsumerHeartbeatCommand } from '../../../../../broker-core/broker/coordinator/groups/consumer/commands.ts'
+import type { GroupHeartbeatReply } from '../../../../../broker-core/broker/coordinator/groups/common/heartbeat-reply.ts'
+import type { TopicIdPartitions } from '../../../../../broker-core/broker/coordinator/groups/common/members.ts'
 import type { GroupSettings } from '../../../../../broker-core/broker/coordinator/groups/settings.ts'
 import { groupGround, type GroupGround, groupId, now } from './group-ground.ts'
 
@@ -14,7 +12,7 @@ export async function consumerGround(settings: Partial<GroupSettings> = {}): Pro
 
 type Wishes = Partial<Omit<ConsumerHeartbeatCommand, 'kind' | 'ticket' | 'freshId'>> & { readonly apiVersion?: number }
 
-export const beat = (at: GroupGround, wishes: Wishes): Promise<ConsumerHeartbeatReply> =>
+export const beat = (at: GroupGround, wishes: Wishes): Promise<GroupHeartbeatReply> =>
   now(
     at,
     at.coordinator.consumerHeartbeat({
@@ -71,7 +69,7 @@ export class Consumer {
   }
 
   /** One heartbeat. A fenced member gives up everything and begins anew. */
-  async beat(): Promise<ConsumerHeartbeatReply> {
+  async beat(): Promise<GroupHeartbeatReply> {
     const isFull = this.epoch === 0 || this.isUnsure
     const full = { ...joinWishes, ...this.wishes, ownedPartitions: this.reported }
     const request = isFull ? full : { ownedPartitions: this.reported }
@@ -89,7 +87,7 @@ export class Consumer {
     return reply
   }
 
-  leave(): Promise<ConsumerHeartbeatReply> {
+  leave(): Promise<GroupHeartbeatReply> {
     this.owned.clear()
     return beat(this.at, { memberId: this.memberId, memberEpoch: -1 })
   }

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { TargetAssignment } from '../../../../../broker-core/broker/coordinator/groups/consumer/consumer-group.ts'
+import type { TargetAssignment } from '../../../../../broker-core/broker/coordinator/groups/common/members.ts'
 import { assignShares } from '../../../../../broker-core/broker/coordinator/groups/share/assignor.ts'
 
 type Targets = ReadonlyMap<string, TargetAssignment>

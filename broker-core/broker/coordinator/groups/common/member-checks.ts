@@ -1,7 +1,6 @@
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { membersPerGroupMax } from '../settings.ts'
-import type { ConsumerHeartbeatCommand } from './commands.ts'
-import { joinEpoch, type MemberProgress, staticLeaveEpoch } from './consumer-group.ts'
+import { type TopicIdPartitions, joinEpoch, type MemberProgress, staticLeaveEpoch } from './members.ts'
 import { isWithin } from './reconcile.ts'
 
 export interface Rejection {
@@ -16,7 +15,12 @@ export interface EpochMember extends MemberProgress {
   readonly classic?: object | null
 }
 
-type Heartbeat = Pick<ConsumerHeartbeatCommand, 'memberId' | 'memberEpoch' | 'instanceId' | 'ownedPartitions'>
+interface Heartbeat {
+  readonly memberId: string
+  readonly memberEpoch: number
+  readonly instanceId: string | null
+  readonly ownedPartitions: readonly TopicIdPartitions[] | null
+}
 
 interface Membership {
   readonly members: ReadonlyMap<string, EpochMember>
@@ -39,7 +43,7 @@ export function checkMember({ members, holder, sizeMax }: Membership, heartbeat:
   return memberEpoch < 0 ? undefined : checkEpoch(member, heartbeat)
 }
 
-/** CG-09 */
+/** CG-09: an instance id belongs to one member at a time. */
 function checkInstance(holder: EpochMember | undefined, { instanceId, memberEpoch, memberId }: Heartbeat): Rejection | undefined {
   if (instanceId === null || holder?.memberId === memberId) return undefined
   if (memberEpoch !== joinEpoch) {
@@ -51,7 +55,7 @@ function checkInstance(holder: EpochMember | undefined, { instanceId, memberEpoc
   return { error: 'UNRELEASED_INSTANCE_ID', message: `Instance ${instanceId} is in use.` }
 }
 
-/** CG-07 */
+/** CG-07: the previous epoch is also accepted, in case the response with the new one was lost. */
 function checkEpoch(member: EpochMember, { memberEpoch, ownedPartitions }: Heartbeat): Rejection | undefined {
   if (memberEpoch === member.epoch) return undefined
   const isLostResponse = memberEpoch === member.previousEpoch && isWithin(ownedPartitions, member.assigned)

@@ -1,5 +1,4 @@
-import type { TopicIdPartitions } from './commands.ts'
-import type { MemberProgress, Owned, TargetAssignment } from './consumer-group.ts'
+import type { TopicIdPartitions, MemberProgress, Owned, TargetAssignment } from './members.ts'
 
 interface Reconciliation {
   readonly progress: MemberProgress
@@ -23,7 +22,7 @@ export function reconcile(on: Reconciliation): MemberProgress {
     case 'stable':
       return progress.epoch === targetEpoch && !on.hasNewSubscription ? progress : nextStep(on, progress.epoch)
     case 'unrevoked':
-      // Without a report it may still have them.
+      // A member that reports no partitions may still own those that it has to revoke.
       return owns(on.reported, progress.pendingRevocation) ? progress : nextStep(on, Math.min(progress.epoch + 1, targetEpoch))
     case 'unreleased':
       return nextStep(on, progress.epoch)
@@ -117,7 +116,7 @@ export function sameTarget(left: TargetAssignment | undefined, right: TargetAssi
   return true
 }
 
-export const listed = (owned: Owned | TargetAssignment): readonly TopicIdPartitions[] =>
+export const listPartitions = (owned: Owned | TargetAssignment): readonly TopicIdPartitions[] =>
   [...owned].map(([topicId, partitions]) => ({ topicId, partitions: [...partitions.keys()].toSorted((a, b) => a - b) }))
 
 function intersection(owned: Owned, target: TargetAssignment): Owned {

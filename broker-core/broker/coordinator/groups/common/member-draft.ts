@@ -1,9 +1,9 @@
 import { assert } from '../../../../kafka/base/assert.ts'
 import { type TicketReply, replyTo, type Ticket, type TimerChange } from '../../runtime/machine.ts'
-import type { GroupDecision } from '../classic/draft.ts'
 import type { GroupCommand } from '../commands.ts'
 import type { GroupFact } from '../facts.ts'
-import type { MemberProgress } from './consumer-group.ts'
+import type { GroupDecision } from './decision.ts'
+import type { MemberProgress } from './members.ts'
 
 interface GroupOf<Member> {
   readonly groupId: string
@@ -69,11 +69,11 @@ export abstract class MemberDraft<Member extends MemberProgress, Group extends G
 
   #session(memberId: string, delayMs: number): TimerChange<GroupCommand> {
     const { groupId } = this.#group
-    const command = { kind: 'consumer-session-expired', groupId, memberId } as const
+    const command = { kind: 'member-session-expired', groupId, memberId } as const
     return { key: sessionKey(groupId, memberId), delayMs, command }
   }
 
-  /** CG-06; undefined when there is nothing left to give up. */
+  /** CG-06: starts the time limit for revoking partitions, or cancels it if `delayMs` is undefined. */
   revocationTimer(memberId: string, delayMs: number | undefined): void {
     const { groupId } = this.#group
     const key = revocationKey(groupId, memberId)
@@ -82,7 +82,7 @@ export abstract class MemberDraft<Member extends MemberProgress, Group extends G
       return
     }
     const memberEpoch = this.member(memberId).epoch
-    this.timers.push({ key, delayMs, command: { kind: 'consumer-revocation-expired', groupId, memberId, memberEpoch } })
+    this.timers.push({ key, delayMs, command: { kind: 'member-revocation-expired', groupId, memberId, memberEpoch } })
   }
 
   reply<Value>(ticket: Ticket<Value>, value: NoInfer<Value>): void {
@@ -94,5 +94,5 @@ export abstract class MemberDraft<Member extends MemberProgress, Group extends G
   }
 }
 
-const sessionKey = (groupId: string, memberId: string): string => `consumer-session\0${groupId}\0${memberId}`
-const revocationKey = (groupId: string, memberId: string): string => `consumer-revocation\0${groupId}\0${memberId}`
+const sessionKey = (groupId: string, memberId: string): string => `member-session\0${groupId}\0${memberId}`
+const revocationKey = (groupId: string, memberId: string): string => `member-revocation\0${groupId}\0${memberId}`

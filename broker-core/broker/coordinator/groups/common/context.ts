@@ -2,7 +2,7 @@ import type { CoordinatorMetadata } from '../../ports.ts'
 import type { BoundedSetting, GroupSettings } from '../settings.ts'
 
 /** What decisions on consumer, share and streams groups need besides the group: settings and the newest metadata. */
-export interface ConsumerContext {
+export interface GroupContext {
   readonly settings: GroupSettings
   readonly metadata: Pick<CoordinatorMetadata, 'topic' | 'topicById' | 'topicNames' | 'partitionRacks' | 'groupConfig'>
   /** Increases with every change of topics. */
@@ -10,30 +10,30 @@ export interface ConsumerContext {
 }
 
 /** CG-13: the group's own setting, within the broker's limits. */
-export function sessionTimeoutMs({ metadata, settings }: ConsumerContext, groupId: string): number {
+export function sessionTimeoutMs({ metadata, settings }: GroupContext, groupId: string): number {
   const configured = numberOf(metadata.groupConfig(groupId).get('consumer.session.timeout.ms'))
   if (configured === undefined) return settings.consumerSessionTimeoutMs
   return Math.min(Math.max(configured, settings.consumerSessionTimeoutMsMin), settings.consumerSessionTimeoutMsMax)
 }
 
-export function heartbeatIntervalMs({ metadata, settings }: ConsumerContext, groupId: string): number {
+export function heartbeatIntervalMs({ metadata, settings }: GroupContext, groupId: string): number {
   const configured = numberOf(metadata.groupConfig(groupId).get('consumer.heartbeat.interval.ms'))
   if (configured === undefined) return settings.consumerHeartbeatIntervalMs
   return Math.min(Math.max(configured, settings.consumerHeartbeatIntervalMsMin), settings.consumerHeartbeatIntervalMsMax)
 }
 
-export function assignmentIntervalMs({ metadata, settings }: ConsumerContext, groupId: string): number {
+export function assignmentIntervalMs({ metadata, settings }: GroupContext, groupId: string): number {
   const configured = numberOf(metadata.groupConfig(groupId).get('consumer.assignment.interval.ms'))
   if (configured === undefined) return settings.consumerAssignmentIntervalMs()
   return Math.min(Math.max(configured, settings.consumerAssignmentIntervalMsMin), settings.consumerAssignmentIntervalMsMax)
 }
 
-/** SH-09: the same for a share group. */
-export const shareTimeMs = (context: ConsumerContext, groupId: string, name: keyof GroupSettings['shareTimes']): number =>
+/** SH-09: a share group's own setting, within the broker's limits. */
+export const shareTimeMs = (context: GroupContext, groupId: string, name: keyof GroupSettings['shareTimes']): number =>
   readSetting(context.settings.shareTimes[name], context.metadata.groupConfig(groupId).get(`share.${name}`))
 
-/** STR-12: the same for a streams group. */
-export const streamsSetting = (context: ConsumerContext, groupId: string, name: keyof GroupSettings['streams']): number =>
+/** STR-12: a streams group's own setting, within the broker's limits. */
+export const streamsSetting = (context: GroupContext, groupId: string, name: keyof GroupSettings['streams']): number =>
   readSetting(context.settings.streams[name], context.metadata.groupConfig(groupId).get(`streams.${name}`))
 
 function readSetting({ usual, min, max }: BoundedSetting, own: string | undefined): number {

@@ -1,0 +1,59 @@
+import { unreachable } from '../../../../kafka/base/assert.ts'
+import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
+import { answer, replyTo } from '../../runtime/machine.ts'
+import type { CommitOffsetsCommand } from '../commands.ts'
+import type { GroupDecision } from '../common/decision.ts'
+import { absentGroupRefusal, writeOffsets } from '../offsets/commit.ts'
+import type { GroupSettings } from '../settings.ts'
+import { type ClassicGroup, emptyClassicGroup, memberRefusal } from './classic-group.ts'
+import { ClassicDraft } from './draft.ts'
+import { touchSession } from './membership.ts'
+
+/** OffsetCommit and TxnOffsetCommit of a classic group: OFF-01, OFF-02, TXN-08, TXN-09. */
+export function decideCommit(
+  group: ClassicGroup | undefined,
+  command: CommitOffsetsCommand,
+  nowMs: number,
+  settings: GroupSettings,
+): GroupDecision {
+  const refusal = group === undefined ? absentGroupRefusal(command) : commitRefusal(group, command)
+  if (refusal !== undefined) return answer(command.ticket, refusal)
+  const draft = new ClassicDraft(group ?? emptyClassicGroup(command.groupId, nowMs), nowMs, group === undefined)
+  touchSession(draft, command.memberId)
+  const soft = draft.decision()
+  const written = writeOffsets(command, nowMs, settings)
+  return {
+    ...soft,
+    facts: [...soft.facts, ...written.facts],
+    replies: [replyTo(command.ticket, written.errors)],
+  }
+}
+
+function commitRefusal(group: ClassicGroup, command: CommitOffsetsCommand): KafkaErrorName | undefined {
+  const { generationIdOrMemberEpoch: generationId, memberId, groupInstanceId } = command
+  const isTransactional = command.producer !== undefined
+  if (generationId < 0 && group.state === 'Empty') return undefined
+  if (generationId >= 0 || memberId !== '' || groupInstanceId !== null) {
+    const refusal = memberRefusal(group, command)
+    if (refusal !== undefined) return refusal
+    if (generationId !== group.generationId) return 'ILLEGAL_GENERATION'
+  } else if (!isTransactional) {
+    return 'UNKNOWN_MEMBER_ID'
+  }
+  return isTransactional ? undefined : stateRefusal(group)
+}
+
+function stateRefusal({ state }: ClassicGroup): KafkaErrorName | undefined {
+  switch (state) {
+    case 'CompletingRebalance':
+      return 'REBALANCE_IN_PROGRESS'
+    case 'Empty':
+    case 'PreparingRebalance':
+    case 'Stable':
+      return undefined
+    case 'Dead':
+      return 'COORDINATOR_NOT_AVAILABLE'
+    default:
+      return unreachable(state)
+  }
+}
