@@ -3,7 +3,7 @@ import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { reasonOf, refused } from '../base/failures.ts'
 import { mapConcurrently } from '../base/scheduling/async.ts'
 import type { ImportPosition } from '../contract/views/transfer.ts'
-import { type ClusterId, clusterName } from '../../broker-core/kafka/wire/cluster-pin.ts'
+import { type ClusterId, describeClusterId } from '../../broker-core/kafka/wire/cluster-pin.ts'
 
 const concurrency = 16
 
@@ -62,7 +62,7 @@ export async function assertSameCluster(
   const { clusterId } = await client.refresh([], { signal })
   if (clusterId === side.clusterId) return
   throw refused(
-    `cannot continue: the ${side.role} was ${clusterName(side.clusterId)}, but is now ${clusterName(clusterId)}`,
+    `cannot continue: the ${side.role} was ${describeClusterId(side.clusterId)}, but is now ${describeClusterId(clusterId)}`,
     'Start again from the beginning.',
   )
 }

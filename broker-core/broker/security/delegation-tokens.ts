@@ -3,13 +3,13 @@ import type { HashName } from '../../kafka/env/digest.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import { configNumber, type BrokerConfig } from '../config/broker-config.ts'
 import { protocolOf } from '../config/security-protocol.ts'
-import type { TokenRules } from '../controller/decisions/delegation-tokens.ts'
+import type { DelegationTokenRules } from '../controller/decisions/delegation-tokens.ts'
 import type { MetadataImage } from '../controller/image.ts'
 import type { TokenGate } from '../server/handlers/38-create-delegation-token.ts'
 import { storedPassword, type StoredScramUser } from './sign-in/scram-server.ts'
 
 /** Delegation tokens of one node (KIP-48). All nodes of a cluster need the same `delegation.token.secret.key`. */
-export interface Tokens extends TokenRules, TokenGate {
+export interface Tokens extends DelegationTokenRules, TokenGate {
   userOf(tokenId: string, hash: HashName): StoredScramUser | undefined
 }
 

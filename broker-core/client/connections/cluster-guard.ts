@@ -1,7 +1,13 @@
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 import type { Clock } from '../../kafka/env/clock.ts'
 import { type Endpoint, isSameEndpoint } from '../../kafka/env/network.ts'
-import { type ClusterId, clusterName, ClusterReplacedError, findMismatch, type Mismatch } from '../../kafka/wire/cluster-pin.ts'
+import {
+  type ClusterId,
+  describeClusterId,
+  ClusterReplacedError,
+  findMismatch,
+  type Mismatch,
+} from '../../kafka/wire/cluster-pin.ts'
 import type { OutboundConnection } from '../../kafka/wire/outbound-connection.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { ClientSettings, ClusterIdentity } from '../client-options.ts'
@@ -123,11 +129,11 @@ function otherCluster(address: string, id: ClusterId, own: ClusterIdentity, isBo
   const [origin] = own.givenBy
   const expected =
     origin === undefined
-      ? `this connection is to ${clusterName(own.id)}`
-      : `the bootstrap address ${addressOf(origin)} belongs to ${clusterName(own.id)}`
+      ? `this connection is to ${describeClusterId(own.id)}`
+      : `the bootstrap address ${addressOf(origin)} belongs to ${describeClusterId(own.id)}`
   const advice = isBootstrap
     ? 'Check that the bootstrap addresses and advertised.listeners name only brokers of one cluster.'
     : 'Set advertised.listeners to addresses at which this computer reaches the brokers of that cluster.'
-  const detail = `The broker at ${address} belongs to ${clusterName(id)}, but ${expected}. ${advice}`
+  const detail = `The broker at ${address} belongs to ${describeClusterId(id)}, but ${expected}. ${advice}`
   return new KafkaClientError('INCONSISTENT_CLUSTER_ID', {}, detail)
 }

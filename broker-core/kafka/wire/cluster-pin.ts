@@ -100,7 +100,7 @@ export function remotePin(
   }
 }
 
-export const clusterName = (id: ClusterId): string => (id === null ? 'a cluster without an id' : `cluster ${id}`)
+export const describeClusterId = (id: ClusterId): string => (id === null ? 'a cluster without an id' : `cluster ${id}`)
 
 /** A bootstrap address leads to a different cluster than the pinned one. */
 export class ClusterReplacedError extends Error {
@@ -110,7 +110,7 @@ export class ClusterReplacedError extends Error {
 
   constructor(address: string, expectedId: ClusterId, foundId: ClusterId, advice: string) {
     super(
-      `${address} now leads to ${clusterName(foundId)} instead of ${clusterName(expectedId)}. ` +
+      `${address} now leads to ${describeClusterId(foundId)} instead of ${describeClusterId(expectedId)}. ` +
         `The cluster was probably recreated, or the address or its tunnel now points somewhere else. ${advice}`,
     )
     this.expectedId = expectedId

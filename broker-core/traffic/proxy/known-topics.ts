@@ -5,7 +5,7 @@ import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import type { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
 import type { Upstream } from './upstream.ts'
 
-export interface KnownTopic {
+export interface ProxiedTopic {
   readonly partitions: number
   readonly replicas: number
 }
@@ -17,7 +17,7 @@ const lookupBatchMax = 100
 
 /** Caches the topics in forwarded Metadata responses. Newer versions of Produce and Fetch name a topic only by its id. */
 export class KnownTopics {
-  readonly shapes = new Map<string, KnownTopic>()
+  readonly shapes = new Map<string, ProxiedTopic>()
   readonly #names = new Map<string, string>()
   readonly #missing = new Set<string>()
   readonly #upstream: Pick<Upstream, 'topics'>

@@ -7,7 +7,7 @@ import { Traffic, type TrafficQueries } from '../traffic.ts'
 import type { BrokerAddress } from './addresses.ts'
 import { responseBytesMax } from './broker-link.ts'
 import { FrameBudget } from './frame-budget.ts'
-import { type KnownTopic, KnownTopics } from './known-topics.ts'
+import { type ProxiedTopic, KnownTopics } from './known-topics.ts'
 import { LocalPorts } from './local-ports.ts'
 import { OwnAddress, OwnPorts } from './own-ports.ts'
 import { Session, type SessionParts } from './session.ts'
@@ -100,7 +100,7 @@ export class KafkaProxy {
   }
 
   /** Returns the topics that clients have requested metadata for. */
-  topics(): ReadonlyMap<string, KnownTopic> {
+  topics(): ReadonlyMap<string, ProxiedTopic> {
     return this.#parts.topics.shapes
   }
 

@@ -6,7 +6,7 @@ import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
 import {
-  clusterName,
+  describeClusterId,
   type ClusterPin,
   ClusterReplacedError,
   findMismatch,
@@ -270,7 +270,7 @@ export class Upstream {
   #toError({ address, expectedId, foundId, isReplacement }: Mismatch): Error {
     if (isReplacement) return new ClusterReplacedError(address, expectedId, foundId, this.#pin.advice)
     return new OtherCluster(
-      `another cluster answers at ${address}: ${clusterName(foundId)} instead of ${clusterName(expectedId)}`,
+      `another cluster answers at ${address}: ${describeClusterId(foundId)} instead of ${describeClusterId(expectedId)}`,
     )
   }
 

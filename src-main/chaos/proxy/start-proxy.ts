@@ -12,7 +12,7 @@ import {
 } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import type { ActiveFault } from '../../../broker-core/traffic/faults/active-fault.ts'
 import { FaultList, type Faults } from '../../../broker-core/traffic/faults/fault-list.ts'
-import type { KnownTopic } from '../../../broker-core/traffic/proxy/known-topics.ts'
+import type { ProxiedTopic } from '../../../broker-core/traffic/proxy/known-topics.ts'
 import { validateProxyFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
 import type { ProxyAddress } from '../../../broker-core/traffic/proxy/proxy.ts'
 import type { Scope } from '../../../broker-core/traffic/tally.ts'
@@ -75,7 +75,7 @@ export interface ProxyThreadMethods {
   start(target: ProxyTarget, pin: PinSnapshot): Promise<void>
   movePin(pin: PinSnapshot): void
   queryTraffic(nodeId: number, query: TrafficQuery): unknown
-  topics(): ReadonlyMap<string, KnownTopic>
+  topics(): ReadonlyMap<string, ProxiedTopic>
   setFaults(all: readonly ActiveFault[]): void
   setReadOnly(isReadOnly: boolean): void
 }

@@ -11,7 +11,7 @@ import type { MetadataRecord } from '../metadata-records.ts'
 export type DelegationToken = MetadataImage['delegationTokens'] extends ReadonlyMap<string, infer Token> ? Token : never
 
 /** `delegation.token.*` of the controller, and how it makes keys. */
-export interface TokenRules {
+export interface DelegationTokenRules {
   readonly maxLifetimeMs: number
   readonly renewalMs: number
   /** The key of a token, which is its password (KIP-48). */
@@ -31,10 +31,10 @@ export function decideCreateToken(
   state: ControllerState,
   request: RequestOf<typeof createDelegationToken>,
   requester: string,
-  rules: TokenRules,
+  rules: DelegationTokenRules,
 ): ControllerDecision<Created> {
   const owner = request.ownerPrincipalName ? `${request.ownerPrincipalType || 'User'}:${request.ownerPrincipalName}` : requester
-  const none = { ...createDelegationToken.response.zero, ...partsOf(owner), ...requesterPartsOf(requester) }
+  const none = { ...createDelegationToken.response.zero, ...parseTokenOwner(owner), ...requesterPartsOf(requester) }
   if (request.renewers.some(({ principalType }) => principalType !== 'User'))
     return { records: [], reply: { ...none, errorCode: errorCode('INVALID_PRINCIPAL_TYPE') } }
   const nowMs = rules.nowMs()
@@ -68,7 +68,7 @@ export function decideRenewToken(
   state: ControllerState,
   { hmac, renewPeriodMs }: RequestOf<typeof renewDelegationToken>,
   user: string,
-  rules: TokenRules,
+  rules: DelegationTokenRules,
 ): ControllerDecision<Renewed> {
   const token = tokenWith(state, hmac, rules)
   const nowMs = rules.nowMs()
@@ -83,7 +83,7 @@ export function decideExpireToken(
   state: ControllerState,
   { expiryTimePeriodMs, hmac }: RequestOf<typeof expireDelegationToken>,
   user: string,
-  rules: TokenRules,
+  rules: DelegationTokenRules,
 ): ControllerDecision<ResponseOf<typeof expireDelegationToken>> {
   const token = tokenWith(state, hmac, rules)
   const nowMs = rules.nowMs()
@@ -104,7 +104,7 @@ const changed = (token: DelegationToken, expirationTimestamp: number): Controlle
   reply: { errorCode: 0, expiryTimestampMs: expirationTimestamp, throttleTimeMs: 0 },
 })
 
-const tokenWith = ({ image }: ControllerState, hmac: Uint8Array, rules: TokenRules): DelegationToken | undefined =>
+const tokenWith = ({ image }: ControllerState, hmac: Uint8Array, rules: DelegationTokenRules): DelegationToken | undefined =>
   [...image.delegationTokens.values()].find(({ tokenId }) => rules.equals(rules.keyOf(tokenId), hmac))
 
 const expiryError = ({ expirationTimestamp, maxTimestamp }: DelegationToken, nowMs: number): KafkaErrorName | undefined =>
@@ -122,7 +122,7 @@ const split = (principal: string): [type: string, name: string] => {
 }
 
 /** The owner as the protocol has it. */
-export function partsOf(owner: string): { principalType: string; principalName: string } {
+export function parseTokenOwner(owner: string): { principalType: string; principalName: string } {
   const [principalType, principalName] = split(owner)
   return { principalType, principalName }
 }

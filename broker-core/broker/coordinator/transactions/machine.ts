@@ -17,7 +17,7 @@ import { type TransactionSettings, transactionalIdsPerPartitionMax } from './set
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import {
   hasAllPartitions,
-  hasPartition,
+  includesPartition,
   isEpochSpent,
   isPrepared,
   next,
@@ -114,7 +114,7 @@ function decideVerify(transaction: Transaction | undefined, command: VerifyComma
   const errors = command.topics.flatMap(({ topic, partitions }) =>
     partitions.map(
       (partition): KafkaErrorName =>
-        isOpen && hasPartition(transaction.partitions, topic, partition) ? 'NONE' : 'TRANSACTION_ABORTABLE',
+        isOpen && includesPartition(transaction.partitions, topic, partition) ? 'NONE' : 'TRANSACTION_ABORTABLE',
     ),
   )
   return answer(command.ticket, errors)

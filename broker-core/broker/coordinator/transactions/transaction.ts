@@ -80,8 +80,8 @@ export function withPartitions(present: Partitions, added: readonly TopicPartiti
   return all
 }
 
-export const hasPartition = (present: Partitions, topic: string, partition: number): boolean =>
+export const includesPartition = (present: Partitions, topic: string, partition: number): boolean =>
   present.get(topic)?.has(partition) === true
 
 export const hasAllPartitions = (present: Partitions, wanted: readonly TopicPartitions[]): boolean =>
-  wanted.every(({ topic, partitions }) => partitions.every(partition => hasPartition(present, topic, partition)))
+  wanted.every(({ topic, partitions }) => partitions.every(partition => includesPartition(present, topic, partition)))

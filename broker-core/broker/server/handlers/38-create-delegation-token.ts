@@ -1,6 +1,11 @@
 import { aclOperation, aclResource } from '../../../kafka/model/acls.ts'
 import type { Controller } from '../../controller/controller.ts'
-import { decideCreateToken, partsOf, requesterPartsOf, type TokenRules } from '../../controller/decisions/delegation-tokens.ts'
+import {
+  decideCreateToken,
+  parseTokenOwner,
+  requesterPartsOf,
+  type DelegationTokenRules,
+} from '../../controller/decisions/delegation-tokens.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import { createDelegationToken } from '../../../kafka/protocol/messages/38-create-delegation-token.ts'
 import { handler, type Handler, type RequestContext } from '../handler.ts'
@@ -29,7 +34,7 @@ export const askedTokenHandler = (
   handler(createDelegationToken, (request, context) => {
     const { ownerPrincipalName: name, ownerPrincipalType: type } = request
     const owner = name ? `${type || 'User'}:${name}` : context.principal
-    const users = { ...partsOf(owner), ...requesterPartsOf(context.principal) }
+    const users = { ...parseTokenOwner(owner), ...requesterPartsOf(context.principal) }
     const refused = tokenInVersion({ ...createDelegationToken.response.zero, ...users }, context)
     const error = tokenError(gate, context)
     if (error !== undefined) return { ...refused, errorCode: error }
@@ -44,7 +49,10 @@ export const tokenInVersion = <T extends object>(token: T, { apiVersion }: Reque
   apiVersion >= 3 ? token : { ...token, tokenRequesterPrincipalType: '', tokenRequesterPrincipalName: '' }
 
 /** CreateDelegationToken (38) at the controller. */
-export const createDelegationTokenHandler = (controller: Controller, rules: TokenRules): Handler<typeof createDelegationToken> =>
+export const createDelegationTokenHandler = (
+  controller: Controller,
+  rules: DelegationTokenRules,
+): Handler<typeof createDelegationToken> =>
   handler(createDelegationToken, async (request, context) => {
     const reply = await controller.perform(state => decideCreateToken(state, request, context.principal, rules))
     return tokenInVersion(reply ?? { ...createDelegationToken.response.zero, errorCode: errorCode('NOT_CONTROLLER') }, context)

@@ -1,5 +1,5 @@
 import type { Controller } from '../../controller/controller.ts'
-import { decideExpireToken, decideRenewToken, type TokenRules } from '../../controller/decisions/delegation-tokens.ts'
+import { decideExpireToken, decideRenewToken, type DelegationTokenRules } from '../../controller/decisions/delegation-tokens.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import { renewDelegationToken } from '../../../kafka/protocol/messages/39-renew-delegation-token.ts'
 import { expireDelegationToken } from '../../../kafka/protocol/messages/40-expire-delegation-token.ts'
@@ -22,7 +22,10 @@ export const changedTokenHandler = <A extends Changing>(api: A, gate: TokenGate,
 const notController = refused(errorCode('NOT_CONTROLLER'))
 
 /** RenewDelegationToken (39) at the controller. */
-export const renewDelegationTokenHandler = (controller: Controller, rules: TokenRules): Handler<typeof renewDelegationToken> =>
+export const renewDelegationTokenHandler = (
+  controller: Controller,
+  rules: DelegationTokenRules,
+): Handler<typeof renewDelegationToken> =>
   handler(
     renewDelegationToken,
     async (request, { principal }) =>
@@ -30,7 +33,10 @@ export const renewDelegationTokenHandler = (controller: Controller, rules: Token
   )
 
 /** ExpireDelegationToken (40) at the controller. */
-export const expireDelegationTokenHandler = (controller: Controller, rules: TokenRules): Handler<typeof expireDelegationToken> =>
+export const expireDelegationTokenHandler = (
+  controller: Controller,
+  rules: DelegationTokenRules,
+): Handler<typeof expireDelegationToken> =>
   handler(
     expireDelegationToken,
     async (request, { principal }) =>

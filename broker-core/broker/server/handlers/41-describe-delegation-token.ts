@@ -1,5 +1,10 @@
 import { aclOperation, aclResource } from '../../../kafka/model/acls.ts'
-import { type DelegationToken, mayRenew, partsOf, requesterPartsOf } from '../../controller/decisions/delegation-tokens.ts'
+import {
+  type DelegationToken,
+  mayRenew,
+  parseTokenOwner,
+  requesterPartsOf,
+} from '../../controller/decisions/delegation-tokens.ts'
 import type { MetadataImage } from '../../controller/image.ts'
 import { describeDelegationToken } from '../../../kafka/protocol/messages/41-describe-delegation-token.ts'
 import { handler, type Handler, type RequestContext } from '../handler.ts'
@@ -20,14 +25,14 @@ export function describeDelegationTokenHandler(deps: DescribeTokensDeps): Handle
       .filter(token => wanted === undefined || wanted.some(user => isConcerned(token, user)))
       .filter(token => maySee(token, context))
       .map(token => ({
-        ...partsOf(token.owner),
+        ...parseTokenOwner(token.owner),
         ...requesterPartsOf(token.requester),
         issueTimestamp: token.issueTimestamp,
         expiryTimestamp: token.expirationTimestamp,
         maxTimestamp: token.maxTimestamp,
         tokenId: token.tokenId,
         hmac: deps.keyOf(token.tokenId),
-        renewers: token.renewers.map(partsOf),
+        renewers: token.renewers.map(parseTokenOwner),
       }))
     return { errorCode: 0, tokens: tokens.map(token => tokenInVersion(token, context)), throttleTimeMs: 0 }
   })

@@ -14,7 +14,7 @@ import {
   type PartitionId,
   type ShareCaller,
   type ShareDeps,
-  type ShareRefusal,
+  type ShareRequestError,
 } from '../share/share-requests.ts'
 
 type Request = RequestOf<typeof shareFetch>
@@ -48,7 +48,7 @@ function sessionOf(
   { sessions }: ShareDeps,
   { context, groupId, memberId }: ShareCaller,
   request: Request,
-): ShareSession | ShareRefusal {
+): ShareSession | ShareRequestError {
   const message = problemOf(request)
   if (message !== undefined) return { error: 'INVALID_REQUEST', message }
   const epoch = request.shareSessionEpoch
@@ -132,7 +132,7 @@ function partitionResponse(deps: ShareDeps, listed: Listed): Response['responses
   }
 }
 
-const refused = ({ error, message }: ShareRefusal): Response => ({
+const refused = ({ error, message }: ShareRequestError): Response => ({
   ...shareFetch.response.zero,
   errorCode: errorCode(error),
   errorMessage: message ?? null,

@@ -5,7 +5,7 @@ import { shareAcknowledge } from '../../../kafka/protocol/messages/79-share-ackn
 import { closingEpoch } from '../../share/share-sessions.ts'
 import { handler, type Handler } from '../handler.ts'
 import { nodeEndpoints } from '../partition-access.ts'
-import { acknowledgeAll, callerOf, leaderAfter, type ShareDeps, type ShareRefusal } from '../share/share-requests.ts'
+import { acknowledgeAll, callerOf, leaderAfter, type ShareDeps, type ShareRequestError } from '../share/share-requests.ts'
 
 type Response = ResponseOf<typeof shareAcknowledge>
 
@@ -37,7 +37,7 @@ export function shareAcknowledgeHandler(deps: ShareDeps): Handler<typeof shareAc
   })
 }
 
-const refused = ({ error, message }: ShareRefusal): Response => ({
+const refused = ({ error, message }: ShareRequestError): Response => ({
   ...shareAcknowledge.response.zero,
   errorCode: errorCode(error),
   errorMessage: message ?? null,

@@ -27,7 +27,7 @@ export interface ShareCaller extends Worker {
   readonly context: RequestContext
 }
 
-export interface ShareRefusal {
+export interface ShareRequestError {
   readonly error: KafkaErrorName
   readonly message?: string
 }
@@ -55,7 +55,7 @@ export function callerOf(
   deps: ShareDeps,
   { groupId, memberId }: ShareRequest,
   context: RequestContext,
-): ShareCaller | ShareRefusal {
+): ShareCaller | ShareRequestError {
   if ((deps.image().features.get('share.version') ?? 0) < 1)
     return {
       error: 'UNSUPPORTED_VERSION',

@@ -1,5 +1,5 @@
 import { describeCluster, unregisterBroker, unregisterController } from '../../../../broker-core/client/admin/cluster.ts'
-import { clusterName, memoryPin } from '../../../../broker-core/kafka/wire/cluster-pin.ts'
+import { describeClusterId, memoryPin } from '../../../../broker-core/kafka/wire/cluster-pin.ts'
 import type { ConnectionChoice } from '../../connection/connect.ts'
 import { command, runAction, type CommandContext } from '../../shell/command.ts'
 import { row, widthOf } from '../../shell/columns.ts'
@@ -64,8 +64,8 @@ async function acceptId(context: Context): Promise<void> {
   const previousId = acceptClusterId(given.connection, id, io)
   if (given.json)
     return io.write(`${JSON.stringify({ connection: name, clusterId: id, previousClusterId: previousId ?? null })}\n`)
-  const before = previousId === undefined || previousId === id ? '' : ` instead of ${clusterName(previousId)}`
-  await io.write(`${name} is now pinned to ${clusterName(id)}${before}.\n`)
+  const before = previousId === undefined || previousId === id ? '' : ` instead of ${describeClusterId(previousId)}`
+  await io.write(`${name} is now pinned to ${describeClusterId(id)}${before}.\n`)
 }
 
 async function listEndpoints(context: Context): Promise<void> {
