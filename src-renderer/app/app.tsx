@@ -62,7 +62,7 @@ import { SubjectPage } from '../features/schemas/subject-page.tsx'
 import { SettingsPage } from '../features/settings/settings-page.tsx'
 import { TimelinePage } from '../features/timeline/timeline-page.tsx'
 import { TopicsPage } from '../features/topics/list/topics-page.tsx'
-import { TracePage } from '../features/record-history/trace-page.tsx'
+import { SearchAllTopicsPage } from '../features/record-history/search-all-topics-page.tsx'
 import { TransactionsPage } from '../features/transactions/transactions-page.tsx'
 import { ApplicationsPage } from '../features/applications/applications-page.tsx'
 import { FindingsPage, RequestsPage } from '../features/requests/requests-page.tsx'
@@ -249,7 +249,7 @@ const components: { readonly [Kind in PageKind]: FunctionComponent<RouteOf<Kind>
   wire: RequestsPage,
   proxy: ProxyPage,
   timeline: route => <TimelinePage key={route.connection} {...route} />,
-  trace: TracePage,
+  trace: SearchAllTopicsPage,
   access: AccessPage,
   connect: ConnectPage,
   connector: route => <ConnectorPage route={route} />,

@@ -30,7 +30,9 @@ export class GroupListBuilder {
 
   add({ changed, removed, isWhole, ...last }: GroupListPart): void {
     for (const change of changed) {
-      const topics = change.topics ?? (this.#pending.get(change.group) ?? this.#find(change.group))?.topics ?? []
+      // A change omits the topics if they are the same as before.
+      const previous = this.#pending.get(change.group) ?? this.#find(change.group)
+      const topics = change.topics ?? previous?.topics ?? []
       this.#pending.set(change.group, { ...change, topics })
     }
     for (const name of removed) this.#pending.set(name, null)
@@ -52,11 +54,14 @@ export class GroupListBuilder {
     const groups: (WatchedGroup | null)[] = [...this.#groups]
     let areNamesChanged = false
     for (const [name, group] of this.#pending) {
-      areNamesChanged ||= group?.type !== this.#find(name)?.type
-      if (group !== null || this.#indexes.has(name)) groups[this.#indexes.get(name) ?? groups.length] = group
+      // An added or removed group also counts, because its type is undefined on one side.
+      if (group?.type !== this.#find(name)?.type) areNamesChanged = true
+      const index = this.#indexes.get(name)
+      if (index !== undefined) groups[index] = group
+      else if (group !== null) groups.push(group)
     }
     this.#pending.clear()
-    const kept = groups.filter(it => it !== null)
+    const kept = groups.filter(group => group !== null)
     this.#groups = kept
     if (!areNamesChanged) return
     kept.sort((a, b) => (a.group < b.group ? -1 : 1))

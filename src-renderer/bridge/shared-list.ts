@@ -24,7 +24,7 @@ interface ListSource<Part, List> {
 }
 
 interface Watch<List> {
-  now: List | undefined
+  latest: List | undefined
   readonly listeners: Set<() => void>
   abort: AbortController
 }
@@ -40,7 +40,7 @@ export class SharedList<Part, List extends ListState> {
 
   /** Undefined before the first response. */
   get(connection: string): List | undefined {
-    return this.#watches.get(connection)?.now
+    return this.#watches.get(connection)?.latest
   }
 
   subscribe(connection: string, listener: () => void): () => void {
@@ -67,7 +67,7 @@ export class SharedList<Part, List extends ListState> {
   }
 
   #start(connection: string): Watch<List> {
-    const watch: Watch<List> = { now: undefined, listeners: new Set(), abort: new AbortController() }
+    const watch: Watch<List> = { latest: undefined, listeners: new Set(), abort: new AbortController() }
     this.#watches.set(connection, watch)
     void this.#follow(connection, watch)
     return watch
@@ -86,8 +86,11 @@ export class SharedList<Part, List extends ListState> {
         if (signal.aborted) return
         const failure = failureOf(error)
         failingSinceMs ??= performance.now()
-        if (!isTransient(failure) || performance.now() - failingSinceMs >= retryForMs)
-          publish(watch, { ...(watch.now ?? this.#source.createBuilder().current()), failure })
+        const isLasting = !isTransient(failure) || performance.now() - failingSinceMs >= retryForMs
+        if (isLasting) {
+          const lastKnown = watch.latest ?? this.#source.createBuilder().current()
+          publish(watch, { ...lastKnown, failure })
+        }
         if (failure.code === 'NOT_FOUND') return
       }
       await new Promise(resolve => setTimeout(resolve, retryAfterMs))
@@ -99,13 +102,13 @@ export class SharedList<Part, List extends ListState> {
     let timer: ReturnType<typeof setTimeout> | undefined
     const flush = () => {
       timer = undefined
-      const now = list.current()
+      const assembled = list.current()
       // After a reconnection, the old list stays until the new one is complete.
-      if (now.isWhole || watch.now?.isWhole !== true) publish(watch, now)
+      if (assembled.isWhole || watch.latest?.isWhole !== true) publish(watch, assembled)
     }
     try {
       for await (const part of this.#source.open(connection, watch.abort.signal)) {
-        const isFirst = watch.now === undefined
+        const isFirst = watch.latest === undefined
         list.add(part)
         if (isFirst) flush()
         else timer ??= setTimeout(flush, renderIntervalMs)
@@ -133,6 +136,7 @@ export function useSharedList<Part, List extends ListState, T>(
   return useSyncExternalStore(subscribe, () => select(read(isPaused)))
 }
 
+/** Creates a function that returns the current list, or the last one that it returned while paused or without a list. */
 function createReader<Part, List extends ListState>(list: SharedList<Part, List>, connection: string | null) {
   let last: List | undefined
   return (isPaused: boolean): List | undefined => {
@@ -141,8 +145,8 @@ function createReader<Part, List extends ListState>(list: SharedList<Part, List>
   }
 }
 
-function publish<List>(watch: Watch<List>, now: List): void {
-  watch.now = now
+function publish<List>(watch: Watch<List>, list: List): void {
+  watch.latest = list
   for (const listener of watch.listeners) listener()
 }
 

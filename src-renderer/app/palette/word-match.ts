@@ -1,6 +1,9 @@
 import type { ActionName } from './action-texts.ts'
 
+/** Ranks the palette's entries against the typed text. A lower rank is a better match. */
+
 const skippedLettersRank = 50
+const wordRanks = { startOfName: 0, startOfWord: 1, insideWord: 3, inDescription: 5 }
 
 /**
  * Ranks how well a name matches the lower-case words of a search (lower is better), or returns undefined if it does not match. Every word must occur in the
@@ -9,11 +12,12 @@ const skippedLettersRank = 50
 export function matchRank(name: string, words: readonly string[], about = ''): number | undefined {
   const title = name.toLowerCase()
   if (words.length === 0) return 0
-  if (title === (words.length === 1 ? words[0] : words.join(' '))) return 0
+  const typedName = words.length === 1 ? words[0] : words.join(' ')
+  if (title === typedName) return 0
   let rank = 1
   for (const word of words) {
-    const next = rankOfWord(title, about, word)
-    if (next === undefined) return words.length === 1 && hasLetters(title, word) ? skippedLettersRank : undefined
+    const next = rankWord(title, about, word)
+    if (next === undefined) return words.length === 1 && hasLettersInOrder(title, word) ? skippedLettersRank : undefined
     rank += next
   }
   return rank
@@ -23,10 +27,10 @@ type Group<Item> = readonly [heading: string, items: readonly Item[]]
 
 /** Filters and sorts the items by rank. The group with the best match comes first, because Enter selects the first item. */
 export function bestFirst<Item extends ActionName>(groups: readonly Group<Item>[], text: string): Group<Item>[] {
-  const words = wordsOf(text)
+  const words = splitWords(text)
   const rankItem = ({ label, hint, aliases }: Item) => {
     const rank = matchRank(label, words, hint) ?? Infinity
-    return aliases?.reduce((best, alias) => Math.min(best, aliasRank(alias, words) ?? Infinity), rank) ?? rank
+    return aliases?.reduce((best, alias) => Math.min(best, rankAlias(alias, words) ?? Infinity), rank) ?? rank
   }
   const ranked = (items: readonly Item[]) =>
     items
@@ -40,12 +44,13 @@ export function bestFirst<Item extends ActionName>(groups: readonly Group<Item>[
     .map(({ heading, found }) => [heading, found.map(({ item }) => item)])
 }
 
-/** The rank of a word that an action's own text has to supply, worse than any match in the name. */
+/** The rank of a word that occurs only in an action's text, such as `delete`. It is worse than any match in the name. */
 const notInNameRank = 10
+const wholeNameRank = -1
 
 /**
- * Returns the `count` names whose actions are most likely to match, in their original order, so that the others' actions need not be built.
- * `actions` are those of an empty name: a word that is not in them must be in the name.
+ * Preselects about `count` topic or group names, in their original order, because building the actions of every name is too slow.
+ * `actions` are the actions of an empty name. A word that does not occur in them must occur in the name.
  */
 export function narrowNames(
   names: readonly string[],
@@ -55,41 +60,47 @@ export function narrowNames(
 ): readonly string[] {
   if (names.length <= count) return names
   const actionText = actions.map(({ label, hint }) => `${label} ${hint}`.toLowerCase()).join(' ')
-  const words = wordsOf(text).map(word => ({ word, fallback: actionText.includes(word) ? notInNameRank : Infinity }))
+  const words = splitWords(text).map(word => ({ word, fallback: actionText.includes(word) ? notInNameRank : Infinity }))
   const rankName = (title: string) =>
-    words.reduce((sum, { word, fallback }) => sum + (title === word ? -1 : (rankOfWord(title, '', word) ?? fallback)), 0)
+    words.reduce((sum, { word, fallback }) => {
+      if (title === word) return sum + wholeNameRank
+      return sum + (rankWord(title, '', word) ?? fallback)
+    }, 0)
   const ranked = names
     .map((name, index) => ({ name, index, rank: rankName(name.toLowerCase()) }))
     .filter(({ rank }) => rank < Infinity)
   // The first name may be the open item, which wins among equal matches.
-  const best = new Set([...ranked.slice(0, 1), ...ranked.sort((a, b) => a.rank - b.rank).slice(0, count)])
+  const first = ranked.slice(0, 1)
+  const lowestRanked = ranked.sort((a, b) => a.rank - b.rank).slice(0, count)
+  const best = new Set([...first, ...lowestRanked])
   return [...best].sort((a, b) => a.index - b.index).map(({ name }) => name)
 }
 
 /** Moves the open item to the front, where it wins among equal matches, unless the text names an item. */
 export function preferOpen(names: readonly string[], open: string | undefined, text: string): readonly string[] {
-  const words = wordsOf(text)
+  const words = splitWords(text)
   if (open === undefined || !names.includes(open) || names.some(name => words.includes(name.toLowerCase()))) return names
   return [open, ...names.filter(name => name !== open)]
 }
 
 /** An alias ranks just below an equally good label. It is not shown, so a match that skips letters would only be confusing. */
-function aliasRank(alias: string, words: readonly string[]): number | undefined {
+function rankAlias(alias: string, words: readonly string[]): number | undefined {
   const rank = matchRank(alias, words)
   return rank === undefined || rank === skippedLettersRank ? undefined : rank + 0.5
 }
 
-const wordsOf = (text: string): string[] => text.toLowerCase().split(/\s+/).filter(Boolean)
+const splitWords = (text: string): string[] => text.toLowerCase().split(/\s+/).filter(Boolean)
 
-function rankOfWord(title: string, about: string, word: string): number | undefined {
+function rankWord(title: string, about: string, word: string): number | undefined {
   const at = title.indexOf(word)
-  if (at === 0) return 0
-  if (at > 0) return /[\p{L}\p{N}]/u.test(title[at - 1] ?? '') ? 3 : 1
-  return about.toLowerCase().includes(word) ? 5 : undefined
+  if (at === 0) return wordRanks.startOfName
+  if (at < 0) return about.toLowerCase().includes(word) ? wordRanks.inDescription : undefined
+  const followsLetterOrDigit = /[\p{L}\p{N}]/u.test(title[at - 1] ?? '')
+  return followsLetterOrDigit ? wordRanks.insideWord : wordRanks.startOfWord
 }
 
 /** Whether the name has all letters of the word, in this order. */
-function hasLetters(name: string, word: string): boolean {
+function hasLettersInOrder(name: string, word: string): boolean {
   let at = 0
   for (const letter of word) {
     at = name.indexOf(letter, at) + 1

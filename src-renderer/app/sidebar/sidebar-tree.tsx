@@ -15,7 +15,7 @@ import { useCurrentConnection } from '../current-connection.ts'
 import { isSameData } from '../same-data.ts'
 import { ShortName } from './short-name.tsx'
 import { compareNames, type NameParts } from '../../widgets/display/short-names.ts'
-import { formatBadge, itemKeyOf, treeItems, type TreeItem } from './tree-items.ts'
+import { formatBadge, findItemKey, treeItems, type TreeItem } from './tree-items.ts'
 import { useVisibleItems } from './use-visible-items.ts'
 import styles from './tree.module.css'
 import { texts } from '../texts.ts'
@@ -46,7 +46,7 @@ function Tree({ connection }: { readonly connection: string }) {
   const [expanded, setExpanded] = useState<ReadonlySet<string>>(new Set())
   const connectionKind = useConnection(connection)?.kind ?? 'foreign'
   const route = useActiveRoute()
-  const currentKey = route && itemKeyOf(route)
+  const currentKey = route && findItemKey(route)
   const items = useMemo(
     () =>
       treeItems({ connection, topics, groups, favourites, notes, showInternal, closed, expanded, connectionKind, currentKey }),
@@ -92,15 +92,13 @@ function TreeList({ connection, items, currentKey, run, onFold, onFavourite }: T
     if (isCurrentListed) tree.current?.querySelector(':scope > [aria-selected=true]')?.scrollIntoView({ block: 'nearest' })
   }, [currentKey, isCurrentListed])
   const [focusedKey, setFocusedKey] = useState<string | null>(null)
-  const at = Math.max(
-    0,
-    items.findIndex(item => item.key === (focusedKey ?? currentKey)),
-  )
+  const foundIndex = items.findIndex(item => item.key === (focusedKey ?? currentKey))
+  const focusedIndex = Math.max(0, foundIndex)
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
-    const item = items[at]
-    const step = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0
-    if (step !== 0) {
-      const next = Math.max(0, Math.min(items.length - 1, at + step))
+    const item = items[focusedIndex]
+    if (event.key === 'ArrowDown' || event.key === 'ArrowUp') {
+      const step = event.key === 'ArrowDown' ? 1 : -1
+      const next = Math.max(0, Math.min(items.length - 1, focusedIndex + step))
       setFocusedKey(items[next]?.key ?? null)
       event.currentTarget.querySelectorAll('[role=treeitem]')[next]?.scrollIntoView({ block: 'nearest' })
     } else if (item !== undefined && (event.key === 'Enter' || event.key === ' ')) run(item)
@@ -117,19 +115,23 @@ function TreeList({ connection, items, currentKey, run, onFold, onFavourite }: T
     onFold: useStableCallback(onFold),
     onFavourite: useStableCallback(onFavourite),
   }
+  const findNameParts = (item: TreeItem) => {
+    const name = formatName(item) ?? ''
+    if (item.kind === 'group') return groupNames.get(name)
+    return item.application === undefined ? topicNames.get(name) : nestedNames.get(name)
+  }
   const toRow = (item: TreeItem) => (
     <TreeRow
       key={item.key}
       connection={connection}
       item={item}
-      name={(item.kind === 'group' ? groupNames : item.application === undefined ? topicNames : nestedNames).get(
-        formatName(item) ?? '',
-      )}
+      name={findNameParts(item)}
       isSelected={item.key === currentKey}
-      isFocused={item.key === items[at]?.key}
+      isFocused={item.key === items[focusedIndex]?.key}
       {...actions}
     />
   )
+  // Start a worker as soon as the user is likely to open a topic.
   const onApproach = items.some(item => item.kind === 'topic') ? prepareWorker : undefined
   return (
     <div
@@ -168,6 +170,11 @@ function useNameParts(items: readonly TreeItem[]): ReadonlyMap<string, NameParts
   return useMemo(() => compareNames(JSON.parse(names) as string[]), [names])
 }
 
+function findLevel(item: TreeItem): number {
+  if (item.kind === 'heading' || item.kind === 'entry') return 1
+  return item.application === undefined ? 2 : 3
+}
+
 interface TreeRowProps {
   readonly connection: string
   readonly item: TreeItem
@@ -196,7 +203,7 @@ const TreeRow = memo(function TreeRow({
   return (
     <div
       role="treeitem"
-      aria-level={isHeading || item.kind === 'entry' ? 1 : item.application === undefined ? 2 : 3}
+      aria-level={findLevel(item)}
       aria-selected={isSelected}
       {...('isOpen' in item ? { 'aria-expanded': item.isOpen } : {})}
       data-focused={isFocused}

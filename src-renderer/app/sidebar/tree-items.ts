@@ -13,7 +13,7 @@ const words = texts.tree
 /** How many topics, and how many groups, are listed. A final row says how many more there are. */
 export const namesMax = 200
 
-interface Common {
+interface TreeItemBase {
   readonly key: string
   readonly label: string
   /** The Streams application that the item is nested under. */
@@ -21,19 +21,19 @@ interface Common {
 }
 export type TreeItem =
   /** The heading of a part of the tree. Its route opens the full list of that part. */
-  | (Common & { readonly kind: 'heading'; readonly route: Route; readonly isOpen: boolean })
-  | (Common & { readonly kind: 'entry' | 'more'; readonly icon: LucideIcon; readonly route: Route })
-  | (Common & {
+  | (TreeItemBase & { readonly kind: 'heading'; readonly route: Route; readonly isOpen: boolean })
+  | (TreeItemBase & { readonly kind: 'entry' | 'more'; readonly icon: LucideIcon; readonly route: Route })
+  | (TreeItemBase & {
       readonly kind: 'topic'
       readonly icon: LucideIcon
       readonly route: Route
       readonly isFavourite: boolean
       readonly note: string | undefined
     })
-  | (Common & { readonly kind: 'group'; readonly icon: LucideIcon; readonly route: Route })
+  | (TreeItemBase & { readonly kind: 'group'; readonly icon: LucideIcon; readonly route: Route })
   /** The internal topics of a Streams application. */
-  | (Common & { readonly kind: 'application'; readonly icon: LucideIcon; readonly isOpen: boolean; readonly count: number })
-  | (Common & { readonly kind: 'internal'; readonly icon: LucideIcon })
+  | (TreeItemBase & { readonly kind: 'application'; readonly icon: LucideIcon; readonly isOpen: boolean; readonly count: number })
+  | (TreeItemBase & { readonly kind: 'internal'; readonly icon: LucideIcon })
 
 export interface TreeInput {
   readonly connection: string
@@ -52,12 +52,14 @@ export interface TreeInput {
 }
 
 /** Returns the key of the item that represents a page. */
-export function itemKeyOf(route: Route): string | undefined {
+export function findItemKey(route: Route): string | undefined {
   if ('topic' in route) return `topic ${route.topic}`
   if (route.kind === 'group') return `group ${route.group}`
   if (route.kind === 'topics' || route.kind === 'trace') return 'topics'
   if (route.kind === 'groups') return 'groups'
-  return entryOf(route.kind === 'subject' ? 'schemas' : route.kind === 'connector' ? 'connect' : route.kind)?.title
+  if (route.kind === 'subject') return entryOf('schemas')?.title
+  if (route.kind === 'connector') return entryOf('connect')?.title
+  return entryOf(route.kind)?.title
 }
 
 const parseItemName = (kind: 'topic' | 'group', key: string | undefined): string | undefined =>
@@ -87,17 +89,18 @@ const entryItems = ({ connection, connectionKind }: TreeInput): TreeItem[] =>
 
 function topicItems(input: TreeInput): TreeItem[] {
   const { connection, topics = [], favourites, showInternal, currentKey } = input
-  const own = topics.filter(topic => !topic.internal)
+  const userTopics = topics.filter(topic => !topic.internal)
   const internal = topics.filter(topic => topic.internal)
-  const others = own.filter(topic => !favourites.has(topic.name))
-  const rows = [...own.filter(topic => favourites.has(topic.name)), ...foldApplications(others, input.groups ?? [])]
+  const favouriteTopics = userTopics.filter(topic => favourites.has(topic.name))
+  const otherTopics = userTopics.filter(topic => !favourites.has(topic.name))
+  const rows = [...favouriteTopics, ...foldApplications(otherTopics, input.groups ?? [])]
   const listTopics = (row: TopicOutline | Application) => ('topics' in row ? row.topics : [row])
   const currentTopic = parseItemName('topic', currentKey)
   const isCurrent = ({ name }: TopicOutline) => name === currentTopic
   const listed = rows.filter((row, at) => at < namesMax || listTopics(row).some(isCurrent))
   return [
     ...listed.flatMap(row => ('topics' in row ? applicationItems(row, input) : [topicItem(row, input)])),
-    ...more(own.length - listed.flatMap(listTopics).length, { kind: 'topics', connection }),
+    ...createMoreItems(userTopics.length - listed.flatMap(listTopics).length, { kind: 'topics', connection }),
     ...(internal.length === 0 ? [] : [internalSwitch(internal.length, showInternal)]),
     ...internal.filter(topic => showInternal || isCurrent(topic)).map(topic => topicItem(topic, input)),
   ]
@@ -141,9 +144,9 @@ const cachedIds = new WeakMap<readonly GroupName[], ReadonlySet<string>>()
 
 /** The groups that may be Streams applications, which use neither share groups nor the consumer protocol of KIP-848. */
 function findApplicationIds(groups: readonly GroupName[]): ReadonlySet<string> {
-  const ids =
-    cachedIds.get(groups) ??
-    new Set(groups.filter(({ type }) => type !== 'share' && type !== 'consumer').map(({ group }) => group))
+  const cached = cachedIds.get(groups)
+  if (cached !== undefined) return cached
+  const ids = new Set(groups.filter(({ type }) => type !== 'share' && type !== 'consumer').map(({ group }) => group))
   cachedIds.set(groups, ids)
   return ids
 }
@@ -154,7 +157,7 @@ function applicationItems({ id, topics }: Application, input: TreeInput): TreeIt
   const listed = topics.filter(({ name }, at) => (isOpen && at < namesMax) || `topic ${name}` === input.currentKey)
   const children = [
     ...listed.map(topic => topicItem(topic, input)),
-    ...(isOpen ? more(topics.length - listed.length, { kind: 'topics', connection: input.connection }, key) : []),
+    ...(isOpen ? createMoreItems(topics.length - listed.length, { kind: 'topics', connection: input.connection }, key) : []),
   ]
   return [
     { kind: 'application', key, label: id, icon: isOpen ? ChevronDown : ChevronRight, isOpen, count: topics.length },
@@ -174,7 +177,7 @@ function groupItems({ connection, groups = [], currentKey }: TreeInput): TreeIte
       route: { kind: 'group', connection, group: group.group },
     }),
   )
-  return [...items, ...more(groups.length - listed.length, { kind: 'groups', connection })]
+  return [...items, ...createMoreItems(groups.length - listed.length, { kind: 'groups', connection })]
 }
 
 /** The badge of a group that has a finding. */
@@ -187,5 +190,6 @@ const internalSwitch = (count: number, isShown: boolean): TreeItem => ({
   label: isShown ? words.hideInternal(count) : words.showInternal(count),
 })
 
-const more = (count: number, route: Route, parentKey: string = route.kind): TreeItem[] =>
+/** Returns the row that counts the names beyond the limit, or no row if there are none. */
+const createMoreItems = (count: number, route: Route, parentKey: string = route.kind): TreeItem[] =>
   count === 0 ? [] : [{ kind: 'more', key: `more ${parentKey}`, label: words.more(count), icon: Ellipsis, route }]

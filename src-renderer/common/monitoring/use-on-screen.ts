@@ -6,7 +6,7 @@ import { useIsSampledInTurns } from '../cluster/cluster-state.ts'
 
 /** Short enough that scrolling takes effect soon. */
 const checkIntervalMs = 500
-/** The sampler forgets a name after 12 s. */
+/** Unchanged names are reported again, because the sampler forgets them after 12 s. */
 const repeatAfterMs = 4_000
 
 interface VisibleNames {
@@ -15,8 +15,8 @@ interface VisibleNames {
 }
 
 /**
- * Has the visible rows of a list sampled first, while a large cluster is sampled in turns. Call the returned function whenever they
- * change; it causes no render.
+ * Tells the sampler which rows of a list are visible, so that it samples them first in a large cluster. Call the returned function
+ * whenever the visible rows change; it causes no render.
  */
 export function useOnScreen(connection: string): (names: VisibleNames) => void {
   const visible = useRef<VisibleNames>({})

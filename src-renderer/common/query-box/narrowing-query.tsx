@@ -38,10 +38,12 @@ export function useNarrowingQuery(): NarrowingQuery {
     if (filter !== null && next.caseSensitive !== submitted.caseSensitive) return submit(next)
     setDraft(next)
     // A query that is no longer in the box must not keep hiding rows.
-    if (!`${next.text.trim()} `.startsWith(`${submitted.text} `)) setSubmitted(nothingSubmitted)
+    const startsWithSubmitted = `${next.text.trim()} `.startsWith(`${submitted.text} `)
+    if (!startsWithSubmitted) setSubmitted(nothingSubmitted)
   }
   const typed = draft.text.trim().slice(submitted.text.length).trim()
-  const settled = useLast(useDebounced(typed, debounceMs) ?? undefined) ?? ''
+  const debounced = useDebounced(typed, debounceMs)
+  const settled = useLast(debounced ?? undefined) ?? ''
   const narrowing = { text: typed === '' ? '' : settled, caseSensitive: draft.caseSensitive }
   return { draft, submitted, filter, narrowing, edit, submit }
 }

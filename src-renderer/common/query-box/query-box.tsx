@@ -43,10 +43,10 @@ export function QueryBox(props: QueryBoxProps) {
   const ownRef = useRef<HTMLTextAreaElement>(null)
   const input = props.inputRef ?? ownRef
   const [focus, setFocus] = useState<'never' | 'inside' | 'left'>('never')
-  // Finding the schema reads records, which only a user of the box should pay for.
+  // Finding the schema reads records, so wait until the box first gets the focus.
   const list = useSuggestions(rows, focus === 'never' ? undefined : props.source)
   const parsed = useMemo(() => parseQuery(value.text), [value.text])
-  const problem = parsed.error?.message.replace(/^(?!js:|\w+ is )./, first => first.toUpperCase())
+  const problem = parsed.error ? capitalizeError(parsed.error.message) : undefined
   const isListOpen = list.options.length > 0
   const accept = ({ text, caret }: Suggestion) => {
     flushSync(() => onChange({ ...value, text }))
@@ -94,6 +94,9 @@ export function QueryBox(props: QueryBoxProps) {
   )
 }
 
+/** A message that begins with query syntax, such as `js:` or a field name, keeps its case. */
+const capitalizeError = (message: string): string => message.replace(/^(?!js:|\w+ is )./, first => first.toUpperCase())
+
 interface KeyContext {
   readonly list: Suggestions
   readonly accept: (suggestion: Suggestion) => void
@@ -119,7 +122,8 @@ function findKeyAction(event: KeyboardEvent<HTMLTextAreaElement>, props: QueryBo
     if (key === 'Escape') return list.close
     if (['Enter', 'ArrowLeft', 'ArrowRight', 'Home', 'End'].includes(key)) list.close()
   }
-  if (key === 'Enter') return isValid ? (props.onSubmit ?? (() => submitForm(input))) : list.close
+  if (key === 'Enter' && !isValid) return list.close
+  if (key === 'Enter') return props.onSubmit ?? (() => submitForm(input))
   if (key === 'Escape' && props.value.text !== '') return props.onClear
   return key === 'ArrowDown' && !canMoveDown(input) ? props.onArrowDown : undefined
 }

@@ -10,6 +10,7 @@ interface EncodeChoiceProps {
 
 /** Offers to encode the text of many records like the records of their target topic. */
 export function EncodeChoice({ encodeAs, checked, onChange }: EncodeChoiceProps) {
+  // Once the box is checked, the preview no longer offers the format, so its name must be remembered.
   const [accepted, setAccepted] = useState(encodeAs)
   const name = encodeAs ?? (checked ? accepted : undefined)
   if (name === undefined) return null

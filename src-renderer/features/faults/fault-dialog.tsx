@@ -4,12 +4,11 @@ import type { FaultFields, ApiErrorsView } from '../../../src-main/contract/view
 import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useGroupNames } from '../../bridge/use-groups.ts'
-import { Button, IconButton } from '../../widgets/controls/button.tsx'
+import { IconButton } from '../../widgets/controls/button.tsx'
 import { classes } from '../../widgets/classes.ts'
 import { copyText } from '../../widgets/input/clipboard.ts'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
-import { FailureText } from '../../widgets/display/states.tsx'
 import { useAction } from '../../widgets/use-action.ts'
 import { useLast } from '../../widgets/use-debounced.ts'
 import {
@@ -73,21 +72,14 @@ export function FaultDialog({ connection, isLocal, onAdded, onClose, ...start }:
   }
   const kinds = formsFor(isLocal).map(value => ({ value, label: faultForms[value].title, hint: faultForms[value].hint }))
   return (
-    <Dialog
+    <FormDialog
       title={words.title}
       isOpen
       widthPx={640}
       onClose={onClose}
       onSubmit={() => void add.run()}
-      note={add.failure !== undefined && <FailureText failure={add.failure} />}
-      actions={
-        <>
-          <Button onClick={onClose}>{words.cancel}</Button>
-          <Button tone="primary" submits>
-            {add.isRunning ? words.adding : words.action}
-          </Button>
-        </>
-      }
+      failure={add.failure}
+      action={add.isRunning ? words.adding : words.action}
     >
       <div className={styles.fields}>
         <div className={styles.choice}>
@@ -99,7 +91,7 @@ export function FaultDialog({ connection, isLocal, onAdded, onClose, ...start }:
         ))}
       </div>
       <Preview connection={connection} fault={fault} isLocal={isLocal} />
-    </Dialog>
+    </FormDialog>
   )
 }
 

@@ -28,7 +28,6 @@ export const texts = {
     kind: 'Fault',
     action: 'Add fault',
     adding: 'Adding…',
-    cancel: 'Cancel',
     all: 'all',
     search: 'Type to search',
     nothing: 'No matches',

@@ -11,7 +11,7 @@ import {
   catchUpSortKey,
   formatGroupCatchUp,
   formatLagTrend,
-  memberCountOf,
+  countGroupMembers,
   formatGroupState,
   formatTimeLag,
   formatTopics,
@@ -29,7 +29,7 @@ const words = texts.groups.columns
 /** Younger figures count as current. The visible rows are sampled every 5 s. */
 const currentMs = 10_000
 
-const toneOf = ({ finding }: WatchedGroup): Tone | undefined => alarmTone(finding)
+const findAlarmTone = ({ finding }: WatchedGroup): Tone | undefined => alarmTone(finding)
 
 /** The lines of the sparklines. They are not part of the columns, because new columns make the table filter all rows again. */
 export const RecentLines = createContext<readonly GroupLagLine[] | undefined>(undefined)
@@ -120,8 +120,8 @@ const columns: readonly Column<WatchedGroup>[] = [
     title: words.members,
     widthPx: 76,
     align: 'end',
-    value: memberCountOf,
-    render: group => formatCount(memberCountOf(group)),
+    value: countGroupMembers,
+    render: group => formatCount(countGroupMembers(group)),
   },
   // Hidden so that the lag columns fit a 1,280-pixel screen. The group's page also shows the coordinator.
   {
@@ -148,7 +148,7 @@ const columns: readonly Column<WatchedGroup>[] = [
     align: 'end',
     mono: true,
     value: ({ lag }) => knownRecords(lag),
-    render: row => <span className={toneOf(row)}>{row.topics.length === 0 ? unknownText : formatLag(row.lag)}</span>,
+    render: row => <span className={findAlarmTone(row)}>{row.topics.length === 0 ? unknownText : formatLag(row.lag)}</span>,
     hint: words.lagHint,
   },
   {
@@ -187,7 +187,7 @@ const columns: readonly Column<WatchedGroup>[] = [
     align: 'end',
     spare: 4,
     value: catchUpSortKey,
-    render: row => formatGroupCatchUp(row, toneOf(row) !== undefined),
+    render: row => formatGroupCatchUp(row, findAlarmTone(row) !== undefined),
     hint: words.catchUpHint,
   },
 ]

@@ -35,7 +35,8 @@ export function GroupsPage({ connection }: { readonly connection: string }) {
   const list = useGroups(connection)
   const names = useGroupNames(connection)
   const reload = () => retryGroups(connection)
-  const data = list?.failure !== undefined && list.asOfMs === 0 ? undefined : list
+  const hasNeverLoaded = list?.failure !== undefined && list.asOfMs === 0
+  const data = hasNeverLoaded ? undefined : list
   const [dialog, setDialog] = useState<OpenDialog | null>(null)
   const close = () => setDialog(null)
   const isReady = useIsListReady(names.length)
@@ -114,8 +115,10 @@ function GroupsTable({ connection, groups, onDialog }: GroupsTableProps) {
   )
 }
 
-const findMedianIdLength = (groups: readonly GroupSummary[]): number =>
-  Uint16Array.from(groups, it => it.group.length).sort()[Math.floor((groups.length - 1) / 2)] ?? 0
+function findMedianIdLength(groups: readonly GroupSummary[]): number {
+  const lengths = Uint16Array.from(groups, ({ group }) => group.length).sort()
+  return lengths[Math.floor((lengths.length - 1) / 2)] ?? 0
+}
 
 const groupKey = ({ group }: GroupSummary) => group
 

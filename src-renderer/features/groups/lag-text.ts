@@ -63,11 +63,12 @@ export const formatGroupState = (state: string): string =>
   state.replaceAll(/(?<=[a-z])([A-Z])/g, (_whole, letter: string) => ` ${letter.toLowerCase()}`)
 
 /** Returns null if the coordinator does not report the count, except for empty and dead groups, which have no members. */
-export const memberCountOf = (group: GroupSummary): number | null =>
+export const countGroupMembers = (group: GroupSummary): number | null =>
   group.memberCount ?? (group.state === 'Empty' || group.state === 'Dead' ? 0 : null)
 
 /** Consumers with manually assigned partitions can commit without being members. */
-export const hasConsumers = (group: GroupSummary): boolean => memberCountOf(group) !== 0 || (group.committedPerSecond ?? 0) > 0
+export const hasConsumers = (group: GroupSummary): boolean =>
+  countGroupMembers(group) !== 0 || (group.committedPerSecond ?? 0) > 0
 
 export const formatGroupCatchUp = (group: ListedGroup, hasProblem: boolean): string =>
   formatCatchUp({
@@ -92,18 +93,19 @@ export const formatTopics = (topics: readonly string[]): string =>
 
 const listedMax = 3
 
+const formatMemberName = ({ clientId, memberId }: RebalanceMember): string => (clientId === '' ? memberId : clientId)
+
 /** Lists the first few client ids. */
 export function formatMemberNames(members: readonly RebalanceMember[]): string | null {
   if (members.length === 0) return null
-  const names = members.slice(0, listedMax).map(({ clientId, memberId }) => (clientId === '' ? memberId : clientId))
+  const names = members.slice(0, listedMax).map(formatMemberName)
   return members.length > listedMax ? texts.rebalances.more(names.join(', '), members.length - listedMax) : names.join(', ')
 }
 
 /** Lists the first few reassigned partitions, such as `orders-2: a → b`. */
 export function formatMovedPartitions({ moved, movedTotal }: Pick<RebalanceEvent, 'moved' | 'movedTotal'>): string | null {
   if (moved.length === 0 || movedTotal === null) return null
-  const name = (member: RebalanceMember | null) =>
-    member === null ? texts.rebalances.unassigned : member.clientId === '' ? member.memberId : member.clientId
+  const name = (member: RebalanceMember | null) => (member === null ? texts.rebalances.unassigned : formatMemberName(member))
   const moves = moved.slice(0, listedMax).map(it => `${partitionName(it)}: ${name(it.from)} → ${name(it.to)}`)
   return movedTotal > listedMax ? texts.rebalances.more(moves.join(', '), movedTotal - listedMax) : moves.join(', ')
 }
@@ -117,14 +119,14 @@ export function formatTimeLag(lag: Lag, lagMs: number | null): string {
 
 export const formatAge = (ms: number): string => (ms === 0 ? '0 s' : formatDuration(ms))
 
-/** A shorter id takes no more room than "the group", and may also be an ordinary word of the sentence. */
+/** Ids up to this length stay in a finding: they are no longer than "the group", and may also be ordinary words. */
 const shortIdMax = 9
 
 /** Shortens a finding for a row that already names its group. */
 export function omitGroupId(sentence: string, group: string): string {
   if (group.length <= shortIdMax) return sentence
   const parts = sentence.replace(/\.$/, '').split(' ')
-  const [id, ...others] = parts.filter(word => isIdOf(word, group))
+  const [id, ...others] = parts.filter(word => namesGroup(word, group))
   // A topic or a member may have the same name.
   if (id === undefined || others.length > 0) return sentence
   if (id !== parts[0]) return `${parts.map(word => (word === id ? 'the group' : word)).join(' ')}.`
@@ -145,12 +147,12 @@ export function includeGroupId(sentence: string, group: string, others: readonly
   const [shortened, ...more] = sentence
     .split(' ')
     .map(word => word.replace(/[.,:]$/, ''))
-    .filter(word => isIdOf(word, group))
+    .filter(word => namesGroup(word, group))
   return shortened === undefined || more.length > 0 ? `${id}: ${sentence}` : sentence.replace(shortened, () => id)
 }
 
-/** A long sentence has its names shortened in the middle. */
-function isIdOf(word: string, group: string): boolean {
+/** Whether a word of a finding is the group's id, which the finding may have shortened in the middle with `…`. */
+function namesGroup(word: string, group: string): boolean {
   const [start = '', end] = word.split('…')
   return end === undefined ? word === group : group.startsWith(start) && group.endsWith(end)
 }

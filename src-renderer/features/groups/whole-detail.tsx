@@ -8,7 +8,7 @@ import { texts } from './texts.ts'
 
 const words = texts.abridged
 
-/** Keeps the traffic at about 35 kB/s. */
+/** A larger group is refreshed less often, which limits the traffic to about 35 kB/s. */
 const refreshMsPerPartition = 3
 
 /** Requests all partitions of a group whose detail is abridged. For any other, it makes no call. */
@@ -23,7 +23,7 @@ interface WholeDetailProps {
   readonly children: (detail: GroupDetail) => ReactNode
 }
 
-/** For the views that need every partition. */
+/** Renders its children with every partition of the group, loading them first if the detail is abridged. */
 export function WholeDetail({ connection, detail, children }: WholeDetailProps) {
   const state = useWholeDetail(connection, detail)
   if (detail.abridged === undefined) return children(detail)
@@ -51,7 +51,7 @@ export const AbridgedBanner = ({ detail: { abridged, partitions, asOfMs } }: { r
     </Banner>
   )
 
-/** A banner is a live region, and screen readers must not announce every second. */
+/** Shows the age of the data. It opts out of the banner's live region, so that screen readers do not announce every second. */
 function ReadAgo({ atMs, format }: { readonly atMs: number; readonly format: (age: string) => string }) {
   const seconds = Math.max(1, Math.round((useNow(1_000) - atMs) / 1_000))
   return <span aria-live="off">{format(formatDuration(seconds * 1_000))}</span>

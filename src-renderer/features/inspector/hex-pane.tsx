@@ -15,7 +15,7 @@ import {
   rowPx,
   scrollTopFor,
 } from './hex-layout.ts'
-import { HexSelection } from './hex-selection.tsx'
+import { type ByteSelection, HexSelection } from './hex-selection.tsx'
 import type { PartName } from '../../common/records/read-part.ts'
 import type { ChosenField, FieldLink } from './use-field-link.ts'
 import { texts } from './texts.ts'
@@ -31,12 +31,6 @@ export interface HexPaneProps {
   readonly totalBytes: number
   /** Connects the bytes with the fields of the decoded text. Undefined if there is no decoded text. */
   readonly link?: FieldLink | undefined
-}
-
-/** An inclusive range of selected bytes. The keyboard moves `to`. */
-export interface ByteSelection {
-  readonly from: number
-  readonly to: number
 }
 
 /** The most bytes that can be copied at once. */

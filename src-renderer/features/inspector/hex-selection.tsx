@@ -1,9 +1,14 @@
 import { useState } from 'react'
 import { Button } from '../../widgets/controls/button.tsx'
-import type { ByteSelection } from './hex-pane.tsx'
 import type { FieldLink } from './use-field-link.ts'
 import { texts } from './texts.ts'
 import styles from './hex-pane.module.css'
+
+/** An inclusive range of selected bytes. The keyboard moves `to`. */
+export interface ByteSelection {
+  readonly from: number
+  readonly to: number
+}
 
 /** How many selected bytes are shown as text. */
 const textBytesMax = 480

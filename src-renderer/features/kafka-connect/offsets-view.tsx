@@ -5,13 +5,12 @@ import { useCall } from '../../bridge/use-call.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { Button } from '../../widgets/controls/button.tsx'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { TextArea, TextField } from '../../widgets/controls/fields.tsx'
 import { formatCount } from '../../../src-main/shared/text/numbers.ts'
-import { Banner, EmptyState, FailureText, Loaded } from '../../widgets/display/states.tsx'
+import { Banner, EmptyState, Loaded } from '../../widgets/display/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
-import { texts as common } from '../../widgets/texts.ts'
 import { toast } from '../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import type { ConnectorActions } from './connector-actions.tsx'
@@ -189,20 +188,14 @@ function OffsetDialog({ connection, connector, isSink, before, onSaved, onClose 
     onChange: (text: string) => setTyped({ ...typed, [part]: text }),
   })
   return (
-    <Dialog
+    <FormDialog
       title={before === undefined ? words.setTitle : words.changeOf(before.partition)}
       isOpen
       onClose={onClose}
       onSubmit={() => void saving.run()}
-      note={saving.failure !== undefined && <FailureText failure={saving.failure} />}
-      actions={
-        <>
-          <Button onClick={onClose}>{common.cancel}</Button>
-          <Button tone="primary" submits disabled={saving.isRunning}>
-            {typed.offset.trim() === '' && before !== undefined ? words.delete : words.save}
-          </Button>
-        </>
-      }
+      failure={saving.failure}
+      action={typed.offset.trim() === '' && before !== undefined ? words.delete : words.save}
+      disabled={saving.isRunning}
     >
       {before === undefined ? (
         <TextField {...field('partition', isSink ? words.sinkPartitionHint : words.sourcePartitionHint)} />
@@ -210,6 +203,6 @@ function OffsetDialog({ connection, connector, isSink, before, onSaved, onClose 
         <p className={styles.verdict}>{words.was(before.offset)}</p>
       )}
       {isSink ? <TextField {...field('offset', words.sinkHint)} /> : <TextArea {...field('offset', words.sourceHint)} rows={4} />}
-    </Dialog>
+    </FormDialog>
   )
 }

@@ -194,6 +194,11 @@ function usePartPreview(name: PartName, { connection, topic, form, generate, see
   return text === '' ? undefined : filled
 }
 
+function formatSample(preview: ReturnType<typeof usePartPreview>, index: number): string {
+  if (preview === undefined) return 'null'
+  return preview.data?.[index] ?? '…'
+}
+
 /** Shows the first records without sending them. */
 function RecordsPreview(props: RecordsPreviewProps) {
   const keys = usePartPreview('key', props)
@@ -210,8 +215,8 @@ function RecordsPreview(props: RecordsPreviewProps) {
       <ol className={styles.samples} aria-label={texts.run.preview}>
         {Array.from({ length: samples }, (_, index) => (
           <li key={`${index}`} className="mono">
-            <span className="muted">{keys === undefined ? 'null' : (keys.data?.[index] ?? '…')} → </span>
-            {(values === undefined ? 'null' : (values.data?.[index] ?? '…')).slice(0, sampleCharsMax)}
+            <span className="muted">{formatSample(keys, index)} → </span>
+            {formatSample(values, index).slice(0, sampleCharsMax)}
           </li>
         ))}
       </ol>

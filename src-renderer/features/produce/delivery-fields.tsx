@@ -11,7 +11,7 @@ import {
   partInput,
   type PartField,
   resolvePartition,
-  timestampOf,
+  parseTimestampMs,
 } from './produce-form.ts'
 import { texts } from './texts.ts'
 import styles from './produce.module.css'
@@ -66,7 +66,7 @@ export function DeliveryFields({ form, onChange, hasTimestamp, problem }: Delive
 
 function TimestampField({ form, onChange, problem }: Pick<DeliveryFieldsProps, 'form' | 'onChange' | 'problem'>) {
   const timeZone = useTimeZone()
-  const parsedMs = timestampOf(form.timestamp, timeZone)
+  const parsedMs = parseTimestampMs(form.timestamp, timeZone)
   return (
     <TextField
       label={words.timestamp}

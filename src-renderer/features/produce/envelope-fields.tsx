@@ -14,7 +14,7 @@ interface VersionSelectProps {
 /** Chooses a version of a subject that has several. */
 export function VersionSelect({ connection, label, part, onChange }: VersionSelectProps) {
   const { data } = useCall('registry.subject', { connection, subject: part.subject })
-  const present = data?.versions.filter(it => !it.isDeleted).map(it => it.version) ?? []
+  const present = data?.versions.filter(entry => !entry.isDeleted).map(entry => entry.version) ?? []
   const chosen = part.version ?? part.envelope?.version ?? present.at(-1)
   const versions = chosen === undefined ? [] : [...new Set([...present, chosen])].sort((a, b) => b - a)
   if (versions.length < 2) return null
@@ -24,7 +24,12 @@ export function VersionSelect({ connection, label, part, onChange }: VersionSele
     ...(version === present.at(-1) && { hint: texts.schemas.latest }),
   }))
   return (
-    <Select label={label} value={String(chosen)} options={options} onChange={it => onChange({ ...part, version: Number(it) })} />
+    <Select
+      label={label}
+      value={String(chosen)}
+      options={options}
+      onChange={version => onChange({ ...part, version: Number(version) })}
+    />
   )
 }
 

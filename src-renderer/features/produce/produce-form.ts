@@ -127,10 +127,10 @@ export function applyDraft(form: ProduceForm, draft: ProduceDraft): ProduceForm 
   const copy = {
     ...form,
     partition: 'auto',
-    copiedFrom: draft.partition === null ? undefined : { partition: draft.partition, key: partInput(partOfDraft(draft.key)) },
-    key: partOfDraft(draft.key),
-    value: partOfDraft(draft.value),
-    headers: draft.headers.map(({ name, value }, index) => ({ id: index + 1, name, value: partOfDraft(value) })),
+    copiedFrom: draft.partition === null ? undefined : { partition: draft.partition, key: partInput(draftToPart(draft.key)) },
+    key: draftToPart(draft.key),
+    value: draftToPart(draft.value),
+    headers: draft.headers.map(({ name, value }, index) => ({ id: index + 1, name, value: draftToPart(value) })),
     timestamp: '',
   }
   // Double braces in an existing record are its data.
@@ -142,12 +142,12 @@ export const formFromRecord = (draft: ProduceDraft): ProduceForm => applyDraft(e
 
 /** Selects the subjects of the topic for the parts that do not use the registry yet. Returns the same form if there are none. */
 export function withSubjects(form: ProduceForm, subjects: Pick<TopicSchemas, 'key' | 'value'>): ProduceForm {
-  const partOf = (name: 'key' | 'value'): PartField => {
+  const applySubject = (name: 'key' | 'value'): PartField => {
     const subject = subjects[name]?.subject
     return subject === undefined || form[name].encoding === 'registry' ? form[name] : withSubject(emptyPart, subject)
   }
-  const key = partOf('key')
-  const value = partOf('value')
+  const key = applySubject('key')
+  const value = applySubject('value')
   if (key === form.key && value === form.value) return form
   // Deserializers prefer a schema id in a header to the one in the payload, so drop the header along with the part that it described.
   const isOutdated = ({ name }: HeaderField): boolean =>
@@ -160,7 +160,8 @@ export function withEncoding(
   part: PartField,
   { encoding, subject = '', schema, message, version, envelope }: PartEncoding,
 ): PartField {
-  const isWord = encoding === 'registry' && !isJson(part.text) && !/^\s*[{[]/.test(part.text) && !hasPlaceholder(part.text)
+  const looksLikeJson = () => isJson(part.text) || /^\s*[{[]/.test(part.text)
+  const isWord = encoding === 'registry' && !looksLikeJson() && !hasPlaceholder(part.text)
   const text = isWord ? JSON.stringify(part.text) : part.text
   return {
     ...emptyPart,
@@ -191,7 +192,7 @@ export function resolvePartition({ partition, copiedFrom, key }: ProduceForm): s
   return partition === 'auto' && isSameKey ? String(copiedFrom.partition) : partition
 }
 
-function partOfDraft(draft: DraftText | null): PartField {
+function draftToPart(draft: DraftText | null): PartField {
   if (draft === null) return { ...emptyPart, isNull: true }
   const { encoding, text, edited } = editableDraft(draft)
   if (edited === undefined)
@@ -294,7 +295,7 @@ export const produceInput = (connection: string, topic: string, form: ProduceFor
   connection,
   topic,
   ...recordInput(form),
-  timestampMs: timestampOf(form.timestamp, timeZone) ?? null,
+  timestampMs: parseTimestampMs(form.timestamp, timeZone) ?? null,
   ...(form.fillPlaceholders && hasPlaceholders(form) ? { fillPlaceholders: true } : {}),
 })
 
@@ -319,9 +320,9 @@ function asShown(part: PartField, defaultSubject: string): PartField {
 }
 
 export const formFromSaved = (record: SavedRecord): ProduceForm => ({
-  key: partOfSaved(record.key),
-  value: partOfSaved(record.value),
-  headers: record.headers.map(({ name, value }, index) => ({ id: index + 1, name, value: partOfSaved(value) })),
+  key: savedToPart(record.key),
+  value: savedToPart(record.value),
+  headers: record.headers.map(({ name, value }, index) => ({ id: index + 1, name, value: savedToPart(value) })),
   partition: record.partition === null ? 'auto' : String(record.partition),
   timestamp: '',
   acks: record.acks,
@@ -329,7 +330,7 @@ export const formFromSaved = (record: SavedRecord): ProduceForm => ({
   fillPlaceholders: record.fillPlaceholders,
 })
 
-function partOfSaved(part: SavedRecord['key']): PartField {
+function savedToPart(part: SavedRecord['key']): PartField {
   if (part === null) return { ...emptyPart, isNull: true }
   const { encoding, text, subject = '', message, version } = part
   const schema = part.decoder ?? part.schema?.slice('schema:'.length) ?? ''
@@ -356,7 +357,7 @@ function parseTimestamp(text: string, timeZone: string, nowMs = Date.now()): Par
 }
 
 /** In milliseconds. Null for an empty text, undefined for an invalid one. */
-export function timestampOf(text: string, timeZone: string): number | null | undefined {
+export function parseTimestampMs(text: string, timeZone: string): number | null | undefined {
   const typed = parseTimestamp(text, timeZone)
   if (typed === null) return null
   return 'problem' in typed ? undefined : typed.timestampMs

@@ -83,8 +83,10 @@ function useSending({ connection, topic, mode, form }: Pick<ComposerProps, 'conn
   const submit = () => {
     if (mode === 'one' && reason === undefined) void confirm(input).then(isSeen => (isSeen ? send(input, form) : undefined))
   }
-  const start: typeof run.start = async many =>
-    (await confirm({ ...many, fillPlaceholders: true })) ? run.start(many) : undefined
+  const start: typeof run.start = async many => {
+    const isSeen = await confirm({ ...many, fillPlaceholders: true })
+    return isSeen ? run.start(many) : undefined
+  }
   return { readOnlyReason, problems, reason, keyPartition, description, sends, run: { ...run, start }, submit, forget }
 }
 

@@ -11,11 +11,22 @@ const debounceMs = 400
 /** Longer records are checked only when they are sent. */
 const charsMax = 262_144
 
-const listTexts = (verdict: WriteVerdict | undefined): string[] =>
-  verdict === undefined ? [] : [...(verdict.problem === null ? [] : [verdict.problem]), ...verdict.warnings.map(it => it.text)]
+function listMessages(verdict: WriteVerdict | undefined): string[] {
+  if (verdict === undefined) return []
+  const warnings = verdict.warnings.map(warning => warning.text)
+  return verdict.problem === null ? warnings : [verdict.problem, ...warnings]
+}
 
-/** Checks the record while it is typed. `confirm` checks it again, and resolves to false if there is something that the user has not seen. */
-export function useWriteCheck(input: CheckInput | null) {
+interface WriteCheck {
+  readonly verdict: WriteVerdict | undefined
+  /** Checks the record again before it is sent. Resolves to false if there is a problem or warning that the user has not seen. */
+  readonly confirm: (sent: CheckInput) => Promise<boolean>
+  /** Hides the verdict until the next one arrives. */
+  readonly forget: () => void
+}
+
+/** Checks the record while it is being typed. */
+export function useWriteCheck(input: CheckInput | null): WriteCheck {
   const isShort = (input?.key?.text.length ?? 0) + (input?.value?.text.length ?? 0) <= charsMax
   const { data } = useCall('records.checkWrite', useDebounced(isShort ? input : null, debounceMs))
   // The last verdict stays while the next one loads, to avoid flicker.
@@ -26,7 +37,7 @@ export function useWriteCheck(input: CheckInput | null) {
     // If the check fails, the write enforces the rules by itself and reports the cause.
     const found = await bridge.call('records.checkWrite', sent).catch(() => undefined)
     if (found !== undefined) setState(before => ({ ...before, shown: found }))
-    return listTexts(found).every(text => listTexts(verdict).includes(text))
+    return listMessages(found).every(text => listMessages(verdict).includes(text))
   }
   return { verdict, confirm, forget: () => setState(({ loaded }) => (loaded === undefined ? {} : { loaded })) }
 }

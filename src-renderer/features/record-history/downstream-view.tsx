@@ -9,6 +9,7 @@ import { positionName } from '../../common/topics/partition-name.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { historyRoute } from '../../navigation/record-history.ts'
 import { Chip, Status } from '../../widgets/display/marks.tsx'
+import { toOption } from '../../widgets/controls/search-options.ts'
 import { SearchSelect } from '../../widgets/controls/search-select.tsx'
 import { Loaded } from '../../widgets/display/states.tsx'
 import styles from './history.module.css'
@@ -16,7 +17,7 @@ import { texts } from './texts.ts'
 
 const words = texts.downstream
 const tones = { found: 'good', missing: 'warn', pending: 'info', unknown: 'muted' } as const
-/** No field has this name, because a query would have to quote it. */
+/** The option for the trace id. It cannot clash with a field, whose name would be quoted if it had a space. */
 const traceId = 'trace ID'
 
 interface DownstreamProps {
@@ -27,20 +28,15 @@ interface DownstreamProps {
 
 /** Shows where the record's trace id, key or a chosen field appears in the topics that its consumers produce to. */
 export function DownstreamView({ connection, record, row }: DownstreamProps) {
-  const first = findTraceId(row) === undefined ? ['key'] : [traceId, 'key']
-  const [link, setLink] = useState(first[0] ?? 'key')
-  const [isSettled, setSettled] = useState(true)
+  const defaultLinks = findTraceId(row) === undefined ? ['key'] : [traceId, 'key']
+  const [link, setLink] = useState(defaultLinks[0] ?? 'key')
+  const [isPolling, setPolling] = useState(false)
   const input = { connection, ...record, ...(link === traceId ? {} : { link }) }
-  const state = useCall('trace.downstream', input, isSettled ? {} : { refreshMs: 5_000 })
+  const state = useCall('trace.downstream', input, isPolling ? { refreshMs: 5_000 } : {})
   // A producer may still be sending the output of a record that its group has just committed.
-  const mayChange = state.data?.hops.some(it => it.outcome === 'pending' || it.outcome === 'missing')
-  if (isSettled === (mayChange === true)) setSettled(!isSettled)
-  const listLinks = () => {
-    const fields = [...collectFields([row])].flatMap(([name, { counts }]) =>
-      counts.size > 0 && name !== 'partition' ? name : [],
-    )
-    return [...new Set([...first, ...fields])].map(value => ({ value, label: value }))
-  }
+  const mayChange = state.data?.hops.some(hop => hop.outcome === 'pending' || hop.outcome === 'missing') ?? false
+  if (isPolling !== mayChange) setPolling(mayChange)
+  const listLinks = () => [...new Set([...defaultLinks, ...listLinkFields(row)])].map(toOption)
   return (
     <section aria-label={words.title}>
       <div className={styles.line}>
@@ -50,7 +46,7 @@ export function DownstreamView({ connection, record, row }: DownstreamProps) {
           value={link}
           shown={words.by(link)}
           options={listLinks}
-          typedOption={value => ({ value, label: value })}
+          typedOption={toOption}
           onChange={setLink}
           placeholder={words.findField}
           nothing={words.noField}
@@ -63,17 +59,28 @@ export function DownstreamView({ connection, record, row }: DownstreamProps) {
   )
 }
 
+/** Returns the fields whose value could identify the record in another topic. */
+function listLinkFields(row: RecordRow): string[] {
+  const fields = [...collectFields([row])]
+  return fields.filter(([name, { counts }]) => counts.size > 0 && name !== 'partition').map(([name]) => name)
+}
+
+/** Returns the part of a record to search for a link's value. A link without a field is a trace id, which is in the headers. */
+function chooseSearchedPart(field: string | null): 'headers' | 'key' | 'any' {
+  if (field === null) return 'headers'
+  return field === 'key' ? 'key' : 'any'
+}
+
 function Hops({ connection, row, downstream }: Omit<DownstreamProps, 'record'> & { readonly downstream: Downstream }) {
   const { link, hops, summary, tone } = downstream
-  const known = hops.filter(hop => hop.topic !== null)
-  const unknown = [...new Set(hops.filter(hop => hop.topic === null).map(hop => hop.consumer))]
-  const where = link?.field === null ? 'headers' : link?.field === 'key' ? 'key' : 'any'
+  const knownHops = hops.filter(hop => hop.topic !== null)
+  const consumersWithoutOutput = [...new Set(hops.filter(hop => hop.topic === null).map(hop => hop.consumer))]
   const aroundMs = row.timestampMs < 0 ? null : row.timestampMs
   return (
     <>
       <p className={tone === 'warn' ? 'warn' : undefined}>{summary}</p>
       <ol className={styles.hops}>
-        {known.map(({ from, consumer, topic, outcome, text, rows }) => (
+        {knownHops.map(({ from, consumer, topic, outcome, text, rows }) => (
           <li key={`${from} ${consumer} ${topic}`}>
             <Status tone={tones[outcome]}>
               <b>{`${from} → ${consumer} → ${topic}`}</b>
@@ -91,9 +98,14 @@ function Hops({ connection, row, downstream }: Omit<DownstreamProps, 'record'> &
           </li>
         ))}
       </ol>
-      {known.length > 0 && unknown.length > 0 && <p className="muted">{words.unknownOutputs(unknown)}</p>}
+      {knownHops.length > 0 && consumersWithoutOutput.length > 0 && (
+        <p className="muted">{words.unknownOutputs(consumersWithoutOutput)}</p>
+      )}
       {link !== null && (
-        <PageLink title={link.value} route={{ kind: 'trace', connection, search: { text: link.value, in: where, aroundMs } }}>
+        <PageLink
+          title={link.value}
+          route={{ kind: 'trace', connection, search: { text: link.value, in: chooseSearchedPart(link.field), aroundMs } }}
+        >
           {words.searchAll(link.value)}
         </PageLink>
       )}

@@ -3,7 +3,7 @@ import { Plus } from 'lucide-react'
 import type { NewField, SchemaType } from '../../../src-main/contract/views/registry.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { Button } from '../../widgets/controls/button.tsx'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
@@ -40,21 +40,20 @@ function AddFieldDialog({ draft, onAdded, onClose }: AddFieldProps & { readonly 
     onAdded(await bridge.call('registry.addField', { ...draft, field: { name: name.trim(), type } }))
     onClose()
   })
-  const actions = (
-    <>
-      <Button onClick={onClose}>{words.cancel}</Button>
-      <Button tone="primary" submits disabled={name.trim() === ''}>
-        {words.title}
-      </Button>
-    </>
-  )
   return (
-    <Dialog title={words.title} isOpen onClose={onClose} onSubmit={() => void run()} actions={actions}>
+    <FormDialog
+      title={words.title}
+      isOpen
+      onClose={onClose}
+      onSubmit={() => void run()}
+      action={words.title}
+      disabled={name.trim() === ''}
+    >
       <div className={styles.form}>
         <TextField label={words.name} hint={words.hint} value={name} onChange={setName} mono />
         <Select label={words.type} value={type} options={types} onChange={setType} />
         {failure !== undefined && <FailureText failure={failure} />}
       </div>
-    </Dialog>
+    </FormDialog>
   )
 }

@@ -5,7 +5,7 @@ import { parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { Button, IconButton } from '../../widgets/controls/button.tsx'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
 import { Loaded } from '../../widgets/display/states.tsx'
 import { usePaged } from '../../widgets/layout/use-paged.tsx'
@@ -93,25 +93,16 @@ function ReferenceDialog({ type, references, onChange, onClose }: AddReferencePr
   const versionNumber = parseWholeNumber(version).value ?? 0
   const isComplete = name !== '' && subject !== '' && versionNumber >= 1 && versionNumber < 1e9
   const add = () => {
-    if (!isComplete) return
     onChange([...references.filter(it => it.name !== name), { name, subject, version: versionNumber }])
     onClose()
   }
-  const actions = (
-    <>
-      <Button onClick={onClose}>{words.cancel}</Button>
-      <Button tone="primary" submits disabled={!isComplete}>
-        {words.add}
-      </Button>
-    </>
-  )
   return (
-    <Dialog title={words.add} isOpen onClose={onClose} onSubmit={add} actions={actions}>
+    <FormDialog title={words.add} isOpen onClose={onClose} onSubmit={add} action={words.add} disabled={!isComplete}>
       <div className={styles.form}>
         <TextField label={words.name} hint={words.nameHints[type]} value={name} onChange={setName} mono />
         <TextField label={words.subject} value={subject} onChange={setSubject} mono />
         <TextField label={words.version} value={version} onChange={setVersion} mono />
       </div>
-    </Dialog>
+    </FormDialog>
   )
 }

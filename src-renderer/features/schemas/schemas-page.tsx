@@ -10,7 +10,7 @@ import { usePageAction } from '../../navigation/page-actions.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button, IconButton } from '../../widgets/controls/button.tsx'
 import { copyText } from '../../widgets/input/clipboard.ts'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { Checkbox } from '../../widgets/controls/fields.tsx'
 import { Bar, Page, Title } from '../../widgets/layout/layout.tsx'
 import type { MenuEntry } from '../../widgets/controls/menu.tsx'
@@ -223,19 +223,13 @@ function NewSchemaDialog({ connection, onClose }: { readonly connection: string;
     openPage({ kind: 'subject', connection, subject: subject.trim() })
   }
   return (
-    <Dialog
+    <FormDialog
       title={texts.newSchema.title}
       isOpen
       onClose={onClose}
       onSubmit={open}
-      actions={
-        <>
-          <Button onClick={onClose}>{texts.newSchema.cancel}</Button>
-          <Button tone="primary" submits disabled={subject.trim() === ''}>
-            {texts.newSchema.next}
-          </Button>
-        </>
-      }
+      action={texts.newSchema.next}
+      disabled={subject.trim() === ''}
     >
       <div className={styles.form}>
         <SuggestField
@@ -247,6 +241,6 @@ function NewSchemaDialog({ connection, onClose }: { readonly connection: string;
           suggestions={suggestions}
         />
       </div>
-    </Dialog>
+    </FormDialog>
   )
 }

@@ -158,7 +158,6 @@ export const texts = {
     hint: 'The field is optional, because existing records do not have it.',
     type: 'Field type',
     types: { text: 'String', integer: 'Integer', number: 'Floating-point number', boolean: 'Boolean' },
-    cancel: 'Cancel',
   },
 
   compare: {
@@ -251,7 +250,6 @@ export const texts = {
     },
     subject: 'Subject',
     version: 'Version',
-    cancel: 'Cancel',
   },
 
   deletion: {
@@ -280,6 +278,5 @@ export const texts = {
     subject: 'Subject',
     hint: 'Serializers use TOPIC-value and TOPIC-key by default.',
     next: 'Write schema',
-    cancel: 'Cancel',
   },
 } as const

@@ -7,16 +7,15 @@ import { rawValue, readableValue, valueMeaning } from '../../common/configs/conf
 import { plainSetting } from '../../common/configs/typed-setting.ts'
 import { runTask } from '../../tasks/tasks.ts'
 import { Button } from '../../widgets/controls/button.tsx'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { EditableValue } from '../../widgets/controls/editable-value.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
 import { Facts } from '../../widgets/layout/layout.tsx'
 import { Chip } from '../../widgets/display/marks.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
-import { Banner, EmptyState, FailureText, Loaded } from '../../widgets/display/states.tsx'
+import { Banner, EmptyState, Loaded } from '../../widgets/display/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
-import { texts as common } from '../../widgets/texts.ts'
 import { toast } from '../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { SettingsSection } from './setting-row.tsx'
@@ -164,26 +163,15 @@ function EditProperty({ property, onClose }: EditPropertyProps) {
   })
   const isSame = value === property.value
   return (
-    <Dialog
+    <FormDialog
       title={words.editTitle(name)}
       isOpen
       onClose={onClose}
-      onSubmit={() => !isFixed && !isSame && error === undefined && void save({ set: { [name]: value } })}
-      note={
-        failure !== undefined ? (
-          <FailureText failure={failure} />
-        ) : (
-          source === 'settings' && <Button onClick={() => void save({ reset: [name] })}>{words.backToDefault}</Button>
-        )
-      }
-      actions={
-        <>
-          <Button onClick={onClose}>{common.cancel}</Button>
-          <Button tone="primary" submits disabled={isFixed || isSame || error !== undefined}>
-            {words.save}
-          </Button>
-        </>
-      }
+      onSubmit={() => void save({ set: { [name]: value } })}
+      failure={failure}
+      note={source === 'settings' && <Button onClick={() => void save({ reset: [name] })}>{words.backToDefault}</Button>}
+      action={words.save}
+      disabled={isFixed || isSame || error !== undefined}
     >
       <p className="muted">{property.documentation}</p>
       <ValueField property={property} value={typed} error={error} onChange={setValue} />
@@ -194,7 +182,7 @@ function EditProperty({ property, onClose }: EditPropertyProps) {
         ]}
       />
       <span className="faint">{isFixed ? words.fixed : words.whenTaken}</span>
-    </Dialog>
+    </FormDialog>
   )
 }
 

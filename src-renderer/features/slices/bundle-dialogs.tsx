@@ -2,8 +2,7 @@ import { useState } from 'react'
 import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { FileChoice } from '../../common/files/file-choice.tsx'
-import { Button } from '../../widgets/controls/button.tsx'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
 import { FailureText, Skeleton } from '../../widgets/display/states.tsx'
 import { useDebounced } from '../../widgets/use-debounced.ts'
@@ -35,21 +34,15 @@ export function OpenBundleDialog({ page, onClose }: { readonly page: string; rea
   // Uploading another file with the same name yields the same path, so the preview must be reloaded.
   const onUploaded = (uploaded: string) => (uploaded === path ? void reload() : setTyped(uploaded))
   return (
-    <Dialog
+    <FormDialog
       title={words.title}
       isOpen
       widthPx={640}
       onClose={onClose}
       onSubmit={importBundle}
       note={bundle !== undefined && <span className="muted">{reason}</span>}
-      actions={
-        <>
-          <Button onClick={onClose}>{texts.cancel}</Button>
-          <Button tone="primary" submits disabledReason={reason}>
-            {words.action}
-          </Button>
-        </>
-      }
+      action={words.action}
+      disabledReason={reason}
     >
       <FileChoice onPath={onUploaded}>
         <TextField label={words.path} hideLabel hint={words.pathHint} mono value={typed} onChange={setTyped} />
@@ -57,7 +50,7 @@ export function OpenBundleDialog({ page, onClose }: { readonly page: string; rea
       {failure !== undefined && <FailureText failure={failure} />}
       {failure === undefined && path !== '' && (bundle === undefined ? <Skeleton lines={3} /> : <Contents summary={bundle} />)}
       <LocalNames names={names} onChange={(topic, name) => setNames(new Map(typedNames).set(topic, name))} />
-    </Dialog>
+    </FormDialog>
   )
 }
 
@@ -81,22 +74,16 @@ export function SaveBundleDialog({ connection, name, onClose }: SaveBundleDialog
     onClose()
   }
   return (
-    <Dialog
+    <FormDialog
       title={texts.file.title(name)}
       isOpen
       onClose={onClose}
       onSubmit={save}
-      actions={
-        <>
-          <Button onClick={onClose}>{texts.cancel}</Button>
-          <Button tone="primary" submits disabledReason={reason}>
-            {texts.file.action}
-          </Button>
-        </>
-      }
+      action={texts.file.action}
+      disabledReason={reason}
     >
       <p>{texts.file.text}</p>
       <FileFields file={file} onChange={setFile} />
-    </Dialog>
+    </FormDialog>
   )
 }

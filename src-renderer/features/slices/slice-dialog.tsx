@@ -8,7 +8,7 @@ import { addSliceSource } from '../../navigation/page-actions.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { CopyableCode } from '../../widgets/display/code-block.tsx'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
 import { Segmented } from '../../widgets/controls/segmented.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
@@ -59,27 +59,16 @@ export function SliceDialog({ page, start, onClose }: SliceDialogProps) {
     onClose()
   }
   return (
-    <Dialog
+    <FormDialog
       title={words.title}
       isOpen
       widthPx={860}
       onClose={onClose}
-      onSubmit={() => reason === undefined && !('problem' in request) && submit(request)}
-      note={
-        plan.failure === undefined ? (
-          <span className="muted">{reason ?? sizeText(plan.data, form)}</span>
-        ) : (
-          <FailureText failure={plan.failure} />
-        )
-      }
-      actions={
-        <>
-          <Button onClick={onClose}>{texts.cancel}</Button>
-          <Button tone="primary" submits disabledReason={reason}>
-            {words.action}
-          </Button>
-        </>
-      }
+      onSubmit={() => !('problem' in request) && submit(request)}
+      failure={plan.failure}
+      note={<span className="muted">{reason ?? sizeText(plan.data, form)}</span>}
+      action={words.action}
+      disabledReason={reason}
     >
       <Source
         form={form}
@@ -106,7 +95,7 @@ export function SliceDialog({ page, start, onClose }: SliceDialogProps) {
           <CopyableCode label={words.command} text={sliceCommand(request, from)} />
         </Line>
       )}
-    </Dialog>
+    </FormDialog>
   )
 }
 

@@ -1,7 +1,6 @@
 import { formatBytes, formatCount, formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 
 export const texts = {
-  cancel: 'Cancel',
   elsewhere: {
     title: (source: string) => `Take a slice of ${source}`,
     text: 'Copy records into the local cluster or a bundle, with their partitions, offsets, timestamps and schemas. The source is never modified.',

@@ -3,11 +3,10 @@ import { snapshotNameMax } from '../../../src-main/contract/limits.ts'
 import type { ListedSnapshot } from '../../../src-main/contract/views/snapshots.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
-import { Button } from '../../widgets/controls/button.tsx'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
-import { FailureText, useNow } from '../../widgets/display/states.tsx'
+import { useNow } from '../../widgets/display/states.tsx'
 import { toast } from '../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import styles from './snapshots.module.css'
@@ -33,20 +32,15 @@ function NameDialog({ title, action, hint, start, run, onClose }: NameDialogProp
   const act = useAction(() => run(name).then(onClose))
   const isEmpty = name.trim() === ''
   return (
-    <Dialog
+    <FormDialog
       title={title}
       isOpen
       onClose={onClose}
-      onSubmit={() => isEmpty || void act.run()}
-      note={act.failure !== undefined && <FailureText failure={act.failure} />}
-      actions={
-        <>
-          <Button onClick={onClose}>{texts.cancel}</Button>
-          <Button tone="primary" submits disabled={act.isRunning} disabledReason={isEmpty ? texts.name.missing : undefined}>
-            {action}
-          </Button>
-        </>
-      }
+      onSubmit={() => void act.run()}
+      failure={act.failure}
+      action={action}
+      disabled={act.isRunning}
+      disabledReason={isEmpty ? texts.name.missing : undefined}
     >
       <TextField
         label={texts.name.label}
@@ -56,7 +50,7 @@ function NameDialog({ title, action, hint, start, run, onClose }: NameDialogProp
         onChange={setName}
         onFocus={event => event.target.select()}
       />
-    </Dialog>
+    </FormDialog>
   )
 }
 

@@ -1,6 +1,5 @@
 export const texts = {
   title: 'Snapshots',
-  cancel: 'Cancel',
   saved: {
     about: 'Saves and restores all records, offsets, groups, transactions, schemas, users and settings.',
     columns: { name: 'Name', saved: 'Saved', size: 'Size', since: 'Changes since', actions: 'Actions' },

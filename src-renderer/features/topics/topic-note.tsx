@@ -5,11 +5,9 @@ import { bridge } from '../../bridge/bridge.ts'
 import { setFavourite, useTopicMarks } from '../../common/topics/topic-marks.ts'
 import { openWithAction } from '../../navigation/page-actions.ts'
 import type { RouteOf } from '../../navigation/pages.ts'
-import { Button, IconButton } from '../../widgets/controls/button.tsx'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { IconButton } from '../../widgets/controls/button.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { TextArea } from '../../widgets/controls/fields.tsx'
-import { FailureText } from '../../widgets/display/states.tsx'
-import { texts as common } from '../../widgets/texts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import styles from './topics.module.css'
 import { texts } from './texts.ts'
@@ -61,20 +59,13 @@ export function NoteDialog({ connection, topic, onClose }: TopicProps & { readon
   const saving = useAction(() => bridge.call('marks.set', { connection, topic, note }).then(onClose))
   if (!isKnown) return null
   return (
-    <Dialog
+    <FormDialog
       title={words.noteOf(topic)}
       isOpen
       onClose={onClose}
       onSubmit={() => void saving.run()}
-      note={saving.failure !== undefined && <FailureText failure={saving.failure} />}
-      actions={
-        <>
-          <Button onClick={onClose}>{common.cancel}</Button>
-          <Button tone="primary" submits>
-            {note.trim() === '' && notes.has(topic) ? words.deleteNote : words.save}
-          </Button>
-        </>
-      }
+      failure={saving.failure}
+      action={note.trim() === '' && notes.has(topic) ? words.deleteNote : words.save}
     >
       <TextArea
         label={words.note}
@@ -87,6 +78,6 @@ export function NoteDialog({ connection, topic, onClose }: TopicProps & { readon
         maxLength={noteCharsMax}
         onKeyDown={event => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && void saving.run()}
       />
-    </Dialog>
+    </FormDialog>
   )
 }

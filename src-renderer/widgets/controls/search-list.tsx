@@ -27,7 +27,9 @@ export function SearchList({
 }: SearchListProps) {
   const [text, setText] = useState('')
   const matches = useMemo(() => filterOptions(options, text), [options, text])
-  const found = matches.length === 0 && text.trim() !== '' && typedOption !== undefined ? [typedOption(text.trim())] : matches
+  const typed = text.trim()
+  const offersTyped = matches.length === 0 && typed !== '' && typedOption !== undefined
+  const found = offersTyped ? [typedOption(typed)] : matches
   const listbox = useListbox({ options: found, onChoose, initialValue })
   return (
     <>

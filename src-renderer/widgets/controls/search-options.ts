@@ -20,6 +20,7 @@ export function filterOptions(options: readonly SearchOption[], text: string): r
 
 /** The CSS width that a popup needs for its longest label, as far as the window allows. */
 export function estimatePopupWidth(options: readonly SearchOption[]): string {
+  // A character is about 0.55 em wide, and 5 em are for the padding and the check mark.
   const length = options.reduce((longest, { label }) => Math.max(longest, label.length), 0)
   return `min(90vw, ${Math.ceil(length * 0.55) + 5}em)`
 }

@@ -1,8 +1,6 @@
 import { useState, type ReactNode } from 'react'
-import { Button } from '../controls/button.tsx'
-import { Dialog } from './dialog.tsx'
+import { FormDialog } from './form-dialog.tsx'
 import { TextField } from '../controls/fields.tsx'
-import { FailureText } from '../display/states.tsx'
 import { texts } from '../texts.ts'
 import { useAction } from '../use-action.ts'
 
@@ -36,25 +34,20 @@ export function ConfirmDialog({ title, isOpen, onClose, children, action, typeTo
   }
   const isAllowed = typeToConfirm === undefined || typed === typeToConfirm
   return (
-    <Dialog
+    <FormDialog
       title={title}
       isOpen={isOpen}
       onClose={close}
-      onSubmit={() => isAllowed && !isRunning && void start.run()}
-      note={failure !== undefined && <FailureText failure={failure} />}
-      actions={
-        <>
-          <Button onClick={close}>{texts.cancel}</Button>
-          <Button tone="danger" submits disabled={!isAllowed || isRunning}>
-            {action}
-          </Button>
-        </>
-      }
+      onSubmit={() => void start.run()}
+      failure={failure}
+      action={action}
+      tone="danger"
+      disabled={!isAllowed || isRunning}
     >
       <div>{children}</div>
       {typeToConfirm !== undefined && (
         <TextField label={texts.typeToConfirm(typeToConfirm)} value={typed} onChange={setTyped} mono />
       )}
-    </Dialog>
+    </FormDialog>
   )
 }

@@ -1,14 +1,16 @@
+/** Shortens similar names, such as topics in the sidebar, so that they can still be told apart. */
+
 /** A name, split into the parts that shortening keeps, abbreviates or leaves out. */
 export interface NameParts {
   readonly parts: readonly string[]
   /**
-   * The parts to keep, most important first, with their shortest distinct form: those at which another name with the same beginning
-   * ends or continues differently, then both ends, since the cluster may have similar names that are not listed.
+   * The parts to keep, most important first, each with its shortest distinct form. First come the parts where the name differs from
+   * another with the same beginning. Then come both ends, since the cluster may have similar names that are not listed.
    */
   readonly keyParts: readonly { readonly index: number; readonly abbreviation: string }[]
 }
 
-/** After separators, between the words of camelCase, and after the leading zeros of a number. */
+/** Names are split after separators, between the words of camelCase, and after the leading zeros of a number. */
 const boundary = /(?<=[._:/ -])(?![._:/ -])|(?<=\p{Ll})(?=\p{Lu})|(?<=000)(?=[1-9]|0\b)/u
 
 const trailingSeparators = /[._:/ -]+$/
@@ -16,32 +18,46 @@ const trailingSeparators = /[._:/ -]+$/
 /** A long run, such as a hash, is split into pieces. */
 const splitName = (name: string): string[] => name.split(boundary).flatMap(word => word.match(/.{1,12}[._:/ -]*/gsu) ?? [])
 
+/** One part of a name, compared with the names that begin alike. */
+interface ComparedPart {
+  readonly part: string
+  readonly index: number
+  /** The parts that follow the same prefix in any name, including this part. */
+  readonly siblings: ReadonlySet<string>
+  /** Whether the prefix before this part is itself a name. */
+  readonly extendsOtherName: boolean
+}
+
 /** Finds the parts that distinguish each name from the others. */
 export function compareNames(names: readonly string[]): ReadonlyMap<string, NameParts> {
-  const continuations = new Map<string, Set<string>>()
-  const whole = new Set(names)
-  const paths = names.map(name => {
+  const partsByPrefix = new Map<string, Set<string>>()
+  const allNames = new Set(names)
+  const compareParts = (name: string): ComparedPart[] => {
+    const compared: ComparedPart[] = []
     let prefix = ''
-    const steps = splitName(name).map((part, index) => {
-      const siblings = continuations.get(prefix) ?? new Set()
-      continuations.set(prefix, siblings.add(part))
-      const extendsOtherName = whole.has(prefix.replace(trailingSeparators, ''))
+    for (const part of splitName(name)) {
+      const siblings = partsByPrefix.get(prefix) ?? new Set()
+      siblings.add(part)
+      partsByPrefix.set(prefix, siblings)
+      const extendsOtherName = allNames.has(prefix.replace(trailingSeparators, ''))
+      compared.push({ part, index: compared.length, siblings, extendsOtherName })
       prefix += part
-      return { part, index, siblings, extendsOtherName }
-    })
-    return { name, steps }
+    }
+    return compared
+  }
+  // The sets of siblings are complete only after all names have been split.
+  const comparedNames = names.map(name => ({ name, parts: compareParts(name) }))
+  return new Map(comparedNames.map(({ name, parts }) => [name, selectKeyParts(parts)]))
+}
+
+function selectKeyParts(parts: readonly ComparedPart[]): NameParts {
+  const differing = parts.filter(({ siblings, extendsOtherName }) => siblings.size > 1 || extendsOtherName).reverse()
+  const ends = [...parts.slice(-1), ...parts.slice(0, 1)]
+  const keyParts = [...new Set([...differing, ...ends])].map(({ part, index, siblings }) => {
+    const isOnlyEnding = index === parts.length - 1 && siblings.size === 1
+    return { index, abbreviation: isOnlyEnding ? part : abbreviate(part, [...siblings]) }
   })
-  return new Map(
-    paths.map(({ name, steps }) => {
-      const forks = steps.filter(step => step.siblings.size > 1 || step.extendsOtherName).reverse()
-      const ends = [...steps.slice(-1), ...steps.slice(0, 1)]
-      const keyParts = [...new Set([...forks, ...ends])].map(({ part, index, siblings }) => ({
-        index,
-        abbreviation: index === steps.length - 1 && siblings.size === 1 ? part : abbreviate(part, [...siblings]),
-      }))
-      return [name, { parts: steps.map(({ part }) => part), keyParts }]
-    }),
-  )
+  return { parts: parts.map(({ part }) => part), keyParts }
 }
 
 /** Returns the shortest beginning of a part that no sibling shares, and that is still long enough to recognize. */
@@ -64,20 +80,22 @@ export function shortenToFit({ parts, keyParts }: NameParts, fits: (text: string
   if (fits(name)) return name
   const shown = parts.map(() => '…')
   const format = () => shown.join('').replaceAll(/[._:/ -]*…+/g, '…')
-  const show = (index: number, text = parts[index] ?? ''): boolean => {
+  /** Puts the text in place of a part, unless the name would no longer fit. Returns whether the text is shown. */
+  const tryToShow = (index: number, text = parts[index] ?? ''): boolean => {
     const before = shown[index] ?? ''
     shown[index] = text
     if (text === before || fits(format())) return true
     shown[index] = before
     return false
   }
-  for (const { index, abbreviation } of keyParts) show(index, abbreviation === parts[index] ? abbreviation : `${abbreviation}…`)
-  for (const { index } of keyParts) show(index)
+  for (const { index, abbreviation } of keyParts)
+    tryToShow(index, abbreviation === parts[index] ? abbreviation : `${abbreviation}…`)
+  for (const { index } of keyParts) tryToShow(index)
   let start = 0
   let end = parts.length - 1
   while (start <= end) {
-    const hasEnd = show(end)
-    const hasStart = show(start)
+    const hasEnd = tryToShow(end)
+    const hasStart = tryToShow(start)
     if (!hasEnd && !hasStart) break
     if (hasEnd) end -= 1
     if (hasStart) start += 1

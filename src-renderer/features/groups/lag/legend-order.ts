@@ -2,15 +2,15 @@ import { useState } from 'react'
 import { greatestValue, type TimeRange } from '../../../charts/series.ts'
 import type { LagLine } from './use-lag-lines.ts'
 
-/** So many groups are visible without scrolling. They are sorted by name, so that their rows never move. */
+/** Up to this many groups fit without scrolling. Such a list is sorted by name, so that its rows never move. */
 const sortedByNameMax = 10
 /** A group overtakes another only with this many times its lag, so that similar groups don't swap rows at each refresh. */
 const overtakeFactor = 1.5
 
 /** Returns the groups in the order of the legend. A long list has the highest peak lag first, but stays close to `previous`. */
 export function orderGroups(lines: readonly LagLine[], range: TimeRange, previous: readonly string[]): readonly string[] {
-  if (lines.length <= sortedByNameMax) return lines.map(it => it.group).sort((a, b) => a.localeCompare(b))
-  const peaks = new Map(lines.map(it => [it.group, greatestValue(it.records, range)]))
+  if (lines.length <= sortedByNameMax) return lines.map(line => line.group).sort((a, b) => a.localeCompare(b))
+  const peaks = new Map(lines.map(line => [line.group, greatestValue(line.records, range)]))
   const findPeak = (group: string) => peaks.get(group) ?? 0
   const ordered: string[] = []
   const insert = (group: string, factor: number) => {

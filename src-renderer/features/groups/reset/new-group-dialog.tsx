@@ -1,6 +1,5 @@
 import { useState } from 'react'
-import { Button } from '../../../widgets/controls/button.tsx'
-import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../../widgets/controls/fields.tsx'
 import { texts } from './texts.ts'
 
@@ -17,22 +16,9 @@ export function NewGroupDialog(props: {
   const isKnown = props.known.includes(group)
   const next = () => group !== '' && props.onGroup(group)
   return (
-    <Dialog
-      title={words.title}
-      isOpen
-      onClose={props.onClose}
-      onSubmit={next}
-      actions={
-        <>
-          <Button onClick={props.onClose}>{words.cancel}</Button>
-          <Button tone="primary" submits disabled={group === ''}>
-            {words.next}
-          </Button>
-        </>
-      }
-    >
+    <FormDialog title={words.title} isOpen onClose={props.onClose} onSubmit={next} action={words.next} disabled={group === ''}>
       <p>{words.about}</p>
       <TextField label={words.id} mono autoFocus value={group} onChange={setGroup} hint={isKnown ? words.exists : words.idHint} />
-    </Dialog>
+    </FormDialog>
   )
 }

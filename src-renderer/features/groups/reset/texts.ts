@@ -14,7 +14,6 @@ export const texts = {
     id: 'Group ID',
     idHint: 'The group.id that its consumers use',
     exists: 'This group already exists. Its offsets will be reset.',
-    cancel: 'Cancel',
     next: 'Choose offsets…',
   },
 

@@ -2,5 +2,5 @@
 
 export const fieldsKey = (connection: string, topic: string): string => `fields.${connection}.${topic}`.slice(0, 200)
 
-/** Follows `columns.` in the key. */
+/** The column layout is stored under `columns.` followed by this key. */
 export const layoutKey = (topic: string): string => `messages.${topic}`.slice(0, 180)

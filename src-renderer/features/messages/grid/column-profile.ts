@@ -25,7 +25,7 @@ export const emptyProfile: ColumnProfile = {
   fields: [],
 }
 
-/** Leaves room for a window after the key. */
+/** A windowed Kafka Streams key needs extra room for its time window. */
 const windowedKeyMaxPx = 340
 
 /** Returns the same profile if the rows tell nothing new. */

@@ -31,8 +31,8 @@ export const maxWidthPx = 220
  * repeats the key does not count towards the limit.
  */
 export function firstFields(rows: readonly RecordRow[], before: readonly FirstField[] = []): FirstField[] {
-  const sample = rows.slice(-sampleRows).flatMap(row => objectOf(row) ?? [])
-  const picked = before.filter(({ name }) => rows.findLast(row => objectOf(row)?.has(name) === true) !== undefined)
+  const sample = rows.slice(-sampleRows).flatMap(row => readFields(row) ?? [])
+  const picked = before.filter(({ name }) => rows.findLast(row => readFields(row)?.has(name) === true) !== undefined)
   for (const name of sample.at(-1)?.keys() ?? []) {
     if (picked.filter(field => field.redundancy?.kind !== 'key').length >= fieldsMax) break
     const isCommon = sample.filter(fields => fields.has(name)).length * 2 > sample.length
@@ -54,7 +54,7 @@ export function reviseField(field: FirstField, added: readonly RecordRow[]): Fir
 }
 
 function findRedundancy(name: string, rows: readonly RecordRow[], earlier: readonly FirstField[]): Redundancy | null {
-  const distinct = new Set(rows.slice(-sampleRows).flatMap(row => objectOf(row)?.get(name)?.text ?? []))
+  const distinct = new Set(rows.slice(-sampleRows).flatMap(row => readFields(row)?.get(name)?.text ?? []))
   const originals = distinct.size < distinctValuesMin ? [] : earlier
   const candidates: Redundancy[] = [
     { kind: 'empty' },
@@ -66,7 +66,7 @@ function findRedundancy(name: string, rows: readonly RecordRow[], earlier: reado
 }
 
 function isRedundantIn(row: RecordRow, name: string, redundancy: Redundancy): boolean {
-  const text = objectOf(row)?.get(name)?.text
+  const text = readFields(row)?.get(name)?.text
   if (text === undefined) return true
   switch (redundancy.kind) {
     case 'empty':
@@ -74,7 +74,7 @@ function isRedundantIn(row: RecordRow, name: string, redundancy: Redundancy): bo
     case 'key':
       return text === row.key?.text
     case 'field':
-      return text === objectOf(row)?.get(redundancy.name)?.text
+      return text === readFields(row)?.get(redundancy.name)?.text
     case 'time': {
       const time = parseTime(text, { timeZone: 'UTC', nowMs: null })
       return 'timestampMs' in time && Math.abs(time.timestampMs - row.timestampMs) <= sameTimeWithinMs
@@ -88,20 +88,28 @@ export const widthFor = (characters: number, maxPx = maxWidthPx): number =>
 
 /** The first fields that fit into this width together. */
 export function fittingFields(fields: readonly FirstField[], roomPx: number): readonly FirstField[] {
+  const fitting: FirstField[] = []
   let leftPx = roomPx
-  return fields.filter(({ widthPx }) => (leftPx -= widthPx) >= 0)
+  for (const field of fields) {
+    leftPx -= field.widthPx
+    if (leftPx >= 0) fitting.push(field)
+  }
+  return fitting
 }
 
 /** Returns a field's text as written, or an ellipsis if the field may lie beyond the end of the truncated preview. */
 export function firstFieldText(row: RecordRow, name: string): string | null {
-  const fields = objectOf(row)
-  return fields?.get(name)?.text ?? fields?.others.get(name) ?? (fields !== null && row.value?.truncated === true ? '…' : null)
+  const fields = readFields(row)
+  if (fields === null) return null
+  const text = fields.get(name)?.text ?? fields.others.get(name)
+  if (text !== undefined) return text
+  return row.value?.truncated === true ? '…' : null
 }
 
-export const hasJsonObject = (row: RecordRow): boolean => objectOf(row) !== null
+export const hasJsonObject = (row: RecordRow): boolean => readFields(row) !== null
 
 interface Fields extends ReadonlyMap<string, { readonly text: string; readonly isNumber: boolean }> {
-  /** Nulls, objects and arrays are no reason for a column. An existing column shows them, like a chosen one and like its export. */
+  /** The nulls, objects and arrays, as JSON. They never get an automatic column, but an existing column shows them. */
   readonly others: ReadonlyMap<string, string>
 }
 
@@ -110,13 +118,13 @@ let parsed = new WeakMap<RecordRow, Fields | null>()
 let expiresAtMs = 0
 const cacheLifetimeMs = 30_000
 
-function objectOf(row: RecordRow): Fields | null {
+function readFields(row: RecordRow): Fields | null {
   const known = parsed.get(row)
   if (known !== undefined) return known
   const fields =
     row.value === null || row.damage !== undefined || row.value.poison?.charIndex !== undefined
       ? null
-      : plainFields(row.value.text, row.value.truncated)
+      : parseScalarFields(row.value.text, row.value.truncated)
   if (performance.now() > expiresAtMs) {
     parsed = new WeakMap()
     expiresAtMs = performance.now() + cacheLifetimeMs
@@ -126,7 +134,7 @@ function objectOf(row: RecordRow): Fields | null {
 }
 
 /** Returns the top-level strings, numbers and booleans of a JSON object; null for other text. Numbers stay text, to avoid rounding. */
-function plainFields(text: string, isCut: boolean): Fields | null {
+function parseScalarFields(text: string, isCut: boolean): Fields | null {
   if (!/^\s*\{/.test(text) || !(isCut || isJson(text))) return null
   const fields = new Map<string, { text: string; isNumber: boolean }>()
   const others = new Map<string, string>()

@@ -26,7 +26,7 @@ interface Room {
   readonly isShortTime: boolean
 }
 
-/** The headers give way until this many automatic fields fit. */
+/** Up to this many automatic fields take precedence over the headers column. */
 const fieldsBeforeHeaders = 3
 /** Further automatic fields must leave this share of the width to the value. */
 const valueShare = 0.3
@@ -35,42 +35,62 @@ const valueBeforeSizePx = 560
 
 const toColumnId = ({ name }: FirstField): string => `first ${name}`
 
+interface FittedColumns {
+  readonly showsSize: boolean
+  readonly widths: ColumnWidths
+  readonly fieldWidths: number[]
+  /** By column id. */
+  readonly redundant: Readonly<Record<string, Redundancy>>
+  /** The ids of query terms that turned out to be plain text, and so need no column. */
+  readonly plainTextIds: string[]
+  /** The automatic fields that fit, and the redundant ones, which the user can still switch on. */
+  readonly firstFields: FirstField[]
+  readonly automaticFields: string[]
+  readonly redundantFields: string[]
+  /** The fields that have a visible column. */
+  readonly inColumns: string[]
+  readonly numericFields: string[]
+}
+
 /** Decides which columns are redundant, fits the widths to the rows, and adds as many automatic fields as still leave room for the value. */
-export function fitColumns(content: Content, room: Room) {
+export function fitColumns(content: Content, room: Room): FittedColumns {
   const { profile, fields, storedCount, formats } = content
-  const { hidden, widths: dragged } = room.layout
+  const { hidden, widths: resizedWidths } = room.layout
   const titles = fields.map(formatColumnTitle)
   const candidates = profile.fields.filter(({ name }) => !titles.includes(formatField({ root: 'value', steps: [name] })))
   const redundant = findRedundantColumns(content, candidates, room.layout)
   const isRedundant = (field: FirstField) => redundant[toColumnId(field)] !== undefined
+
   const keyTitle = `${texts.grid.key} ${formats.key?.title ?? ''}`
   const key = Math.max(profile.keyPx, widthFor(keyTitle.length - 1))
   const widths: ColumnWidths = { ...defaultWidths, offset: profile.offsetPx, key }
   const fieldWidths = titles.map((title, index) => measureField(profile.rows, title, index, index >= storedCount))
+  const isShown = (id: string) => !hidden.includes(id) && !(id in redundant)
   const sumWidths = (columns: readonly (readonly [string, number])[]) =>
-    columns.reduce((sum, [id, px]) => (hidden.includes(id) || id in redundant ? sum : sum + (dragged[id] ?? px)), 0)
-  const drawn = { ...widths, time: room.isShortTime ? shortTimePx : widths.time }
-  const automatic = storedCount > 0 || room.layout.isComplete === true ? [] : candidates.filter(field => !isRedundant(field))
+    columns.filter(([id]) => isShown(id)).reduce((sum, [id, px]) => sum + (resizedWidths[id] ?? px), 0)
+  const builtInWidths = { ...widths, time: room.isShortTime ? shortTimePx : widths.time }
+
+  const hasChosenFields = storedCount > 0 || room.layout.isComplete === true
+  const automatic = hasChosenFields ? [] : candidates.filter(field => !isRedundant(field))
   const isWanted = (id: string) => room.layout.chosen?.includes(id) === true || content.named.includes(id)
-  const leftPx = room.roomPx - sumWidths(Object.entries(drawn)) - fieldWidths.reduce((sum, px) => sum + px, 0)
-  const first = pickFields(automatic, room, {
+  const leftPx = room.roomPx - sumWidths(Object.entries(builtInWidths)) - fieldWidths.reduce((sum, px) => sum + px, 0)
+  const picked = pickFields(automatic, room, {
     leftPx,
     headersPx: isWanted('headers') ? 0 : sumWidths([['headers', widths.headers]]),
     hasOtherFields: fieldWidths.some(px => px > 0),
   })
-  const valuePx = widths.value + leftPx - sumWidths(first.map(field => [toColumnId(field), field.widthPx]))
+  const valuePx = widths.value + leftPx - sumWidths(picked.map(field => [toColumnId(field), field.widthPx]))
   return {
     showsSize: isWanted('size') || valuePx >= valueBeforeSizePx,
     widths,
     fieldWidths,
-    /** By column id. */
     redundant,
     plainTextIds: fields.filter((_, index) => fieldWidths[index] === 0).map(path => `query ${path}`),
-    firstFields: candidates.filter(field => first.includes(field) || isRedundant(field)),
-    automaticFields: first.map(({ name }) => formatPath([name])),
+    firstFields: candidates.filter(field => picked.includes(field) || isRedundant(field)),
+    automaticFields: picked.map(({ name }) => formatPath([name])),
     redundantFields: candidates.filter(isRedundant).map(({ name }) => name),
     inColumns: [
-      ...first.filter(field => !hidden.includes(toColumnId(field))).map(({ name }) => name),
+      ...picked.filter(field => !hidden.includes(toColumnId(field))).map(({ name }) => name),
       ...fields.filter(path => !hidden.includes(`field ${path}`)),
     ],
     numericFields: fields.filter((_, index) => isNumericField(profile.rows, index)),
@@ -94,13 +114,14 @@ function findRedundantColumns(
   return redundant
 }
 
-/** Returns 0 for a term such as `urn:order:7`, which finds its text and names no field. */
+/** Returns the width of a field's column, or 0 if a query term such as `urn:order:7` matches plain text instead of naming a field. */
 function measureField(rows: readonly RecordRow[], title: string, index: number, isFromQuery: boolean): number {
   const longest = rows.reduce((max, row) => Math.max(max, row.fields[index]?.length ?? 0), 0)
   const term = `${title.toLowerCase()}:`
   const containsTerm = ({ key, value, headers }: RecordRow) =>
     [key, value, ...headers.map(header => header.value)].some(part => part?.text.toLowerCase().includes(term) === true)
-  return isFromQuery && longest === 0 && rows.some(containsTerm) ? 0 : widthFor(Math.max(title.length, longest))
+  const isPlainText = isFromQuery && longest === 0 && rows.some(containsTerm)
+  return isPlainText ? 0 : widthFor(Math.max(title.length, longest))
 }
 
 interface FieldRoom {
@@ -116,11 +137,11 @@ function pickFields(fields: readonly FirstField[], { layout, roomPx }: Room, roo
   const others = fields.filter(field => !wanted.includes(field))
   const wantedPx = wanted.reduce((sum, field) => (layout.hidden.includes(toColumnId(field)) ? sum : sum + field.widthPx), 0)
   const leftPx = room.leftPx - wantedPx
-  const count = Math.max(
-    fittingFields(others, leftPx - Math.max(0, roomPx * valueShare - defaultWidths.value)).length,
-    Math.min(fieldsBeforeHeaders, fittingFields(others, leftPx + room.headersPx).length),
-    // Without any field, the value would be shown as the first few characters of its JSON.
-    room.hasOtherFields || wantedPx > 0 ? 0 : 1,
-  )
-  return fields.filter(field => others.indexOf(field) < count)
+  const valueReservePx = Math.max(0, roomPx * valueShare - defaultWidths.value)
+  const countBesideValue = fittingFields(others, leftPx - valueReservePx).length
+  const countWithoutHeaders = Math.min(fieldsBeforeHeaders, fittingFields(others, leftPx + room.headersPx).length)
+  // Without any field, the value would be shown as the first few characters of its JSON.
+  const minCount = room.hasOtherFields || wantedPx > 0 ? 0 : 1
+  const picked = others.slice(0, Math.max(countBesideValue, countWithoutHeaders, minCount))
+  return fields.filter(field => wanted.includes(field) || picked.includes(field))
 }

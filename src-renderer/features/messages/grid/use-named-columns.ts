@@ -10,7 +10,8 @@ export function useNamedColumns(query: string): readonly string[] {
   const [named, setNamed] = useState(noColumns)
   const current = useMemo(() => listNamedColumns(query), [query])
   const added = current.filter(id => !named.includes(id))
-  const next = query.trim() === '' ? noColumns : added.length === 0 ? named : [...named, ...added]
+  const extended = added.length === 0 ? named : [...named, ...added]
+  const next = query.trim() === '' ? noColumns : extended
   if (next !== named) setNamed(next)
   return next
 }

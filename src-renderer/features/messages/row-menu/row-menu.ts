@@ -23,7 +23,7 @@ import { clientCode, clientLanguages, copiedText, kcatLine } from './row-copies.
 import { requestScan } from '../scan/use-search.ts'
 import { texts } from '../texts.ts'
 import { columnPaths, pathAt } from './column-paths.ts'
-import { traceStarts } from './trace-starts.ts'
+import { listRelatedSearches } from './related-searches.ts'
 
 const words = texts.row
 
@@ -110,7 +110,7 @@ function keyEntry({ context, row, onScan }: RowMenuOptions, record: RecordId): M
 const stateAfter = (timestampMs: number) => ({ kind: 'time', timestampMs: timestampMs + 1 }) as const
 
 function traceEntry(connection: string, row: RecordRow): MenuEntry {
-  const starts = traceStarts(row)
+  const starts = listRelatedSearches(row)
   if (starts.length === 0) return { label: words.trace, disabledReason: words.noTrace, run: () => undefined }
   const entries = starts.map(({ label, search }) => ({ label, run: () => openPage({ kind: 'trace', connection, search }) }))
   return { kind: 'group', label: words.trace, entries }

@@ -34,9 +34,9 @@ interface SaveDialogProps {
 export function SaveDialog({ file, messages, columns, onClose }: SaveDialogProps) {
   const [openView, setOpenView] = useOpenView()
   const [isOnlyQuery, setOnlyQuery] = useState(false)
-  const whole = describePage(messages, columns)
-  const view = isOnlyQuery ? searchToView(whole) : whole
-  const find = (name: string) => file.views.find(it => it.name === name)
+  const fullView = describePage(messages, columns)
+  const view = isOnlyQuery ? searchToView(fullView) : fullView
+  const find = (name: string) => file.views.find(saved => saved.name === name)
   const save = async (name: string) => {
     await bridge.call('saved.changeView', { before: find(name) ?? null, after: { ...view, name } })
     if (openView !== undefined && !isOnlyQuery) setOpenView({ ...openView, name })
@@ -48,7 +48,8 @@ export function SaveDialog({ file, messages, columns, onClose }: SaveDialogProps
   }
   const { fieldFilters, search } = messages.searching
   const leftOut = [readReleasedLink(search.linked) ?? [], fieldFilters].flat().map(filterText)
-  const raisesFormat = file.isChosen && !isOnlyQuery && file.views.length === file.searches.length
+  // Release 0.3.0 can read a shared file only while all of its views are plain searches.
+  const needsNewFormat = file.isChosen && !isOnlyQuery && file.views.length === file.searches.length
   return (
     <NameDialog
       title={words.title}
@@ -58,9 +59,9 @@ export function SaveDialog({ file, messages, columns, onClose }: SaveDialogProps
       onClose={onClose}
     >
       <Summary view={view} choice={messages.reading.choice} />
-      {whole.query !== '' && <Checkbox label={words.onlyQuery} checked={isOnlyQuery} onChange={setOnlyQuery} />}
+      {fullView.query !== '' && <Checkbox label={words.onlyQuery} checked={isOnlyQuery} onChange={setOnlyQuery} />}
       {leftOut.length > 0 && <p className="warn">{words.leftOut(leftOut.join(', '))}</p>}
-      {raisesFormat && <p className="muted">{words.newFormat}</p>}
+      {needsNewFormat && <p className="muted">{words.newFormat}</p>}
     </NameDialog>
   )
 }

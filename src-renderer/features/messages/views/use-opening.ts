@@ -22,7 +22,8 @@ export function useOpening(props: MessagesViewProps): TabState | undefined {
   const { data, failure } = useLatest('saved.watch', opening === undefined ? undefined : null)
   const timeZone = useTimeZone()
   useEffect(() => {
-    if (opening !== undefined || (data ?? failure) === undefined) return
+    const isLoading = data === undefined && failure === undefined
+    if (opening !== undefined || isLoading) return
     props.onInspect(null)
     setOpening(openNamedView(props, data ?? { problem: failure?.message ?? '' }, timeZone))
   }, [opening, data, failure, props, timeZone])
@@ -36,7 +37,8 @@ function openWithoutFile({ shown, ...owner }: MessagesViewProps): TabState | und
   const { connection, topic, at, isRecreated } = owner
   const saved = findTabState(owner)
   if (saved !== undefined && (shown === undefined || isSame(viewToUrlState(saved, at), shown))) return saved
-  if ((shown?.view ?? shown?.layout) !== undefined) return undefined
+  const namesSavedView = shown?.view !== undefined || shown?.layout !== undefined
+  if (namesSavedView) return undefined
   const run = useScanRuns.getState().runs.get(scanKey(connection, topic))
   const isPlain = shown === undefined && at === undefined && !isRecreated
   return isPlain && run !== undefined ? viewFromScan(run.request) : viewFromUrlState(shown, at)
@@ -44,7 +46,7 @@ function openWithoutFile({ shown, ...owner }: MessagesViewProps): TabState | und
 
 type SavedFile = SavedFileState | { readonly problem: string }
 
-/** Shows a toast for everything that does not open as the view says. */
+/** Returns the state for the saved view that the URL names, and shows a toast for each part that cannot be applied. */
 function openNamedView(props: MessagesViewProps, file: SavedFile, timeZone: string): TabState {
   const { shown, at, topic } = props
   const view = findView(file, shown)
@@ -72,7 +74,7 @@ function findView(file: SavedFile, shown: MessagesShown | undefined): SavedView 
   const view = file.views.find(it => it.name === name)
   const detail = shown?.view === undefined ? words.missingLayout : words.missingDetail(file.path)
   if (view === undefined) toast({ level: 'warning', title: words.missing(name), detail })
-  for (const { message } of file.warnings.filter(it => it.list === 'views' && it.name === shown?.view))
-    toast({ level: 'warning', title: words.misread(name), detail: `${file.path}: ${message}` })
+  const warnings = file.warnings.filter(warning => warning.list === 'views' && warning.name === shown?.view)
+  for (const { message } of warnings) toast({ level: 'warning', title: words.misread(name), detail: `${file.path}: ${message}` })
   return view
 }

@@ -76,7 +76,7 @@ export function applyLayout(state: TabState, view: SavedView, { connection, topi
   return { ...state, sorting, openView: { name: view.name, overrides } }
 }
 
-/** The table can only be sorted by a column that it shows. */
+/** Returns the view's columns and its sort column, because the table can only be sorted by a column that it shows. */
 function listColumns({ columns, order }: SavedView): readonly string[] | null {
   if (order === null || order.by === 'timestamp') return columns
   return [...(columns ?? ['timestamp', 'partition', 'offset', 'key', 'value']), order.by]
@@ -96,8 +96,8 @@ function toColumnId(column: string): string {
 function toLayout(columns: readonly string[], fields: readonly string[], query: string): ColumnLayout {
   const chosen = columns.map(toColumnId)
   const builtIns = Object.values(builtInColumns).map(({ id }) => id)
-  const ofQuery = appendColumnPaths(fields, listFields(query)).slice(fields.length)
-  const hidden = [...builtIns.filter(id => !chosen.includes(id)), ...ofQuery.map(path => `query ${path}`)]
+  const queryPaths = appendColumnPaths(fields, listFields(query)).slice(fields.length)
+  const hidden = [...builtIns.filter(id => !chosen.includes(id)), ...queryPaths.map(path => `query ${path}`)]
   return { widths: {}, hidden, chosen, isComplete: true }
 }
 
@@ -108,7 +108,7 @@ export interface PageState extends Pick<TabState, 'choice' | 'partitions' | 'iso
   readonly columnIds: readonly string[] | null
 }
 
-/** The name is left empty. */
+/** Converts the page's state to a view with an empty name. */
 export function pageToView(page: PageState): SavedView {
   const { topic, choice, partitions, isolation, search, sorting, decoders, columnIds } = page
   const isSorted = sorting?.column === 'time' || columnIds?.includes(sorting?.column ?? '') === true

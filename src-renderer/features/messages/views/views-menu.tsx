@@ -71,8 +71,9 @@ export function ViewsMenu({ page, messages, columns }: ViewsMenuProps) {
 function useViewEntries(views: readonly SavedView[], page: OpenTopic): MenuEntry[] {
   const [history] = useSearchHistory()
   if (views.length === 0) return []
-  const rank = ({ name, topic }: SavedView) =>
-    topic !== null || isPinnedTo(history, name, scanKey(page.connection, page.topic)) ? 0 : 1
+  const isListedFirst = ({ name, topic }: SavedView) =>
+    topic !== null || isPinnedTo(history, name, scanKey(page.connection, page.topic))
+  const rank = (view: SavedView) => (isListedFirst(view) ? 0 : 1)
   const appliesHere = ({ topic }: SavedView) => topic === null || topic === page.topic
   const toEntry = (view: SavedView): MenuEntry => ({
     label: view.name,

@@ -6,8 +6,8 @@ import { listItems } from '../../../common/configs/config-rules.ts'
 import { Select } from '../../../widgets/controls/select.tsx'
 import { readableValue } from '../../../common/configs/config-value-text.ts'
 import { openPage } from '../../../navigation/tabs.ts'
-import { Button } from '../../../widgets/controls/button.tsx'
 import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../../widgets/controls/fields.tsx'
 import { FailureText, Skeleton } from '../../../widgets/display/states.tsx'
 import { texts as common } from '../../../widgets/texts.ts'
@@ -144,21 +144,15 @@ function CreateTopicForm(props: CreateTopicProps & { readonly initial: CreateFor
     }
   }
   return (
-    <Dialog
+    <FormDialog
       title={words.title}
       isOpen
       onClose={onClose}
       widthPx={680}
       onSubmit={() => void create()}
       note={errors.other !== undefined && <FailureText failure={{ code: 'BROKER', message: errors.other }} />}
-      actions={
-        <>
-          <Button onClick={onClose}>{common.cancel}</Button>
-          <Button tone="primary" submits disabled={isRunning}>
-            {words.title}
-          </Button>
-        </>
-      }
+      action={words.title}
+      disabled={isRunning}
     >
       {like !== null && <p className="muted">{words.like(like)}</p>}
       <ShapeFields form={form} errors={errors} known={known} onChange={setForm}>
@@ -184,7 +178,7 @@ function CreateTopicForm(props: CreateTopicProps & { readonly initial: CreateFor
           )}
         </details>
       )}
-    </Dialog>
+    </FormDialog>
   )
 }
 

@@ -23,22 +23,25 @@ export function buildTopicRows(topics: readonly TopicSummary[], lags: KnownLags 
   return topics
     .filter(topic => showInternal || !topic.internal)
     .map(topic => {
-      const { groupCount = lags?.isComplete === true ? 0 : null, readers = [] } = lags?.byTopic.get(topic.name) ?? {}
+      const lag = lags?.byTopic.get(topic.name)
+      const countWithoutEntry = lags?.isComplete === true ? 0 : null
+      const groupCount = lag === undefined ? countWithoutEntry : lag.groupCount
+      const readers = lag?.readers ?? []
       const kept = cachedRows.get(topic)
-      if (kept?.groupCount === groupCount && areSame(kept.readers, readers)) return kept
+      if (kept?.groupCount === groupCount && areSameLags(kept.readers, readers)) return kept
       const row = { topic, groupCount, readers }
       cachedRows.set(topic, row)
       return row
     })
 }
 
-const areSame = (a: readonly GroupLagOnTopic[], b: readonly GroupLagOnTopic[]): boolean =>
-  a === b ||
-  (a.length === b.length &&
-    a.every(
-      ({ group, total, lagMs, asOfMs }, at) =>
-        group === b[at]?.group && formatLag(total) === formatLag(b[at].total) && lagMs === b[at].lagMs && asOfMs === b[at].asOfMs,
-    ))
+const isSameLag = (a: GroupLagOnTopic, b: GroupLagOnTopic | undefined): boolean =>
+  a.group === b?.group && formatLag(a.total) === formatLag(b.total) && a.lagMs === b.lagMs && a.asOfMs === b.asOfMs
+
+function areSameLags(a: readonly GroupLagOnTopic[], b: readonly GroupLagOnTopic[]): boolean {
+  if (a === b) return true
+  return a.length === b.length && a.every((lag, index) => isSameLag(lag, b[index]))
+}
 
 /** The most groups to name in a row. */
 export const namedMax = 2

@@ -22,14 +22,14 @@ export interface WatchedList<N extends ListStream> {
 export function useListChanges<N extends ListStream>(
   name: N,
   input: InputOf<N> | null,
-  keyOf: (row: RowOf<N>) => string,
+  getKey: (row: RowOf<N>) => string,
 ): { readonly data: WatchedList<N> | undefined; readonly failure: Failure | undefined } {
   const key = JSON.stringify(input)
   const rows = useRef(new Map<string, RowOf<N>>())
   const [cached, setCached] = useState<{ readonly key: string; readonly list: WatchedList<N> }>()
   const add = (last: ItemOf<N>) => {
     const { changed, removed, isWhole } = last as ListChanges<RowOf<N>>
-    for (const row of changed) rows.current.set(keyOf(row), row)
+    for (const row of changed) rows.current.set(getKey(row), row)
     for (const gone of removed) rows.current.delete(gone)
     if (isWhole) setCached({ key, list: { rows: new Map(rows.current), last } })
   }

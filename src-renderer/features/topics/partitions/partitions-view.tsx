@@ -7,14 +7,13 @@ import { parseWholeNumber } from '../../../../src-main/shared/text/typed-number.
 import { useConnection, useReadOnlyReason } from '../../../common/cluster/connections.ts'
 import { usePageAction } from '../../../navigation/page-actions.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
-import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../../widgets/controls/fields.tsx'
 import { Page } from '../../../widgets/layout/layout.tsx'
-import { FailureText, Loaded, MissingBanner } from '../../../widgets/display/states.tsx'
+import { Loaded, MissingBanner } from '../../../widgets/display/states.tsx'
 import { StorageBanner } from '../../../widgets/display/storage-banner.tsx'
 import { uncleanableProblems } from '../../../widgets/display/storage-problems.ts'
 import { DataTable } from '../../../widgets/table/data-table.tsx'
-import { texts as common } from '../../../widgets/texts.ts'
 import { toast } from '../../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../../widgets/use-action.ts'
 import { partitionColumns, computePartitionWidths } from './partition-columns.tsx'
@@ -217,20 +216,14 @@ function AddPartitionsDialog({ connection, topic, count, onClose, onDone }: AddP
     onClose()
   })
   return (
-    <Dialog
+    <FormDialog
       title={texts.addPartitions.title}
       isOpen
       onClose={onClose}
       onSubmit={() => void run()}
-      note={failure !== undefined && <FailureText failure={failure} />}
-      actions={
-        <>
-          <Button onClick={onClose}>{common.cancel}</Button>
-          <Button tone="primary" submits disabled={error !== undefined || isRunning}>
-            {error === undefined && total !== undefined ? texts.addPartitions.add(total - count) : texts.addPartitions.title}
-          </Button>
-        </>
-      }
+      failure={failure}
+      action={error === undefined && total !== undefined ? texts.addPartitions.add(total - count) : texts.addPartitions.title}
+      disabled={error !== undefined || isRunning}
     >
       <p className={styles.name}>{topic}</p>
       <TextField
@@ -242,7 +235,7 @@ function AddPartitionsDialog({ connection, topic, count, onClose, onDone }: AddP
         onChange={setText}
       />
       <p className={styles.warning}>{texts.addPartitions.warning}</p>
-    </Dialog>
+    </FormDialog>
   )
 }
 

@@ -4,15 +4,13 @@ import type { Failure } from '../../../../src-main/contract/failure.ts'
 import type { TopicDetail } from '../../../../src-main/contract/views/topics.ts'
 import { bridge } from '../../../bridge/bridge.ts'
 import { useCall } from '../../../bridge/use-call.ts'
-import { Button } from '../../../widgets/controls/button.tsx'
-import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../../widgets/dialogs/form-dialog.tsx'
 import { Checkbox, TextField } from '../../../widgets/controls/fields.tsx'
 import { formatBytes } from '../../../../src-main/shared/text/numbers.ts'
 import { parseWholeNumber } from '../../../../src-main/shared/text/typed-number.ts'
 import { PartitionBadge } from '../../../widgets/display/marks.tsx'
 import { Select } from '../../../widgets/controls/select.tsx'
 import { FailureText } from '../../../widgets/display/states.tsx'
-import { texts as common } from '../../../widgets/texts.ts'
 import { useAction } from '../../../widgets/use-action.ts'
 import { parseThrottle } from '../../../common/configs/typed-setting.ts'
 import { bytesOf, buildMoveLines, toReassignments, type Move, type MoveLine } from './reassignment-moves.ts'
@@ -54,21 +52,15 @@ export function ReassignDialog({ connection, detail, byHand, onClose, onStarted 
   })
   const summary = form.isPlanning ? words.planning : summaryOf(moves.length, bytesOf(lines))
   return (
-    <Dialog
+    <FormDialog
       title={words.title}
       isOpen
       onClose={onClose}
       widthPx={860}
       onSubmit={() => void start()}
       note={<Note failure={failure ?? form.planFailure} summary={summary} />}
-      actions={
-        <>
-          <Button onClick={onClose}>{common.cancel}</Button>
-          <Button tone="primary" submits disabled={form.isInvalid || moves.length === 0 || isRunning}>
-            {words.move(moves.length)}
-          </Button>
-        </>
-      }
+      action={words.move(moves.length)}
+      disabled={form.isInvalid || moves.length === 0 || isRunning}
     >
       <div className={styles.sectionHead}>
         <span className={`${styles.name} grow`}>{detail.name}</span>
@@ -97,7 +89,7 @@ export function ReassignDialog({ connection, detail, byHand, onClose, onStarted 
         hint={words.throttleHint}
         onChange={form.setThrottle}
       />
-    </Dialog>
+    </FormDialog>
   )
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { GroupSummary } from '../../../../src-main/contract/views/groups.ts'
 import type { TopicSummary } from '../../../../src-main/contract/views/topics.ts'
 import { toLag } from '../../../../src-main/contract/lag.ts'
-import { formatBadge, itemKeyOf, namesMax, treeItems } from '../../../../src-renderer/app/sidebar/tree-items.ts'
+import { formatBadge, findItemKey, namesMax, treeItems } from '../../../../src-renderer/app/sidebar/tree-items.ts'
 import type { TreeInput } from '../../../../src-renderer/app/sidebar/tree-items.ts'
 
 const topic = (name: string, internal = false): TopicSummary => ({
@@ -63,7 +63,7 @@ describe('the tree', () => {
   })
 
   it('lists the current topic even if it is collapsed, internal or beyond the limit', () => {
-    const at = (name: string) => itemKeyOf({ kind: 'produce', connection: 'local', topic: name })
+    const at = (name: string) => findItemKey({ kind: 'produce', connection: 'local', topic: name })
     const topics = Array.from({ length: namesMax + 5 }, (_, index) => topic(`t${index}`))
     expect(labels({ closed: ['topics'], currentKey: at('orders') }).slice(7)).toEqual(['Topics', 'orders', 'Groups'])
     expect(labels({ currentKey: at('__consumer_offsets') })).toContain('__consumer_offsets')

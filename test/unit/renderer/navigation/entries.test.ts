@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { actionTexts } from '../../../../src-renderer/app/palette/action-texts.ts'
-import { itemKeyOf } from '../../../../src-renderer/app/sidebar/tree-items.ts'
+import { findItemKey } from '../../../../src-renderer/app/sidebar/tree-items.ts'
 import { bestFirst } from '../../../../src-renderer/app/palette/word-match.ts'
 import { entriesFor, pageNames } from '../../../../src-renderer/navigation/entries.ts'
 import { routeFromHash, routeToHash } from '../../../../src-renderer/navigation/route.ts'
@@ -32,7 +32,7 @@ const releasedPages = [
 describe('the entries of the sidebar', () => {
   it.each(releasedPages)('keep the URL, saved tab and palette command of %s', (path, formerName, item, name) => {
     const route = routeFromHash(`#/local/${path}`)
-    expect(route && [routeToHash(route), itemKeyOf(route)]).toEqual([`#/local/${path}`, item])
+    expect(route && [routeToHash(route), findItemKey(route)]).toEqual([`#/local/${path}`, item])
     const places = releasedPages.map(([other]) => `#/local/${other}`)
     const { tabs, activeId } = tabsFromText(JSON.stringify({ places, active: `${path.split('/')[0]} local` }))
     expect(tabs).toHaveLength(places.length)

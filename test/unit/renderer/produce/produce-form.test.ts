@@ -11,7 +11,7 @@ import {
   withHeader,
   withSubjects,
   withText,
-  timestampOf,
+  parseTimestampMs,
 } from '../../../../src-renderer/features/produce/produce-form.ts'
 import { recordSentence } from '../../../../src-renderer/features/produce/produce-sentence.ts'
 import { valueWarning } from '../../../../src-renderer/features/produce/value-warning.ts'
@@ -89,7 +89,7 @@ describe('a typed timestamp', () => {
     ['2026-13-01', 'UTC', undefined],
     ['soon', 'UTC', undefined],
   ])('%s in %s', (text, timeZone, ms) => {
-    expect(timestampOf(text, timeZone)).toBe(ms)
+    expect(parseTimestampMs(text, timeZone)).toBe(ms)
   })
 })
 

@@ -4,7 +4,7 @@ import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { findAbsentOffset } from '../../../../src-renderer/features/messages/reading/absent-offset.ts'
 import { isAhead, isUnsettled, layOutHistory } from '../../../../src-renderer/features/record-history/history-layout.ts'
 import { texts } from '../../../../src-renderer/features/record-history/texts.ts'
-import { findQueryKey, parsePosition } from '../../../../src-renderer/features/record-history/trace-state.ts'
+import { findQueryKey, parsePosition } from '../../../../src-renderer/features/record-history/search-state.ts'
 
 it.each([
   ['orders-3 @ 512,404', { topic: 'orders', partition: 3, offset: 512_404 }],

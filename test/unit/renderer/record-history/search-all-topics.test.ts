@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest'
 import type { HeaderPreview, Preview, RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { TraceItem, TracedRecord } from '../../../../src-main/contract/views/search.ts'
-import { traceStarts } from '../../../../src-renderer/features/messages/row-menu/trace-starts.ts'
+import { listRelatedSearches } from '../../../../src-renderer/features/messages/row-menu/related-searches.ts'
 import {
   searchToQuery,
-  type TraceRange,
-  traceInput,
-  noTrace,
-  recordsSeen,
-  withItem,
-} from '../../../../src-renderer/features/record-history/trace-state.ts'
-import { slowestStep, traceSteps } from '../../../../src-renderer/features/record-history/trace-steps.ts'
+  type SearchTimeRange,
+  toSearchInput,
+  noSearchResults,
+  countRecordsRead,
+  applySearchItem,
+} from '../../../../src-renderer/features/record-history/search-state.ts'
+import { findSlowestStep, buildMatchSteps } from '../../../../src-renderer/features/record-history/match-steps.ts'
 import { routeFromHash, routeToHash } from '../../../../src-renderer/navigation/route.ts'
 import { createGap } from '../../../../src-main/contract/coverage.ts'
 
@@ -38,7 +38,7 @@ const record = (topic: string, timestampMs: number, id?: string, parentId: strin
   span: id === undefined ? null : { id, parentId },
 })
 const causes = (records: readonly TracedRecord[]) =>
-  traceSteps(records).map(({ record: { topic }, cause, isNamed, tookMs }) => [topic, cause, isNamed, tookMs])
+  buildMatchSteps(records).map(({ record: { topic }, cause, isNamed, tookMs }) => [topic, cause, isNamed, tookMs])
 
 it('orders records by time, each caused by the previous one', () => {
   const orders = record('orders', 100)
@@ -62,7 +62,7 @@ it('uses the spans in headers, and does not link records of the same span', () =
     ['mails', 0, true, 50],
     ['log', 1, false, 50],
   ])
-  expect(slowestStep(traceSteps(records))?.record.topic).toBe('mails')
+  expect(findSlowestStep(buildMatchSteps(records))?.record.topic).toBe('mails')
 })
 
 it('counts the records of topics that are still being read', () => {
@@ -79,8 +79,8 @@ it('counts the records of topics that are still being read', () => {
       explanation: { terms: [], hints: [] },
     },
   ]
-  const state = items.reduce(withItem, noTrace)
-  expect(recordsSeen(state)).toBe(17)
+  const state = items.reduce(applySearchItem, noSearchResults)
+  expect(countRecordsRead(state)).toBe(17)
   expect(state).toMatchObject({
     topics: 2,
     topicsRead: 1,
@@ -91,19 +91,19 @@ it('counts the records of topics that are still being read', () => {
 it('offers the trace id of a record first, then its other headers, then its key', () => {
   const header = (name: string, text: string): HeaderPreview => ({ name, value: preview(text) })
   const headers = [header('correlation-id', 'c-77'), header('traceparent', `00-${'4b'.repeat(16)}-${'0f'.repeat(8)}-01`)]
-  const starts = traceStarts(row(5, { key: preview('A-1'), headers: [...headers, { name: 'empty', value: null }] }))
+  const starts = listRelatedSearches(row(5, { key: preview('A-1'), headers: [...headers, { name: 'empty', value: null }] }))
   expect(starts.map(({ search }) => search)).toEqual([
     { text: '4b'.repeat(16), in: 'headers', aroundMs: 5 },
     { text: 'c-77', in: 'headers', aroundMs: 5 },
     { text: 'A-1', in: 'key', aroundMs: 5 },
   ])
-  expect(traceStarts(row(5))).toEqual([])
+  expect(listRelatedSearches(row(5))).toEqual([])
 })
 
 it('searches around the time of the record where it starts', () => {
   const search = { text: 'x', in: 'any', aroundMs: 10_000_000 } as const
   const request = { query: searchToQuery(search), aroundMs: search.aroundMs, nowMs: 99_000_000 }
-  const inputFor = (range: TraceRange) => traceInput('local', { ...request, range }, 'UTC')
+  const inputFor = (range: SearchTimeRange) => toSearchInput('local', { ...request, range }, 'UTC')
   expect(inputFor('around')).toMatchObject({ fromMs: 6_400_000, untilMs: 13_600_000 })
   expect(inputFor('hour')).toMatchObject({ fromMs: 95_400_000 })
   expect(inputFor('all')).toEqual({ connection: 'local', filter: expect.objectContaining({ text: 'x', caseSensitive: true }) })
@@ -121,7 +121,7 @@ it('reports a field only if no topic with records has it', () => {
   const read = (records: number, ...hints: ReturnType<typeof hint>[]) =>
     ({ kind: 'read', topic: 't', records, problem: null, coverage: { gaps: [] }, explanation: { terms: [], hints } }) as const
   const items = [read(5, hint('a', null), hint('b', null)), read(0), read(5, hint('a', 'x.a')), read(5, hint('a', null))]
-  expect(items.reduce(withItem, noTrace).explanation.hints).toEqual([hint('a', 'x.a')])
+  expect(items.reduce(applySearchItem, noSearchResults).explanation.hints).toEqual([hint('a', 'x.a')])
 })
 
 it.each([

@@ -10,7 +10,7 @@ import { parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { draftToFilter, emptyDraft } from '../../common/query-box/query-draft.ts'
 
 /** The results of a search so far. */
-export interface TraceState {
+export interface SearchResults {
   /** The number of topics to search. Null until it is known. */
   readonly topics: number | null
   readonly topicsRead: number
@@ -18,14 +18,15 @@ export interface TraceState {
   readonly found: readonly TracedRecord[]
   /** The message of each gap begins with its topic. */
   readonly gaps: readonly Gap[]
-  /** Has the hints that hold in every topic so far. */
+  /** Contains only the hints that apply to every topic searched so far. */
   readonly explanation: QueryExplanation
+  /** True if the search stopped at the maximum number of matches. */
   readonly isFull: boolean
   /** For each topic that is being read, the number of records read so far. */
   readonly inProgress: Readonly<Record<string, number>>
 }
 
-export const noTrace: TraceState = {
+export const noSearchResults: SearchResults = {
   topics: null,
   topicsRead: 0,
   recordsRead: 0,
@@ -36,17 +37,17 @@ export const noTrace: TraceState = {
   inProgress: {},
 }
 
-/** A name such as `size` is shadowed in some topic nearly always, so that is not worth a hint. */
-function addExplanation(state: TraceState, { records, explanation }: Extract<TraceItem, { kind: 'read' }>): QueryExplanation {
+/** Merges a topic's query hints. Drops those about shadowed names, because some topic nearly always shadows a name such as `size`. */
+function addExplanation(state: SearchResults, { records, explanation }: Extract<TraceItem, { kind: 'read' }>): QueryExplanation {
   const hints = explanation.hints.filter(hint => hint.kind !== 'shadowed')
   const before = { scanned: state.recordsRead, explanation: state.explanation }
   return mergeExplanations(before, { scanned: records, explanation: { ...explanation, hints } }).explanation
 }
 
-export function withItem(state: TraceState, item: TraceItem): TraceState {
+export function applySearchItem(state: SearchResults, item: TraceItem): SearchResults {
   switch (item.kind) {
     case 'started':
-      return { ...noTrace, topics: item.topics }
+      return { ...noSearchResults, topics: item.topics }
     case 'found':
       return { ...state, found: [...state.found, ...item.records] }
     case 'reading':
@@ -67,15 +68,15 @@ export function withItem(state: TraceState, item: TraceItem): TraceState {
   }
 }
 
-export const recordsSeen = ({ recordsRead, inProgress }: TraceState): number =>
+export const countRecordsRead = ({ recordsRead, inProgress }: SearchResults): number =>
   Object.values(inProgress).reduce((sum, records) => sum + records, recordsRead)
 
-export type TraceRange = 'around' | 'quarter' | 'hour' | 'day' | 'week' | 'all'
+export type SearchTimeRange = 'around' | 'quarter' | 'hour' | 'day' | 'week' | 'all'
 const lengths = { quarter: 15 * minuteMs, hour: hourMs, day: 24 * hourMs, week: 7 * 24 * hourMs }
 
-export interface TraceRequest {
+export interface AllTopicsSearch {
   readonly query: QueryDraft
-  readonly range: TraceRange
+  readonly range: SearchTimeRange
   /** Absent for all topics. */
   readonly topic?: string | undefined
   /** The time of the record from which the search was opened. */
@@ -90,9 +91,9 @@ export function searchToQuery({ text, in: where }: TraceSearch): QueryDraft {
 }
 
 /** Null if the query is empty or invalid. Only a search around a record has an end time; others find new records too. */
-export function traceInput(
+export function toSearchInput(
   connection: string,
-  { query, range, topic, aroundMs, nowMs }: TraceRequest,
+  { query, range, topic, aroundMs, nowMs }: AllTopicsSearch,
   timeZone: string,
 ): InputOf<'trace.follow'> | null {
   const filter = draftToFilter(query, { timeZone, nowMs })
@@ -106,10 +107,11 @@ export function traceInput(
 
 /** Parses a position as the UI shows it, such as `orders-3 @ 512,404`. */
 export function parsePosition(text: string): HistoryTarget | undefined {
-  const [, topic, partition, offsetText = ''] = /^([\w.-]+)-(\d{1,9})\s*@\s*([\d,]+)$/.exec(text.trim()) ?? []
-  const offset = parseWholeNumber(offsetText).value
+  const parts = /^(?<topic>[\w.-]+)-(?<partition>\d{1,9})\s*@\s*(?<offset>[\d,]+)$/.exec(text.trim())?.groups
+  const topic = parts?.['topic']
+  const offset = parseWholeNumber(parts?.['offset'] ?? '').value
   if (topic === undefined || offset === undefined) return undefined
-  return { topic, partition: Number(partition), offset }
+  return { topic, partition: Number(parts?.['partition']), offset }
 }
 
 /** Returns the key if the query is only a condition for one whole key. Rejected records are only known by their keys. */

@@ -15,19 +15,19 @@ import {
   findQueryKey,
   parsePosition,
   searchToQuery,
-  traceInput,
-  type TraceRange,
-  type TraceRequest,
-  recordsSeen,
-  noTrace,
-  withItem,
-  type TraceState,
-} from './trace-state.ts'
-import styles from './trace.module.css'
+  toSearchInput,
+  type SearchTimeRange,
+  type AllTopicsSearch,
+  countRecordsRead,
+  noSearchResults,
+  applySearchItem,
+  type SearchResults,
+} from './search-state.ts'
+import styles from './search.module.css'
 import type { TracedRecord } from '../../../src-main/contract/views/search.ts'
 import { Chip, partitionColour } from '../../widgets/display/marks.tsx'
 import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
-import { slowestStep, traceSteps, type TraceStep } from './trace-steps.ts'
+import { findSlowestStep, buildMatchSteps, type MatchStep } from './match-steps.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useMayBeLimited } from '../../common/cluster/connections.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
@@ -40,30 +40,30 @@ import { QueryBox } from '../../common/query-box/query-box.tsx'
 import { draftToFilter, emptyDraft } from '../../common/query-box/query-draft.ts'
 import { QueryHints } from '../../common/query-box/query-hints.tsx'
 
-const ranges: readonly TraceRange[] = ['quarter', 'hour', 'day', 'week', 'all']
+const ranges: readonly SearchTimeRange[] = ['quarter', 'hour', 'day', 'week', 'all']
 
 const allTopics = '*'
 
-type TraceRoute = RouteOf<'trace'>
+type SearchRoute = RouteOf<'trace'>
 
-function toRequest({ search }: TraceRoute): TraceRequest {
+function toRequest({ search }: SearchRoute): AllTopicsSearch {
   const aroundMs = search?.aroundMs ?? null
   const query = search === undefined ? emptyDraft : searchToQuery(search)
   return { query, range: aroundMs === null ? 'hour' : 'around', aroundMs, nowMs: Date.now() }
 }
 
-/** The submitted search and the content of the box. Both follow the route, but a typed search outlasts a visit to a record. */
-function useRequest(route: TraceRoute) {
+/** Holds the submitted search and the query box's text. Both follow the route, but a typed search is kept while a record is open. */
+function useRequest(route: SearchRoute) {
   const [request, setRequest] = useState(() => toRequest(route))
   const [draft, setDraft] = useState(emptyDraft)
-  const [seen, setSeen] = useState<Pick<TraceRoute, 'search' | 'record'>>()
-  if (seen === undefined || seen.search !== route.search || seen.record !== route.record) {
+  const [appliedRoute, setAppliedRoute] = useState<Pick<SearchRoute, 'search' | 'record'>>()
+  if (appliedRoute === undefined || appliedRoute.search !== route.search || appliedRoute.record !== route.record) {
     const next = route.search === undefined ? request : toRequest(route)
-    setSeen(route)
+    setAppliedRoute(route)
     setRequest(next)
     setDraft(route.record === undefined ? next.query : { ...emptyDraft, text: positionName(route.record) })
   }
-  const submit = (change: Partial<TraceRequest>) => {
+  const submit = (change: Partial<AllTopicsSearch>) => {
     const next = { ...request, query: draft, ...change, nowMs: Date.now() }
     const position = parsePosition(next.query.text)
     if (position !== undefined) return openRecordHistory(route.connection, position)
@@ -75,13 +75,13 @@ function useRequest(route: TraceRoute) {
 }
 
 /** Finds records in all topics, and shows the history of one of them, or of the route's offset. */
-export function TracePage(route: TraceRoute) {
+export function SearchAllTopicsPage(route: SearchRoute) {
   const { connection, record } = route
   const timeZone = useTimeZone()
   const topics = useTopicSummaries(connection) ?? []
   const { request, draft, setDraft, submit } = useRequest(route)
-  const input = useMemo(() => traceInput(connection, request, timeZone), [connection, request, timeZone])
-  const run = useTrace(record === undefined ? input : null)
+  const input = useMemo(() => toSearchInput(connection, request, timeZone), [connection, request, timeZone])
+  const run = useSearchRun(record === undefined ? input : null)
   const isPosition = parsePosition(draft.text) !== undefined
   return (
     <Page label={texts.title}>
@@ -144,9 +144,9 @@ const gapsShownMax = 5
 
 interface OutcomeProps {
   readonly connection: string
-  readonly run: TraceRun
-  readonly request: TraceRequest
-  readonly onChange: (change: Partial<TraceRequest>) => void
+  readonly run: SearchRun
+  readonly request: AllTopicsSearch
+  readonly onChange: (change: Partial<AllTopicsSearch>) => void
 }
 
 function Outcome(props: OutcomeProps) {
@@ -181,9 +181,13 @@ function Unmatched({ connection, run: { state }, request, onChange }: OutcomePro
   const { query, range, topic, nowMs } = request
   const mayBeLimited = useMayBeLimited(connection)
   const filter = draftToFilter(query, { timeZone: useTimeZone(), nowMs })
-  const key = findQueryKey(query.text)
   const isEmpty = state.found.length === 0
-  const record = key === undefined ? isEmpty && filter && ({ kind: 'filter', filter } as const) : ({ kind: 'key', key } as const)
+  const findRecordToExplain = () => {
+    const key = findQueryKey(query.text)
+    if (key !== undefined) return { kind: 'key', key } as const
+    return isEmpty && filter !== null ? ({ kind: 'filter', filter } as const) : undefined
+  }
+  const record = findRecordToExplain()
   // The call may scan the whole topic. On another cluster, that load needs the user's consent.
   const mayScan = topic !== undefined && (connection === 'local' || range === 'all')
   const { data: history } = useCall('records.explain', mayScan && record ? { connection, topic, record } : null)
@@ -207,26 +211,26 @@ function Unmatched({ connection, run: { state }, request, onChange }: OutcomePro
   )
 }
 
-function progressText({ state, phase }: TraceRun): string {
-  const records = recordsSeen(state)
+function progressText({ state, phase }: SearchRun): string {
+  const records = countRecordsRead(state)
   if (phase === 'done') return texts.done(state.topicsRead, records)
   const reading = texts.reading(state.topicsRead, state.topics ?? 0, records)
   return phase === 'stopped' ? `${texts.stopped} ${reading}` : reading
 }
 
-/** The records of the trace on a time axis. The bar before each record shows the time since the record that caused it. */
+/** The matching records on a time axis. The bar before each record shows the time since the record that caused it. */
 function StepList(props: {
   readonly connection: string
   readonly records: readonly TracedRecord[]
   readonly isSearching: boolean
 }) {
   const { connection, records } = props
-  const steps = useMemo(() => traceSteps(records), [records])
+  const steps = useMemo(() => buildMatchSteps(records), [records])
   const [chosen, setChosen] = useState<string | null>(null)
   const startMs = steps[0]?.record.row.timestampMs ?? 0
   const totalMs = (steps.at(-1)?.record.row.timestampMs ?? 0) - startMs
   const topics = [...new Set(steps.map(step => step.record.topic))]
-  const slowest = slowestStep(steps)
+  const slowest = findSlowestStep(steps)
   // The newest match keeps changing during the search, and each history costs requests.
   const selected = steps.find(step => step.key === chosen) ?? (props.isSearching ? undefined : steps.at(-1))
   const target = selected && {
@@ -236,7 +240,7 @@ function StepList(props: {
   }
   return (
     <>
-      <div className={styles.trace}>
+      <div className={styles.matches}>
         <p className={styles.summary}>
           {texts.summary(steps.length, topics.length, formatDuration(totalMs))}
           {slowest !== null && slowestText(steps, slowest)}
@@ -262,14 +266,14 @@ function StepList(props: {
   )
 }
 
-function slowestText(steps: readonly TraceStep[], { cause, record, tookMs }: TraceStep): string {
+function slowestText(steps: readonly MatchStep[], { cause, record, tookMs }: MatchStep): string {
   const from = cause === null ? undefined : steps[cause]?.record.topic
   return texts.slowest(formatDuration(tookMs), from ?? '', record.topic)
 }
 
 interface StepProps {
-  readonly step: TraceStep
-  readonly cause: TraceStep | undefined
+  readonly step: MatchStep
+  readonly cause: MatchStep | undefined
   readonly startMs: number
   readonly totalMs: number
   readonly colour: string
@@ -317,8 +321,8 @@ function Step({ step, cause, startMs, totalMs, colour, isSlowest, isSelected, on
   )
 }
 
-interface TraceRun {
-  readonly state: TraceState
+interface SearchRun {
+  readonly state: SearchResults
   readonly phase: 'idle' | 'reading' | 'done' | 'stopped'
   readonly failure: Failure | undefined
   /** Stops the search, but keeps its results. */
@@ -326,17 +330,21 @@ interface TraceRun {
 }
 
 /** Searches until all topics are read, even while the tab is hidden. Does nothing if `input` is null. */
-function useTrace(input: InputOf<'trace.follow'> | null): TraceRun {
-  const [state, setState] = useState(noTrace)
+function useSearchRun(input: InputOf<'trace.follow'> | null): SearchRun {
+  const [state, setState] = useState(noSearchResults)
   const [stopped, setStopped] = useState<InputOf<'trace.follow'> | null>(null)
   const isStopped = input !== null && stopped === input
   const { failure, isEnded } = useStream(
     'trace.follow',
     isStopped ? null : input,
-    item => setState(before => withItem(before, item)),
-    () => setState(noTrace),
+    item => setState(before => applySearchItem(before, item)),
+    () => setState(noSearchResults),
     { whileHidden: true },
   )
-  const phase = input === null ? 'idle' : isStopped ? 'stopped' : isEnded ? 'done' : 'reading'
-  return { state, phase, failure, stop: () => setStopped(input) }
+  const findPhase = (): SearchRun['phase'] => {
+    if (input === null) return 'idle'
+    if (isStopped) return 'stopped'
+    return isEnded ? 'done' : 'reading'
+  }
+  return { state, phase: findPhase(), failure, stop: () => setStopped(input) }
 }

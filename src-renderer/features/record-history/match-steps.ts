@@ -1,7 +1,7 @@
 import type { TracedRecord } from '../../../src-main/contract/views/search.ts'
 
-/** A record of a trace, with the record that caused it. */
-export interface TraceStep {
+/** A record that the search found, with the record that caused it. */
+export interface MatchStep {
   readonly key: string
   readonly record: TracedRecord
   /** The index of the step that caused this one. Null for the first. */
@@ -14,8 +14,8 @@ export interface TraceStep {
 
 const stepKey = ({ topic, row }: TracedRecord): string => `${topic} ${row.partition} ${row.offset}`
 
-/** Ordered by time. A record that was found twice is included once. */
-export function traceSteps(records: readonly TracedRecord[]): readonly TraceStep[] {
+/** Orders the records by time and links each to its cause. A record that was found twice is included once. */
+export function buildMatchSteps(records: readonly TracedRecord[]): readonly MatchStep[] {
   const unique = [...new Map(records.map(record => [stepKey(record), record])).values()]
   const ordered = unique.toSorted((a, b) => a.row.timestampMs - b.row.timestampMs || a.row.offset - b.row.offset)
   /** The index of the latest step of each span so far. */
@@ -45,6 +45,6 @@ function findLatestOtherSpan(ordered: readonly TracedRecord[], index: number): n
 }
 
 /** The step that took longest. Null if none took any time. */
-export function slowestStep(steps: readonly TraceStep[]): TraceStep | null {
-  return steps.reduce<TraceStep | null>((slowest, step) => (step.tookMs > (slowest?.tookMs ?? 0) ? step : slowest), null)
+export function findSlowestStep(steps: readonly MatchStep[]): MatchStep | null {
+  return steps.reduce<MatchStep | null>((slowest, step) => (step.tookMs > (slowest?.tookMs ?? 0) ? step : slowest), null)
 }

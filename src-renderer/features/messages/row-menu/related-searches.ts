@@ -2,17 +2,17 @@ import { parseTraceId } from '../../../../src-main/shared/fields/trace-headers.t
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { TraceSearch } from '../../../navigation/addresses.ts'
 
-export interface TraceStart {
+export interface RelatedSearch {
   readonly label: string
   readonly search: TraceSearch
 }
 
 const shownCharsMax = 40
 
-/** The traces that can start from a record: first by the trace id in its headers, then by other headers, then by its key. */
-export function traceStarts({ headers, key, timestampMs }: RecordRow): readonly TraceStart[] {
+/** Lists the searches of all topics that a record offers: first by the trace id in its headers, then by other headers, then by its key. */
+export function listRelatedSearches({ headers, key, timestampMs }: RecordRow): readonly RelatedSearch[] {
   const aroundMs = timestampMs < 0 ? null : timestampMs
-  const start = (name: string, text: string, where: TraceSearch['in']): TraceStart => ({
+  const start = (name: string, text: string, where: TraceSearch['in']): RelatedSearch => ({
     label: `${name}: ${text.length > shownCharsMax ? `${text.slice(0, shownCharsMax)}…` : text}`,
     search: { text, in: where, aroundMs },
   })
