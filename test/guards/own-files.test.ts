@@ -20,7 +20,7 @@ import { cordonedAmong } from '../../broker-core/kafka/model/cordoned-directorie
 import { formatPathCommand, shimsOf } from '../../src-main/cli/own/install-shims.ts'
 import { jaasFileIn } from '../../src-main/cli/shell/java-compat.ts'
 import { parseOpenTarget } from '../../src-main/connections/open-target.ts'
-import { localPathOf } from '../../src-main/connections/pasted/local-file.ts'
+import { resolveLocalPath } from '../../src-main/connections/pasted/local-file.ts'
 import { parseJavaProperties } from '../../src-main/shared/text/java-properties.ts'
 import { nodeProperties } from '../../src-main/local-cluster/cluster-shape.ts'
 import { javaLines } from '../../src-main/local-cluster/security/client-files.ts'
@@ -113,7 +113,7 @@ describe('a path with special characters', () => {
       writeFileSync(path, '')
       expect(parseJavaProperties(javaLines({ path })).get('path')).toBe(path)
       for (const url of [pathToFileURL(path).href, `file://${isWindows ? '/' : ''}${path}`]) {
-        expect(localPathOf(url)).toBe(path)
+        expect(resolveLocalPath(url)).toBe(path)
         expect(parseOpenTarget(url)).toEqual({ kind: 'directory', path })
         expect(jaasFileIn(new Map([['java.security.auth.login.config', url]]))).toBe(path)
       }

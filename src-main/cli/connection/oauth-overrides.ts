@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { oncePer } from '../../base/once.ts'
-import { localPathOf } from '../../connections/pasted/local-file.ts'
+import { resolveLocalPath } from '../../connections/pasted/local-file.ts'
 import { decodeText } from '../../shared/text/decode-text.ts'
 import { shellText } from '../../shared/text/shell-text.ts'
 import { type ConnectionSecurity, listTokenFiles, type OauthSettings } from '../../contract/views/app.ts'
@@ -65,7 +65,7 @@ export async function checkFilesAllowed(
   const java = systemProperties(io.environment)
   const lists = [allowedUrls, allowedFiles].map(name => java.get(name) ?? '')
   const allowed = [...own.flatMap(listTokenFiles), ...lists, ...lists.flatMap(list => list.split(','))]
-  const toPath = (name: string) => resolve(localPathOf(name.trim()))
+  const toPath = (name: string) => resolve(resolveLocalPath(name.trim()))
   const files = listTokenFiles(security.oauth)
   const paths = new Set(allowed.map(toPath))
   if (files.every(name => paths.has(toPath(name)))) return undefined
@@ -88,5 +88,5 @@ const getConfirmedFiles = oncePer((_io: CommandIo) => new Set<string>())
 function sendsOnlyJwts(oauth: Oauth, io: CommandIo): boolean {
   const isAssertion = oauth?.method === 'client-assertion' || oauth?.method === 'jwt-bearer'
   const tokenFiles = listTokenFiles(oauth).filter(name => !isAssertion || name === oauth.tokenUrl)
-  return tokenFiles.every(name => /^eyJ[\w-]+\.[\w-]+\.[\w-]*$/.test(decodeText(io.readFile(localPathOf(name))).text.trim()))
+  return tokenFiles.every(name => /^eyJ[\w-]+\.[\w-]+\.[\w-]*$/.test(decodeText(io.readFile(resolveLocalPath(name))).text.trim()))
 }

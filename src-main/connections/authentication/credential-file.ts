@@ -1,12 +1,12 @@
 import { resolve } from 'node:path'
 import { decodeText } from '../../shared/text/decode-text.ts'
-import { localPathOf, readLocalFile } from '../pasted/local-file.ts'
+import { resolveLocalPath, readLocalFile } from '../pasted/local-file.ts'
 import { type FreshToken, parseToken } from './token-command.ts'
 
 /** Files are read for every token, because other programs rotate them. */
 export async function readCredentialFile(name: string, kind: string): Promise<string> {
   try {
-    return decodeText(await readLocalFile(resolve(localPathOf(name)))).text.trim()
+    return decodeText(await readLocalFile(resolve(resolveLocalPath(name)))).text.trim()
   } catch (error) {
     throw new Error(`the ${kind} file ${name} cannot be read: ${(error as Error).message}`, { cause: error })
   }

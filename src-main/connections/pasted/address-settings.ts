@@ -1,35 +1,56 @@
+// Handlers for the settings that name the brokers and the security protocol.
 import type { ConnectionDraft, SettingHandler } from './connection-draft.ts'
-import { lastWord } from './sasl-settings.ts'
+import { readConstantName } from './sasl-settings.ts'
 
-const protocols = { PLAINTEXT: 'plaintext', SSL: 'tls', SASLPLAINTEXT: 'sasl-plaintext', SASLSSL: 'sasl-tls' } as const
-type ProtocolName = keyof typeof protocols
+type Protocol = NonNullable<ConnectionDraft['security']['protocol']>
 
-const protocolOf = (text: string) => {
-  const name = lastWord(text).replace(/[^A-Z]/g, '')
-  return Object.hasOwn(protocols, name) ? protocols[name as ProtocolName] : undefined
+const protocols: ReadonlyMap<string, Protocol> = new Map([
+  ['PLAINTEXT', 'plaintext'],
+  ['SSL', 'tls'],
+  ['SASLPLAINTEXT', 'sasl-plaintext'],
+  ['SASLSSL', 'sasl-tls'],
+])
+
+/** Accepts any spelling, such as `SASL_SSL` or `SecurityProtocol.SaslSsl`. */
+const parseProtocol = (text: string): Protocol | undefined => protocols.get(readConstantName(text).replace(/[^A-Z]/g, ''))
+
+const addressWithScheme = /^(?:(?<scheme>[A-Za-z][\w+-]*):\/\/)?(?<endpoint>.*?)\/?$/
+const hostAndPort = /^(?:\[[0-9A-Fa-f:.]+\]|[^\s:,/@=[\]]+):\d{1,5}$/
+
+/** An address may start with a protocol, as in `listeners`. Returns undefined if the rest is not `host:port`. */
+function parseAddress(text: string): { readonly endpoint: string; readonly protocol: Protocol | undefined } | undefined {
+  const { scheme = '', endpoint: written = '' } = addressWithScheme.exec(text)?.groups ?? {}
+  const endpoint = addDefaultHostOrPort(written)
+  if (!hostAndPort.test(endpoint)) return undefined
+  return { endpoint, protocol: scheme.toLowerCase() === 'kafka+ssl' ? 'tls' : parseProtocol(scheme) }
 }
 
-/** An address may start with a protocol, as in `listeners`. The port defaults to 9092, and the host to localhost. */
+function addDefaultHostOrPort(endpoint: string): string {
+  if (!endpoint.includes(':')) return `${endpoint}:9092`
+  return /^:\d+$/.test(endpoint) ? `localhost${endpoint}` : endpoint
+}
+
 const applyBootstrap: SettingHandler = (value, draft, { name }) => {
   const addresses = value.split(/[\s,;]+/).filter(part => part !== '')
   if (addresses.length === 0) return `${name} is empty.`
-  const found: string[] = []
+  const endpoints: string[] = []
   for (const address of addresses) {
-    const [, scheme, rest = ''] = /^(?:([A-Za-z][\w+-]*):\/\/)?(.*?)\/?$/.exec(address) ?? []
-    const withPort = rest.includes(':') ? rest.replace(/^(?=:\d+$)/, 'localhost') : `${rest}:9092`
-    if (!/^(\[[0-9A-Fa-f:.]+\]|[^\s:,/@=[\]]+):\d{1,5}$/.test(withPort))
-      // A login in the value may contain any separator, so no piece of it is quoted.
-      return `${name}${/[@=]/.test(value) ? '' : `: “${address}”`} does not look like host:port.`
-    const protocol = scheme?.toLowerCase() === 'kafka+ssl' ? 'tls' : protocolOf(scheme ?? '')
-    if (protocol !== undefined) draft.security.protocol ??= protocol
-    found.push(withPort)
+    const parsed = parseAddress(address)
+    if (parsed === undefined) {
+      // A password in the value may contain any separator, so the message must not quote any piece of such a value.
+      const mayHavePassword = /[@=]/.test(value)
+      const subject = mayHavePassword ? name : `${name}: “${address}”`
+      return `${subject} does not look like host:port.`
+    }
+    if (parsed.protocol !== undefined) draft.security.protocol ??= parsed.protocol
+    endpoints.push(parsed.endpoint)
   }
-  draft.bootstrap = found
+  draft.bootstrap = endpoints
   return undefined
 }
 
 const applyProtocol: SettingHandler = (value, { security }) => {
-  const protocol = protocolOf(value)
+  const protocol = parseProtocol(value)
   if (protocol === undefined) return `Unknown security protocol ${value}: use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.`
   security.protocol = protocol
   return undefined
@@ -37,7 +58,7 @@ const applyProtocol: SettingHandler = (value, { security }) => {
 
 /** Addresses in the output of the AWS CLI for MSK. The field name implies the security protocol. */
 const mskAddresses =
-  (protocol: NonNullable<ConnectionDraft['security']['protocol']>, mechanism?: 'AWS_MSK_IAM' | 'SCRAM-SHA-512'): SettingHandler =>
+  (protocol: Protocol, mechanism?: 'AWS_MSK_IAM' | 'SCRAM-SHA-512'): SettingHandler =>
   (value, draft, setting) => {
     if (draft.bootstrap !== undefined) return undefined
     draft.security.protocol = protocol

@@ -1,42 +1,9 @@
-import type { Setting } from './connection-draft.ts'
+// Splits a text that describes several Kafka clusters into the settings of each.
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import { isInProfile, type Setting } from './connection-draft.ts'
 import { mayContainSecret } from './preview-secrets.ts'
-import { lookUpSetting, partsOfName, partsOfSetting } from './setting-names.ts'
-import { isKafkaSetting, startsWith } from './setting-scope.ts'
-
-/**
- * Assigns sections if the same address setting occurs twice, as when two files were pasted one below the other. Otherwise the second
- * cluster would get the password of the first.
- */
-export function separateRepeatedAddresses(settings: readonly Setting[]): readonly Setting[] {
-  const addresses = settings.filter(it => lookUpSetting(it)?.kind === 'address')
-  const same = (one: Setting) =>
-    addresses.filter(it => it.name === one.name && it.section === one.section && it.subject === one.subject)
-  const repeated = addresses.map(same).find(some => new Set(some.map(it => it.value.trim())).size > 1)
-  if (repeated === undefined) return settings
-  const own = settings.filter(it => it.section === repeated[0]?.section)
-  const sections = new Map<Setting, string>()
-  let from = 0
-  for (const [index, address] of repeated.entries()) {
-    const next = repeated[index + 1]
-    const to = next === undefined ? own.length : startOfNext(own, from, own.indexOf(address), own.indexOf(next))
-    for (const setting of own.slice(from, to)) sections.set(setting, `[${address.value.trim()}]`)
-    from = to
-  }
-  return settings.map(setting => {
-    const section = sections.get(setting)
-    return section === undefined ? setting : { ...setting, section }
-  })
-}
-
-/** The next cluster starts at the first repeated name, or at the start of that name's paragraph. */
-function startOfNext(settings: readonly Setting[], from: number, address: number, nextAddress: number): number {
-  const names = new Set(settings.slice(from, address + 1).map(it => it.name))
-  let at = address + 1
-  for (; at < nextAddress && !names.has(settings[at]?.name ?? ''); at++) names.add(settings[at]?.name ?? '')
-  const paragraph = settings[at]?.paragraph
-  const start = settings.findIndex(it => it.paragraph === paragraph)
-  return paragraph !== undefined && start > address ? start : at
-}
+import { lookUpSetting, splitName, splitSettingName } from './setting-names.ts'
+import { isKafkaSetting, startsWith } from './setting-location.ts'
 
 /** The settings of one cluster. */
 export interface PastedClusterSettings {
@@ -44,16 +11,23 @@ export interface PastedClusterSettings {
   readonly settings: readonly Setting[]
 }
 
-/** A setting with the path of its enclosing objects and sections, outermost first. */
+/** The names of the enclosing section and objects, outermost first, such as `[prod]`, `spring`, `kafka`. */
+type Path = readonly string[]
+
 interface LocatedSetting {
   readonly setting: Setting
-  readonly path: readonly string[]
+  readonly path: Path
   /** The part of the name that is known, such as `bootstrap.servers`. */
-  readonly known: string | undefined
+  readonly knownName: string | undefined
   readonly isAddress: boolean
   readonly belongsToKafka: boolean
   /** A Kafka login in a profile marks a cluster, even if the profile has no addresses. */
   readonly isProfileLogin: boolean
+}
+
+interface Cluster {
+  readonly name: string
+  readonly members: readonly LocatedSetting[]
 }
 
 /**
@@ -61,120 +35,158 @@ interface LocatedSetting {
  * cluster's addresses belongs to that cluster alone. Settings outside of these apply to all. Returns at least one cluster.
  */
 export function splitByCluster(settings: readonly Setting[]): readonly PastedClusterSettings[] {
+  const singleCluster = [{ name: '', settings }]
   const located = settings.map(locateSetting)
-  const addresses = located.filter(it => it.isAddress)
-  const withAddress = new Set(addresses.map(({ setting }) => setting.section))
-  const anchors = distinct(
-    located.flatMap(({ isAddress, isProfileLogin, path, setting: { section } }) =>
-      isAddress ? [path] : isProfileLogin && !withAddress.has(section) ? [path.slice(0, 1)] : [],
-    ),
-  )
-  const only = [{ name: '', settings }]
-  if (anchors.length < 2) return only
-  const roots = anchors.map(anchor => rootOf(anchor, anchors))
-  const groups = roots.map(() => [] as LocatedSetting[])
-  const common: LocatedSetting[] = []
-  for (const one of located) {
-    const owner = findInnermostRoot(roots, one)
-    if (owner === undefined) common.push(one)
-    else groups[owner]?.push(one)
-  }
-  const clusters = mergeClusters(groups.map((group, index) => ({ name: nameOf(group, roots[index] ?? []), group })))
-  if (clusters.length < 2) return only
+  const clusterPaths = findClusterPaths(located)
+  if (clusterPaths.length < 2) return singleCluster
+
+  const roots = clusterPaths.map(path => findRoot(path, clusterPaths))
+  const membersByRoot = groupedBy(located, setting => findInnermostRoot(roots, setting))
+  const common = membersByRoot.get(undefined) ?? []
+  const clusters = mergeClusters(roots.map(root => createCluster(root, membersByRoot.get(root) ?? [])))
+  if (clusters.length < 2) return singleCluster
+
   const names = clusters.map(({ name }) => name)
-  return clusters.map(({ name, group }, index) => {
-    const own = new Set([...selectInherited(common, group), ...group].map(({ setting }) => setting))
+  return clusters.map(({ name, members }, index) => {
+    const isNameRepeated = names.indexOf(name) < index
+    const applicable = new Set([...selectInherited(common, members), ...members].map(({ setting }) => setting))
     return {
-      name: names.indexOf(name) === index ? name : `${name} (${index + 1})`,
-      settings: settings.filter(setting => own.has(setting)),
+      name: isNameRepeated ? `${name} (${index + 1})` : name,
+      settings: settings.filter(setting => applicable.has(setting)),
     }
   })
 }
 
-/** A cluster inherits the common settings that it does not override, unless they are in another section. */
-function selectInherited(common: readonly LocatedSetting[], group: readonly LocatedSetting[]): readonly LocatedSetting[] {
-  const addresses = group.filter(it => it.isAddress)
-  const overridden = new Set(group.flatMap(({ known, belongsToKafka }) => (belongsToKafka ? [known] : [])))
-  return common.filter(
-    ({ known, setting: { section } }) =>
-      !overridden.has(known) && (section === undefined || addresses.some(it => it.setting.section === section)),
-  )
-}
-
 function locateSetting(setting: Setting): LocatedSetting {
-  const found = lookUpSetting(setting)
-  const around = found?.prefix ?? partsOfSetting(setting).slice(0, -1)
-  const known = found?.kind === 'without-effect' ? undefined : found?.known
-  const isAddress = found?.kind === 'address' || (known === 'host' && around.at(-1) === 'kafka')
-  const belongsToKafka = known !== undefined && found !== undefined && isKafkaSetting(found)
-  const isProfileLogin = belongsToKafka && /^(?:sasl|security)\./.test(known) && setting.section?.startsWith('[') === true
+  const known = lookUpSetting(setting)
+  const prefix = known?.prefix ?? splitSettingName(setting).slice(0, -1)
+  const knownName = known?.kind === 'without-effect' ? undefined : known?.knownName
+  const isKafkaHost = knownName === 'host' && prefix.at(-1) === 'kafka'
+  const belongsToKafka = knownName !== undefined && known !== undefined && isKafkaSetting(known)
   return {
     setting,
-    path: setting.section === undefined ? around : [setting.section, ...around],
-    known,
-    isAddress,
+    path: setting.section === undefined ? prefix : [setting.section, ...prefix],
+    knownName,
+    isAddress: known?.kind === 'address' || isKafkaHost,
     belongsToKafka,
-    isProfileLogin,
+    isProfileLogin: belongsToKafka && /^(?:sasl|security)\./.test(knownName) && isInProfile(setting),
   }
 }
 
-const distinct = (paths: readonly (readonly string[])[]): (readonly string[])[] => [
-  ...new Map(paths.map(path => [JSON.stringify(path), path])).values(),
-]
-
-/** Returns the outermost path that contains no other cluster. */
-function rootOf(anchor: readonly string[], anchors: readonly (readonly string[])[]): readonly string[] {
-  for (let length = 0; length < anchor.length; length += 1) {
-    const start = anchor.slice(0, length)
-    if (anchors.every(other => other === anchor || !startsWith(other, start))) return start
+/** Returns the distinct paths that suggest a cluster: those of addresses, and of profiles that have a login but no address. */
+function findClusterPaths(located: readonly LocatedSetting[]): Path[] {
+  const sectionsWithAddress = new Set(located.filter(it => it.isAddress).map(it => it.setting.section))
+  const paths: Path[] = []
+  for (const { setting, path, isAddress, isProfileLogin } of located) {
+    if (isAddress) paths.push(path)
+    else if (isProfileLogin && !sectionsWithAddress.has(setting.section)) paths.push(path.slice(0, 1))
   }
-  return anchor
+  return [...new Map(paths.map(path => [JSON.stringify(path), path])).values()]
 }
 
-/** Returns the index of the innermost root that contains a setting. */
-function findInnermostRoot(roots: readonly (readonly string[])[], { path, setting }: LocatedSetting): number | undefined {
-  const whole = setting.section === undefined ? partsOfSetting(setting) : path
-  const around = roots.flatMap((root, index) => (startsWith(whole, root) ? [{ index, length: root.length }] : []))
-  return around.sort((a, b) => b.length - a.length)[0]?.index
+/** Returns the outermost part of a cluster's path that contains no other cluster. */
+function findRoot(path: Path, clusterPaths: readonly Path[]): Path {
+  const others = clusterPaths.filter(other => other !== path)
+  for (let length = 0; length < path.length; length += 1) {
+    const root = path.slice(0, length)
+    if (!others.some(other => startsWith(other, root))) return root
+  }
+  return path
 }
 
-interface Cluster {
-  readonly name: string
-  readonly group: readonly LocatedSetting[]
+/** Returns undefined for a setting that is outside of every root. */
+function findInnermostRoot(roots: readonly Path[], { path, setting }: LocatedSetting): Path | undefined {
+  const settingPath = setting.section === undefined ? splitSettingName(setting) : path
+  const enclosing = roots.filter(root => startsWith(settingPath, root))
+  return enclosing.toSorted((a, b) => b.length - a.length)[0]
+}
+
+/** A cluster is named after its `name` setting, or else its section or object, or else its addresses. */
+function createCluster(root: Path, members: readonly LocatedSetting[]): Cluster {
+  const address = members.find(it => it.isAddress)
+  const isNameSetting = ({ setting, path }: LocatedSetting): boolean =>
+    splitName(setting.name).at(-1) === 'name' && startsWith(address?.path ?? [], path)
+  const name = members.find(isNameSetting)?.setting.value ?? findLabel(root) ?? address?.setting.value ?? ''
+  return { name: mayContainSecret(name) ? 'cluster' : name, members }
+}
+
+/** Returns undefined for commands and for objects without a variable, whose sections are only numbered. */
+function findLabel(root: Path): string | undefined {
+  const withoutBrackets = (root.at(-1) ?? '').replace(/^\[(?<title>.*)\]$/, '$<title>')
+  const withoutNumbers = withoutBrackets.replace(/^command|(?:^| )\d+(?: \d+)*$/g, '').trim()
+  return withoutNumbers === '' ? undefined : withoutNumbers
 }
 
 /** Merges clusters that have the same addresses and no conflicting values, such as the settings of a consumer and a producer. */
 function mergeClusters(clusters: readonly Cluster[]): readonly Cluster[] {
-  const result: Cluster[] = []
+  const merged: Cluster[] = []
   for (const cluster of clusters) {
-    const same = result.findIndex(other => addressesOf(other) === addressesOf(cluster) && agree(other, cluster))
-    const into = result[same]
-    if (into === undefined) result.push(cluster)
-    else result[same] = { name: into.name, group: [...into.group, ...cluster.group] }
+    const index = merged.findIndex(other => findAddresses(other) === findAddresses(cluster) && haveSameValues(other, cluster))
+    const earlier = merged[index]
+    if (earlier === undefined) merged.push(cluster)
+    else merged[index] = { name: earlier.name, members: [...earlier.members, ...cluster.members] }
   }
-  return result
+  return merged
 }
 
-const addressesOf = ({ group }: Cluster): string | undefined => group.find(it => it.isAddress)?.setting.value
+const findAddresses = ({ members }: Cluster): string | undefined => members.find(it => it.isAddress)?.setting.value
 
-function agree(one: Cluster, other: Cluster): boolean {
-  const values = new Map(one.group.map(({ known, setting }) => [known, setting.value]))
-  return other.group.every(
-    ({ known, setting }) => known === undefined || !values.has(known) || values.get(known) === setting.value,
-  )
+/** Compares only the known settings that both clusters have. */
+function haveSameValues(one: Cluster, other: Cluster): boolean {
+  const values = new Map(one.members.map(({ knownName, setting }) => [knownName, setting.value]))
+  const shared = other.members.filter(({ knownName }) => knownName !== undefined && values.has(knownName))
+  return shared.every(({ knownName, setting }) => values.get(knownName) === setting.value)
 }
 
-function nameOf(group: readonly LocatedSetting[], root: readonly string[]): string {
-  const address = group.find(it => it.isAddress)
-  const given = group.find(
-    ({ setting, path }) => partsOfName(setting.name).at(-1) === 'name' && startsWith(address?.path ?? [], path),
-  )?.setting.value
-  const addresses = address?.setting.value ?? ''
-  // Commands, and objects without a variable, have only a number.
-  const last = (root.at(-1) ?? '')
-    .replace(/^\[(.*)\]$/, '$1')
-    .replace(/^command|(?:^| )\d+(?: \d+)*$/g, '')
-    .trim()
-  const name = given ?? (last === '' ? addresses : last)
-  return mayContainSecret(name) ? 'cluster' : name
+/** A cluster inherits the common settings that it does not override, unless they are in another section. */
+function selectInherited(common: readonly LocatedSetting[], members: readonly LocatedSetting[]): readonly LocatedSetting[] {
+  const addressSections = new Set(members.filter(it => it.isAddress).map(it => it.setting.section))
+  const overridden = new Set(members.filter(it => it.belongsToKafka).map(it => it.knownName))
+  const isVisible = ({ section }: Setting): boolean => section === undefined || addressSections.has(section)
+  return common.filter(({ knownName, setting }) => !overridden.has(knownName) && isVisible(setting))
+}
+
+/**
+ * Assigns sections if the same address setting occurs twice, as when two files were pasted one below the other. Otherwise the second
+ * cluster would get the password of the first.
+ */
+export function separateRepeatedAddresses(settings: readonly Setting[]): readonly Setting[] {
+  const addresses = findRepeatedAddresses(settings)
+  if (addresses === undefined) return settings
+  const inSameSection = settings.filter(it => it.section === addresses[0]?.section)
+  const newSections = new Map<Setting, string>()
+  let start = 0
+  for (const [index, address] of addresses.entries()) {
+    const nextAddress = addresses[index + 1]
+    const end = nextAddress === undefined ? inSameSection.length : findClusterEnd(inSameSection, start, address, nextAddress)
+    for (const setting of inSameSection.slice(start, end)) newSections.set(setting, `[${address.value.trim()}]`)
+    start = end
+  }
+  return settings.map(setting => {
+    const section = newSections.get(setting)
+    return section === undefined ? setting : { ...setting, section }
+  })
+}
+
+/** Returns all occurrences of the first address setting that has different values within one section. */
+function findRepeatedAddresses(settings: readonly Setting[]): readonly Setting[] | undefined {
+  const addresses = settings.filter(it => lookUpSetting(it)?.kind === 'address')
+  const occurrences = groupedBy(addresses, ({ name, section, subject }) => JSON.stringify([name, section, subject]))
+  return [...occurrences.values()].find(sameName => new Set(sameName.map(it => it.value.trim())).size > 1)
+}
+
+/** A cluster ends before the first repeated name after its address, or before that name's paragraph. Returns an index in `settings`. */
+function findClusterEnd(settings: readonly Setting[], start: number, address: Setting, nextAddress: Setting): number {
+  const addressIndex = settings.indexOf(address)
+  const names = new Set(settings.slice(start, addressIndex + 1).map(it => it.name))
+  let end = addressIndex + 1
+  for (const { name } of settings.slice(end, settings.indexOf(nextAddress))) {
+    if (names.has(name)) break
+    names.add(name)
+    end += 1
+  }
+  const paragraph = settings[end]?.paragraph
+  if (paragraph === undefined) return end
+  const paragraphStart = settings.findIndex(it => it.paragraph === paragraph)
+  return paragraphStart > addressIndex ? paragraphStart : end
 }

@@ -29,6 +29,10 @@ export interface Setting {
   readonly isUnsupported?: boolean
 }
 
+/** Whether a setting is in a Spring profile or in a named section of an ini file. */
+export const isInProfile = ({ section }: Setting): boolean => section?.startsWith('[') === true
+
+/** The settings of a pasted text, and the format that they were found in. */
 export interface SettingsText {
   /** For example `a Java properties file`. */
   readonly form: string
@@ -42,7 +46,11 @@ export interface SettingsText {
 /** Returns a function that converts an offset in the text to a line number. */
 export function createLineFinder(text: string): (offset: number) => number {
   const lines = new Uint32Array(text.length + 1).fill(1)
-  for (let at = 0; at < text.length; at++) lines[at + 1] = (lines[at] ?? 1) + (text[at] === '\n' ? 1 : 0)
+  let line = 1
+  for (let offset = 0; offset < text.length; offset++) {
+    if (text[offset] === '\n') line += 1
+    lines[offset + 1] = line
+  }
   return offset => lines[offset] ?? 1
 }
 
@@ -107,7 +115,7 @@ export interface ConnectionDraft {
   readonly warnings: string[]
 }
 
-export const emptyDraft = (): ConnectionDraft => ({
+export const createDraft = (): ConnectionDraft => ({
   security: {},
   oauth: {},
   oauthOptions: new Map(),

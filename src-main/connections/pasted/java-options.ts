@@ -14,35 +14,58 @@ import { applyJaas } from './sasl-settings.ts'
 
 const blockComment = String.raw`\/\*(?:[^*]|\*(?!\/))*(?:\*\/|(?![\s\S]))`
 const sectionBody = String.raw`(?:"(?:[^"\\\n]|\\.)*"|${blockComment}|\/\/[^\n]*\n|\/(?![*/])|[^"{}/])*`
-/** A comment or a section, at the start of a line or after another one. The group is the section's name. */
-const jaasPart = new RegExp(String.raw`(?:^|(?<=\};|\*\/))[ \t]*(?:${blockComment}|([\w.-]+)\s*\{${sectionBody}\}[ \t]*;?)`, 'gm')
-const gap = String.raw`(?:\s|${blockComment}|\/\/[^\n]*\n)*`
+/** A comment or a section, at the start of a line or after another one. A comment has no `sectionName`. */
+const jaasPart = new RegExp(
+  String.raw`(?:^|(?<=\};|\*\/))[ \t]*(?:${blockComment}|(?<sectionName>[\w.-]+)\s*\{${sectionBody}\}[ \t]*;?)`,
+  'gm',
+)
+const spaceOrComments = String.raw`(?:\s|${blockComment}|\/\/[^\n]*\n)*`
 /** Distinguishes JAAS, also in a comment, from the other blocks in braces that a text may have. */
-const jaasStart = new RegExp(String.raw`\bKafkaClient\s*\{|\{${gap}[\w.$]+\s+(?:required|requisite|sufficient|optional)\b`)
-const systemProperty = /-D(java\.security\.(?:auth\.login\.config|krb5\.conf))==?["']?([^\s"']+)/g
+const jaasStart = new RegExp(
+  String.raw`\bKafkaClient\s*\{|\{${spaceOrComments}[\w.$]+\s+(?:required|requisite|sufficient|optional)\b`,
+)
+const systemProperty = /-D(?<name>java\.security\.(?:auth\.login\.config|krb5\.conf))==?["']?(?<value>[^\s"']+)/g
 /** `KAFKA_OPTS="-D…"` on a line of its own, which says nothing about the format of the other lines. */
 const optionsLine = /^[ \t]*(?:(?:export|set)[ \t]+)?(?:[A-Z_]+=)?["']?-D[^\s"']+(?:[ \t]+-[DX][^\s"']+)*["']?[ \t]*$/gm
 
 /** Takes JAAS sections and -D options out of a text, because they are often pasted together with settings of another format. */
 export function extractJavaOptions(text: string): { readonly settings: readonly Setting[]; readonly rest: string } {
+  const jaasParts = findJaasParts(text)
   const findLine = createLineFinder(text)
-  const parts = /KafkaClient|LoginModule/.test(text) ? [...text.matchAll(jaasPart)].filter(([part]) => jaasStart.test(part)) : []
-  const sections = parts.filter(([, name]) => name === 'KafkaClient')
-  const value = sections.map(([section]) => section.replace(/;?$/, ';')).join('\n')
-  const section = sections
-    .slice(0, 1)
-    .map(({ index }) => ({ name: 'jaas.section', value, line: findLine(index), isVerbatim: true }))
-  const options = [...text.matchAll(systemProperty)].map(({ 1: name = '', 2: path = '', index }) => ({
-    name,
-    value: path,
-    line: findLine(index),
-  }))
-  const blankJaas = (part: string, name?: string): string => (name === undefined || jaasStart.test(part) ? blankOut(part) : part)
-  const rest = parts.length === 0 ? text : text.replace(jaasPart, blankJaas)
-  return {
-    settings: [...section, ...options],
-    rest: section.length + options.length === 0 ? rest : rest.replace(optionsLine, ''),
-  }
+  const settings = [...joinClientSections(jaasParts, findLine), ...findSystemProperties(text, findLine)]
+  const withoutJaas = jaasParts.length === 0 ? text : blankOutJaas(text)
+  return { settings, rest: settings.length === 0 ? withoutJaas : withoutJaas.replace(optionsLine, '') }
+}
+
+type FindLine = (offset: number) => number
+
+function findJaasParts(text: string): RegExpExecArray[] {
+  if (!/KafkaClient|LoginModule/.test(text)) return []
+  return [...text.matchAll(jaasPart)].filter(match => jaasStart.test(match[0]))
+}
+
+/** Returns one setting with the text of all sections KafkaClient, or none if there is no such section. */
+function joinClientSections(jaasParts: readonly RegExpExecArray[], findLine: FindLine): Setting[] {
+  const sections = jaasParts.filter(match => match.groups?.['sectionName'] === 'KafkaClient')
+  const [first] = sections
+  if (first === undefined) return []
+  const value = sections.map(match => match[0].replace(/;?$/, ';')).join('\n')
+  return [{ name: 'jaas.section', value, line: findLine(first.index), isVerbatim: true }]
+}
+
+function findSystemProperties(text: string, findLine: FindLine): Setting[] {
+  return [...text.matchAll(systemProperty)].map(match => {
+    const { name = '', value = '' } = match.groups ?? {}
+    return { name, value, line: findLine(match.index) }
+  })
+}
+
+/** Removes JAAS sections and block comments, and keeps other blocks in braces. */
+function blankOutJaas(text: string): string {
+  return text.replace(jaasPart, (part, sectionName?: string) => {
+    const isComment = sectionName === undefined
+    return isComment || jaasStart.test(part) ? blankOut(part) : part
+  })
 }
 
 export const javaOptionSettings: Readonly<Record<string, SettingHandler>> = {
@@ -55,8 +78,10 @@ export async function readJaasFile(draft: ConnectionDraft, readFile: (path: stri
   const { jaasFile, jaasSection: pasted, hasLoginModule, problems } = draft
   if (hasLoginModule === true) return
   try {
-    const text = pasted ?? (jaasFile === undefined ? undefined : decodeText(await readFile(jaasFile)).text)
-    const problem = text === undefined ? undefined : applyClientSection(parseJaasFile(text), draft)
+    let text = pasted
+    if (text === undefined && jaasFile !== undefined) text = decodeText(await readFile(jaasFile)).text
+    if (text === undefined) return
+    const problem = applyClientSection(parseJaasFile(text), draft)
     if (problem !== undefined) problems.push(problem)
   } catch (error) {
     const subject = pasted === undefined ? `The JAAS file ${jaasFile}` : 'The section KafkaClient'

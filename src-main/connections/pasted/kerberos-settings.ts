@@ -1,3 +1,4 @@
+// Handlers for the Kerberos settings of Java, librdkafka, Spring Boot and Flink.
 import type { LoginModule } from '../../../broker-core/kafka/model/jaas.ts'
 import { defaultKerberosSettings, type KerberosSettings } from '../../contract/views/app.ts'
 import { type ConnectionDraft, type SettingHandler, storing } from './connection-draft.ts'
@@ -10,7 +11,7 @@ const serviceName: SettingHandler = (value, { kerberos }) => {
 }
 
 /** Templates and dumps of settings have empty values for what is not used. */
-const text = (field: 'principal' | 'keytabPrincipal' | 'keytab' | 'ticketCache' | 'configFile'): SettingHandler =>
+const storeUnlessEmpty = (field: 'principal' | 'keytabPrincipal' | 'keytab' | 'ticketCache' | 'configFile'): SettingHandler =>
   storing(({ kerberos }, value) => {
     if (value !== '') kerberos[field] = value
   })
@@ -21,9 +22,9 @@ const useTicketCache = storing(({ kerberos }, value) => (kerberos.prefersTicketC
 /** The options of Java's Krb5LoginModule that affect a client. */
 const moduleOptions: Readonly<Record<string, SettingHandler>> = {
   serviceName,
-  principal: text('principal'),
-  keyTab: text('keytab'),
-  ticketCache: text('ticketCache'),
+  principal: storeUnlessEmpty('principal'),
+  keyTab: storeUnlessEmpty('keytab'),
+  ticketCache: storeUnlessEmpty('ticketCache'),
   useKeyTab,
   useTicketCache,
 }
@@ -37,9 +38,12 @@ export function applyKerberosModule({ options }: LoginModule, draft: ConnectionD
   return problems.find(problem => problem !== undefined)
 }
 
-/** The command is never run. It may be the only setting that names the keytab and the principal. */
+/** Matches `kinit -kt KEYTAB PRINCIPAL`, but not librdkafka's default with its `%{…}` references. */
+const kinitArguments = /\s-k?t\s+["']?(?<keytab>[^\s"'%]+)["']?(?:\s+-[kRV])*\s+["']?(?<principal>[^\s"'%|;-][^\s"';]*)/
+
+/** The kinit command is never run, but it may be the only setting that names the keytab and the principal. */
 const applyKinitCommand = storing(({ kerberos }, command) => {
-  const [, keytab, principal] = /\s-k?t\s+["']?([^\s"'%]+)["']?(?:\s+-[kRV])*\s+["']?([^\s"'%|;-][^\s"';]*)/.exec(command) ?? []
+  const { keytab, principal } = kinitArguments.exec(command)?.groups ?? {}
   if (keytab === undefined || principal === undefined) return
   kerberos.keytab ??= keytab
   kerberos.keytabPrincipal ??= principal
@@ -49,27 +53,27 @@ export const kerberosSettings: Readonly<Record<string, SettingHandler>> = {
   'sasl.kerberos.service.name': (value, draft, setting) =>
     value === '' || value === 'null' ? undefined : serviceName(value, draft, setting),
   // librdkafka passes its principal only to kinit. Without a keytab, it uses whichever ticket is in the cache.
-  'sasl.kerberos.principal': text('keytabPrincipal'),
-  'sasl.kerberos.keytab': text('keytab'),
+  'sasl.kerberos.principal': storeUnlessEmpty('keytabPrincipal'),
+  'sasl.kerberos.keytab': storeUnlessEmpty('keytab'),
   'sasl.kerberos.kinit.cmd': applyKinitCommand,
   'client.dns.lookup': storing((draft, value) => (draft.resolvesAliases = /canonical/i.test(value))),
-  'java.security.krb5.conf': text('configFile'),
+  'java.security.krb5.conf': storeUnlessEmpty('configFile'),
   // The environment variables of MIT Kerberos.
-  'krb5.config': text('configFile'),
-  krb5ccname: text('ticketCache'),
-  'krb5.ccname': text('ticketCache'),
-  'krb5.client.ktname': text('keytab'),
+  'krb5.config': storeUnlessEmpty('configFile'),
+  krb5ccname: storeUnlessEmpty('ticketCache'),
+  'krb5.ccname': storeUnlessEmpty('ticketCache'),
+  'krb5.client.ktname': storeUnlessEmpty('keytab'),
   // Spring Boot, whose default login module is Kerberos.
   'jaas.options.service.name': serviceName,
-  'jaas.options.principal': text('principal'),
-  'jaas.options.key.tab': text('keytab'),
-  'jaas.options.ticket.cache': text('ticketCache'),
+  'jaas.options.principal': storeUnlessEmpty('principal'),
+  'jaas.options.key.tab': storeUnlessEmpty('keytab'),
+  'jaas.options.ticket.cache': storeUnlessEmpty('ticketCache'),
   'jaas.options.use.key.tab': useKeyTab,
   'jaas.options.use.ticket.cache': useTicketCache,
   // Flink.
-  'security.kerberos.login.principal': text('principal'),
-  'security.kerberos.login.keytab': text('keytab'),
-  'security.kerberos.krb5.conf.path': text('configFile'),
+  'security.kerberos.login.principal': storeUnlessEmpty('principal'),
+  'security.kerberos.login.keytab': storeUnlessEmpty('keytab'),
+  'security.kerberos.krb5.conf.path': storeUnlessEmpty('configFile'),
 }
 
 /**
@@ -77,18 +81,25 @@ export const kerberosSettings: Readonly<Record<string, SettingHandler>> = {
  * text names another mechanism or has a password.
  */
 export function resolveKerberos(draft: ConnectionDraft): KerberosSettings | undefined {
-  const { security, secrets, kerberos, problems, resolvesAliases = false } = draft
-  if (resolvesAliases && security.protocol?.endsWith('tls') && security.verifyName !== false)
+  const { security, secrets, kerberos, resolvesAliases = false } = draft
+  const verifiesHostName = security.protocol?.endsWith('tls') === true && security.verifyName !== false
+  if (resolvesAliases && verifiesHostName)
     draft.warnings.push('client.dns.lookup does not apply to TLS: the certificates must also name the bootstrap address.')
-  if (Object.keys(kerberos).length === 0 && !(resolvesAliases && security.mechanism === 'GSSAPI')) return undefined
+  const hasKerberosSettings = Object.keys(kerberos).length > 0 || (resolvesAliases && security.mechanism === 'GSSAPI')
+  if (!hasKerberosSettings) return undefined
   const usesSasl = security.protocol?.startsWith('sasl') ?? true
   if (usesSasl && secrets.password === undefined) security.mechanism ??= 'GSSAPI'
-  if (security.mechanism !== 'GSSAPI') return undefined
+  return security.mechanism === 'GSSAPI' ? buildKerberosSettings(draft) : undefined
+}
+
+/** Chooses between the keytab and the ticket cache, and reports what that choice lacks. */
+function buildKerberosSettings({ kerberos, problems, resolvesAliases = false }: ConnectionDraft): KerberosSettings {
   const { usesKeytab, keytabPrincipal, prefersTicketCache = false, ...named } = kerberos
   // Java tries the ticket cache first, and can only fall back on a keytab if it has a principal.
   const isCacheOnly = usesKeytab === false || (prefersTicketCache && named.principal === undefined)
   const keytab = isCacheOnly ? null : (named.keytab ?? null)
-  const principal = named.principal ?? (keytab === null ? null : (keytabPrincipal ?? null))
+  const defaultPrincipal = keytab === null ? null : keytabPrincipal
+  const principal = named.principal ?? defaultPrincipal ?? null
   if (usesKeytab === true && keytab === null && !prefersTicketCache)
     problems.push('useKeyTab is true, but there is no keyTab: add the path of the keytab.')
   if (keytab !== null && principal === null) problems.push(`There is no principal for the keytab ${keytab}: add it.`)

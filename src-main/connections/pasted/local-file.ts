@@ -10,7 +10,7 @@ const bytesMax = 4 * 1024 * 1024
  * Reads a file that the settings refer to. Supports `file:` of Spring and `~` of a shell. Throws BAD_INPUT if it cannot be read.
  */
 export async function readLocalFile(name: string): Promise<Uint8Array> {
-  const path = localPathOf(name)
+  const path = resolveLocalPath(name)
   if (!isAbsolute(path)) throw badInput('its full path is needed')
   try {
     if ((await stat(path)).size > bytesMax) throw badInput('it is larger than 4 MiB')
@@ -24,7 +24,7 @@ export async function readLocalFile(name: string): Promise<Uint8Array> {
 }
 
 /** Resolves `~` and `file:`. */
-export function localPathOf(name: string): string {
+export function resolveLocalPath(name: string): string {
   if (/^~[\\/]/.test(name)) return join(homedir(), name.slice(2))
   if (!name.startsWith('file:')) return name
   return name.startsWith('file:///') ? parseFileUrl(name) : name.slice('file:'.length)

@@ -1,3 +1,5 @@
+// Recognizes the names of users, passwords and mechanisms, including those of settings that are not supported.
+
 export type LoginPart = 'user' | 'password' | 'mechanism'
 
 /** The words for each part of a login, as the source of a pattern. */
@@ -15,8 +17,11 @@ const endings = loginParts.map(part => ({
 /** Key stores, registries and proxies have passwords of their own. */
 const otherCredentials = /(?:^|[._-])(?:ssl|tls|(?:key|trust)[._-]?store|key|registry|proxy)[._-]/
 
+/** Turns `saslUser` into `sasl.User`. */
+export const separateCamelCase = (name: string): string => name.replace(/(?<=[a-z\d])(?=[A-Z])/g, '.')
+
 /** Returns the part of a login that a name of any spelling stands for, whether or not the setting is supported. */
 export function findLoginPart(name: string): LoginPart | undefined {
-  const words = name.replace(/([a-z\d])([A-Z])/g, '$1.$2').toLowerCase()
+  const words = separateCamelCase(name).toLowerCase()
   return otherCredentials.test(words) ? undefined : endings.find(({ pattern }) => pattern.test(words))?.part
 }

@@ -1,3 +1,4 @@
+// Collects the OAuth settings of Kafka, Strimzi, librdkafka and Azure, and derives from them how to get a token.
 import { toFailure } from '../../base/failures.ts'
 import { type AssertionSettings, defaultAssertionSettings, type OauthMethod } from '../../contract/views/app.ts'
 import { eventHubsAuthority, isGoogleKafkaHost } from '../authentication/cloud-hosts.ts'
@@ -6,7 +7,7 @@ import { type ConnectionDraft, type SettingHandler, storing } from './connection
 
 const assertionPrefix = 'sasl.oauthbearer.assertion.'
 
-const names = [
+const optionNames = [
   // Strimzi reads these from JAAS options, system properties and environment variables.
   ...`token.endpoint.uri client.id client.secret scope audience access.token access.token.location refresh.token refresh.token.location
     password.grant.username password.grant.password client.assertion client.assertion.location client.assertion.type
@@ -29,50 +30,71 @@ const names = [
   'azure.profile.tenant.id',
 ]
 
-const option = (name: string): SettingHandler =>
+const storeOption = (name: string): SettingHandler =>
   storing(({ oauthOptions }, value) => {
     // Java prints unset properties as null.
     if (value !== '' && value !== 'null') oauthOptions.set(name, value)
   })
 
 export const oauthSettings: Readonly<Record<string, SettingHandler>> = {
-  ...Object.fromEntries(names.map(name => [name, option(name)])),
+  ...Object.fromEntries(optionNames.map(name => [name, storeOption(name)])),
   // The environment variables of Azure's SDKs.
-  'azure.client.id': option('azure.credential.client.id'),
-  'azure.client.secret': option('azure.credential.client.secret'),
-  'azure.tenant.id': option('azure.profile.tenant.id'),
+  'azure.client.id': storeOption('azure.credential.client.id'),
+  'azure.client.secret': storeOption('azure.credential.client.secret'),
+  'azure.tenant.id': storeOption('azure.profile.tenant.id'),
 }
 
 const standardHandler = /(?:OAuthBearerLogin|JaasClientOauthLogin)CallbackHandler$/
 
 /** Decides where tokens come from. An application's OAuth settings for other services are ignored if Kafka uses another mechanism. */
 export async function resolveOauth(draft: ConnectionDraft): Promise<void> {
-  const { security, oauth, oauthOptions: options, problems } = draft
+  const { security } = draft
   const host = draft.bootstrap?.[0]?.replace(/:\d+$/, '') ?? ''
-  // Spring Cloud Azure sets the protocol and the mechanism by itself.
-  const hasAzureOptions = [...options.keys()].some(name => name.startsWith('azure.'))
-  if (hasAzureOptions && eventHubsAuthority(host) !== undefined && security.username === undefined) {
+  inferMechanism(draft, host)
+  // Without a mechanism or a user, the settings may add to those of a saved connection.
+  const hasNoLogin = security.mechanism === undefined && security.username === undefined
+  if (security.mechanism === 'OAUTHBEARER' || hasNoLogin) await resolveTokenSource(draft, host)
+  checkCallbackHandler(draft)
+}
+
+const hasAzureOptions = ({ oauthOptions }: ConnectionDraft): boolean =>
+  [...oauthOptions.keys()].some(name => name.startsWith('azure.'))
+
+/** Spring Cloud Azure sets the protocol and the mechanism by itself, and Strimzi's token endpoint implies the mechanism. */
+function inferMechanism(draft: ConnectionDraft, host: string): void {
+  const { security, oauthOptions } = draft
+  if (security.username !== undefined) return
+  if (hasAzureOptions(draft) && eventHubsAuthority(host) !== undefined) {
     security.mechanism ??= 'OAUTHBEARER'
     security.protocol ??= 'sasl-tls'
   }
-  if (options.has('oauth.token.endpoint.uri') && security.username === undefined) security.mechanism ??= 'OAUTHBEARER'
-  // Without a mechanism, the settings may add to those of a saved connection.
-  if (security.mechanism === 'OAUTHBEARER' || (security.mechanism === undefined && security.username === undefined)) {
-    resolveEndpoint(draft)
-    resolveStrimziMethod(draft)
-    await resolveAssertion(draft)
-    problems.push(...findUnsupported(options))
-    if (/azure_imds$/i.test(options.get('sasl.oauthbearer.metadata.authentication.type') ?? '')) resolveAzureImds(draft)
-    else if (options.has('sasl.oauthbearer.config') && !oauth.tokenUrl && !isCloudHost(host))
-      problems.push(
-        'sasl.oauthbearer.config is meant for a callback of the application. Enter a command that prints a token instead.',
-      )
-    if (!oauth.tokenUrl && oauth.method === undefined) resolveCloud(draft, host)
-  }
-  const handler = options.get('callback.handler')
-  const isReplaced = oauth.method === 'az' || oauth.method === 'gcloud' || (hasAzureOptions && Boolean(oauth.tokenUrl))
-  if (handler !== undefined && !standardHandler.test(handler) && !isReplaced)
-    problems.push(`The class ${handler} is not supported.`)
+  if (oauthOptions.has('oauth.token.endpoint.uri')) security.mechanism ??= 'OAUTHBEARER'
+}
+
+async function resolveTokenSource(draft: ConnectionDraft, host: string): Promise<void> {
+  const { oauth, oauthOptions: options, problems } = draft
+  resolveEndpoint(draft)
+  resolveStrimziMethod(draft)
+  await resolveAssertion(draft)
+  problems.push(...findUnsupported(options))
+  const usesImds = /azure_imds$/i.test(options.get('sasl.oauthbearer.metadata.authentication.type') ?? '')
+  const needsCallback = options.has('sasl.oauthbearer.config') && !oauth.tokenUrl && !isCloudHost(host)
+  if (usesImds) resolveAzureImds(draft)
+  else if (needsCallback)
+    problems.push(
+      'sasl.oauthbearer.config is meant for a callback of the application. Enter a command that prints a token instead.',
+    )
+  if (!oauth.tokenUrl && oauth.method === undefined) resolveCloud(draft, host)
+}
+
+/** An application's own callback class cannot be run here, so it is a problem unless a cloud login replaces it. */
+function checkCallbackHandler(draft: ConnectionDraft): void {
+  const { oauth, oauthOptions, problems } = draft
+  const handler = oauthOptions.get('callback.handler')
+  if (handler === undefined || standardHandler.test(handler)) return
+  const usesCloudCli = oauth.method === 'az' || oauth.method === 'gcloud'
+  const usesAzureEndpoint = hasAzureOptions(draft) && Boolean(oauth.tokenUrl)
+  if (!usesCloudCli && !usesAzureEndpoint) problems.push(`The class ${handler} is not supported.`)
 }
 
 function resolveEndpoint({ security, secrets, oauth, oauthOptions: options, tokenTrustStore }: ConnectionDraft): void {
@@ -92,17 +114,20 @@ function resolveEndpoint({ security, secrets, oauth, oauthOptions: options, toke
   if (options.get('https.ca.location') !== 'probe') copy('https.ca.location', value => (tokenTrustStore.path = value))
 }
 
-/** In the order in which Strimzi's handler prefers them. */
-const strimziMethods: readonly (readonly [method: OauthMethod, option: string])[] = [
-  ['access-token', 'oauth.access.token'],
-  ['refresh-token', 'oauth.refresh.token'],
-  ['password', 'oauth.password.grant.password'],
-  ['client-assertion', 'oauth.client.assertion'],
+/** The ways to get a token, in the order in which Strimzi's handler prefers them, each with the option that selects it. */
+const strimziMethods: readonly { readonly method: OauthMethod; readonly name: string }[] = [
+  { method: 'access-token', name: 'oauth.access.token' },
+  { method: 'refresh-token', name: 'oauth.refresh.token' },
+  { method: 'password', name: 'oauth.password.grant.password' },
+  { method: 'client-assertion', name: 'oauth.client.assertion' },
 ]
 
 function resolveStrimziMethod({ oauth, secrets, oauthOptions: options }: ConnectionDraft): void {
-  const [method, name] = strimziMethods.find(([, it]) => options.has(it) || options.has(`${it}.location`)) ?? []
-  if (method === undefined || name === undefined || (method === 'client-assertion' && secrets.password !== undefined)) return
+  const selected = strimziMethods.find(({ name }) => options.has(name) || options.has(`${name}.location`))
+  if (selected === undefined) return
+  const { method, name } = selected
+  // A client secret takes precedence over an assertion.
+  if (method === 'client-assertion' && secrets.password !== undefined) return
   oauth.method = method
   const file = options.get(`${name}.location`)
   if (file === undefined) secrets.oauthSecret = options.get(name) ?? ''
@@ -110,7 +135,7 @@ function resolveStrimziMethod({ oauth, secrets, oauthOptions: options }: Connect
   if (method === 'password') oauth.user = options.get('oauth.password.grant.username')
 }
 
-const grantIn = (options: ReadonlyMap<string, string>): string =>
+const findGrantType = (options: ReadonlyMap<string, string>): string =>
   options.get('sasl.oauthbearer.grant.type') ?? options.get('sasl.oauthbearer.jwt.retriever.class') ?? ''
 
 /** As in Kafka, a finished assertion takes precedence over a private key, and both over a client secret. */
@@ -119,7 +144,7 @@ async function resolveAssertion({ oauth, secrets, oauthOptions: options, problem
   const file = get('file') ?? get('private.key.file')
   const keyPem = get('private.key.pem')
   const passphrase = get('private.key.passphrase')
-  const isGrant = /jwt.?bearer/i.test(grantIn(options))
+  const isGrant = /jwt.?bearer/i.test(findGrantType(options))
   if (file === undefined && keyPem === undefined) {
     if (isGrant) problems.push(`The jwt-bearer grant needs ${assertionPrefix}private.key.file or ${assertionPrefix}file.`)
     return
@@ -136,7 +161,7 @@ async function resolveAssertion({ oauth, secrets, oauthOptions: options, problem
 }
 
 function readAssertionSettings(get: (name: string) => string | undefined, problems: string[]): AssertionSettings {
-  const seconds = (name: string, fallback: number): number => {
+  const readSeconds = (name: string, fallback: number): number => {
     const value = get(name) ?? String(fallback)
     if (/^\d{1,10}$/.test(value)) return Number(value)
     problems.push(`${assertionPrefix}${name} must be a number of seconds, not ${value}.`)
@@ -150,14 +175,14 @@ function readAssertionSettings(get: (name: string) => string | undefined, proble
     issuer: get('claim.iss') ?? null,
     subject: get('claim.sub') ?? null,
     audience: get('claim.aud') ?? null,
-    lifetimeSeconds: seconds('claim.exp.seconds', defaultAssertionSettings.lifetimeSeconds),
-    notBeforeSeconds: seconds('claim.nbf.seconds', defaultAssertionSettings.notBeforeSeconds),
+    lifetimeSeconds: readSeconds('claim.exp.seconds', defaultAssertionSettings.lifetimeSeconds),
+    notBeforeSeconds: readSeconds('claim.nbf.seconds', defaultAssertionSettings.notBeforeSeconds),
     includesId: get('claim.jti.include')?.toLowerCase() === 'true',
     templateFile: get('template.file') ?? get('jwt.template.file') ?? null,
   }
 }
 
-/** The values that are supported for options which select something else. */
+/** Options that select an implementation or a grant, each with the values that are supported. */
 const supportedValues: Readonly<Record<string, RegExp>> = {
   'sasl.oauthbearer.jwt.retriever.class': /\.(Default|ClientCredentials|JwtBearer|File)JwtRetriever$/,
   'sasl.oauthbearer.grant.type': /client.?credentials$|jwt.?bearer$/i,
@@ -178,12 +203,14 @@ const imdsUrl = 'http://169.254.169.254/metadata/identity/oauth2/token'
 
 /** librdkafka takes the parameters of the request from `query=…` in `sasl.oauthbearer.config`. */
 function resolveAzureImds({ oauth, oauthOptions: options, problems }: ConnectionDraft): void {
-  const query = /(?:^|,)\s*query=([^,]+)/.exec(options.get('sasl.oauthbearer.config') ?? '')?.[1]?.trim()
+  const config = options.get('sasl.oauthbearer.config') ?? ''
+  const query = /(?:^|,)\s*query=(?<query>[^,]+)/.exec(config)?.groups?.['query']?.trim()
   if (query === undefined && !oauth.tokenUrl)
     problems.push('azure_imds needs sasl.oauthbearer.config=query=… with the api-version and the resource.')
   const url = oauth.tokenUrl ?? imdsUrl
   oauth.method = 'managed-identity'
-  oauth.tokenUrl = query === undefined ? url : `${url}${url.includes('?') ? '&' : '?'}${query}`
+  const separator = url.includes('?') ? '&' : '?'
+  oauth.tokenUrl = query === undefined ? url : `${url}${separator}${query}`
 }
 
 /** Applications bring their own callback for these clouds, so the brokers' domain says more than the name of its class. */

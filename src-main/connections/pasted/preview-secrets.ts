@@ -11,21 +11,25 @@ const severalWords = /^[a-z]+(?:[._-][a-z]+)+$/i
 export function findUnreadable(settings: readonly Setting[], text: string): ReadonlySet<Setting> {
   const possibleSecrets = new Set([...text.matchAll(wordAfterSecretWord)].map(({ groups }) => groups?.['word']))
   const isUnreadable = ({ name, value, isBare }: Setting): boolean => {
-    if (!isPlausibleName(name) || possibleSecrets.has(name) || possibleSecrets.has(name.split('.').at(-1))) return true
+    if (!isPlausibleName(name)) return true
+    if (possibleSecrets.has(name) || possibleSecrets.has(name.split('.').at(-1))) return true
+    const isProperty = isBare !== undefined
+    if (!isProperty) return false
     // As a property, a password on a line of its own is a name without a value, or with the padding of Base64.
-    if (isBare === undefined) return false
-    return /^=*$/.test(value) || (isBare && !severalWords.test(name))
+    const hasNoValue = /^=*$/.test(value)
+    return hasNoValue || (isBare && !severalWords.test(name))
   }
   return new Set(settings.filter(setting => lookUpSetting(setting) === undefined && isUnreadable(setting)))
 }
 
+/** The start of another setting with a secret, such as ` password=`. */
 const furtherSecret = new RegExp(String.raw`[\s,;]["'<-]{0,3}[\w.-]{0,100}${secretWord}["']?(?:\s*[=>]|\s*:(?!\d)|\s+\S)`, 'i')
 /** The values of these settings are never repeated, and may contain anything. */
 const confidentialName = /pass(?:word|phrase)?$|secret|jaas\.(?:config|section)|token$|user\.info|pem$|kinit|oauthbearer\.config/
 
 /** True if a secret follows a value on its line, as when a chat has removed the line breaks. */
-export const runsIntoSecret = ({ known, setting }: KnownSetting): boolean =>
-  !confidentialName.test(known) && furtherSecret.test(setting.value)
+export const runsIntoSecret = ({ knownName, setting }: KnownSetting): boolean =>
+  !confidentialName.test(knownName) && furtherSecret.test(setting.value)
 
 /** An address may have a login before an at sign, or run into further settings. */
 export const mayContainSecret = (address: string): boolean => /[@=]/.test(address) || furtherSecret.test(address)
@@ -34,6 +38,8 @@ export const mayContainSecret = (address: string): boolean => /[@=]/.test(addres
 const publicName =
   /^(?:bootstrap|metadata)|(?:^|\.)(?:brokers?|list|hosts?|port|url|protocol|mechanisms?|user(?:name)?|ssl|tls|enabled|location|type|source|scope|(?:client|pool)\.id|logical\.cluster)$/
 
-/** A URL may contain a password or a token. */
-export const isPublic = (known: string, value: string): boolean =>
-  publicName.test(known) && /^[^?\n]{0,200}$/.test(value) && !/:.*@|@.*:/.test(value)
+/** Whether the preview may show a value. A URL may have a token in its query, or a password before an at sign. */
+export function isPublic(knownName: string, value: string): boolean {
+  const isShortLineWithoutQuery = /^[^?\n]{0,200}$/.test(value)
+  return publicName.test(knownName) && isShortLineWithoutQuery && !/:.*@|@.*:/.test(value)
+}

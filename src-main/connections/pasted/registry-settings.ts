@@ -1,3 +1,4 @@
+// Handlers for the address and the login of a schema registry, as Confluent's clients name them.
 import { addressInUrl } from '../registry/client.ts'
 import { type ConnectionDraft, type SettingHandler, storing } from './connection-draft.ts'
 
@@ -10,7 +11,7 @@ const applyUserInfo: SettingHandler = (value, { registry, secrets }, { name }) =
 }
 
 const url = storing(({ registry }, value) => (registry.url = value))
-const option = (name: string): SettingHandler =>
+const storeOption = (name: string): SettingHandler =>
   storing(({ registryOptions }, value) => {
     // Java prints unset properties as null.
     if (value !== '' && value !== 'null') registryOptions.set(name, value)
@@ -22,12 +23,12 @@ export const registrySettings: Readonly<Record<string, SettingHandler>> = {
   'schema.registry.url': url,
   'schema.registry': url,
   'basic.auth.user.info': applyUserInfo,
-  'basic.auth.credentials.source': option('basic'),
-  'bearer.auth.credentials.source': option('bearer'),
-  'bearer.auth.issuer.endpoint.url': option('tokenUrl'),
-  'bearer.auth.client.id': option('clientId'),
-  'bearer.auth.client.secret': option('clientSecret'),
-  'bearer.auth.scope': option('scope'),
+  'basic.auth.credentials.source': storeOption('basic'),
+  'bearer.auth.credentials.source': storeOption('bearer'),
+  'bearer.auth.issuer.endpoint.url': storeOption('tokenUrl'),
+  'bearer.auth.client.id': storeOption('clientId'),
+  'bearer.auth.client.secret': storeOption('clientSecret'),
+  'bearer.auth.scope': storeOption('scope'),
   'bearer.auth.token': storing(({ secrets }, value) => (secrets.registryToken = value)),
   'bearer.auth.logical.cluster': storing(({ registry }, value) => (registry.logicalCluster = value)),
   'bearer.auth.identity.pool.id': storing(({ registry }, value) => (registry.identityPool = value)),
@@ -39,7 +40,7 @@ export const registrySettings: Readonly<Record<string, SettingHandler>> = {
   'schema.registry.auth.password': password,
 }
 
-/** Completes the login. Returns why that is impossible. */
+/** Completes the registry's login in the draft. If that is impossible, returns the reason. */
 type CredentialsSource = (draft: ConnectionDraft) => string | undefined
 
 const fromUrl: CredentialsSource = ({ registry, secrets }) => {
@@ -96,14 +97,16 @@ const credentialsSources: ReadonlyMap<string, CredentialsSource> = new Map([
 /** Applies the `credentials.source` of Confluent's clients. Without one, the settings that are present decide. */
 export function resolveRegistryLogin(draft: ConnectionDraft): void {
   const { registryOptions: options, registry, warnings } = draft
-  const kind = options.has('bearer') || (options.size > 0 && !options.has('basic')) ? 'bearer' : 'basic'
-  const source = options.get(kind)?.toUpperCase() ?? (kind === 'bearer' ? 'OAUTHBEARER' : 'URL')
+  const hasOnlyBearerOptions = options.size > 0 && !options.has('basic')
+  const kind = options.has('bearer') || hasOnlyBearerOptions ? 'bearer' : 'basic'
+  const defaultSource = kind === 'bearer' ? 'OAUTHBEARER' : 'URL'
+  const source = options.get(kind)?.toUpperCase() ?? defaultSource
   const resolve = credentialsSources.get(`${kind} ${source}`)
   const problem = resolve === undefined ? 'is not supported' : resolve(draft)
   if (problem !== undefined)
     warnings.push(`${kind}.auth.credentials.source=${source} ${problem}: enter the registry’s credentials.`)
-  // A user would take precedence over the token.
   else if (kind === 'bearer') {
+    // A user would take precedence over the token.
     delete registry.username
     delete draft.secrets.registryPassword
   }

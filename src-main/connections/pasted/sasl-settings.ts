@@ -1,3 +1,4 @@
+// Handlers for SASL: the mechanism, the credentials, and the login modules in `sasl.jaas.config`.
 import { type ConnectionDraft, type SettingHandler, storing } from './connection-draft.ts'
 import { type LoginModule, parseJaas } from '../../../broker-core/kafka/model/jaas.ts'
 import { isWithoutEffect } from './ignored-settings.ts'
@@ -7,16 +8,16 @@ import { oauthSettings } from './oauth-settings.ts'
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER', 'AWS_MSK_IAM', 'GSSAPI'] as const
 
 /** The last part of a constant such as `SaslMechanism.Plain`. Also converts full-width letters of Asian keyboards. */
-export const lastWord = (text: string): string =>
+export const readConstantName = (text: string): string =>
   (text.normalize('NFKC').replace(/\.$/, '').split('.').at(-1) ?? '').toUpperCase()
 
 /** `SaslMechanism.ScramSha512`, `scram_sha_512` and `SCRAM-SHA-512` mean the same. */
-const bare = (text: string): string => lastWord(text).replace(/[^A-Z0-9]/g, '')
+const normalizeMechanism = (text: string): string => readConstantName(text).replace(/[^A-Z0-9]/g, '')
 
 const applyMechanism: SettingHandler = (value, { security }) => {
   // librdkafka accepts a list and uses its first item.
-  const name = bare(value.split(',')[0] ?? '')
-  const mechanism = name === 'AWS' ? 'AWS_MSK_IAM' : mechanisms.find(known => bare(known) === name)
+  const name = normalizeMechanism(value.split(',')[0] ?? '')
+  const mechanism = name === 'AWS' ? 'AWS_MSK_IAM' : mechanisms.find(known => normalizeMechanism(known) === name)
   if (mechanism === undefined) return `The SASL mechanism ${value} is not supported. Use one of ${mechanisms.join(', ')}.`
   // Keep AWS_MSK_IAM if an earlier setting named Amazon's signer for OAUTHBEARER.
   if (mechanism !== 'OAUTHBEARER' || security.mechanism !== 'AWS_MSK_IAM') security.mechanism = mechanism
@@ -32,13 +33,14 @@ export function applyJaas(value: string, draft: ConnectionDraft): string | undef
   const jaas = parseJaas(value)
   if (jaas === undefined) return 'sasl.jaas.config must be a single login module with its options.'
   const kind = jaas.module.split('.').at(-1) ?? ''
-  const take = modules[kind]
-  if (take === undefined) return `sasl.jaas.config uses ${jaas.module}, which is not supported.`
+  const applyModule = loginModules[kind]
+  if (applyModule === undefined) return `sasl.jaas.config uses ${jaas.module}, which is not supported.`
   for (const name of Object.keys(jaas.options).filter(option => !isKnownOption(option)))
     draft.warnings.push(describeIgnored(`The option ${name} of ${kind}`))
   // The message never quotes the value, which may be a password after all.
-  const [unfilled] = Object.entries(jaas.options).find(([, option]) => isPlaceholder(option)) ?? []
-  return unfilled === undefined ? take(jaas, draft) : `${unfilled} in sasl.jaas.config is a placeholder: enter the actual value.`
+  const unfilled = Object.keys(jaas.options).find(name => isPlaceholder(jaas.options[name] ?? ''))
+  if (unfilled !== undefined) return `${unfilled} in sasl.jaas.config is a placeholder: enter the actual value.`
+  return applyModule(jaas, draft)
 }
 
 const describeIgnored = (subject: string): string => `${subject} is not supported, so the login may differ from your client’s.`
@@ -58,20 +60,20 @@ const isKnownOption = (name: string): boolean =>
   Object.hasOwn(oauthSettings, name.replaceAll('-', '.')) ||
   isWithoutEffect(name, name)
 
-/** Whether the value is a placeholder that has to be filled in. */
+/** Whether the whole value is a placeholder: `{name}`, `{{name}}`, `${name}`, `<name>` or `$(name)`. */
 export const isPlaceholder = (value: string): boolean => /^\s*(\$?\{\{?[^{}]*\}\}?|<[^<>\n]+>|\$\([^()]+\))\s*$/.test(value)
 
 type LoginModuleHandler = (jaas: LoginModule, draft: ConnectionDraft) => string | undefined
 
-const withPassword =
-  (fallback: 'PLAIN' | 'SCRAM-SHA-512'): LoginModuleHandler =>
+const createPasswordHandler =
+  (defaultMechanism: 'PLAIN' | 'SCRAM-SHA-512'): LoginModuleHandler =>
   ({ options }, { security, secrets }) => {
     const { username, password } = options
     if (username === undefined) return 'sasl.jaas.config has no username.'
     if (options['tokenauth']?.toLowerCase() === 'true') return 'sasl.jaas.config uses a delegation token, which is not supported.'
     security.username = username
     if (password !== undefined) secrets.password = password
-    security.mechanism ??= fallback
+    security.mechanism ??= defaultMechanism
     return undefined
   }
 
@@ -79,7 +81,7 @@ const applyOauthModule: LoginModuleHandler = ({ options }, draft) => {
   const { security, secrets, oauth, oauthOptions } = draft
   const { clientId, clientSecret, scope } = options
   for (const [name, value] of Object.entries(options)) {
-    const extension = /^(?:extension_|oauth\.sasl\.extension\.)(.*)$/.exec(name)?.[1]
+    const extension = /^(?:extension_|oauth\.sasl\.extension\.)(?<extension>.*)$/.exec(name)?.groups?.['extension']
     if (extension !== undefined) oauth.extensions = { ...oauth.extensions, [extension]: value }
     else if (/^(oauth|azure)\./.test(name) && value !== '') oauthOptions.set(name.replaceAll('-', '.'), value)
     else if (name.startsWith('ssl.truststore.') && value !== '') oauthOptions.set(`oauth.${name}`, value)
@@ -108,9 +110,9 @@ function applyAwsOptions(options: LoginModule['options'], { aws }: ConnectionDra
     : `sasl.jaas.config assumes the role ${awsRoleArn}. Create a profile with this role_arn in ~/.aws/config and enter its name.`
 }
 
-const modules: Readonly<Record<string, LoginModuleHandler>> = {
-  PlainLoginModule: withPassword('PLAIN'),
-  ScramLoginModule: withPassword('SCRAM-SHA-512'),
+const loginModules: Readonly<Record<string, LoginModuleHandler>> = {
+  PlainLoginModule: createPasswordHandler('PLAIN'),
+  ScramLoginModule: createPasswordHandler('SCRAM-SHA-512'),
   OAuthBearerLoginModule: applyOauthModule,
   IAMLoginModule: applyAwsModule,
   Krb5LoginModule: applyKerberosModule,
@@ -124,12 +126,11 @@ const applyCallbackHandler: SettingHandler = (value, { security, oauthOptions })
 
 /** librdkafka accepts an endpoint without a scheme. Only on this computer may that mean unencrypted HTTP. */
 const applyTokenUrl = storing(({ oauth }, value) => {
-  oauth.tokenUrl = /^(localhost|127\.0\.0\.1):\d+(\/|$)/.test(value)
-    ? `http://${value}`
-    : value.replace(/^file:\/(?!\/)/, 'file:///')
+  const isLoopback = /^(?:localhost|127\.0\.0\.1):\d+(?:\/|$)/.test(value)
+  oauth.tokenUrl = isLoopback ? `http://${value}` : value.replace(/^file:\/(?!\/)/, 'file:///')
 })
 
-/** `logicalCluster=lkc-1,identityPoolId=pool-2`. */
+/** Parses a list such as `logicalCluster=lkc-1,identityPoolId=pool-2`. */
 const applyExtensions: SettingHandler = (value, { oauth }) => {
   const pairs = value.split(',').map(pair => pair.split('=').map(part => part.trim()))
   oauth.extensions = Object.fromEntries(pairs.filter(pair => pair.length === 2) as [string, string][])
@@ -144,7 +145,7 @@ const applyAccessKey = storing(({ security, aws }, value) => {
   aws.credentials = 'keys'
 })
 
-/** For a setting whose other values change the login in a way that only the original client can. */
+/** Creates a handler that warns unless the value matches, because other values need code of the original client. */
 const supportedIf =
   (supported: RegExp): SettingHandler =>
   (value, { warnings }, { name }) => {

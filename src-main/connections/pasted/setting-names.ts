@@ -1,9 +1,11 @@
+// Matches a setting's name, in any spelling and with any prefix, to the handler that applies it.
 import { oncePer } from '../../base/once.ts'
 import { addressSettings } from './address-settings.ts'
 import { type Setting, type SettingHandler, storing } from './connection-draft.ts'
 import { isWithoutEffect } from './ignored-settings.ts'
 import { javaOptionSettings } from './java-options.ts'
 import { kerberosSettings } from './kerberos-settings.ts'
+import { separateCamelCase } from './login-names.ts'
 import { oauthSettings } from './oauth-settings.ts'
 import { registrySettings } from './registry-settings.ts'
 import { saslSettings } from './sasl-settings.ts'
@@ -33,20 +35,20 @@ const normalizeName = (name: string): string =>
     .replace('key.store', 'keystore')
     .replace('bootstrapservers', 'bootstrap.servers')
     .replace('schemaregistry', 'schema.registry')
-    .replace(/\b(sasl|ssl|tls)\.config\./, '$1.')
+    .replace(/\b(?<topic>sasl|ssl|tls)\.config\./, '$<topic>.')
     // Redpanda Connect has a list of logins, and tries the first one first.
     .replace(/\bsasl\.0\./, 'sasl.')
 
 /** Splits a name into its normalized words. */
-export function partsOfName(name: string): readonly string[] {
-  const spaced = name.slice(0, nameCharactersMax).replace(/([a-z0-9])([A-Z])/g, '$1.$2')
-  return normalizeName(spaced.toLowerCase().replace(/[_-]+/g, '.')).split('.')
+export function splitName(name: string): readonly string[] {
+  const dotted = separateCamelCase(name.slice(0, nameCharactersMax)).replace(/[_-]+/g, '.')
+  return normalizeName(dotted.toLowerCase()).split('.')
 }
 
 /** The words of a setting's name, after those of its subject. `[ssl]` adds nothing to a name such as `ssl.ca.location`. */
-export function partsOfSetting({ name, subject }: Setting): readonly string[] {
+export function splitSettingName({ name, subject }: Setting): readonly string[] {
   const isRedundant = /^(?:security|sasl|ssl|tls) (?:security|sasl|ssl|tls)[._]/i.test(`${subject} ${name}`)
-  return partsOfName(subject === undefined || isRedundant ? name : `${subject.replaceAll(' ', '.')}.${name}`)
+  return splitName(subject === undefined || isRedundant ? name : `${subject.replaceAll(' ', '.')}.${name}`)
 }
 
 /** A setting whose name ends with a name that Kafka's clients use. That alone does not mean that it is meant for Kafka. */
@@ -55,8 +57,8 @@ export interface KnownSetting {
   /** The words before the known name, such as `spring`, `kafka`. */
   readonly prefix: readonly string[]
   /** The known name, such as `bootstrap.servers`. */
-  readonly known: string
-  readonly take: SettingHandler
+  readonly knownName: string
+  readonly apply: SettingHandler
   readonly kind: 'address' | 'client' | 'registry' | 'without-effect'
 }
 
@@ -70,39 +72,48 @@ const otherBrokers = /^(?:mqtt|amqp|rabbit(?:mq)?|activemq|artemis|jms|celery|re
  */
 export const lookUpSetting = (setting: Setting): KnownSetting | undefined => lookUpOnce(setting).found
 
+/** The result is wrapped, because the cache holds only objects. */
 const lookUpOnce = oncePer((setting: Setting) => ({ found: findKnownEnding(setting) }))
 
 function findKnownEnding(setting: Setting): KnownSetting | undefined {
   // Markup or an equals sign shows that the name has swallowed a value.
   if (setting.isUnsupported || setting.name.length > nameCharactersMax || /[<>=]/.test(setting.name)) return undefined
-  const parts = partsOfSetting(setting)
-  for (let from = 0; from < parts.length; from++) {
-    const known = parts.slice(from).join('.')
-    const handler = findHandler(parts.join('.'), known)
+  const words = splitSettingName(setting)
+  for (let start = 0; start < words.length; start++) {
+    const knownName = words.slice(start).join('.')
+    const handler = findHandler(words.join('.'), knownName)
     if (handler === undefined) continue
-    if (handler.kind === 'address' && !isKafkaAddress(known, parts[from - 1] ?? '', setting.value)) return undefined
-    return { setting, known, prefix: parts.slice(0, parts[from] === 'kafka' ? from + 1 : from), ...handler }
+    if (handler.kind === 'address' && !isKafkaAddress(knownName, words[start - 1] ?? '', setting.value)) return undefined
+    // In `kafka.user`, the word `kafka` is both part of the known name and a prefix.
+    const prefixLength = words[start] === 'kafka' ? start + 1 : start
+    return { setting, knownName, prefix: words.slice(0, prefixLength), ...handler }
   }
   return undefined
 }
 
-function findHandler(name: string, ending: string): Pick<KnownSetting, 'take' | 'kind'> | undefined {
-  const take = name.includes('schema.registry') || !Object.hasOwn(handlers, ending) ? undefined : handlers[ending]
-  if (take !== undefined) return { take, kind: take === addressSettings['bootstrap.servers'] ? 'address' : 'client' }
-  const takeForRegistry = Object.hasOwn(registrySettings, ending) ? registrySettings[ending] : undefined
-  if (takeForRegistry !== undefined) return { take: takeForRegistry, kind: 'registry' }
-  return isWithoutEffect(name, ending) ? { take: () => undefined, kind: 'without-effect' } : undefined
+function findHandler(fullName: string, ending: string): Pick<KnownSetting, 'apply' | 'kind'> | undefined {
+  const findIn = (table: typeof handlers) => (Object.hasOwn(table, ending) ? table[ending] : undefined)
+  const clientHandler = fullName.includes('schema.registry') ? undefined : findIn(handlers)
+  if (clientHandler !== undefined) {
+    const isAddress = clientHandler === addressSettings['bootstrap.servers']
+    return { apply: clientHandler, kind: isAddress ? 'address' : 'client' }
+  }
+  const registryHandler = findIn(registrySettings)
+  if (registryHandler !== undefined) return { apply: registryHandler, kind: 'registry' }
+  return isWithoutEffect(fullName, ending) ? { apply: () => undefined, kind: 'without-effect' } : undefined
 }
 
 /** A generic name such as `brokers` may also be another system's, or a switch. */
-function isKafkaAddress(known: string, wordBefore: string, value: string): boolean {
-  const isGeneric = /^(?:brokers|bootstrap|broker\.list)$/.test(known)
-  return !isGeneric || !(otherBrokers.test(wordBefore) || /^(?:true|false)$/i.test(value))
+function isKafkaAddress(knownName: string, wordBefore: string, value: string): boolean {
+  const isGeneric = /^(?:brokers|bootstrap|broker\.list)$/.test(knownName)
+  if (!isGeneric) return true
+  const isSwitch = /^(?:true|false)$/i.test(value)
+  return !isSwitch && !otherBrokers.test(wordBefore)
 }
 
 /** True for a name that is spelled exactly as Java and librdkafka spell it, without a prefix. */
 export const isJavaProperty = (setting: Setting): boolean =>
-  setting.name.includes('.') && lookUpSetting(setting)?.known === setting.name
+  setting.name.includes('.') && lookUpSetting(setting)?.knownName === setting.name
 
 /** False if a name has characters which suggest that it is a piece of another format. */
 export const isPlausibleName = (name: string): boolean => /^%?(?:[\p{L}\d_./-]|\[\d+\]){1,200}$/u.test(name)

@@ -1,17 +1,18 @@
+// Handlers for TLS: switches, key stores, PEM texts and files, and verification.
 import { pemBlocks } from '../../../broker-core/kafka/env/node/certificates/pem-text.ts'
 import { type ConnectionDraft, type NamedFile, type SettingHandler, storing } from './connection-draft.ts'
 
 type FileName = 'trustStore' | 'keyStore' | 'caFile' | 'certificateFile' | 'keyFile'
 
-const file =
+const storeFileField =
   (name: FileName, part: keyof NamedFile = 'path'): SettingHandler =>
   (value, draft) => {
     if (value !== '') draft[name][part] = value
     return undefined
   }
 
-/** These settings contain either a path or the PEM text itself. */
-const pemOr =
+/** Creates the handler of a setting that contains either a path or the PEM text itself. */
+const storePemOrPath =
   (name: FileName, set: (draft: ConnectionDraft, pem: string) => void): SettingHandler =>
   (value, draft, setting) => {
     if (pemBlocks(value).length > 0) set(draft, value)
@@ -23,12 +24,14 @@ const pemOr =
 /** A value with spaces is a path only if it starts like one or the setting's name implies one. Otherwise it is malformed PEM. */
 function isPath(value: string, settingName: string): boolean {
   if (value === '' || /\n|-----/.test(value)) return false
-  return !/\s/.test(value) || /^(?:[A-Za-z]:|~|\.{1,2}|file:)?[\\/]/.test(value) || /(?:location|file|path)$/i.test(settingName)
+  const startsLikePath = /^(?:[A-Za-z]:|~|\.{1,2}|file:)?[\\/]/.test(value)
+  const isPathSetting = /(?:location|file|path)$/i.test(settingName)
+  return !/\s/.test(value) || startsLikePath || isPathSetting
 }
 
-const authority = pemOr('caFile', ({ security }, pem) => (security.caPem = pem))
-const certificate = pemOr('certificateFile', ({ security }, pem) => (security.certificatePem = pem))
-const key = pemOr('keyFile', ({ secrets }, pem) => (secrets.keyPem = pem))
+const authority = storePemOrPath('caFile', ({ security }, pem) => (security.caPem = pem))
+const certificate = storePemOrPath('certificateFile', ({ security }, pem) => (security.certificatePem = pem))
+const key = storePemOrPath('keyFile', ({ secrets }, pem) => (secrets.keyPem = pem))
 
 const applyVerification: SettingHandler = (value, { security }) => {
   security.verify = !['false', '0', 'no', 'none', 'cert_none'].includes(value.toLowerCase())
@@ -42,7 +45,7 @@ export const applyTlsSwitch: SettingHandler = (value, draft) => {
   return undefined
 }
 
-const storeType: SettingHandler = (value, _gathered, { name }) =>
+const checkStoreType: SettingHandler = (value, _draft, { name }) =>
   ['JKS', 'PKCS12', 'PEM', 'P12'].includes(value.toUpperCase())
     ? undefined
     : `${name} ${value} is not supported: use PKCS12, JKS or PEM.`
@@ -60,17 +63,17 @@ export const tlsSettings: Readonly<Record<string, SettingHandler>> = {
   'enable.tls': applyTlsSwitch,
   'tls.enable.tls': applyTlsSwitch,
   'sasl.over.ssl': applyTlsSwitch,
-  'ssl.truststore.location': file('trustStore'),
-  'ssl.truststore.password': file('trustStore', 'password'),
-  'ssl.truststore.type': storeType,
+  'ssl.truststore.location': storeFileField('trustStore'),
+  'ssl.truststore.password': storeFileField('trustStore', 'password'),
+  'ssl.truststore.type': checkStoreType,
   'ssl.truststore.certificates': authority,
-  'ssl.keystore.location': file('keyStore'),
-  'ssl.keystore.password': file('keyStore', 'password'),
-  'ssl.keystore.type': storeType,
+  'ssl.keystore.location': storeFileField('keyStore'),
+  'ssl.keystore.password': storeFileField('keyStore', 'password'),
+  'ssl.keystore.type': checkStoreType,
   'ssl.keystore.certificate.chain': certificate,
   'ssl.keystore.key': key,
-  'ssl.key.password': file('keyStore', 'keyPassword'),
-  'ssl.password': file('keyStore', 'keyPassword'),
+  'ssl.key.password': storeFileField('keyStore', 'keyPassword'),
+  'ssl.password': storeFileField('keyStore', 'keyPassword'),
   'ssl.ca': authority,
   'ssl.ca.pem': authority,
   'ssl.ca.location': authority,

@@ -1,4 +1,4 @@
-// A login is never half applied without a word. Whatever the format, this module alone reports the users, passwords and mechanisms
+// The user must be told if a login was only partly applied. Whatever the format, this module alone reports the users, passwords and mechanisms
 // that a text has for Kafka and that did not reach the connection.
 import type { ConnectionDraft, Setting } from './connection-draft.ts'
 import { findLoginPart, type LoginPart, loginParts, loginWords } from './login-names.ts'
@@ -16,7 +16,7 @@ export interface LoginEvidence {
   readonly unused: readonly UnusedSetting[]
 }
 
-/** What may be meant for Kafka is only a warning, because Kafka's tools ignore it too. */
+/** A setting that was not understood is only a warning, because Kafka's tools ignore it too. */
 export function reportUnusedLogin(draft: ConnectionDraft, evidence: LoginEvidence): void {
   const missing = listMissingParts(draft)
   for (const { setting, reason } of evidence.unused) {
@@ -46,16 +46,18 @@ function listMissingParts({ security, secrets, hasLoginModule, jaasSection }: Co
   return loginParts.filter(part => values[part] === undefined)
 }
 
-/** Finds a part of a login in syntax that no reader knows, such as XML. */
+/** Returns the number of a line that mentions a part of a login in a syntax that is not supported, such as XML. */
 function findUnreadLine(part: LoginPart, { text, written, unreadable }: LoginEvidence): number | undefined {
   const readable = written.filter(setting => !unreadable.has(setting))
   if (readable.some(({ name }) => findLoginPart(name) === part)) return undefined
   const readLines = new Set(readable.map(({ line }) => line))
   const unreadableLines = new Set([...unreadable].map(({ line }) => line))
   const mention = new RegExp(`(?:${loginWords[part]})(?![a-z])`, 'i')
-  const index = text.split(/\r\n?|\n/).findIndex((content, at) => {
-    const isUnread = unreadableLines.has(at + 1) || (!readLines.has(at + 1) && /sasl|scram/i.test(content))
-    return isUnread && mention.test(content) && !/^\s*(?:[#!;]|\/\/)/.test(content)
+  const index = text.split(/\r\n?|\n/).findIndex((content, lineIndex) => {
+    const line = lineIndex + 1
+    const isSkippedSaslLine = !readLines.has(line) && /sasl|scram/i.test(content)
+    const isComment = /^\s*(?:[#!;]|\/\/)/.test(content)
+    return (unreadableLines.has(line) || isSkippedSaslLine) && !isComment && mention.test(content)
   })
   return index === -1 ? undefined : index + 1
 }

@@ -6,7 +6,7 @@ import { AuthenticationFailed } from '../../../../broker-core/kafka/wire/connect
 import type { SecurityContext } from '../../../../broker-core/kafka/wire/gssapi.ts'
 import { startGuard } from '../../../base/process/child-processes.ts'
 import type { KerberosSettings } from '../../../contract/views/app.ts'
-import { localPathOf } from '../../pasted/local-file.ts'
+import { resolveLocalPath } from '../../pasted/local-file.ts'
 import { describeKerberosError, KerberosError, type KerberosProblem } from './kerberos-error.ts'
 import { fetchServiceTicket, loginWithKeytab } from './kerberos-programs.ts'
 
@@ -87,7 +87,7 @@ async function createUnixContext(settings: KerberosSettings, host: string, login
   const { acquireCredential, createGssContext } = await loadBinding(import('./gss-api.ts'))
   const { serviceName, principal, keytab, ticketCache } = settings
   const configFile = settings.configFile === null ? null : readablePath(settings.configFile, 'the Kerberos configuration')
-  const cache = keytab === null ? ticketCache && localPathOf(ticketCache) : (login.keytabCache ??= newPrivateCache())
+  const cache = keytab === null ? ticketCache && resolveLocalPath(ticketCache) : (login.keytabCache ??= newPrivateCache())
   if (keytab !== null && Date.now() >= login.renewAtMs) {
     if (principal === null) throw new Error('a keytab needs a principal: add it to the Kerberos settings')
     await loginWithKeytab(readablePath(keytab, 'the keytab'), principal, { cache, configFile })
@@ -134,7 +134,7 @@ async function loadBinding<T>(loading: Promise<T>): Promise<T> {
   }
 }
 
-const resolvePath = (name: string): string => resolve(localPathOf(name.replace(/^FILE:/, '')))
+const resolvePath = (name: string): string => resolve(resolveLocalPath(name.replace(/^FILE:/, '')))
 
 /** Kerberos ignores a configuration file that it cannot read, and then fails for another reason. */
 function readablePath(name: string, subject: string): string {

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { readConnection } from '../../../../src-main/connections/pasted/read-connection.ts'
-import { splitScript } from '../../../../src-main/connections/pasted/shell-words.ts'
+import { splitScript } from '../../../../src-main/connections/pasted/formats/shell-words.ts'
 import { skipOnWindows } from '../../../helpers/platform.ts'
 
 const paste = (text: string) => readConnection(text, () => Promise.reject(new Error('no files')))

@@ -28,23 +28,24 @@ const powerShell: ShellDialect = {
   separators: ';&|',
 }
 
-/** The first sign that a text has decides. */
-const signs: readonly (readonly [RegExp, ShellDialect])[] = [
-  [/ \\$/m, bash],
-  [/ `$|^PS [A-Z]:\\|\$env:\w/m, powerShell],
-  [/ \^$|^[A-Z]:\\[^>\n]*>|^(?:set|SET) "?\w+=/m, cmd],
+/** Continued lines, prompts and variables reveal the shell. The first pattern that matches decides. */
+const dialectPatterns: readonly { readonly pattern: RegExp; readonly dialect: ShellDialect }[] = [
+  { pattern: / \\$/m, dialect: bash },
+  { pattern: / `$|^PS [A-Z]:\\|\$env:\w/m, dialect: powerShell },
+  { pattern: / \^$|^[A-Z]:\\[^>\n]*>|^(?:set|SET) "?\w+=/m, dialect: cmd },
   // A Windows program may be run from either shell, so neither's escape applies. A semicolon before a space is PowerShell's.
-  [/^\S*\.(?:exe|bat|cmd) .*; /m, { ...powerShell, escape: undefined }],
-  [/^\S*\.(?:exe|bat|cmd) /m, { ...cmd, escape: undefined }],
+  { pattern: /^\S*\.(?:exe|bat|cmd) .*; /m, dialect: { ...powerShell, escape: undefined } },
+  { pattern: /^\S*\.(?:exe|bat|cmd) /m, dialect: { ...cmd, escape: undefined } },
 ]
 
-export const detectDialect = (text: string): ShellDialect => signs.find(([sign]) => sign.test(text))?.[1] ?? bash
+export const detectDialect = (text: string): ShellDialect => dialectPatterns.find(it => it.pattern.test(text))?.dialect ?? bash
 
 const ansiCEscape = /\\(?:[0-7]{1,3}|x[\da-fA-F]{1,2}|u[\da-fA-F]{1,4}|U[\da-fA-F]{1,8}|c[A-Za-z]|[abeEfnrtv\\'"?])/
 const controlCodes: Readonly<Record<string, number>> = { a: 7, b: 8, t: 9, n: 10, v: 11, f: 12, r: 13, e: 27, E: 27 }
 
 /** Resolves the escapes between `$'` and `'`. Octal and hexadecimal ones are bytes, of which several may form one character. */
 export function decodeAnsiC(content: string): string {
+  // Splitting at a captured pattern puts the escapes at the odd indexes.
   const textsAndEscapes = content.split(new RegExp(`(${ansiCEscape.source})`))
   return Buffer.concat(
     textsAndEscapes.map((part, index) => (index % 2 === 0 ? Buffer.from(part) : decodeEscape(part))),

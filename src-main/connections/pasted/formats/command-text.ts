@@ -1,20 +1,28 @@
-import type { Setting, SettingsText } from './connection-draft.ts'
-import { findLoginPart } from './login-names.ts'
+// Reads the settings in command lines: options of kcat, rpk and Kafka's tools, and variables for the shell or a container.
+import type { Setting, SettingsText } from '../connection-draft.ts'
+import { findLoginPart } from '../login-names.ts'
 import { splitScript, type Word } from './shell-words.ts'
 
-const knownOption =
-  /(?:^|\s|\()(?:-X\s*\$?['"]?[\w.]+=|-b\s*\S+|--(?:bootstrap-servers?|brokers|broker-list|command-config)[ =]|--[\w-]+\.[\w.-]+=|(?:-e|--env)[ =]+['"]?[A-Za-z_][\w.]*=)/
+/** The options that pass a setting to kcat, Kafka's tools, Spring Boot or Docker. */
+const settingOptions = [
+  /-X\s*\$?['"]?[\w.]+=/,
+  /-b\s*\S+/,
+  /--(?:bootstrap-servers?|brokers|broker-list|command-config)[ =]/,
+  /--[\w-]+\.[\w.-]+=/,
+  /(?:-e|--env)[ =]+['"]?[A-Za-z_][\w.]*=/,
+]
+const knownOption = new RegExp(String.raw`(?:^|\s|\()(?:${settingOptions.map(it => it.source).join('|')})`)
 const variableLine = /^\s*(?:export\s+)?[A-Z_][A-Z0-9_]*=/
 const programAfterVariable = /[\s;](?:[\w./-]*\/)?(?:kcat|kafkacat|rpk|docker|podman|kafka-[a-z.-]+) +[-a-z]/
 /** An `export` with syntax that a `.env` file does not have: `$'…'`, joined quotes, or a further command. */
 const shellExport = /^\s*export\s+\w+=(?:\$'|'[^']*'["'\\]|(?:'[^']*'|"[^"]*"|[^\s'"])*\s*(?:;\s|&&\s)\s*[^\s#])/
-/** The colon of a Windows drive does not count. */
+/** `name=value` or `name: value`, but not a Windows path such as `C:\kafka`. */
 const propertyLine = /^\s*[\w.]+\s*(?:=|:(?!\\))/
 
 /** True if a line has an option that names settings. A script may begin with variables, but not with a property. */
 export function isCommand(lines: readonly string[]): boolean {
   const commands = lines.filter(line => !variableLine.test(line) || programAfterVariable.test(line))
-  const [first = ''] = commands
+  const first = commands[0] ?? ''
   if (propertyLine.test(first) && !variableLine.test(first)) return false
   return commands.some(line => knownOption.test(line)) || lines.some(line => shellExport.test(line))
 }
@@ -35,32 +43,42 @@ const assigningWords = ['export', '-X', '--producer-property', '--consumer-prope
 const containerOptions = ['-e', '--env']
 const containerProgram = /(?:^|\/)(?:docker|podman|nerdctl|kubectl)$/
 
-/** Each command is a section if several have an address. The variables of a container always are. */
 export function readCommands(text: string): SettingsText {
   const { commands, warnings } = splitScript(text)
   const settingsByCommand = commands.map(findSettings)
-  const hasSeveralAddresses = settingsByCommand.filter(own => own.some(({ name }) => name === 'bootstrap.servers')).length > 1
-  const settings = settingsByCommand.flatMap((own, index) =>
-    own.map(setting => (hasSeveralAddresses || setting.isContainer ? { ...setting, section: `command ${index + 1}` } : setting)),
+  const hasSeveralAddresses = settingsByCommand.filter(hasAddress).length > 1
+  // Commands with their own addresses must not share settings, and neither must containers.
+  const needsSection = (setting: Setting): boolean => hasSeveralAddresses || setting.isContainer === true
+  const settings = settingsByCommand.flatMap((commandSettings, index) =>
+    commandSettings.map(setting => (needsSection(setting) ? { ...setting, section: `command ${index + 1}` } : setting)),
   )
   return { form: 'command-line options', settings, warnings }
 }
 
+const hasAddress = (settings: readonly Setting[]): boolean => settings.some(({ name }) => name === 'bootstrap.servers')
+
 function findSettings(words: readonly Word[]): Setting[] {
   const runsContainer = words.some(({ text }) => containerProgram.test(text))
-  const programAt = words.findIndex(({ text }) => !/^\w+=/.test(text))
+  const variableCount = countLeadingVariables(words)
   const settings: Setting[] = []
-  let usedAt = -1
-  for (const [at, { text, line }] of words.entries()) {
-    if (at === usedAt) continue
-    const option = splitOption(text, words[at + 1]?.text ?? '')
-    const isVariable = programAt === -1 || at < programAt || words[programAt]?.text === 'export'
-    const found = (isVariable ? parseAssignment(text) : undefined) ?? readOption(option, runsContainer)
-    if (found !== undefined && !option.isJoined && !text.includes('=')) usedAt = at + 1
-    const setting = found ?? findUnsupportedLogin(text, option, runsContainer)
+  let argumentIndex: number | undefined
+  for (const [index, { text, line }] of words.entries()) {
+    if (index === argumentIndex) continue
+    const option = splitOption(text, words[index + 1]?.text ?? '')
+    const variable = index < variableCount ? parseAssignment(text) : undefined
+    const supported = variable ?? readOption(option, runsContainer)
+    const usesNextWord = supported !== undefined && !option.isJoined && !text.includes('=')
+    if (usesNextWord) argumentIndex = index + 1
+    const setting = supported ?? findUnsupportedLogin(text, option, runsContainer)
     if (setting !== undefined) settings.push({ ...setting, line, isVerbatim: true })
   }
   return settings
+}
+
+/** Returns how many words may assign a variable: those before the program, or all in an `export`. */
+function countLeadingVariables(words: readonly Word[]): number {
+  const programIndex = words.findIndex(({ text }) => !/^\w+=/.test(text))
+  return programIndex === -1 || words[programIndex]?.text === 'export' ? words.length : programIndex
 }
 
 interface Option {

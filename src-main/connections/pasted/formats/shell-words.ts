@@ -1,6 +1,6 @@
 // Splits pasted commands into words as a shell would, without running or expanding anything. Unlike a shell, it also accepts prompts,
 // placeholders such as <password>, and continued lines that have lost their backslash.
-import { createLineFinder } from './connection-draft.ts'
+import { createLineFinder } from '../connection-draft.ts'
 import { decodeAnsiC, detectDialect, type ShellDialect } from './shell-dialects.ts'
 
 export interface Word {
@@ -21,6 +21,7 @@ export function splitScript(text: string): SplitScript {
 }
 
 const prompt = /[ \t]*(?:(?:\$|>>?|More\?) |(?:PS )?[A-Z]:\\[^>\n]*>)/y
+const spaces = /[^\S\n]+/y
 const comment = /#[^\n]*/y
 /** A line that begins with an option or a quote continues the command, since backslashes get lost in chats. */
 const continuingLine = /\s{0,200}(?:>>? +)?[-'"]/y
@@ -32,11 +33,13 @@ const substitutionStart = /[$<>]\(/y
 const variable = /\$(?!ConnectionString\b)(?:\{(?<braced>(?:[^{}\n]|\{[^{}\n]*\})*)\}|(?<name>\w+|[$@*#?!-]))/y
 const backticks = /`[^`]*`/y
 const ansiCQuoted = /\$'(?<content>(?:[^'\\]|\\[\s\S])*)'/y
-/** As in `a;b`, which is more likely a password without quotes than two commands. */
+/** An operator as in `a;b`, which is more likely a password without quotes than two commands. */
 const operatorInsideWord = /(?<=[^\s'"])[;&](?=[^\s;&>])/y
+/** Stands for text that is only known at run time, and is later reported as a placeholder. */
 const commandOutput = '$(…)'
 const depthMax = 16
 
+/** A recursive-descent scanner. Its `skip` and `take` methods advance only if they find their text, and return whether or what they found. */
 class ScriptSplitter {
   readonly warnings: string[] = []
   readonly #text: string
@@ -76,9 +79,12 @@ class ScriptSplitter {
 
   /** Skips one of the things that are neither a word nor the end of a command. */
   #skipBlank(depth: number): boolean {
-    if (this.#skipContinuation() || this.#take(/[^\S\n]+/y) || this.#take(comment) || this.#take(fileDescriptor)) return true
+    if (this.#skipContinuation()) return true
+    if (this.#take(spaces) || this.#take(comment) || this.#take(fileDescriptor)) return true
+    // Placeholders and substitutions may start like a redirection, but are words.
     if (this.#isAt(placeholder) || this.#isAt(substitutionStart)) return false
     if (this.#take(redirection)) {
+      // The target of the redirection is no argument.
       this.#readWord(depth)
       return true
     }
@@ -146,7 +152,8 @@ class ScriptSplitter {
       const escaped = this.#take(this.#dialect.escapeInQuotes)?.[0].slice(1)
       if (escaped !== undefined) text += escaped === '\n' ? '' : escaped
       else if (this.#skip('"')) return text
-      else text += (this.#isAt(/[$`]/y) ? this.#readExpansion(depth) : undefined) ?? this.#readCharacter()
+      else if (this.#isAt(/[$`]/y)) text += this.#readExpansion(depth) ?? this.#readCharacter()
+      else text += this.#readCharacter()
     }
     this.#warn('a quote is never closed, so the command may have been misread.', start)
     return commandOutput

@@ -1,0 +1,165 @@
+// Kubernetes manifests, Helm values and Compose files wrap an application's settings in structures of their own.
+import { isInProfile, type Setting, type SettingsText } from '../connection-draft.ts'
+import { unresolvedValue } from './yaml-text.ts'
+
+type ReadText = (text: string) => Promise<SettingsText>
+
+/** One YAML or JSON document of the pasted text. */
+interface Manifest {
+  /** Distinguishes the document from the text's other documents. */
+  readonly number: number
+  /** `kind` and `metadata.name` of a Kubernetes resource. */
+  readonly kind: string | undefined
+  readonly title: string
+}
+
+/** Unwraps the variables and the embedded files in one document. `readText` reads such a file. */
+export async function readManifest(
+  settings: readonly Setting[],
+  number: number,
+  readText: ReadText,
+): Promise<readonly Setting[]> {
+  const findValue = (name: string) => settings.find(it => it.name === name)?.value
+  const manifest = { number, kind: findValue('kind'), title: findValue('metadata.name') ?? '' }
+  const entries = unwrapVariables(settings, manifest).map(setting => unwrapDataEntry(setting, manifest))
+  const expanded = await Promise.all(entries.map(entry => expandEmbeddedFile(entry, manifest, readText)))
+  return expanded.flat()
+}
+
+interface DataEntry {
+  readonly setting: Setting
+  readonly wasBase64: boolean
+}
+
+const dataField = /^(?<field>data|stringData)\.(?<key>.+)$/
+const base64 = /^[\w+/=\s-]*$/
+
+/** Gives an entry of a Secret or ConfigMap its plain name and value. Other settings stay as they are. */
+function unwrapDataEntry(setting: Setting, { kind, title, number }: Manifest): DataEntry {
+  const { field, key } = dataField.exec(setting.name)?.groups ?? {}
+  const hasData = kind === 'Secret' || kind === 'ConfigMap'
+  if (!hasData || key === undefined) return { setting, wasBase64: false }
+  const wasBase64 = kind === 'Secret' && field === 'data' && base64.test(setting.value)
+  const value = wasBase64 ? Buffer.from(setting.value, 'base64').toString('utf8') : setting.value
+  return { setting: { ...setting, name: key, value, section: `${title} ${number}`, isVerbatim: true }, wasBase64 }
+}
+
+const configFileName = /\.(?:properties|ya?ml|json|env|conf|cfg|ini)$/
+
+/** Replaces an entry such as `application.properties` with the settings in its value. */
+async function expandEmbeddedFile(
+  { setting, wasBase64 }: DataEntry,
+  { number }: Manifest,
+  readText: ReadText,
+): Promise<Setting[]> {
+  const { name: fileName, value: content, line: fileLine = 1 } = setting
+  if (!configFileName.test(fileName) || !content.includes('\n')) return [setting]
+  const defaults = /^kafka\./i.test(fileName) ? { subject: 'kafka' } : {}
+  const { settings } = await readText(content)
+  return settings.map(inner => {
+    const { section = '', line = 1 } = inner
+    return {
+      ...defaults,
+      ...inner,
+      section: isInProfile(inner) ? section : `${fileName}${section} ${number}`,
+      line: wasBase64 ? fileLine : fileLine + line,
+    }
+  })
+}
+
+/** An environment variable of a container. */
+interface Variable {
+  /** Has the plain name of the variable. */
+  readonly setting: Setting
+  /** The path of the container, such as `services.billing`. */
+  readonly containerPath: string
+  /** Equal for the variables of one container. */
+  readonly containerId: string
+}
+
+/** Turns the variables of each container into settings with their plain names, in a section of their own. */
+function unwrapVariables(settings: readonly Setting[], { title, number }: Manifest): Setting[] {
+  const sections = new Map<string, string>()
+  function moveToContainerSection({ setting, containerPath, containerId }: Variable): Setting {
+    const label = title === '' ? findLastName(containerPath) : title
+    const section = sections.get(containerId) ?? `${label} ${number} ${sections.size}`
+    sections.set(containerId, section)
+    return { ...setting, section, isContainer: true }
+  }
+
+  const itemFields = settings.map(parseItemField)
+  const variableNames = findVariableNames(itemFields.filter(it => it !== undefined))
+  return settings.flatMap((setting, index) => {
+    const item = itemFields[index]
+    const name = item && variableNames.get(item.itemId)
+    if (item === undefined || name === undefined) {
+      const variable = parseMappedVariable(setting)
+      return variable === undefined ? [setting] : [moveToContainerSection(variable)]
+    }
+    // `valueFrom` has several fields, but must result in only one variable.
+    const previous = itemFields[index - 1]
+    const isRepeated = previous?.itemId === item.itemId && previous.field === item.field
+    return item.field === 'name' || isRepeated ? [] : [moveToContainerSection(toListedVariable(item, name))]
+  })
+}
+
+/** Returns the last part of a path that is not a list index. */
+const findLastName = (path: string): string => path.split('.').findLast(part => /\D/.test(part)) ?? ''
+
+/** Bounds the backtracking of the patterns for names. */
+const nameCharactersMax = 500
+
+/** A field of an item in a list of variables, such as `env.0.name` or `env.0.valueFrom.secretKeyRef.key`. */
+interface ItemField {
+  readonly setting: Setting
+  readonly containerPath: string
+  /** Equal for the fields of one item. In JSON, items have no index, and differ in their section instead. */
+  readonly itemId: string
+  /** `name`, `value` or `valueFrom`. */
+  readonly field: string
+}
+
+const listItem = String.raw`\w*(?:[eE]nv|[sS]ecrets)\w*(?:\.\d+)?|\d+`
+const itemField = new RegExp(
+  String.raw`^(?:(?<containerPath>.*?)\.)??(?:${listItem})\.(?<field>name|value|valueFrom)(?<subfield>\..*)?$`,
+)
+
+function parseItemField(setting: Setting): ItemField | undefined {
+  const { name, section = '' } = setting
+  const { containerPath = '', field, subfield = '' } = itemField.exec(name.slice(0, nameCharactersMax))?.groups ?? {}
+  if (field === undefined || (field === 'name' && subfield !== '')) return undefined
+  const itemPath = name.slice(0, name.length - field.length - subfield.length)
+  return { setting, containerPath, field, itemId: `${section} ${itemPath}` }
+}
+
+/** Returns the names by item id, for the items that have both a name and a value. */
+function findVariableNames(fields: readonly ItemField[]): Map<string, string> {
+  const itemsWithValue = new Set(fields.filter(it => it.field !== 'name').map(it => it.itemId))
+  const nameFields = fields.filter(it => it.field === 'name' && itemsWithValue.has(it.itemId))
+  return new Map(nameFields.map(it => [it.itemId, it.setting.value]))
+}
+
+function toListedVariable({ setting, containerPath }: ItemField, name: string): Variable {
+  const value = setting.name.endsWith('.value') ? setting.value : unresolvedValue
+  const listSection = setting.section?.replace(/ \d+$/, '')
+  return { setting: { ...setting, name, value }, containerPath, containerId: `${listSection} ${containerPath}` }
+}
+
+const composeVariable = /^(?<containerPath>services\.[^.]+)\.environment\.(?<name>.+)$/
+/** Outside of Compose, only its capitals distinguish a variable in a mapping from other settings. */
+const helmVariable = /^(?:(?<containerPath>.*)\.)?\w*[eE]nv\w*\.(?<name>[A-Z][A-Z0-9_]*)$/
+
+/** Recognizes a variable that is written as `NAME: value`. */
+function parseMappedVariable(setting: Setting): Variable | undefined {
+  const fullName = setting.name.slice(0, nameCharactersMax)
+  const { containerPath = '', name } = (composeVariable.exec(fullName) ?? helmVariable.exec(fullName))?.groups ?? {}
+  if (name === undefined) return undefined
+  return { setting: { ...unescapeDollars(setting), name }, containerPath, containerId: `${setting.section} ${containerPath}` }
+}
+
+/** In Compose, `$$` is a literal dollar sign. `$NAME` becomes `${NAME}`, so that it can still be told from such a sign. */
+function unescapeDollars(setting: Setting): Setting {
+  if (!/(?:^|\.)environment\./.test(setting.name) || !setting.value.includes('$$')) return setting
+  const value = setting.value.replace(/\$(?:\$|\w+)/g, match => (match === '$$' ? '$' : `\${${match.slice(1)}}`))
+  return { ...setting, value, isVerbatim: true }
+}

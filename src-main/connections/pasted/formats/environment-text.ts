@@ -1,0 +1,44 @@
+// Reads environment variables, as in a `.env` file or the `export`, `set` and `$env:` lines of a shell.
+import { createLineFinder, type Setting } from '../connection-draft.ts'
+
+const keyword = String.raw`(?:export[ \t]+|set[ \t]+|\$env:)?`
+const value = String.raw`(?:"(?<doubleQuoted>(?:[^"\\]|\\[\s\S])*)"|'(?<singleQuoted>[^']*)'|(?<unquoted>[^\n]*?))`
+const lineEnd = String.raw`[ \t]*;?(?:[ \t]+#[^\n]*)?(?:\n|$)`
+/** Quotes may also surround the whole assignment, as in `set "NAME=value"`. */
+const variable = new RegExp(String.raw`^[ \t]*${keyword}["']?(?<name>[A-Za-z_]\w*)[ \t]*=[ \t]*${value}["']?${lineEnd}`, 'gm')
+
+export const isCommentOrBlank = (line: string): boolean => /^\s*(?:[#!].*|\/\/.*)?$/.test(line)
+
+/** True if the text consists only of variables and comments, and most names are in capitals. */
+export function isEnvironment(text: string): boolean {
+  const names = [...text.matchAll(variable)].map(match => match.groups?.['name'] ?? '')
+  const capitalized = names.filter(name => !/[a-z]/.test(name))
+  if (capitalized.length <= names.length / 2) return false
+  const otherLines = text.replace(variable, '\n').split('\n')
+  return otherLines.every(isCommentOrBlank)
+}
+
+export function readEnvironment(text: string): Setting[] {
+  const findLine = createLineFinder(text)
+  const settings: Setting[] = []
+  let paragraph = {}
+  let previousEnd = 0
+  for (const match of text.matchAll(variable)) {
+    const { name = '', doubleQuoted, singleQuoted, unquoted = '' } = match.groups ?? {}
+    const followsGap = match.index > previousEnd
+    if (followsGap) paragraph = {}
+    previousEnd = match.index + match[0].length
+    settings.push({
+      name,
+      value: doubleQuoted === undefined ? (singleQuoted ?? unquoted) : resolveEscapes(doubleQuoted),
+      paragraph,
+      line: findLine(match.index),
+      isVerbatim: singleQuoted !== undefined,
+    })
+  }
+  return settings
+}
+
+const escapes: Readonly<Record<string, string>> = { '\\n': '\n', '\\t': '\t' }
+
+const resolveEscapes = (content: string): string => content.replace(/\\[\s\S]/g, escape => escapes[escape] ?? escape.slice(1))

@@ -1,0 +1,195 @@
+import { createLineFinder, type Setting } from '../connection-draft.ts'
+import {
+  closingBrackets,
+  findExpressionEnd,
+  isAssignment,
+  isPunctuation,
+  joinStrings,
+  openingBrackets,
+  readToken,
+  type Token,
+} from './program-tokens.ts'
+
+/**
+ * Finds names and values in JSON or in the source code of a program: dictionaries, objects, maps and named arguments. It does not
+ * check the syntax and never runs anything.
+ */
+export const readProgramSettings = (text: string): Setting[] => new ProgramScanner(text).scan()
+
+/** The top level, or an object, list or call whose closing bracket is still to come. */
+interface Group {
+  readonly name: string
+  /** The prefix for the names inside. Empty for a variable, whose name has no meaning here. */
+  readonly prefix: string
+  /** The values without a name, as in `brokers: ['a:9092', 'b:9092']`. */
+  readonly items: string[]
+  /** The variable or the element of a list that the group belongs to. */
+  readonly section: string
+  readonly isList: boolean
+  readonly line: number
+}
+
+const depthMax = 64
+const nullLiteral = /^(?:null|none|nil|undefined)$/i
+const numberOrBoolean = /^(?:-?\d[\w.]*|true|false)$/i
+/** A word that may name a block, as in HOCON's `kafka {`. Keywords do not. */
+const blockName = /^(?!(?:try|else|do|finally|return|static|new)$)[a-z][a-z\d_.-]*$/
+/** The arguments of `Kafka(`, `dict(` and `Map.of(` are settings. Other calls are expressions. */
+const constructorName = /(?:^|\.)(?:[A-Z]\w*|dict|of)$/
+const readFileCall = /readFile(?:Sync)?\(\s*(?<quote>['"])(?<path>.+?)\k<quote>/
+
+class ProgramScanner {
+  readonly #text: string
+  readonly #findLine: (offset: number) => number
+  readonly #settings: Setting[] = []
+  /** The groups around the current one, outermost first. */
+  readonly #outerGroups: Group[] = []
+  readonly #seenBlocks = new Set<string>()
+  #group: Group = { name: '', prefix: '', items: [], section: '', isList: true, line: 1 }
+  /** The offset of the next token. */
+  #offset = 0
+  /** The line of the latest name. */
+  #line = 1
+  #sectionCount = 0
+  /** The name whose value comes next. */
+  #pendingName: string | undefined
+  /** True if the next bracket opens a block. Unlike a variable's name, a block's name is a prefix. */
+  #opensBlock = false
+  /** True if the next bracket opens the arguments of a constructor, whose unnamed strings are ignored. */
+  #opensCall = false
+
+  constructor(text: string) {
+    this.#text = text
+    this.#findLine = createLineFinder(text)
+  }
+
+  scan(): Setting[] {
+    for (let token = this.#peek(); token !== undefined; token = this.#peek()) {
+      this.#offset = token.end
+      this.#handleToken(token, this.#peek())
+    }
+    return this.#settings
+  }
+
+  #peek(): Token | undefined {
+    return readToken(this.#text, this.#offset)
+  }
+
+  get #isAtTopLevel(): boolean {
+    return this.#outerGroups.length === 0
+  }
+
+  #handleToken(token: Token, next: Token | undefined): void {
+    const isWord = token.kind === 'word'
+    const hasPendingName = this.#pendingName !== undefined
+    const isBeforeBrace = isPunctuation(next, '{')
+    if (token.kind !== 'punctuation' && next !== undefined && isAssignment(next)) this.#startAssignment(token, next)
+    else if (isWord && !hasPendingName && isBeforeBrace && blockName.test(token.value)) this.#startBlock(token)
+    else if (isWord && this.#isAtTopLevel && token.value === 'class') this.#startClass(next)
+    else if (token.value === '$' && isBeforeBrace) this.#readSubstitution(token)
+    else if (token.kind === 'string') this.#readString(token)
+    else if (isWord && (hasPendingName || !this.#isAtTopLevel)) this.#readCode(token, next)
+    else if (isPunctuation(token, openingBrackets)) this.#openGroup(token.value)
+    else if (isPunctuation(token, closingBrackets)) this.#closeGroup()
+  }
+
+  #startAssignment(name: Token, operator: Token): void {
+    this.#pendingName = this.#addPrefix(name.value)
+    this.#line = this.#findLine(name.end)
+    this.#offset = operator.end
+  }
+
+  #startBlock(name: Token): void {
+    this.#pendingName = this.#addPrefix(name.value)
+    this.#opensBlock = true
+  }
+
+  /** Python's classes have no brackets, so a class's section lasts until the next class. */
+  #startClass(name: Token | undefined): void {
+    this.#group = { ...this.#group, section: this.#createSection(`${name?.value}`) }
+  }
+
+  /** Reads HOCON's `${NAME}`. The optional `${?NAME}` has no effect while the variable is unset. */
+  #readSubstitution(dollar: Token): void {
+    this.#offset = findExpressionEnd(this.#text, dollar.end)
+    const isOptional = this.#text[dollar.end + 1] === '?'
+    if (!isOptional) this.#addValue(this.#text.slice(dollar.end - 1, this.#offset).trim(), { isExpression: false })
+    this.#pendingName = undefined
+  }
+
+  #readString(token: Token): void {
+    const { value, end } = joinStrings(this.#text, token)
+    this.#offset = end
+    // A literal that is followed by an operator or a method call is only a part of the value.
+    const isExpression = token.isInterpolated === true || isPunctuation(this.#peek(), '+%.')
+    this.#addValue(value, { isExpression })
+    this.#pendingName = undefined
+  }
+
+  /** Reads a value that starts with a word. A constructor, as in `new Kafka(` or `kafka.ConfigMap{`, is left to its bracket. */
+  #readCode(word: Token, next: Token | undefined): void {
+    const isCall = isPunctuation(next, '(')
+    const isConstructor = word.value === 'new' || isPunctuation(next, '{') || (isCall && constructorName.test(word.value))
+    this.#opensCall = isConstructor && isCall
+    if (isConstructor) return
+    this.#offset = findExpressionEnd(this.#text, word.end)
+    const code = this.#text.slice(word.end - word.value.length, this.#offset).trim()
+    const path = readFileCall.exec(code)?.groups?.['path']
+    if (path !== undefined) this.#addSetting({ name: `${this.#pendingName ?? this.#group.name}.location`, value: path })
+    else if (!nullLiteral.test(code)) this.#addValue(code, { isExpression: !numberOrBoolean.test(code) })
+    this.#pendingName = undefined
+  }
+
+  #openGroup(bracket: string): void {
+    if (this.#outerGroups.length + 1 >= depthMax) return
+    const outer = this.#group
+    const name = this.#opensCall && bracket === '(' ? '' : (this.#pendingName ?? outer.name)
+    const isVariable = this.#isAtTopLevel && !this.#opensBlock
+    const prefix = isVariable ? '' : (this.#pendingName ?? outer.prefix)
+    const section = this.#assignSection(name)
+    this.#outerGroups.push(outer)
+    this.#group = { name, prefix, items: [], section, isList: bracket === '[', line: this.#line }
+    this.#opensCall = false
+    this.#opensBlock = false
+    this.#pendingName = undefined
+  }
+
+  /** Each variable, each element of a list and each repetition of a block may describe another cluster, and gets a new section. */
+  #assignSection(groupName: string): string {
+    const { section, isList } = this.#group
+    if (this.#isAtTopLevel) return this.#createSection(this.#pendingName ?? '')
+    if (isList) return this.#createSection(section)
+    if (!this.#opensBlock) return section
+    const block = `${section} ${groupName}`
+    if (this.#seenBlocks.has(block)) return this.#createSection(section)
+    this.#seenBlocks.add(block)
+    return section
+  }
+
+  #createSection(label: string): string {
+    this.#sectionCount += 1
+    return `${label} ${this.#sectionCount}`
+  }
+
+  #closeGroup(): void {
+    const outer = this.#outerGroups.pop()
+    if (outer === undefined) return
+    const { name, items, line } = this.#group
+    this.#group = outer
+    if (items.length > 0 && name !== '') this.#addSetting({ name, value: items.join(','), line })
+  }
+
+  #addPrefix(name: string): string {
+    return [this.#group.prefix, name].filter(part => part !== '').join('.')
+  }
+
+  /** Adds the value of the pending name, or else an item of the current group. */
+  #addValue(value: string, { isExpression }: { readonly isExpression: boolean }): void {
+    if (this.#pendingName !== undefined) this.#addSetting({ name: this.#pendingName, value, isExpression })
+    else if (!isExpression) this.#group.items.push(value)
+  }
+
+  #addSetting(setting: Setting): void {
+    this.#settings.push({ line: this.#line, section: this.#group.section, ...setting })
+  }
+}

@@ -1,0 +1,135 @@
+// Reads the formats with one setting per line: Java properties, ini files, TOML, and the configuration of Fluentd.
+import { parseJavaProperties } from '../../../shared/text/java-properties.ts'
+import { blankOut, type Setting, type SettingsText } from '../connection-draft.ts'
+import { assignSection, sectionHeader } from './sections.ts'
+
+export function readProperties(pasted: string): SettingsText {
+  const text = joinMultilineLists(pasted)
+  const usesQuotes = text.split('\n').some(showsQuoteSyntax)
+  return {
+    form: usesQuotes ? 'settings with values in quotation marks' : 'a Java properties file',
+    settings: new PropertiesReader(text, usesQuotes).readSections(),
+  }
+}
+
+const multilineList = /=[ \t]*\[[ \t]*\n[^[\]=]*\]/g
+const commentOrLineBreak = /[ \t]#.*|\n/g
+
+/** Puts each list of TOML on its first line. The lines below keep their numbers. */
+const joinMultilineLists = (text: string): string =>
+  text.replace(multilineList, list => list.replace(commentOrLineBreak, '') + blankOut(list))
+
+/** The position before a section of an ini file, or before a document of Spring's properties. */
+const sectionStart = new RegExp(String.raw`^(?=${sectionHeader.source}|[#!]---[ \t]*$)`, 'm')
+const sectionTitle = /^[ \t]*\[+(?<title>[^\]\n=]*)\]/
+/** A line that ends with a backslash continues on the next one. */
+const unescapedLineBreak = /(?<!\\)\n/
+/** Opens or closes one of Fluentd's blocks, such as `<match>`. An element of XML that has attributes or text is not a block. */
+const blockTag = /^\s*<(?<slash>\/?)(?<tag>\w+)\b[^<=]*$/
+const nameWithEqualsSign = /^\s*[^\s=:]+\s*=/
+
+class PropertiesReader {
+  readonly #text: string
+  readonly #usesQuotes: boolean
+  readonly #hasBlocks: boolean
+  /** Each of Fluentd's blocks is a section. These are the open ones, outermost first. */
+  readonly #openBlocks: { readonly section: string }[] = []
+  #line = 1
+  #paragraph = {}
+
+  constructor(text: string, usesQuotes: boolean) {
+    this.#text = text
+    this.#usesQuotes = usesQuotes
+    this.#hasBlocks = /^[ \t]*<\/\w+>/m.test(text)
+  }
+
+  readSections(): Setting[] {
+    const occurrences = new Map<string, number>()
+    let table = ''
+    return this.#text.split(sectionStart).flatMap(section => {
+      const title = sectionTitle.exec(section)?.groups?.['title']?.trim() ?? ''
+      // A repeated title starts a separate section, to which its sub-tables belong.
+      const isSubTable = title.startsWith(`${table}.`)
+      if (!isSubTable) {
+        table = title
+        occurrences.set(table, (occurrences.get(table) ?? 0) + 1)
+      }
+      return assignSection(this.#readLines(section.replace(sectionHeader, '')), title, occurrences.get(table))
+    })
+  }
+
+  #readLines(section: string): Setting[] {
+    const settings: Setting[] = []
+    this.#paragraph = {}
+    for (const content of section.split(unescapedLineBreak)) {
+      settings.push(...this.#readLine(content))
+      this.#line += content.split('\n').length
+    }
+    // The empty text after a section's last line break is on the first line of the next section.
+    this.#line -= 1
+    return settings
+  }
+
+  #readLine(content: string): Setting[] {
+    const { slash, tag } = blockTag.exec(content)?.groups ?? {}
+    if (this.#hasBlocks && tag !== undefined) {
+      if (slash === '/') this.#openBlocks.pop()
+      else this.#openBlocks.push({ section: `[${tag} ${this.#line}]` })
+      return []
+    }
+    const quoted = this.#usesQuotes ? parseQuotedLine(content) : undefined
+    const settings = quoted === undefined ? parsePropertyLine(content) : [quoted]
+    if (settings.length === 0) this.#paragraph = {}
+    return settings.map(setting => ({
+      ...setting,
+      line: this.#line,
+      paragraph: this.#paragraph,
+      isVerbatim: quoted === undefined,
+      isBare: !nameWithEqualsSign.test(content),
+      ...this.#openBlocks.at(-1),
+    }))
+  }
+}
+
+const parsePropertyLine = (line: string): Setting[] => [...parseJavaProperties(line)].map(([name, value]) => ({ name, value }))
+
+const quotedString = String.raw`"(?:[^"\\]|\\.)*"|'[^']*'`
+const stringList = String.raw`\[\s*(?:(?:${quotedString})\s*(?:,\s*)?)+\]`
+/** A line such as `name = "value" # comment`, as in TOML and many ini files. */
+const quotedLine = new RegExp(
+  String.raw`^\s*["']?(?<name>[\w.-]+)["']?\s*=\s*(?<value>${quotedString}|${stringList}|true|false|\d+)(?:\s*[#;].*|\s*)$`,
+)
+
+/**
+ * In a Java properties file, quotes are part of the value, and a password may contain them. So the quotes of a password with a dotted
+ * name don't show that the file uses quotes as syntax.
+ */
+function showsQuoteSyntax(line: string): boolean {
+  const { name = '', value = '' } = quotedLine.exec(line)?.groups ?? {}
+  const hasQuotedContent = /^["'[]./.test(value) && value.length > 2
+  const isJavaPassword = name.includes('.') && /password|secret/i.test(name)
+  return hasQuotedContent && !isJavaPassword
+}
+
+/** Removes the quotes and the comment, and joins the items of a list with commas. Undefined for other lines. */
+function parseQuotedLine(line: string): Setting | undefined {
+  const { name, value } = quotedLine.exec(line)?.groups ?? {}
+  if (name === undefined || value === undefined) return undefined
+  const strings = value.match(new RegExp(quotedString, 'g'))
+  return { name, value: strings === null ? value : strings.map(unquote).join(',') }
+}
+
+const escapeSequence = /\\(?:u[\da-fA-F]{4}|["\\nrt])/g
+const controlCharacters: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' }
+
+/** Only double quotes have escapes. */
+function unquote(text: string): string {
+  const content = text.slice(1, -1)
+  return text.startsWith("'") ? content : content.replace(escapeSequence, resolveEscape)
+}
+
+function resolveEscape(escape: string): string {
+  const character = escape.charAt(1)
+  if (character === 'u') return String.fromCharCode(Number.parseInt(escape.slice(2), 16))
+  return controlCharacters[character] ?? character
+}

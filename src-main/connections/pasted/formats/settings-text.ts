@@ -1,0 +1,166 @@
+// Detects the format of a pasted text, and hands the text to the reader of that format.
+import { isCommand, readCommands } from './command-text.ts'
+import type { Setting, SettingsText } from '../connection-draft.ts'
+import { readManifest } from './deployment-text.ts'
+import { isCommentOrBlank, isEnvironment, readEnvironment } from './environment-text.ts'
+import { extractJavaOptions } from '../java-options.ts'
+import { readProgramSettings } from './program-text.ts'
+import { readProperties } from './properties-text.ts'
+import { assignSection, sectionHeader } from './sections.ts'
+import { isJavaProperty } from '../setting-names.ts'
+import { readFlinkTables, readJavaCalls } from './statement-text.ts'
+import { readYamlDocuments } from './yaml-text.ts'
+
+const byteOrderMark = /^\uFEFF/
+const nonBreakingSpace = /[\u00A0\u2007\u202F]/g
+/** A Markdown fence, which may surround text copied from a page or a chat. */
+const fence = /^[ \t]*```[\w-]*[ \t]*$/gm
+
+/** Detects the format of the text and reads the settings. Reads no files and runs nothing. */
+export async function readSettingsText(pasted: string): Promise<SettingsText> {
+  const text = pasted.replace(byteOrderMark, '').replace(/\r\n?/g, '\n').replace(nonBreakingSpace, ' ').replace(fence, '')
+  const java = extractJavaOptions(text)
+  const rest = await readOneFormat(java.rest)
+  if (java.settings.length === 0) return rest
+  const form = rest.settings.length === 0 ? 'JAAS settings' : rest.form
+  return { ...rest, form, settings: [...java.settings, ...rest.settings] }
+}
+
+/** Tries the formats from the most distinctive one to properties, which accept any text. */
+async function readOneFormat(text: string): Promise<SettingsText> {
+  const lines = text.split('\n').filter(line => !isCommentOrBlank(line))
+
+  const eventHubs = readEventHubsString(text)
+  if (eventHubs !== undefined) return { form: 'an Azure Event Hubs connection string', settings: eventHubs }
+
+  const addresses = readAddressList(text)
+  if (addresses !== undefined) return { form: 'a list of addresses', settings: [{ name: 'bootstrap.servers', value: addresses }] }
+
+  // Nested YAML comes before code, because its values may contain commands, brackets and source code.
+  const isNestedYaml = nestedKeys.test(text) && looksLikeYaml(lines)
+  const nestedYaml = isNestedYaml ? await readYaml(text) : []
+  if (nestedYaml.length > 0) return { form: 'YAML', settings: nestedYaml }
+
+  const calls = readJavaCalls(text)
+  if (calls.length > 0) return { form: 'settings in a Java program', settings: calls }
+
+  const tableOptions = readFlinkTables(text)
+  if (tableOptions.length > 0) return { form: 'options of a table in Flink SQL', settings: tableOptions }
+
+  if (isProgram(text) && !isToml(lines))
+    return { form: 'settings in a program or JSON', settings: await readManifest(readProgramSettings(text), 1, readSettingsText) }
+  if (isCommand(lines)) return readCommands(text)
+  if (lines.length > 0 && isEnvironment(text)) return { form: 'environment variables', settings: readEnvironment(text) }
+
+  const flatYaml = looksLikeYaml(lines) && !isJavaWithColons(lines) ? await readYaml(text) : []
+  if (flatYaml.length > 0) return { form: 'YAML', settings: flatYaml }
+
+  // Flat `key: value` lines are valid properties, so only nested keys show that the text is broken YAML.
+  return { ...readProperties(text), problem: isNestedYaml ? await findYamlError(text) : undefined }
+}
+
+const eventHubsString = /^\s*["']?(?<connectionString>Endpoint=sb:\/\/(?<host>[^/;\s]+)\/?;[^\s"']+)["']?\s*$/i
+
+/** Event Hubs accepts the connection string of a shared access policy as a PLAIN password. */
+function readEventHubsString(text: string): Setting[] | undefined {
+  const { connectionString, host } = eventHubsString.exec(text)?.groups ?? {}
+  if (connectionString === undefined || host === undefined) return undefined
+  return [
+    { name: 'bootstrap.servers', value: host.includes(':') ? host : `${host}:9093` },
+    { name: 'security.protocol', value: 'SASL_SSL' },
+    { name: 'sasl.mechanism', value: 'PLAIN' },
+    { name: 'sasl.username', value: '$ConnectionString' },
+    { name: 'sasl.password', value: connectionString },
+  ]
+}
+
+const address = /^(?:[A-Za-z][\w+-]*:\/\/)?(?:\[[0-9A-Fa-f:.]+\]|[^\s:,/='"[\]{}()]+)(?::\d{1,5})?\/?$/
+const portOrProtocol = /:\d+\/?$|:\/\//
+const bracketedIpv6 = /\[[0-9A-Fa-f:.]+\]/
+const bracketedIpv6CharactersMax = 42
+
+/** Returns the addresses, separated by commas, if the text has nothing else. */
+function readAddressList(text: string): string | undefined {
+  const words = splitList(text)
+  if (words.length === 0 || !words.every(word => address.test(word))) return undefined
+  // A single word is a host name, but several words may be prose.
+  return words.length === 1 || words.every(word => portOrProtocol.test(word)) ? words.join(',') : undefined
+}
+
+/** Splits a list such as `["a:9092", "b:9092"]` into its items. An IPv6 address keeps its brackets. */
+function splitList(text: string): string[] {
+  const isNearIpv6 = (offset: number): boolean => bracketedIpv6.test(text.slice(offset, offset + bracketedIpv6CharactersMax))
+  const unquoted = text.replace(/["'[]/g, (character, offset: number) => (isNearIpv6(offset) ? character : ' '))
+  const items = unquoted.split(/[\s,;]+/).map(item => {
+    const isIpv6 = item.startsWith('[') || item.includes('://[')
+    return isIpv6 ? item : item.replace(/\]$/, '')
+  })
+  return items.filter(item => item !== '')
+}
+
+/** A key without a value, followed by an indented key or a list item. */
+const nestedKeys = /^[\w.-]+:[ \t]*\n(?:[ \t]*(?:#.*)?\n)*(?:[ \t]+|[ \t]*- )[\w.-]+:/m
+const yamlKeyLine = /^\s*(?:-\s+)?["']?[\w./-]+["']?:(?:\s|$)/
+/** `name=value`, or a line that is continued with a backslash. */
+const propertiesOnlyLine = /^[\w.-]+\s*=|^\S.*\\$/
+
+const looksLikeYaml = (lines: readonly string[]): boolean =>
+  !lines.some(line => propertiesOnlyLine.test(line)) && lines.some(line => yamlKeyLine.test(line) || line.trim() === '---')
+
+/** A value that only makes sense in YAML: quoted, a block, a list of addresses, an unescaped Windows path, or one with a comment. */
+const yamlValue = /^[^:]*:\s+(?:(?<quote>["']).*\k<quote>\s*$|[|>][+-]?\s*$|\[.*:\d|[A-Za-z]:\\[^\\]|\S.*\s#\s)/
+
+/** Java also accepts `name: value`, and there a password may start with `*`, `&`, `!` or `#`, which YAML would interpret. */
+function isJavaWithColons(lines: readonly string[]): boolean {
+  const names = lines.flatMap(line => /^\s*(?<name>[a-z][\w.-]*)\s*:/i.exec(line)?.groups?.['name'] ?? [])
+  const isFlat = names.length === lines.length && !nestedKeys.test(lines.join('\n'))
+  const hasAliasWithoutAnchor = lines.some(line => line.includes(': *')) && !lines.some(line => line.includes(': &'))
+  const isYamlOnly = !hasAliasWithoutAnchor && lines.some(line => yamlValue.test(line))
+  return isFlat && !isYamlOnly && names.some(name => isJavaProperty({ name, value: '' }))
+}
+
+/** Returns no settings if the text is not YAML or is only a plain string. */
+async function readYaml(text: string): Promise<readonly Setting[]> {
+  const documents = (await readYamlDocuments(text)) ?? []
+  const unwrapped = await Promise.all(documents.map((settings, index) => readManifest(settings, index + 1, readSettingsText)))
+  return unwrapped.flatMap(settings => assignSection(settings, ''))
+}
+
+/** Names only the line of the first error, because the parser's message may quote a secret. */
+async function findYamlError(text: string): Promise<string | undefined> {
+  const { parseAllDocuments } = await import('yaml')
+  const [error] = parseAllDocuments(text, { uniqueKeys: false }).flatMap(({ errors }) => errors)
+  const line = error?.linePos?.[0].line
+  return line === undefined ? undefined : `Line ${line} is not valid YAML. Check its quotes, and indent it with spaces.`
+}
+
+/** How much of a line is needed to recognize its format. */
+const lineCharactersMax = 1_000
+
+/** True if the text starts like JSON, or if a line opens a bracket as source code does. */
+function isProgram(text: string): boolean {
+  const startsLikeJson = /^\s*[{[]/.test(text.replace(sectionHeader, ''))
+  return startsLikeJson || text.split('\n').some(line => opensBracket(line.trim().slice(0, lineCharactersMax)))
+}
+
+const bracketOpenings = [
+  // A bracket alone, `return [`, or `kafka {`
+  /^[{(]$|^return \[$|^[a-z][\w.-]* \{$/,
+  // `config = {` or `client = new Kafka({` at the end of the line
+  /[=:(,] ?(?:new [\w.]+ ?\(? ?|&?[\w.]+)?[{(]$/,
+  // `const client = new Kafka({ brokers: …`
+  /^(?:(?:const|let|var) )?\w+(?:, ?\w+)* ?:?= ?(?:new )?&?[\w.]*[({] ?[\w'"{]/,
+  // `KafkaConsumer(bootstrap_servers=…`
+  /^(?:new )?[A-Za-z_][\w.]* ?[({] ?(?:$|["'{]|\w+ ?=)/,
+]
+/** A comment, or a password in a properties file, may end with a bracket too. */
+const commentOrPassword = /^[#!]|^(?:sasl|ssl)\.[\w.]*(?:password|secret)\b/
+
+const opensBracket = (line: string): boolean => !commentOrPassword.test(line) && bracketOpenings.some(it => it.test(line))
+
+const tableHeader = /^\s*\[\[?[a-z][\w.-]*\]/
+const assignment = /^\s*[\w.-]+\s*=/
+
+/** TOML has brackets too, but must not be read as a program, because its table headers say whose settings follow. */
+const isToml = (lines: readonly string[]): boolean =>
+  lines.some((line, index) => tableHeader.test(line) && assignment.test(lines[index + 1] ?? ''))

@@ -1,0 +1,51 @@
+// Reads settings from statements of Java and Flink SQL.
+import { createLineFinder, type Setting } from '../connection-draft.ts'
+
+const keyArgument = String.raw`"(?<name>[^"]+)"|[\w.]*?\.?(?<constant>[A-Z][A-Z0-9_]+)`
+const valueArgument = String.raw`"(?<literal>(?:[^"\\]|\\.)*)"|(?<expression>[^;\n]{0,500}?)`
+const setterCall = new RegExp(
+  String.raw`(?<variable>\w*)\.(?:put|setProperty|set)\(\s*(?:${keyArgument})\s*,\s*(?:${valueArgument})\s*\)\s*;?`,
+  'g',
+)
+
+/** Finds calls such as `properties.put("name", "value")`, where the name may also be a constant of Kafka. Each variable is a section. */
+export function readJavaCalls(text: string): Setting[] {
+  const findLine = createLineFinder(text)
+  const withoutComments = text.replace(/^[ \t]*\/\/.*$/gm, comment => ' '.repeat(comment.length))
+  return [...withoutComments.matchAll(setterCall)].map(match => {
+    const { variable = '', name, constant = '', literal, expression = '' } = match.groups ?? {}
+    const setting = { name: name ?? toPropertyName(constant), section: variable, line: findLine(match.index) }
+    if (literal === undefined) return { ...setting, value: expression, isExpression: true }
+    return { ...setting, value: resolveEscapes(literal) }
+  })
+}
+
+/** Turns `BOOTSTRAP_SERVERS_CONFIG` into `bootstrap.servers`. */
+function toPropertyName(constant: string): string {
+  const withoutSuffix = constant.replace(/_CONFIG$/, '')
+  return withoutSuffix.toLowerCase().replaceAll('_', '.')
+}
+
+const resolveEscapes = (literal: string): string => literal.replace(/\\./g, escape => (escape === '\\n' ? '\n' : escape.slice(1)))
+
+const withClause = String.raw`\bWITH\s*\((?=\s*(?:'|\/\*))`
+const tableOption = String.raw`'(?<name>[\w.-]{1,200})'\s*=\s*'(?<literal>(?:[^']|'')*)'`
+const withClauseOrOption = new RegExp(`${withClause}|${tableOption}`, 'gi')
+
+/** Finds `'name' = 'value'` after `WITH (`. Each statement is a section, because tables may be in different clusters. */
+export function readFlinkTables(text: string): Setting[] {
+  const withoutComments = text.replace(/^[ \t]*--.*$/gm, '')
+  const findLine = createLineFinder(withoutComments)
+  const settings: Setting[] = []
+  let tableNumber = 0
+  for (const match of withoutComments.matchAll(withClauseOrOption)) {
+    const { name, literal = '' } = match.groups ?? {}
+    const isWithClause = name === undefined
+    if (isWithClause) tableNumber += 1
+    else if (tableNumber > 0) {
+      const value = literal.replaceAll("''", "'").replaceAll('\\"', '"')
+      settings.push({ name, value, section: `table ${tableNumber}`, line: findLine(match.index) })
+    }
+  }
+  return settings
+}
