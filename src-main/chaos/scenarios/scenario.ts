@@ -2,7 +2,7 @@ import type { NormalizedFault } from '../../../broker-core/traffic/faults/error-
 import type { ProtocolEvent } from '../../../broker-core/traffic/journal/request-hold.ts'
 import { durationText } from '../../shared/text/amounts.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
-import type { ExpectedPart } from './baseline/compare-results.ts'
+import type { ExpectedPart } from './baseline/expected-result.ts'
 import type { ScenarioLink } from './link-field.ts'
 
 /** A run that sends more cannot be evaluated. */

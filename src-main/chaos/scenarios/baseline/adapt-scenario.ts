@@ -6,16 +6,60 @@ import { commandPart } from './run-result.ts'
 /** A share group redelivers a record whose response was lost only when its lock expires, after 30 s. */
 const shareTimeoutMs = 40_000
 
+const noInput = 'The application consumes no records.'
+
+/** Fits a scenario to the application that the baseline has shown. Returns the reason if it does not apply to that application. */
+export function adaptScenario(scenario: Scenario, baseline: ScenarioBaseline): Scenario | string {
+  const { input, output, result, settleMs } = baseline
+  const obstacle = findScenarioObstacle(scenario, baseline)
+  if (obstacle !== undefined) return obstacle
+  const adapted = removeInapplicable(scenario, baseline)
+  const isOnce = scenario.expectations.find(it => it.kind === 'keys')?.isOnce ?? scenario.countsDuplicates
+  if (result === 'endless') return { ...adapted, expectations: expectProducedRecords(output ?? '', isOnce) }
+
+  const hasBaselineInput = findSteadyFeeds(scenario)[0]?.keys === baseline.keys
+  if (result === 'copier' || !hasBaselineInput)
+    return adapted.expectations.length > 0 ? adapted : 'None of its expectations applies to this kind of application.'
+
+  const topics = result[0]?.name === commandPart ? undefined : result.map(it => it.name)
+  return {
+    ...adapted,
+    inputSize,
+    timeoutMs: Math.max(adapted.timeoutMs, 2 * settleMs),
+    expectations: [...adapted.expectations, { kind: 'result', input, topics, isOnce, parts: result }],
+  }
+}
+
+/** Returns why a scenario as a whole does not apply to the application. */
+function findScenarioObstacle({ faults, feeds }: Scenario, baseline: ScenarioBaseline): string | undefined {
+  // The first fault is what a scenario is about.
+  const [mainFault] = faults
+  const obstacle = mainFault && findFaultObstacle(mainFault, baseline)
+  if (obstacle !== undefined) return obstacle
+  const testsInput = feeds.some(it => 'poison' in it || it.isAborted || it.keys !== undefined)
+  return testsInput && baseline.input === undefined ? noInput : undefined
+}
+
 /** Returns why a fault cannot hit the application. */
-function findObstacle({ fault, application, trigger }: PlannedFault, baseline: ScenarioBaseline): string | undefined {
-  const { input, output, group, commits, usesTransactions, result } = baseline
+const findFaultObstacle = (planned: PlannedFault, baseline: ScenarioBaseline): string | undefined =>
+  findMissingTraffic(planned, baseline) ?? findProcessObstacle(planned, baseline)
+
+/** A fault may target, or wait for, a kind of request that the application never sends. */
+function findMissingTraffic({ fault, trigger }: PlannedFault, baseline: ScenarioBaseline): string | undefined {
+  const { input, output, commits, usesTransactions } = baseline
   const event = trigger?.event ?? ''
-  const needsOutput = event.endsWith('produce') || fault?.api === 'Produce' || (fault?.topic ?? input) !== input
+  const targetsOutput = (fault?.topic ?? input) !== input
+  const needsOutput = event.endsWith('produce') || fault?.api === 'Produce' || targetsOutput
+  const needsTransactions = event.endsWith('transaction-end') || fault?.api === 'EndTxn'
   if (needsOutput && output === undefined) return 'The application produces no records.'
-  if ((event.endsWith('transaction-end') || fault?.api === 'EndTxn') && !usesTransactions)
-    return 'The application uses no transactions.'
+  if (needsTransactions && !usesTransactions) return 'The application uses no transactions.'
   if (event.endsWith('commit') && !commits) return 'The application commits no offsets.'
-  if (event.endsWith('fetch') && input === undefined) return 'The application consumes no records.'
+  if (event.endsWith('fetch') && input === undefined) return noInput
+  return undefined
+}
+
+/** Checks the faults that stop, freeze or add a process of the application. */
+function findProcessObstacle({ application }: PlannedFault, { group, result }: ScenarioBaseline): string | undefined {
   if (application === undefined) return undefined
   if (!hasProcessGroups && signalledFaults.includes(application)) return 'Windows has no signal for this fault. Run it in WSL.'
   if (result === 'endless') return 'The application keeps producing, so what a restart loses cannot be seen.'
@@ -24,55 +68,40 @@ function findObstacle({ fault, application, trigger }: PlannedFault, baseline: S
   return application === 'freeze' && group === 'share' ? 'A share group does not fence its members.' : undefined
 }
 
-function adaptExpectation(
-  expectation: Expectation,
-  { input, output, group, commits, isLinked, result }: ScenarioBaseline,
-): Expectation[] {
-  const { kind } = expectation
-  // The members of a share group process and acknowledge records in any order.
-  if (group === 'share' && ['group', 'committed-early', 'reordered'].includes(kind)) return []
-  if ('group' in expectation && !commits) return []
-  if (result === 'copier') return [expectation]
-  if (kind === 'committed-early' || kind === 'reordered') return isLinked ? [{ ...expectation, isPartial: true }] : []
-  if (kind === 'lost' || kind === 'dropped' || kind === 'writable')
-    return output === undefined && input !== undefined ? [] : [expectation]
-  // The result covers the others. The lag would be misleading, since the rest of a fixed input arrives at once.
-  return []
-}
-
-/** Fits a scenario to the application that the baseline has shown. Returns the reason if it does not apply to that application. */
-export function adaptScenario(scenario: Scenario, baseline: ScenarioBaseline): Scenario | string {
-  const { input, output, group, result, settleMs } = baseline
-  const obstacles = scenario.faults.map(it => findObstacle(it, baseline))
-  // The first fault is what a scenario is about.
-  if (obstacles[0] !== undefined) return obstacles[0]
-  const testsInput = scenario.feeds.some(it => 'poison' in it || it.isAborted || it.keys !== undefined)
-  if (input === undefined && testsInput) return 'The application consumes no records.'
-  const own = scenario.expectations.flatMap(it => adaptExpectation(it, baseline))
-  const adapted = {
+/** Keeps the feeds, faults and expectations that apply to the application. */
+function removeInapplicable(scenario: Scenario, baseline: ScenarioBaseline): Scenario {
+  const { input, output, group, result } = baseline
+  return {
     ...scenario,
     about: output === undefined ? scenario.about.replace(/, and produces to \S+$/, '.') : scenario.about,
     // An application that remembers what it has processed would skip the records of its baseline.
     usedRecords: result === 'copier' ? inputSize : 0,
     feeds: input === undefined ? [] : scenario.feeds,
-    faults: scenario.faults.filter((_, index) => obstacles[index] === undefined),
+    faults: scenario.faults.filter(fault => findFaultObstacle(fault, baseline) === undefined),
     // A producer that has finished must not start again.
     restarts: scenario.restarts && input !== undefined,
     timeoutMs: Math.max(scenario.timeoutMs, group === 'share' ? shareTimeoutMs : 0),
-    expectations: own,
+    expectations: scenario.expectations.flatMap(it => adaptExpectation(it, baseline) ?? []),
   }
-  const isOnce = scenario.expectations.find(it => it.kind === 'keys')?.isOnce ?? scenario.countsDuplicates
-  if (result === 'endless') {
-    const kinds = ['lost', 'dropped', ...(isOnce ? (['duplicated'] as const) : [])] as const
-    return { ...adapted, expectations: kinds.map(kind => ({ kind, topics: [output ?? ''] })) }
-  }
-  if (result === 'copier' || findSteadyFeeds(scenario)[0]?.keys !== baseline.keys)
-    return own.length > 0 ? adapted : 'None of its expectations applies to this kind of application.'
-  const topics = result[0]?.name === commandPart ? undefined : result.map(it => it.name)
-  return {
-    ...adapted,
-    inputSize,
-    timeoutMs: Math.max(adapted.timeoutMs, 2 * settleMs),
-    expectations: [...own, { kind: 'result', input, topics, isOnce, parts: result }],
-  }
+}
+
+/** Returns undefined for an expectation that does not apply to the application. */
+function adaptExpectation(expectation: Expectation, baseline: ScenarioBaseline): Expectation | undefined {
+  const { input, output, group, commits, isLinked, result } = baseline
+  const { kind } = expectation
+  // The members of a share group process and acknowledge records in any order.
+  if (group === 'share' && ['group', 'committed-early', 'reordered'].includes(kind)) return undefined
+  if ('group' in expectation && !commits) return undefined
+  if (result === 'copier') return expectation
+  if (kind === 'committed-early' || kind === 'reordered') return isLinked ? { ...expectation, isPartial: true } : undefined
+  const isSink = input !== undefined && output === undefined
+  if (kind === 'lost' || kind === 'dropped' || kind === 'writable') return isSink ? undefined : expectation
+  // Comparing the result covers the other kinds. The lag would be misleading, since the rest of a fixed input arrives at once.
+  return undefined
+}
+
+/** An endless producer has no final result, so only the records that reached a broker can be checked. */
+function expectProducedRecords(topic: string, isOnce: boolean): Expectation[] {
+  const kinds = isOnce ? (['lost', 'dropped', 'duplicated'] as const) : (['lost', 'dropped'] as const)
+  return kinds.map(kind => ({ kind, topics: [topic] }))
 }

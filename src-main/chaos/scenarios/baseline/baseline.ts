@@ -1,10 +1,12 @@
+// A baseline is what one or two runs without faults show about an application: what it consumes and produces, and its correct result.
 import { plural } from '../../../shared/text/numbers.ts'
 import type { Scenario, SteadyFeed } from '../scenario.ts'
-import { isOnlyProducing } from './judge-result.ts'
+import { isOnlyProducing } from './judge-baseline.ts'
+import type { RunEvidence } from '../verdicts/run-evidence.ts'
 import { linkRecords } from '../verdicts/link-records.ts'
 import { type Evidence, recordsIn } from '../verdicts/verdict.ts'
-import { type ExpectedPart, expectPart } from './compare-results.ts'
-import { commandPart, isStreamsTopic } from './run-result.ts'
+import { type ExpectedPart, expectPart } from './expected-result.ts'
+import { commandPart, isStreamsTopic, listEntries } from './run-result.ts'
 
 /** The number of records in the fixed input. */
 export const inputSize = 400
@@ -53,14 +55,15 @@ export function planBaseline(
 ): Scenario {
   const [feed] = findSteadyFeeds(scenario)
   const lengthMs = round === 1 ? 500 : 3_000
-  const isVaried = (name: string) => round === 2 && variesPartitions && name === feed?.topic
+  const variedTopic = round === 2 && variesPartitions ? feed?.topic : undefined
+  const varyPartitions = (partitions: number): number => (partitions === 1 ? 3 : 1)
   return {
     ...scenario,
     title: `Baseline ${round}, without faults`,
     about: 'The application gets a fixed input without faults. Its result is what the scenarios expect.',
     correct: '',
     restarts: false,
-    topics: scenario.topics.map(it => (isVaried(it.name) ? { ...it, partitions: it.partitions === 1 ? 3 : 1 } : it)),
+    topics: scenario.topics.map(it => (it.name === variedTopic ? { ...it, partitions: varyPartitions(it.partitions) } : it)),
     feeds: feed === undefined ? [] : [{ ...feed, atMs: 0, forMs: lengthMs, backlog: undefined }],
     faults: [],
     expectations: [{ kind: 'baseline', input: feed?.topic, topics }],
@@ -69,44 +72,123 @@ export function planBaseline(
   }
 }
 
-/** A header may stay, but rows that outlive the reset would hide their loss in a later run. */
-function findStaleLines(before: readonly string[], result: readonly string[]): string | undefined {
-  const known = new Set(result)
-  const { length } = before.filter(it => known.has(it))
-  if (length === 0 || (length === 1 && result.length > 1)) return undefined
-  return `--result printed ${plural(length, 'line')} of the result before the application had any input. --reset must remove what an earlier run has stored.`
+/** What one run shows about the application. */
+interface Observation {
+  readonly traits: Omit<ScenarioBaseline, 'result'>
+  /** Whether each input record has exactly one output record. */
+  readonly isOneToOne: boolean
+  readonly isCopier: boolean
+  readonly isEndless: boolean
 }
 
-function findOutput({ logs }: Evidence, scenario: Scenario): string | undefined {
-  const isOutput = (topic: string) => !scenario.feeds.some(it => it.topic === topic) && !isStreamsTopic(topic)
-  const count = (topic: string) => recordsIn(logs, 'visible', topic).length
-  const outputs = [...new Set(logs.map(it => it.topic))]
-    .filter(it => isOutput(it) && count(it) > 0)
-    .toSorted((a, b) => count(b) - count(a))
-  return outputs.find(topic => scenario.topics.some(it => it.name === topic)) ?? outputs[0]
+/** Returns the baseline, or why there is none. Returns undefined if it takes a second run to tell. */
+export function findBaseline(
+  scenario: Scenario,
+  first: BaselineRun,
+  second?: BaselineRun,
+): ScenarioBaseline | string | undefined {
+  const { traits, isOneToOne, isCopier, isEndless } = observeRun(scenario, first)
+  const hasResultCommand = first.lines !== undefined
+  // A producer needs no input, so it may already have stored its rows.
+  const staleLines = traits.input === undefined ? undefined : describeStaleLines(first, second ?? first)
+  if (staleLines !== undefined) return staleLines
+  if (isCopier) return { ...traits, result: 'copier' }
+  if (isEndless) {
+    if (hasResultCommand) return 'The application keeps producing, so --result has nothing final to compare.'
+    const note = 'The application keeps producing, so only the records that reached a broker are checked.'
+    return { ...traits, result: 'endless', notes: [note] }
+  }
+
+  const mainPart = hasResultCommand ? commandPart : (traits.output ?? '')
+  if (listEntries(first.evidence.result, mainPart).length === 0)
+    return hasResultCommand
+      ? '--result printed nothing after a run without faults. If the application expects other input, supply it with --records.'
+      : 'The application produced no output in a run without faults. If it writes to a database, print its rows with --result. If it expects other input, use --records.'
+
+  if (second === undefined) return undefined
+  if (observeRun(scenario, second).isEndless)
+    return 'The application finished producing in one run without faults, but not in the other.'
+  if (isOneToOne && listEntries(second.evidence.result, mainPart).length === 0) {
+    const note = `Only ${mainPart} was compared, because the application skips input that it has seen. Clear its state with --reset.`
+    return { ...traits, result: 'copier', notes: [note] }
+  }
+  return combineRuns(first, second, traits, mainPart)
 }
 
-function observe(scenario: Scenario, { evidence, lines }: BaselineRun) {
+/** Expects what both runs agree on. A part on which they disagree is left out, unless it is the main part. */
+function combineRuns(
+  first: BaselineRun,
+  second: BaselineRun,
+  traits: Observation['traits'],
+  mainPart: string,
+): ScenarioBaseline | string {
+  const inputs = recordsIn(first.evidence.logs, 'visible', traits.input ?? '').map(it => it.record.fields ?? new Map())
+  const parts: ExpectedPart[] = []
+  const notes: string[] = []
+  for (const name of new Set([...listPartNames(first), ...listPartNames(second)])) {
+    const partOrReason = expectPart(
+      name,
+      listEntries(first.evidence.result, name),
+      listEntries(second.evidence.result, name),
+      inputs,
+    )
+    if (typeof partOrReason !== 'string') parts.push(partOrReason)
+    else if (name === mainPart) return `${partOrReason}${describePartitionChange(first, second, traits.input)}`
+    else notes.push(`${name} was not compared. ${partOrReason}`)
+  }
+  return {
+    ...traits,
+    isLinked: traits.isLinked && parts.some(it => it.name === mainPart && !it.isAggregate),
+    // The result command may have failed in one of the runs, before the application had created its tables.
+    linesBefore: Math.max(traits.linesBefore, second.lines?.before.length ?? 0),
+    result: parts,
+    notes,
+  }
+}
+
+const listPartNames = ({ evidence }: BaselineRun): Iterable<string> => evidence.result?.parts.keys() ?? []
+
+function describePartitionChange(first: BaselineRun, second: BaselineRun, input: string | undefined): string {
+  const countPartitions = ({ evidence }: BaselineRun) => evidence.logs.filter(it => it.topic === input).length
+  if (countPartitions(first) === countPartitions(second)) return ''
+  return ' The second run had another number of input partitions, on which the result must not depend.'
+}
+
+/** Rows that outlive the reset would hide their loss in a later run. A header line may stay. */
+function describeStaleLines(first: BaselineRun, latest: BaselineRun): string | undefined {
+  const result = first.lines?.after ?? []
+  const resultLines = new Set(result)
+  const staleCount = (latest.lines?.before ?? []).filter(line => resultLines.has(line)).length
+  const isOnlyHeader = staleCount === 1 && result.length > 1
+  if (staleCount === 0 || isOnlyHeader) return undefined
+  return `--result printed ${plural(staleCount, 'line')} of the result before the application had any input. --reset must remove what an earlier run has stored.`
+}
+
+/** A producer whose output has changed this recently is taken to be still producing. */
+const stillProducingMs = 5_000
+
+function observeRun(scenario: Scenario, { evidence, lines }: BaselineRun): Observation {
   const { history, logs, result, endMs, nowMs, isApplicationGone } = evidence
   const [feed] = findSteadyFeeds(scenario)
   const input = isOnlyProducing(history) ? undefined : feed?.topic
-  const output = findOutput(evidence, scenario)
+  const output = findOutputTopic(evidence, scenario)
   const sources = { from: input ?? '', to: output ?? '', link: scenario.link, inputLogs: logs, outputLogs: logs, history }
   const { inputs, outputCount, areIdsUnique, field } = linkRecords({ ...sources, isPoison: () => false })
-  const isLinked = areIdsUnique && outputCount > 0 && inputs.reduce((sum, it) => sum + it.outputs.length, 0) === outputCount
+  const linkedCount = inputs.reduce((sum, it) => sum + it.outputs.length, 0)
+  const isLinked = areIdsUnique && outputCount > 0 && linkedCount === outputCount
   const isOneToOne = isLinked && inputs.every(it => it.outputs.length === 1) && lines === undefined
+  // With repeated keys, one output for each input may also be a running total.
+  const isLinkReliable = scenario.link !== undefined || field === 'key'
   const changedMs = result?.changedMs ?? endMs
-  const hasGroup = history.assignments.length > 0 ? ('consumer' as const) : undefined
   return {
     isOneToOne,
-    // With repeated keys, one output for each input may also be a running total.
-    copiesToOutput: isOneToOne && (scenario.link !== undefined || field === 'key'),
-    isEndless: input === undefined && !isApplicationGone && nowMs - changedMs < 5_000,
+    isCopier: isOneToOne && isLinkReliable && result?.parts.size === 1,
+    isEndless: input === undefined && !isApplicationGone && nowMs - changedMs < stillProducingMs,
     traits: {
       input,
       output,
       keys: feed?.keys,
-      group: history.fetched.some(it => it.group !== 0) ? ('share' as const) : hasGroup,
+      group: findGroupType(history),
       commits: history.commits.length > 0,
       usesTransactions: history.produced.some(it => it.isApplication === 1 && it.producer >= 0),
       isLinked,
@@ -117,55 +199,17 @@ function observe(scenario: Scenario, { evidence, lines }: BaselineRun) {
   }
 }
 
-/** Returns the baseline, or why there is none. Returns undefined if it takes a second run to tell. */
-export function findBaseline(
-  scenario: Scenario,
-  first: BaselineRun,
-  second?: BaselineRun,
-): ScenarioBaseline | string | undefined {
-  const { isOneToOne, copiesToOutput, isEndless, traits } = observe(scenario, first)
-  const before = traits.input === undefined ? [] : ((second ?? first).lines?.before ?? [])
-  const stale = findStaleLines(before, first.lines?.after ?? [])
-  if (stale !== undefined) return stale
-  if (copiesToOutput && first.evidence.result?.parts.size === 1) return { ...traits, result: 'copier' }
-  if (isEndless && first.lines !== undefined) return 'The application keeps producing, so --result has nothing final to compare.'
-  if (isEndless)
-    return {
-      ...traits,
-      result: 'endless',
-      notes: ['The application keeps producing, so only the records that reached a broker are checked.'],
-    }
-  const main = first.lines === undefined ? traits.output : commandPart
-  const entriesOf = ({ evidence }: BaselineRun, name = '') => evidence.result?.parts.get(name) ?? []
-  if (entriesOf(first, main).length === 0)
-    return main === commandPart
-      ? '--result printed nothing after a run without faults. If the application expects other input, supply it with --records.'
-      : 'The application produced no output in a run without faults. If it writes to a database, print its rows with --result. If it expects other input, use --records.'
-  if (second === undefined) return undefined
-  if (observe(scenario, second).isEndless)
-    return 'The application finished producing in one run without faults, but not in the other.'
-  if (isOneToOne && entriesOf(second, main).length === 0)
-    return {
-      ...traits,
-      result: 'copier',
-      notes: [`Only ${main} was compared, because the application skips input that it has seen. Clear its state with --reset.`],
-    }
-  const inputs = recordsIn(first.evidence.logs, 'visible', traits.input ?? '').map(it => it.record.fields ?? new Map())
-  const names = new Set([first, second].flatMap(it => [...(it.evidence.result?.parts.keys() ?? [])]))
-  const parts = new Map([...names].map(name => [name, expectPart(name, entriesOf(first, name), entriesOf(second, name), inputs)]))
-  const mainPart = parts.get(main ?? '')
-  const countPartitions = ({ evidence }: BaselineRun) => evidence.logs.filter(it => it.topic === traits.input).length
-  const variation =
-    countPartitions(first) === countPartitions(second)
-      ? ''
-      : ' The second run had another number of input partitions, on which the result must not depend.'
-  if (typeof mainPart === 'string') return `${mainPart}${variation}`
-  return {
-    ...traits,
-    isLinked: traits.isLinked && mainPart?.isAggregate === false,
-    // The command may have failed in one of the runs, before the application had created its tables.
-    linesBefore: Math.max(traits.linesBefore, second.lines?.before.length ?? 0),
-    result: [...parts.values()].filter(it => typeof it !== 'string'),
-    notes: [...parts].flatMap(([name, part]) => (typeof part === 'string' ? [`${name} was not compared. ${part}`] : [])),
-  }
+function findGroupType({ fetched, assignments }: RunEvidence): ScenarioBaseline['group'] {
+  // Only the fetch requests of a share group name the group.
+  if (fetched.some(it => it.group !== 0)) return 'share'
+  return assignments.length > 0 ? 'consumer' : undefined
+}
+
+/** Prefers an output topic that the scenario names, and otherwise the one with the most records. */
+function findOutputTopic({ logs }: Evidence, scenario: Scenario): string | undefined {
+  const isOutput = (topic: string) => !scenario.feeds.some(it => it.topic === topic) && !isStreamsTopic(topic)
+  const countRecords = (topic: string) => recordsIn(logs, 'visible', topic).length
+  const topics = [...new Set(logs.map(it => it.topic))]
+  const outputs = topics.filter(it => isOutput(it) && countRecords(it) > 0).toSorted((a, b) => countRecords(b) - countRecords(a))
+  return outputs.find(topic => scenario.topics.some(it => it.name === topic)) ?? outputs[0]
 }

@@ -1,4 +1,4 @@
-/** Ids such as `007` and `12e3` are not written like this. */
+/** A number as programs print it. Ids such as `007` and `12e3` don't match. */
 const numberPattern = /^-?(?:(?:0|[1-9]\d*)(?:\.\d+)?|[1-9](?:\.\d+)?e[+-]?\d{1,3})$/i
 /** A float as programs print it, without padding. The versions `1.10` and `1.2.3` don't match. */
 const floatInText = /(?<![\w.-])-?(?:0|[1-9]\d*)\.(?:0|\d*[1-9])(?![\w.-])/g
@@ -11,6 +11,9 @@ const noisyDecimals = 9
 const comparedDigits = 12
 /** The relative error that a sum of very many terms can have. */
 const tolerance = 1e-13
+/** Amounts of money have up to this many decimals, and are never rounded. */
+const centDecimals = 2
+const precisionMax = 21
 
 /** Gives equal numbers the same spelling. `isString` says that the field is a string in JSON, and thus may be an id or a version. */
 export const normalizeNumbers = (text: string, isString: boolean): string =>
@@ -22,16 +25,23 @@ const isRoundingResidue = (value: number): boolean => Math.abs(value) < 1e-6 && 
 /** The last digits of a floating-point sum depend on the order of its terms. Integers keep every digit. */
 function normalizeNumber(text: string): string {
   const value = Number(text)
-  const [mantissa = '', exponent] = text.split(/e/i)
-  const trimmed = mantissa.includes('.') ? mantissa.replace(/\.?0*$/, '') : mantissa
-  const wholeDigits = Math.floor(Math.log10(Math.abs(value))) + 1
   if (!Number.isFinite(value)) return text
-  if (exponent === undefined && wholeDigits >= exactDigits) return trimmed
-  const digits = trimmed.replace(/^[-0.]+|\./g, '').length
-  const decimals = digits - wholeDigits
-  if (value === 0 || decimals <= 2) return String(value)
-  if (digits >= exactDigits && isRoundingResidue(value)) return '0'
-  const rounded = Number(value.toPrecision(Math.min(Math.max(comparedDigits, wholeDigits + 2), 21)))
-  const hasNoise = digits > exactDigits || decimals >= noisyDecimals || Math.abs(rounded - value) <= tolerance * Math.abs(value)
-  return String(hasNoise ? rounded : value)
+  const hasExponent = /e/i.test(text)
+  const mantissa = removeTrailingZeros(text.replace(/e.*/i, ''))
+  const wholeDigits = Math.floor(Math.log10(Math.abs(value))) + 1
+  // A double would lose the last digits of a long id.
+  if (!hasExponent && wholeDigits >= exactDigits) return mantissa
+
+  const significantDigits = mantissa.replace(/^[-0.]+|\./g, '').length
+  const decimals = significantDigits - wholeDigits
+  if (value === 0 || decimals <= centDecimals) return String(value)
+  if (significantDigits >= exactDigits && isRoundingResidue(value)) return '0'
+
+  const precision = Math.min(Math.max(comparedDigits, wholeDigits + centDecimals), precisionMax)
+  const rounded = Number(value.toPrecision(precision))
+  const isWithinTolerance = Math.abs(rounded - value) <= tolerance * Math.abs(value)
+  const hasRoundingError = significantDigits > exactDigits || decimals >= noisyDecimals || isWithinTolerance
+  return String(hasRoundingError ? rounded : value)
 }
+
+const removeTrailingZeros = (mantissa: string): string => (mantissa.includes('.') ? mantissa.replace(/\.?0*$/, '') : mantissa)

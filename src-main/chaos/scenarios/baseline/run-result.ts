@@ -1,3 +1,4 @@
+// The result of a run consists of parts: the records of each output topic, or the lines that the --result command prints.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { TopicLog } from '../read-logs.ts'
 import { addPart, type ScenarioFields } from '../record-fields.ts'
@@ -17,16 +18,19 @@ export interface ResultEntry {
 /** What an application has made of its input: the entries of each output topic, or those of `commandPart`. */
 type RunResult = ReadonlyMap<string, readonly ResultEntry[]>
 
-/** No topic can have this name. */
+/** The name of the part with the lines of the result command. No topic can have this name. */
 export const commandPart = 'the output of --result'
 
 export interface ObservedResult {
   readonly parts: RunResult
-  /** When it was first seen as it is now. */
+  /** When the result was first seen as it is now. */
   readonly changedMs: number
   /** Why the result command failed. A database may be locked for a moment, so this is not final. */
   readonly failure?: string | undefined
 }
+
+export const listEntries = (result: ObservedResult | undefined, part: string): readonly ResultEntry[] =>
+  result?.parts.get(part) ?? []
 
 /** The blank lines, rulers and row counts that database clients print. */
 const decoration = /^[-+|\s]*$|^\(\d+ rows?\)$/
@@ -35,23 +39,37 @@ export const splitLines = (output: string): string[] => output.split(/\r?\n/).fi
 
 /** A line is a JSON object, or has columns. */
 export function parseLine(line: string): ResultEntry {
-  const all = new Map<string, string>()
-  const columns = line.trim().split(/[|\t,;]/.test(line) ? /[|\t,;]/ : / +/)
-  if (line.startsWith('{')) addPart(all, 'line', line)
-  else for (const [index, column] of columns.entries()) all.set(`column ${index + 1}`, column.trim())
+  const all = line.startsWith('{') ? parseJsonLine(line) : parseColumns(line)
   const fields = keepLeaves(all)
-  return { key: fields.size > 1 ? [...fields.values()][0] : '', fields, strings: findStrings(all, ['line']) }
+  const [firstValue] = fields.values()
+  return { key: fields.size > 1 ? firstValue : '', fields, strings: findStrings(all, ['line']) }
 }
 
+function parseJsonLine(line: string): ScenarioFields {
+  const fields = new Map<string, string>()
+  addPart(fields, 'line', line)
+  return fields
+}
+
+const delimiter = /[|\t,;]/
+
+/** Spaces separate columns only in a line without another delimiter. */
+function parseColumns(line: string): ScenarioFields {
+  const columns = line.trim().split(delimiter.test(line) ? delimiter : / +/)
+  return new Map(columns.map((column, index) => [`column ${index + 1}`, column.trim()]))
+}
+
+/** Returns the names of the fields that are JSON strings in these texts of a record or line. */
 function findStrings(fields: ScenarioFields, parts: readonly string[]): Set<string> {
   const strings = new Set<string>()
   for (const part of parts) addPart(new Map(), part, fields.get(part), strings)
   return strings
 }
 
-/** Removes the text of a key or value that has fields of its own. */
+/** Removes the whole text of a key, value or line that also has fields of its own. */
 function keepLeaves(fields: ScenarioFields): ScenarioFields {
-  const parents = new Set([...fields.keys()].map(name => /^(key|value|line)[.[]/.exec(name)?.[1]))
+  const findParent = (name: string) => /^(?<parent>key|value|line)[.[]/.exec(name)?.groups?.['parent']
+  const parents = new Set([...fields.keys()].map(findParent))
   return new Map([...fields].filter(([name]) => !parents.has(name)))
 }
 
@@ -75,7 +93,8 @@ export function trackChanges(
   nowMs: number,
 ): ObservedResult {
   if (previous === undefined) return { ...current, changedMs: nowMs }
-  const describe = (parts: RunResult) => JSON.stringify([...parts.values()].flat().map(it => [...it.fields.values()]))
+  const serialize = (parts: RunResult) => JSON.stringify([...parts.values()].flat().map(it => [...it.fields.values()]))
   const parts = current.failure === undefined ? current.parts : previous.parts
-  return { ...current, parts, changedMs: describe(parts) === describe(previous.parts) ? previous.changedMs : nowMs }
+  const hasChanged = serialize(parts) !== serialize(previous.parts)
+  return { ...current, parts, changedMs: hasChanged ? nowMs : previous.changedMs }
 }

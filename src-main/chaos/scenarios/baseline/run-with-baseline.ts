@@ -8,7 +8,7 @@ import { adaptScenario } from './adapt-scenario.ts'
 import { type ScenarioBaseline, type BaselineRun, findBaseline, findSteadyFeeds, inputSize, planBaseline } from './baseline.ts'
 
 export interface RenamableScenario extends NamedScenario {
-  /** Returns the same scenario with another name for payments. */
+  /** Returns the same scenario with another name for its output topic. */
   readonly withOutput: (topic: string | undefined) => Scenario
 }
 
@@ -30,14 +30,28 @@ export async function runWithBaseline(
   scenarios: readonly RenamableScenario[],
   options: Options,
 ): Promise<SuiteReport> {
-  const early = scenarios.length === 1 ? await runBeforeBaseline(first, options) : undefined
-  if (early !== undefined && (early.startedAtMs === null || options.signal.aborted)) return summarizeSuite([early], [])
+  const { signal } = options
+  const earlyReport = scenarios.length === 1 ? await runBeforeBaseline(first, options) : undefined
+  if (earlyReport !== undefined && (earlyReport.startedAtMs === null || signal.aborted)) return summarizeSuite([earlyReport], [])
+
   const baseline = await runBaseline(first, options)
-  if ('outcome' in baseline && early !== undefined && !options.signal.aborted) {
+  if (isReport(baseline)) {
+    if (earlyReport === undefined || signal.aborted) return summarizeSuite([baseline], scenarios.slice(1).map(nameOf))
     const note = `There was no baseline, so every input needed an output. The runs without faults got the same records again. ${baseline.headline.second}`
-    return summarizeSuite([{ ...early, notes: [...early.notes, note] }], [])
+    return summarizeSuite([{ ...earlyReport, notes: [...earlyReport.notes, note] }], [])
   }
-  if ('outcome' in baseline) return summarizeSuite([baseline], scenarios.slice(1).map(nameOf))
+
+  const { applicable, skipped } = adaptScenarios(scenarios, baseline)
+  if (applicable.length === 0) return summarizeSuite([reportSkipped(first, skipped[0]?.reason ?? '', options.version)], [])
+  const hasSameExpectations = isDeepStrictEqual(applicable[0]?.scenario.expectations, first.scenario.expectations)
+  if (earlyReport !== undefined && hasSameExpectations) return summarizeSuite([earlyReport], [])
+  const suite = await runSuite(applicable, options.run, options)
+  return { ...suite, skipped: [...skipped, ...suite.skipped] }
+}
+
+const isReport = (result: ScenarioBaseline | Report): result is Report => 'outcome' in result
+
+function adaptScenarios(scenarios: readonly RenamableScenario[], baseline: ScenarioBaseline) {
   const applicable: NamedScenario[] = []
   const skipped: { name: string; reason: string }[] = []
   for (const named of scenarios) {
@@ -46,11 +60,7 @@ export async function runWithBaseline(
     if (typeof scenario === 'string') skipped.push({ name: nameOf(named), reason: scenario })
     else applicable.push({ name: named.name, scenario, baseline, restartsAfterCrash: named.scenario.restarts })
   }
-  if (applicable.length === 0) return summarizeSuite([reportSkipped(first, skipped[0]?.reason ?? '', options.version)], [])
-  if (early !== undefined && isDeepStrictEqual(applicable[0]?.scenario.expectations, first.scenario.expectations))
-    return summarizeSuite([early], [])
-  const suite = await runSuite(applicable, options.run, options)
-  return { ...suite, skipped: [...skipped, ...suite.skipped] }
+  return { applicable, skipped }
 }
 
 /**
@@ -69,24 +79,32 @@ async function runBaseline({ name, scenario }: NamedScenario, options: Options):
   const feeds = findSteadyFeeds(scenario)
   if (feeds.length > 1) throw new Error('a scenario with a baseline or --result can have only one feed with a rate')
   // A scenario that only tests the order of repeated keys compares no result, so it gets the same baseline as in `all`.
-  const isCompared = options.hasResultCommand || scenario.expectations.some(it => it.kind === 'keys')
-  const model = isCompared ? scenario : { ...scenario, feeds: feeds.map(it => ({ ...it, keys: undefined })) }
+  const comparesResult = options.hasResultCommand || scenario.expectations.some(it => it.kind === 'keys')
+  const model = comparesResult ? scenario : { ...scenario, feeds: feeds.map(it => ({ ...it, keys: undefined })) }
   const topics = options.output === undefined ? undefined : [options.output]
   let first: BaselineRun | undefined
   for (;;) {
     const round = first === undefined ? 1 : 2
     // A field that names the instance must differ between the two runs, so that it is ignored.
     const plan = { name, scenario: planBaseline(model, round, topics, name !== null), instance: round }
-    let attempt: Attempt | undefined
-    // As a suite of one, the run gets another cluster if its first one starts badly.
-    await runSuite([plan], async named => (attempt = await options.run(named)), options)
-    const { report, observed } = attempt as Attempt
+    const { report, observed } = await runWithRetry(plan, options)
     if (report.outcome !== 'met' || observed === undefined) return report
     const baseline = first === undefined ? findBaseline(model, observed) : findBaseline(model, first, observed)
     if (typeof baseline === 'string') return makeInconclusive(report, 'The application has no usable baseline.', baseline)
     if (baseline !== undefined) return baseline
     first = observed
   }
+}
+
+/** Runs a scenario as a suite of one, so that it gets another cluster if its first one starts badly. Returns the last attempt. */
+async function runWithRetry(plan: NamedScenario, options: Options): Promise<Attempt> {
+  let lastAttempt: Attempt | undefined
+  const run = async (named: NamedScenario): Promise<Attempt> => {
+    lastAttempt = await options.run(named)
+    return lastAttempt
+  }
+  await runSuite([plan], run, options)
+  return lastAttempt as Attempt
 }
 
 const makeInconclusive = (report: Omit<Report, 'outcome' | 'headline'>, first: string, second: string): Report => ({

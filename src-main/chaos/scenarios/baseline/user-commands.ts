@@ -35,12 +35,14 @@ export class UserCommands {
     if (outcome instanceof ChildProcessFailure) throw new Error(this.#report(outcome))
   }
 
-  /** The command may fail here, since the application may not have created its tables yet. */
+  /** Throws if the reset has left rows behind. The result command may fail, since the application may not have created its tables yet. */
   async checkEmpty(signal: AbortSignal): Promise<void> {
     const outcome = await this.#run('result', signal)
     if (outcome instanceof ChildProcessFailure) return
     this.lines.before = outcome
-    if (outcome.length > Math.max(1, this.#options.baseline?.linesBefore ?? Number.POSITIVE_INFINITY))
+    const { baseline } = this.#options
+    // One line may be a header, which the baseline has not seen if the command failed there.
+    if (baseline !== undefined && outcome.length > Math.max(1, baseline.linesBefore))
       throw new Error(
         `--result printed ${plural(outcome.length, 'line')} before the application had any input, so --reset has not worked`,
       )
@@ -54,6 +56,7 @@ export class UserCommands {
     return { parts: new Map([[commandPart, outcome.map(parseLine)]]) }
   }
 
+  /** Prints the error output unless it repeats the previous one, and returns the summary for the report. */
   #report({ message, summary }: ChildProcessFailure): string {
     if (message !== this.#lastError) this.#options.write(message)
     this.#lastError = message

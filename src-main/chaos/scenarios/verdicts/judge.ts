@@ -1,5 +1,6 @@
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
-import { judgeBaseline, judgeResult } from '../baseline/judge-result.ts'
+import { judgeBaseline } from '../baseline/judge-baseline.ts'
+import { judgeResult } from '../baseline/judge-result.ts'
 import type { TopicLog } from '../read-logs.ts'
 import type { Expectation, Scenario } from '../scenario.ts'
 import { judgeFlow } from './judge-flow.ts'

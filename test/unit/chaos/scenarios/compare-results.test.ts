@@ -1,6 +1,7 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { comparePart, type ExpectedPart, expectPart } from '../../../../src-main/chaos/scenarios/baseline/compare-results.ts'
+import { comparePart } from '../../../../src-main/chaos/scenarios/baseline/compare-results.ts'
+import { type ExpectedPart, expectPart } from '../../../../src-main/chaos/scenarios/baseline/expected-result.ts'
 import { commandPart, parseLine, type ResultEntry, splitLines } from '../../../../src-main/chaos/scenarios/baseline/run-result.ts'
 
 /** Lines are separated by spaces. */

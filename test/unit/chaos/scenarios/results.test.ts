@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { emptyEntry, entryKinds, nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import { adaptScenario } from '../../../../src-main/chaos/scenarios/baseline/adapt-scenario.ts'
 import { type ScenarioBaseline, type BaselineRun, findBaseline } from '../../../../src-main/chaos/scenarios/baseline/baseline.ts'
+import { judgeBaseline } from '../../../../src-main/chaos/scenarios/baseline/judge-baseline.ts'
 import { judgeResult } from '../../../../src-main/chaos/scenarios/baseline/judge-result.ts'
 import { collectOutputs } from '../../../../src-main/chaos/scenarios/baseline/run-result.ts'
 import { type RenamableScenario, runWithBaseline } from '../../../../src-main/chaos/scenarios/baseline/run-with-baseline.ts'
@@ -62,6 +63,23 @@ function judge(first: BaselineRun, second: BaselineRun, { evidence }: BaselineRu
   const { expectations } = adaptScenario(crash, findBaseline(crash, first, second) as ScenarioBaseline) as Scenario
   return judgeResult({ ...(expectations.at(-1) as ExpectationOf<'result'>), isOnce }, evidence)
 }
+
+it.each<[string, string, Options, number, string]>([
+  ['has just committed everything', 'a=1', {}, 1_000, 'waiting'],
+  ['has committed everything, and is quiet', 'a=1', {}, 3_000, 'met'],
+  ['has committed everything, but has no output yet', '', {}, 3_000, 'waiting'],
+  ['has committed everything long ago, without output', '', {}, 11_000, 'met'],
+  ['has committed only a part', 'a=1', { committed: 1 }, 9_000, 'waiting'],
+  ['has committed only a part, and stays quiet', 'a=1', { committed: 1 }, 11_000, 'met'],
+  ['may still commit for the first time', 'a=1', { committed: 0 }, 34_000, 'waiting'],
+  ['never commits', 'a=1', { committed: 0 }, 36_000, 'met'],
+  ['may still fetch the rest', 'a=1', { fetched: 2 }, 34_000, 'waiting'],
+  ['never fetches the rest', 'a=1', { fetched: 2 }, 36_000, 'unknown'],
+  ['is judged after the time limit', 'a=1', {}, 601_000, 'unknown'],
+])('ends a run without faults in time if the application %s', (_, payments, options, nowMs, state) => {
+  const evidence = { ...run(payments, options).evidence, nowMs }
+  expect(judgeBaseline({ kind: 'baseline', input: 'orders', topics: undefined }, evidence).state).toBe(state)
+})
 
 const growing = 'a=1 a=3 a=6'
 const unique = { input: 'a=x b=y c=z' }

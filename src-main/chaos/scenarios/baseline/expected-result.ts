@@ -1,0 +1,133 @@
+// Learns from the results of two fault-free runs what to expect of a run with faults.
+import { formatCount } from '../../../shared/text/numbers.ts'
+import type { ScenarioFields } from '../record-fields.ts'
+import { inWords } from '../scenario.ts'
+import { type Entries, findUpdates, keepLastPerKey, serializeFields } from './entry-changes.ts'
+import { commandPart } from './run-result.ts'
+
+/** What one output topic, or the result command, is expected to contain. */
+export interface ExpectedPart {
+  readonly name: string
+  /** For an aggregate, only the last entry of each key. */
+  readonly entries: Entries
+  /** The fields that both fault-free runs agree on. Only these are compared. */
+  readonly fields: readonly string[]
+  readonly ignored: readonly string[]
+  /** Whether a later entry replaces the earlier ones of its key, as with a running total. */
+  readonly isAggregate: boolean
+  /** All entries of an aggregate, if both runs agree on them. They may then be events, none of which replaces another. */
+  readonly events?: Entries | undefined
+  /** Whether a number was seen to decrease within a key. Then a duplicate cannot be told from a loss. */
+  readonly canDecrease: boolean
+  /** A field that identifies an input record, and the field of an entry that repeats it. */
+  readonly link: { readonly input: string; readonly output: string } | undefined
+}
+
+/** Returns what to expect after these two fault-free results, or why they cannot serve as a baseline. */
+export function expectPart(
+  name: string,
+  first: Entries,
+  second: Entries,
+  inputs: readonly ScenarioFields[],
+): ExpectedPart | string {
+  const link = findLink(first, second, inputs)
+  const isLinked = link !== undefined || hasOneInputPerKey(first, inputs)
+  const aggregate = name === commandPart ? undefined : expectAggregate(first, second, isLinked)
+  if (aggregate !== undefined) return { name, link: undefined, ...aggregate }
+
+  const { fields, ignored } = splitFields(first, second)
+  const disagreement = describeDisagreement(first, second, { fields, ignored })
+  if (disagreement !== undefined) return `Two runs without faults differ in ${name}: ${disagreement}`
+  return { name, entries: first, fields, ignored, isAggregate: false, canDecrease: false, link }
+}
+
+type FieldSplit = Pick<ExpectedPart, 'fields' | 'ignored'>
+
+function describeDisagreement(first: Entries, second: Entries, { fields, ignored }: FieldSplit): string | undefined {
+  if (first.length !== second.length)
+    return `${formatCount(first.length)} and ${formatCount(second.length)} entries. If the application keeps state, clear it with --reset.`
+  const advice = 'Use --result to print only an id that comes from the input.'
+  const areMostlyEqual = countDistinct(first.map(it => serializeFields(it, fields))) <= first.length / 2
+  if (ignored.length > 0 && (fields.length === 0 || areMostlyEqual))
+    return `without ${inWords(ignored)}, its entries cannot be told apart. ${advice}`
+  if (!haveSameContent(first, second, fields))
+    return `they combine ${inWords(fields)} differently, as a row number would. ${advice}`
+  return undefined
+}
+
+const countDistinct = (values: readonly unknown[]): number => new Set(values).size
+
+/** Compares the entries in these fields, in any order. */
+function haveSameContent(first: Entries, second: Entries, fields: readonly string[]): boolean {
+  const serialize = (entries: Entries) => entries.map(it => serializeFields(it, fields)).toSorted()
+  return serialize(first).join() === serialize(second).join()
+}
+
+/** Separates the fields on which both runs agree from those to ignore, such as timestamps and random ids. */
+function splitFields(first: Entries, second: Entries): FieldSplit {
+  const all = [...new Set([...first, ...second].flatMap(it => [...it.fields.keys()]))]
+  const fields = all.filter(it => haveSameContent(first, second, [it]) && !isCurrentTime(first, it))
+  return { fields, ignored: all.filter(it => !fields.includes(it)) }
+}
+
+const dateOrTime = /^(?:\d{4}-\d\d-\d\d|\d\d:\d\d)/
+
+/** Today's date is the same in both fault-free runs, but may not be in a later one. */
+function isCurrentTime(entries: Entries, field: string): boolean {
+  const values = entries.map(it => it.fields.get(field))
+  return countDistinct(values) === 1 && dateOrTime.test(values[0] ?? '')
+}
+
+/** With fewer entries, small numbers may equal the ids of input records by chance. */
+const linkedEntriesMin = 20
+
+/** Finds a field that is unique in the input, and a field of the entries that repeats it. */
+function findLink(first: Entries, second: Entries, inputs: readonly ScenarioFields[]): ExpectedPart['link'] {
+  if (first.length < linkedEntriesMin || first.length !== second.length) return undefined
+  const isUnique = (field: string) => countDistinct(first.map(it => it.fields.get(field))) === first.length
+  const outputFields = [...(first[0]?.fields.keys() ?? [])]
+  const candidates = outputFields.filter(field => isUnique(field) && haveSameContent(first, second, [field]))
+  for (const inputField of inputs[0]?.keys() ?? []) {
+    const ids = new Set(inputs.flatMap(it => it.get(inputField) ?? []))
+    if (ids.size !== inputs.length) continue
+    const outputField = candidates.find(field => first.every(it => ids.has(it.fields.get(field) ?? '')))
+    if (outputField !== undefined) return { input: inputField, output: outputField }
+  }
+  return undefined
+}
+
+/** A key that comes from a single input record has nothing to aggregate. */
+function hasOneInputPerKey(entries: Entries, inputs: readonly ScenarioFields[]): boolean {
+  const inputKeys = new Set(inputs.map(it => it.get('key')))
+  const areInputKeysUnique = inputKeys.size === inputs.length
+  // A few keys may equal those of the input by chance.
+  const coversMostInputs = keepLastPerKey(entries).length > inputKeys.size / 2
+  return areInputKeysUnique && coversMostInputs && entries.every(it => inputKeys.has(it.key))
+}
+
+/** Returns undefined unless the entries look like the updates of an aggregate, with the same final values in both runs. */
+function expectAggregate(first: Entries, second: Entries, isLinked: boolean): Omit<ExpectedPart, 'name' | 'link'> | undefined {
+  const finalOfFirst = keepLastPerKey(first)
+  const finalOfSecond = keepLastPerKey(second)
+  const { fields, ignored } = splitFields(finalOfFirst, finalOfSecond)
+  const hasUnstableKeys = ignored.some(field => field.startsWith('key'))
+  if (hasUnstableKeys || !haveSameContent(finalOfFirst, finalOfSecond, fields)) return undefined
+
+  const updatesByField = fields
+    .map(field => [...findUpdates(first, [field]), ...findUpdates(second, [field])])
+    .filter(updates => updates.length > 0)
+  const hasGrowingField = updatesByField.some(updates => updates.every(it => it === 'higher'))
+  // In entries that are linked to their inputs, the growing number may just be the id.
+  const hasRunningTotal = hasGrowingField && !isLinked
+  // An aggregate may emit more or fewer updates, depending on how its input is batched.
+  const dependsOnBatching = updatesByField.length > 0 && first.length !== second.length
+  if (!hasRunningTotal && !dependsOnBatching) return undefined
+  return {
+    entries: finalOfFirst,
+    fields,
+    ignored,
+    isAggregate: true,
+    events: haveSameContent(first, second, fields) ? first : undefined,
+    canDecrease: !hasGrowingField && updatesByField.flat().includes('lower'),
+  }
+}
