@@ -8,10 +8,10 @@ import { formatAppHelp } from './help.ts'
 export async function openRequestedManual(
   program: 'package' | 'desktop',
   mainFolder: string,
-  [name, topic]: readonly string[],
+  [subcommand, topic]: readonly string[],
   isTerminal: boolean,
 ): Promise<string> {
-  if (name !== undefined) return `${await openManual(mainFolder, topic, isTerminal)}\n`
+  if (subcommand !== undefined) return `${await openManual(mainFolder, topic, isTerminal)}\n`
   const overview = formatAppHelp(program)
   return isTerminal ? `${overview}\nThe manual: ${await openManual(mainFolder, undefined, true)}\n` : overview
 }

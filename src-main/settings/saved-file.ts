@@ -10,7 +10,7 @@ import { decodeText } from '../shared/text/decode-text.ts'
 import type { Preferences } from '../contract/views/app.ts'
 import { changeSaved, emptySavedText, parseSaved, type SavedChange } from './saved-format.ts'
 import type { Settings } from './settings.ts'
-import { whileLocked } from './shared-value.ts'
+import { withSettingsLock } from './shared-value.ts'
 
 const bytesMax = 1_048_576
 const defaultName = 'saved.yaml'
@@ -38,7 +38,9 @@ export class SavedFile {
     try {
       for await (const _check of this.#checks.read(signal)) {
         const state = this.load()
-        if (state !== last) yield (last = state)
+        if (state === last) continue
+        last = state
+        yield state
       }
     } finally {
       clearInterval(timer)
@@ -65,7 +67,7 @@ export class SavedFile {
       if (stats === undefined) replaceFileSync(path, changed)
       else replaceFileSync(realpathSync(path), changed, { mode: stats.mode })
     }
-    await writingTo(path, () => Promise.resolve(whileLocked(this.#folder, rewrite)))
+    await writingTo(path, () => Promise.resolve(withSettingsLock(this.#folder, rewrite)))
     this.#refresh()
   }
 

@@ -249,7 +249,8 @@ function changeEntry(text: string, list: keyof Lists, before: Written | null, af
 /** Raises the format if the entries need it. Deleting the last view lowers it again, so that earlier releases can read the file. */
 function updateFormat(document: Document, changed: keyof Lists, { records, views }: WrittenLists): void {
   const hasVersions = records.some(record => (record['keyVersion'] ?? record['valueVersion']) !== undefined)
-  const needed = views.length > 0 ? formatWithViews : hasVersions ? formatWithVersions : 1
+  const neededByRecords = hasVersions ? formatWithVersions : 1
+  const needed = views.length > 0 ? formatWithViews : neededByRecords
   const isLastViewGone = changed === 'views' && views.length === 0
   if (isLastViewGone) document.delete('views')
   if (isLastViewGone || needed > Number(document.get('format'))) document.set('format', String(needed))
@@ -284,7 +285,11 @@ function editList(document: Document, list: string, index: number, before: Writt
 /** Lists of names and numbers are written on one line. */
 function createNode(document: Document, value: unknown): Node {
   const node = document.createNode(value, { aliasDuplicateObjects: false })
-  visit(node, { Seq: (_key, list) => void (list.flow = list.items.every(isScalar)) })
+  visit(node, {
+    Seq(_key, list) {
+      list.flow = list.items.every(isScalar)
+    },
+  })
   return node
 }
 

@@ -1,3 +1,4 @@
+// Converts between a view and its entry in the saved file, where every scalar is text.
 import type { z } from 'zod'
 import { FieldError, type Fields } from '../base/yaml/yaml-fields.ts'
 import { topicName } from '../contract/calls/common.ts'
@@ -7,8 +8,6 @@ import { viewOrder, type ViewOrder } from '../contract/calls/view-layout.ts'
 import { resolveViewRange } from '../shared/fields/saved-view.ts'
 import { columnsMax } from '../shared/fields/column-path.ts'
 import { builtInColumnNames, findColumnSource } from '../shared/fields/view-columns.ts'
-
-/** Converts between a view and its entry in the saved file, where every scalar is text. */
 
 const viewFields = Object.keys(savedView.shape)
 /** Whether a time can be read doesn't depend on the moment, as long as `-30d` is after 1970. */
@@ -49,7 +48,7 @@ export function readView(entry: Fields, name: string): SavedView {
     : entry.refuse(String(issue.path[0]), `"${String(issue.path[0])}" is invalid: ${issue.message}`)
 }
 
-/** Kafka's own spelling has an underscore. */
+/** Also accepts Kafka's own spelling with an underscore, as in `read_committed`. */
 function readIsolation(entry: Fields): SavedView['isolation'] {
   const levels = savedView.shape.isolation.unwrap().options
   const written = entry.text('isolation', '').replace('_', '-')
@@ -85,7 +84,7 @@ function readColumns(entry: Fields): string[] | null {
 
 /** The direction is required, because `newest` or `-total` would otherwise be taken for a field. */
 function readOrder(entry: Fields): ViewOrder {
-  const [, by, direction] = /^(.*\S) +(asc|desc)$/i.exec(entry.text('order')) ?? []
+  const { by, direction } = /^(?<by>.*\S) +(?<direction>asc|desc)$/i.exec(entry.text('order'))?.groups ?? {}
   const order = viewOrder.safeParse({ by, descending: direction?.toLowerCase() === 'desc' }).data
   return order ?? entry.refuse('order', '"order" must be a column and asc or desc, such as "timestamp desc" or "total asc".')
 }

@@ -50,7 +50,7 @@ export function sharedValue<T>(file: SharedFile<T>): SharedValue<T> {
   function save(change: Change<T>): Error | undefined {
     cancelRetry?.()
     try {
-      value = whileLocked(file.folder, () => {
+      value = withSettingsLock(file.folder, () => {
         const next = change(withUnsaved(file.read()))
         file.write(next)
         return next
@@ -93,7 +93,7 @@ const waitMaxMs = 1_000
  * A write takes a few milliseconds, so a process that holds the lock longer has been suspended. Proceeding without the lock then risks
  * one lost change, whereas waiting would block this process too.
  */
-export function whileLocked<T>(folder: string, action: () => T): T {
+export function withSettingsLock<T>(folder: string, action: () => T): T {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const path = join(folder, 'settings.lock')
   let lock = lockFile(path)

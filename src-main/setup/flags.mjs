@@ -219,19 +219,23 @@ const indent = (text, columns) => `  ${wrap(text, columns - 2).join('\n  ')}\n`
 /** Descriptions are aligned to the right of the names. After a long name, the description starts on the next line. */
 function formatRows(rows, columns) {
   const width = Math.min(34, Math.max(...rows.map(([name]) => name.length)) + 2)
+  const align = part => `${' '.repeat(width)}${part}`
   const lines = rows.flatMap(([name, text]) => {
     const parts = text === '' ? [] : wrap(text, Math.max(30, columns - width - 2))
-    const first = name.length > width - 2 ? name : `${name.padEnd(width)}${parts.shift() ?? ''}`
-    return [first, ...parts.map(part => `${' '.repeat(width)}${part}`)]
+    const isLongName = name.length > width - 2
+    if (isLongName) return [name, ...parts.map(align)]
+    return [`${name.padEnd(width)}${parts[0] ?? ''}`, ...parts.slice(1).map(align)]
   })
   return lines.map(line => `${`  ${line}`.trimEnd()}\n`).join('')
 }
 
 function wrap(text, width) {
   const lines = []
-  for (const word of text.split(' '))
-    if (lines.length > 0 && lines.at(-1).length + word.length < width) lines.push(`${lines.pop()} ${word}`)
+  for (const word of text.split(' ')) {
+    const fitsOnLastLine = lines.length > 0 && lines.at(-1).length + word.length < width
+    if (fitsOnLastLine) lines[lines.length - 1] += ` ${word}`
     else lines.push(word)
+  }
   return lines
 }
 

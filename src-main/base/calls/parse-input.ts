@@ -11,14 +11,16 @@ export function parseInput<Schema extends z.ZodType>(schema: Schema, input: unkn
   throw new FailureError({ code: 'BAD_INPUT', field, message: `${field}: ${issue?.message ?? 'invalid value'}` })
 }
 
-/** Words a violated limit. Other issues, and limits with a message of their own, keep their text. */
+/** Returns the message for a violated limit. Other issues, and limits with a message of their own, keep their text. */
 export function describeLimit(issue: z.core.$ZodRawIssue): string | undefined {
   if (issue.code !== 'too_big' && issue.code !== 'too_small') return undefined
   const isMax = issue.code === 'too_big'
   const limit = Number(isMax ? issue.maximum : issue.minimum)
   const { input } = issue
   if (typeof input === 'number') {
-    const bound = issue.inclusive === false ? (isMax ? 'less than' : 'greater than') : isMax ? 'at most' : 'at least'
+    const exclusiveBound = isMax ? 'less than' : 'greater than'
+    const inclusiveBound = isMax ? 'at most' : 'at least'
+    const bound = issue.inclusive === false ? exclusiveBound : inclusiveBound
     return `must be ${bound} ${formatCount(limit)}; use a ${isMax ? 'smaller' : 'larger'} number`
   }
   if (typeof input !== 'string' && !Array.isArray(input)) return undefined

@@ -14,13 +14,14 @@ import { ownImage } from './installation.ts'
  */
 export async function openManual(mainFolder: string, topic: string | undefined, opensBrowser: boolean): Promise<string> {
   // Browsers cannot read the desktop app's archive, so the installer puts the manual beside it.
-  const installed = join(mainFolder, '..', 'renderer', manualFolder).replace(/([\\/]app\.asar)(?=[\\/])/, '$1.unpacked')
+  const installed = join(mainFolder, '..', 'renderer', manualFolder).replace(/[\\/]app\.asar(?=[\\/])/, '$&.unpacked')
   const file = topic === undefined ? manualIndex : join('topics', `${topic}.html`)
   if (topic !== undefined && !(/^[a-z0-9-]+$/.test(topic) && existsSync(join(installed, file)))) {
     const message = `the manual has no page or finding ${JSON.stringify(topic)}; "brokerbench help manual" opens its index`
     throw new FailureError({ code: 'NOT_FOUND', message })
   }
-  const url = pathToFileURL(join(ownImage() === undefined ? installed : await copyOutOfImage(installed), file)).href
+  const folder = ownImage() === undefined ? installed : await copyOutOfImage(installed)
+  const url = pathToFileURL(join(folder, file)).href
   if (opensBrowser) startBrowser(url)
   return url
 }
@@ -32,11 +33,13 @@ async function copyOutOfImage(folder: string): Promise<string> {
   return copy
 }
 
+const openers: Partial<Record<NodeJS.Platform, string>> = { win32: 'explorer.exe', darwin: 'open' }
+
 function startBrowser(url: string): void {
   const { platform, env } = process
   // Without a display, xdg-open would start a text browser that nobody can see.
   if (platform === 'linux' && !env['DISPLAY'] && !env['WAYLAND_DISPLAY']) return
-  const opener = platform === 'win32' ? 'explorer.exe' : platform === 'darwin' ? 'open' : 'xdg-open'
+  const opener = openers[platform] ?? 'xdg-open'
   // If the opener is missing, the user still has the printed URL.
   spawn(opener, [url], { detached: true, stdio: 'ignore' })
     .on('error', () => undefined)

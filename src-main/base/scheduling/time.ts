@@ -21,20 +21,28 @@ export function repeatEvery(timers: Timers, intervalMs: number, callback: () => 
 /** Resolves with undefined if the call fails, or takes longer than the timeout. The call itself is not cancelled. */
 export async function resultWithin<T>(timers: Timers, timeoutMs: number, call: Promise<T> | undefined): Promise<T | undefined> {
   let cancel: CancelTimer | undefined
-  const timeout = new Promise<undefined>(resolve => (cancel = timers.after(timeoutMs, () => resolve(undefined), inBackground)))
+  const timeout = new Promise<undefined>(resolve => {
+    cancel = timers.after(timeoutMs, () => resolve(undefined), inBackground)
+  })
   return await Promise.race([call?.catch(() => undefined), timeout]).finally(cancel)
 }
 
 export const pauseUnlessAborted = (timers: Timers, delayMs: number, signal: AbortSignal): Promise<void> =>
   pause(timers, delayMs, signal).catch(() => undefined)
 
+interface RestartableTimer {
+  restart(): void
+  cancel(): void
+}
+
 /** Calls `callback` once `delayMs` have passed since the last restart. A cancelled timer cannot be restarted. */
-export function startRestartableTimer(timers: Timers, delayMs: number, callback: () => void) {
+export function startRestartableTimer(timers: Timers, delayMs: number, callback: () => void): RestartableTimer {
   let cancelTimer: CancelTimer | undefined = timers.after(delayMs, callback)
   return {
     restart(): void {
-      cancelTimer?.()
-      cancelTimer &&= timers.after(delayMs, callback)
+      if (cancelTimer === undefined) return
+      cancelTimer()
+      cancelTimer = timers.after(delayMs, callback)
     },
     cancel(): void {
       cancelTimer?.()

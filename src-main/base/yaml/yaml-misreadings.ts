@@ -59,9 +59,9 @@ function checkAnchor(node: Scalar, source: string, aliases: ReadonlySet<string>)
 
 function checkComment(node: Scalar, source: string): Cause | undefined {
   const [start = 0, end = 0] = node.range ?? []
-  const rest = /[ \t]*(#[^\s#].*)/y
+  const rest = /[ \t]*(?<comment>#[^\s#].*)/y
   rest.lastIndex = end
-  const comment = node.type === 'PLAIN' ? rest.exec(source)?.[1]?.trimEnd() : undefined
+  const comment = node.type === 'PLAIN' ? rest.exec(source)?.groups?.['comment']?.trimEnd() : undefined
   if (comment === undefined) return undefined
   const typed = source.slice(start, rest.lastIndex).trim()
   return { message: `YAML reads ${comment} as a comment. ${advise(typed)} Otherwise, put a space after the #.`, isCertain: false }
@@ -72,7 +72,10 @@ const advise = (typed: string): string => `If it is part of the text, write ${qu
 /** Returns the first line of a scalar as it was typed, with the tag and the anchor before it. */
 function readTyped({ range }: Scalar, source: string): string {
   const [start = 0, end = 0] = range ?? []
-  const words = source.slice(source.lastIndexOf('\n', start - 1) + 1, start).split(/(?<=\s)(?=\S)/)
-  const properties = words.slice(words.findLastIndex(word => !/^[!&]/.test(word)) + 1).join('')
-  return `${properties}${source.slice(start, end).split('\n', 1)[0]}`.trim()
+  const lineStart = source.lastIndexOf('\n', start - 1) + 1
+  const wordsBefore = source.slice(lineStart, start).split(/(?<=\s)(?=\S)/)
+  const lastOtherWord = wordsBefore.findLastIndex(word => !/^[!&]/.test(word))
+  const tagAndAnchor = wordsBefore.slice(lastOtherWord + 1).join('')
+  const [firstLine] = source.slice(start, end).split('\n', 1)
+  return `${tagAndAnchor}${firstLine}`.trim()
 }

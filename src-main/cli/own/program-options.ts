@@ -40,7 +40,7 @@ export function parseServeOptions(args: readonly string[], command: OwnCommand =
   }
 }
 
-function parseSecurity(flags: ReturnType<typeof parseFlags>): ServeOptions['security'] {
+function parseSecurity(flags: ParsedFlags): ServeOptions['security'] {
   const names = flags.all('secure-name')
   const invalidName = names.find(name => !isHostName(name))
   if (invalidName !== undefined) throw invalidValue('secure-name', 'be a host name or an address', invalidName)
@@ -50,15 +50,18 @@ function parseSecurity(flags: ReturnType<typeof parseFlags>): ServeOptions['secu
   return { names, listener }
 }
 
+const topicSpec = /^(?<name>[^:]+)(?::(?<partitions>[1-9]\d{0,5})?(?::(?<replicas>[1-9]\d?)?)?)?$/
+const topicConfigSpec = /^(?<name>[^:]+):(?<key>[^=]+)=(?<value>.*)$/s
+
 function parseTopics(specs: readonly string[], configs: readonly string[]): RequestedTopic[] {
   const topics = specs.map(spec => {
-    const [, name, partitions, replicas] = /^([^:]+)(?::([1-9]\d{0,5})?(?::([1-9]\d?)?)?)?$/.exec(spec) ?? []
+    const { name, partitions, replicas } = topicSpec.exec(spec)?.groups ?? {}
     if (name === undefined) throw invalidValue('topic', 'look like orders, orders:3 or orders:3:1', spec)
     const toCount = (text: string | undefined) => (text === undefined ? undefined : Number(text))
     return { name, partitions: toCount(partitions), replicationFactor: toCount(replicas), configs: {} as Record<string, string> }
   })
   for (const config of configs) {
-    const [, name, key, value = ''] = /^([^:]+):([^=]+)=(.*)$/s.exec(config) ?? []
+    const { name, key, value = '' } = topicConfigSpec.exec(config)?.groups ?? {}
     if (key === undefined) throw invalidValue('topic-config', 'look like orders:cleanup.policy=compact', config)
     const topic = topics.find(it => it.name === name)
     if (topic === undefined) throw invalidValue('topic-config', 'name a topic from --topic', config)
@@ -99,7 +102,7 @@ export type BrokerOptions = ReturnType<typeof nodeOptions>
 
 export const parseBrokerOptions = (args: readonly string[]) => nodeOptions('broker', parseFlags(args, ownCommands.broker))
 
-function nodeOptions(command: string, flags: ReturnType<typeof parseFlags>) {
+function nodeOptions(command: string, flags: ParsedFlags) {
   const configFile = flags.last('config')
   if (configFile === undefined) throw new UsageFailure(`${command} needs --config FILE`)
   return { configFile, overrides: parseOverrides(flags.all('override')) }
@@ -142,7 +145,7 @@ export function parseScenarioOptions(args: readonly string[]) {
 }
 
 /** The options that adapt a scenario to the user's application. */
-function parseApplicationOptions({ last }: ReturnType<typeof parseFlags>) {
+function parseApplicationOptions({ last }: ParsedFlags) {
   const guarantee = guarantees.find(it => it === last('guarantee'))
   if (guarantee === undefined && last('guarantee') !== undefined)
     throw invalidValue('guarantee', `be ${guarantees.join(' or ')}`, last('guarantee') ?? '')
@@ -162,8 +165,18 @@ function parseApplicationOptions({ last }: ReturnType<typeof parseFlags>) {
 
 const portMax = 65_535
 
+interface ParsedFlags {
+  readonly positionals: readonly string[]
+  readonly has: (name: string) => boolean
+  /** Returns every value of a flag, in order. */
+  readonly all: (name: string) => readonly string[]
+  /** Returns the last value of a flag, and throws if it is empty. */
+  readonly last: (name: string) => string | undefined
+  readonly integer: (name: string, min: number, max: number) => number | undefined
+}
+
 /** Parses the flags of a table in `flags.mjs`. Unlike in Kafka's tools, any flag may be repeated, and the last value wins. */
-function parseFlags(args: readonly string[], command: OwnCommand, positionalsMax = 0) {
+function parseFlags(args: readonly string[], command: OwnCommand, positionalsMax = 0): ParsedFlags {
   const options = Object.entries({ ...command.unused, ...command.flags }).map(([name, { value, help, letter }]) => {
     const option = value === undefined ? flag(help) : texts(value, help)
     return [name, letter === undefined ? option : withAlias<unknown>(letter, option)] as const
@@ -208,7 +221,7 @@ function parseOverrides(pairs: readonly string[]): Readonly<Record<string, strin
 }
 
 function parseFeatureLevel(pair: string): [name: string, level: number] {
-  const [, name, level] = /^([a-z.]+)=(\d{1,5})$/.exec(pair.trim()) ?? []
+  const { name, level } = /^(?<name>[a-z.]+)=(?<level>\d{1,5})$/.exec(pair.trim())?.groups ?? {}
   if (name === undefined) throw invalidValue('feature', 'look like name=level', pair)
   return [name, Number(level)]
 }

@@ -112,7 +112,7 @@ export function parseArguments<O extends Options>(
   const rest: string[] = []
   for (let at = 0; at < args.length; at++) {
     const arg = args[at] ?? ''
-    const named = optionIn(arg, options)
+    const named = findOption(arg, options)
     if (named === undefined) {
       if (/^--?[^-\d]/.test(arg)) throw unknownOption(arg, options, removedOptions)
       if (arg !== '--') rest.push(arg)
@@ -148,8 +148,8 @@ function takeValues(option: Option<unknown>, name: string, following: readonly s
   return taken.length
 }
 
-function optionIn(arg: string, options: Options): { readonly name: string; readonly value: string | undefined } | undefined {
-  const [, dashes, name = '', , value] = /^(--?)([^=]+)(=([^]*))?$/.exec(arg) ?? []
+function findOption(arg: string, options: Options): { readonly name: string; readonly value: string | undefined } | undefined {
+  const { dashes, name = '', value } = /^(?<dashes>--?)(?<name>[^=]+)(?:=(?<value>.*))?$/s.exec(arg)?.groups ?? {}
   if (dashes === undefined) return undefined
   if (Object.hasOwn(options, name)) return { name, value }
   if (dashes === '--') return undefined

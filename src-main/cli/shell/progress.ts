@@ -15,7 +15,9 @@ export function createProgressPrinter(
   nowMs: () => number = () => performance.now(),
 ): ProgressPrinter {
   let dueMs = nowMs() + intervalMs
-  const postpone = () => void (dueMs = nowMs() + intervalMs)
+  function postpone(): void {
+    dueMs = nowMs() + intervalMs
+  }
   return {
     postpone,
     report(describe) {

@@ -1,3 +1,4 @@
+// Reads schemas through Apicurio's own API, as far as versions 2 and 3 agree. Its Confluent-compatible API has no global ids.
 import { z } from 'zod'
 import type { SubjectVersion } from '../../contract/views/registry.ts'
 import { decompileProto } from '../../formats/decoders/protobuf/proto-descriptor.ts'
@@ -6,8 +7,6 @@ import type { RegisteredSchema } from '../../formats/decoders/schemas/schemas.ts
 import { HttpError } from '../http/http-error.ts'
 import type { RegistryClient } from './client.ts'
 import { parseResponse } from './schema-reader.ts'
-
-// Apicurio's own API, as far as versions 2 and 3 agree. Only it knows global ids. Confluent's API beside it has content ids.
 
 const api = 'apicurio'
 const versionsMax = 1_000
@@ -23,7 +22,11 @@ async function listVersions(client: RegistryClient, artifact: string, group = 'd
 }
 
 /** Throws HttpError. */
-export async function findGlobalId(client: RegistryClient, { subject, version }: SubjectVersion, contentId: number) {
+export async function findGlobalId(
+  client: RegistryClient,
+  { subject, version }: SubjectVersion,
+  contentId: number,
+): Promise<number> {
   const candidates = (await listVersions(client, subject)).filter(it => it.contentId === contentId)
   const found = candidates.find(it => it.version === String(version)) ?? candidates.at(-1)
   if (found === undefined) throw new HttpError('missing', `the registry reports no global id for version ${version}`)
@@ -42,7 +45,8 @@ export async function readByGlobalId(client: RegistryClient, id: number, subject
   ])
   const index = versions.findIndex(it => it.globalId === id)
   const label = versions[index]?.version ?? ''
-  const registeredAs = index < 0 ? undefined : { subject, version: /^\d+$/.test(label) ? Number(label) : index + 1 }
+  const version = /^\d+$/.test(label) ? Number(label) : index + 1
+  const registeredAs = index < 0 ? undefined : { subject, version }
   return { type, schema, references, registeredAs }
 }
 
@@ -69,7 +73,7 @@ async function readImports(client: RegistryClient, id: number): Promise<readonly
     return references
   }
   const direct = await listReferences(id).catch((error: unknown) => {
-    if (error instanceof HttpError && error.kind === 'missing') return []
+    if (isMissing(error)) return []
     throw error
   })
   return await resolveReferences(direct, async (_artifact, globalId) => ({
@@ -93,10 +97,13 @@ export async function readByEitherId(
   const found = results.flatMap(it => (it.status === 'fulfilled' ? [it.value] : []))
   const own = found.filter(it => it.registeredAs?.subject === subject)
   const [chosen, rival] = own.length > 0 ? own : found
-  const isUnknown = error !== undefined && own.length === 0 && !(error instanceof HttpError && error.kind === 'missing')
-  if (chosen === undefined || isUnknown) throw error
+  // If the lookup of the usual kind has failed, a schema of another artifact may be the wrong one.
+  const hasLookupFailed = error !== undefined && !isMissing(error)
+  if (chosen === undefined || (hasLookupFailed && own.length === 0)) throw error
   return rival === undefined || rival.schema === chosen.schema ? chosen : { ...chosen, rival }
 }
+
+const isMissing = (error: unknown): boolean => error instanceof HttpError && error.kind === 'missing'
 
 type ApicurioIdKind = NonNullable<RegisteredSchema['idKind']>
 
@@ -104,7 +111,7 @@ const avroTypes: ReadonlySet<unknown> = new Set(
   'null boolean int long float double bytes string record error enum array map fixed'.split(' '),
 )
 
-/** Apicurio responds with only the text. */
+/** Apicurio responds with the text of a schema, but not with its type. */
 function inferSchemaType(schema: string): RegisteredSchema['type'] {
   let value: unknown
   try {
@@ -115,5 +122,6 @@ function inferSchemaType(schema: string): RegisteredSchema['type'] {
   }
   if (Array.isArray(value) || typeof value === 'string') return 'AVRO'
   const { type, $schema, properties } = (value ?? {}) as { type?: unknown; $schema?: unknown; properties?: unknown }
-  return $schema === undefined && properties === undefined && (avroTypes.has(type) || typeof type === 'object') ? 'AVRO' : 'JSON'
+  if ($schema !== undefined || properties !== undefined) return 'JSON'
+  return avroTypes.has(type) || typeof type === 'object' ? 'AVRO' : 'JSON'
 }

@@ -26,10 +26,10 @@ type RestartDecision =
   | { readonly restart: Exclude<RestartState, 'pending'> }
   | { readonly restart: 'pending'; readonly attempt: number; readonly delayMs: number; readonly spaceWaitMs: number }
 
-/** Only causes that pass lead to a restart. It would hide a bug, and a broker whose disk was unmounted would come back empty. */
+/** Restarts only after a transient cause. Otherwise a restart would hide a bug, or bring a broker with an unmounted disk back empty. */
 function decideRestart({ cause, ranForMs, attempts }: BrokerOutage): RestartDecision {
   if (cause === 'fault') return { restart: 'cancelled' }
-  // A failed attempt to restart is always repeated, because the other voters may only be down still.
+  // A failed attempt to restart is always repeated, because the other voters may still be down.
   const hasFailedWhileRunning = ranForMs !== undefined
   if (cause === undefined && hasFailedWhileRunning) return { restart: 'abandoned' }
   const counted = (ranForMs ?? 0) >= stableMs ? 0 : attempts

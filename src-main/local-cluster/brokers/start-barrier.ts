@@ -21,6 +21,10 @@ export function startBarrier(run: RunBroker): StartBarrier {
       if (pendingCount === 0) admitClients()
     }
   }
+  async function holdWhenReady(handle: BrokerHandle): Promise<void> {
+    const offset = await handle.ready
+    waiting.set(handle, offset)
+  }
   function admitClients(): void {
     // At the highest of these offsets, the metadata lists all of these brokers.
     const offset = Math.max(...waiting.values())
@@ -32,7 +36,7 @@ export function startBarrier(run: RunBroker): StartBarrier {
     run(...args) {
       const handle = run(...args)
       // Whoever started the broker reports its failure.
-      during(async () => void waiting.set(handle, await handle.ready)).catch(() => undefined)
+      during(() => holdWhenReady(handle)).catch(() => undefined)
       return handle
     },
   }

@@ -47,17 +47,17 @@ interface BrokerFiles {
 
 const env: ReadingEnv = { disk: nodeDisk, crc32c, compression: nodeCompression }
 
-type WithLog = BrokerFiles & { readonly logEnd: OffsetAndEpoch }
+type BrokerWithLog = BrokerFiles & { readonly logEnd: OffsetAndEpoch }
 
 /**
  * Prepares the directory of a broker that is about to start, so that it cannot outvote or replace what the other brokers have. Returns a
  * warning if something was missing. Throws FailureError if no broker has the cluster's metadata any more.
  */
 export function repairBrokerDirectory(cluster: Cluster, brokerId: number): string | undefined {
-  const brokers = membersOf(cluster).map(member => inspect(cluster, member.brokerId))
+  const brokers = membersOf(cluster).map(member => inspectDirectory(cluster, member.brokerId))
   const own = brokers.find(broker => broker.brokerId === brokerId)
   const newest = findNewestLog(brokers)
-  if (isMetadataLost(cluster, brokers, newest)) throw metadataLost(cluster)
+  if (isMetadataLost(cluster, brokers, newest)) throw createMetadataLostError(cluster)
   // Static voters have no log before their first start.
   const isNewCluster = newest?.logEnd.endOffset === 0 && !hasDynamicVoters(cluster)
   if (own === undefined || newest === undefined || isNewCluster) return undefined
@@ -74,7 +74,7 @@ export function repairBrokerDirectory(cluster: Cluster, brokerId: number): strin
   return isRolledBack ? `${own.path} is older than the broker’s last run, as if it had been restored from a backup` : undefined
 }
 
-function inspect({ dataDirectory }: Cluster, brokerId: number): BrokerFiles {
+function inspectDirectory({ dataDirectory }: Cluster, brokerId: number): BrokerFiles {
   const path = brokerDirectory(dataDirectory, brokerId)
   const disk = readSettled(path, nodeDisk)
   const names = disk.exists(path) ? disk.list(path) : []
@@ -83,9 +83,9 @@ function inspect({ dataDirectory }: Cluster, brokerId: number): BrokerFiles {
   return { brokerId, path, disk, names, logEnd: findStoredLogEnd(`${path}/${metadataDirectoryName}`, disk), cleanEpoch }
 }
 
-/** By Raft's election rule, so it has every committed record that any of the logs has. */
-function findNewestLog(brokers: readonly BrokerFiles[]): WithLog | undefined {
-  let newest: WithLog | undefined
+/** Compares the logs by Raft's election rule, so the newest one has every committed record that any of them has. */
+function findNewestLog(brokers: readonly BrokerFiles[]): BrokerWithLog | undefined {
+  let newest: BrokerWithLog | undefined
   for (const broker of brokers) {
     const { logEnd } = broker
     if (logEnd !== undefined && (newest === undefined || !isAtLeast(newest.logEnd, logEnd))) newest = { ...broker, logEnd }
@@ -93,7 +93,7 @@ function findNewestLog(brokers: readonly BrokerFiles[]): WithLog | undefined {
   return newest
 }
 
-function isMetadataLost(cluster: Cluster, brokers: readonly BrokerFiles[], newest: WithLog | undefined): boolean {
+function isMetadataLost(cluster: Cluster, brokers: readonly BrokerFiles[], newest: BrokerWithLog | undefined): boolean {
   if (newest === undefined && hasDynamicVoters(cluster)) return true
   const endOffset = newest?.logEnd.endOffset ?? 0
   // A broker epoch is the offset of the broker's registration.
@@ -109,7 +109,7 @@ function isLivePartition(name: string): boolean {
   return parsed !== undefined && parsed.suffix === undefined
 }
 
-function metadataLost({ dataDirectory }: Cluster): FailureError {
+function createMetadataLostError({ dataDirectory }: Cluster): FailureError {
   const message =
     `no broker in ${dataDirectory} has a complete metadata log (${metadataDirectoryName}), which lists the cluster’s topics. ` +
     'Restore the directory from a backup, or start a new cluster with another --data directory. ' +
@@ -118,7 +118,7 @@ function metadataLost({ dataDirectory }: Cluster): FailureError {
 }
 
 /** The quorum knows a voter by its directory id. With a new one, it would be an observer, and two such losses would end the quorum. */
-function recreateVoter(cluster: Cluster, own: BrokerFiles, newest: WithLog): string | undefined {
+function recreateVoter(cluster: Cluster, own: BrokerFiles, newest: BrokerWithLog): string | undefined {
   const { image, voters } = readStoredMetadata(newest.path, env)
   const hasRun = image.brokers.has(own.brokerId)
   const directoryId = voters?.get(own.brokerId)?.directoryId
@@ -145,11 +145,11 @@ function recreateVoter(cluster: Cluster, own: BrokerFiles, newest: WithLog): str
  * A broker epoch is the offset of the broker's registration, and a broker is unfenced only after it has stored that record. So a log that
  * ends before it is from an earlier run, unless the clean-shutdown marker shows that only the log was cut short.
  */
-const isFromEarlierRun = ({ logEnd, cleanEpoch = -1 }: WithLog, lastBrokerEpoch: number): boolean =>
+const isFromEarlierRun = ({ logEnd, cleanEpoch = -1 }: BrokerWithLog, lastBrokerEpoch: number): boolean =>
   lastBrokerEpoch >= logEnd.endOffset && cleanEpoch < lastBrokerEpoch
 
 /** Whether the voters that lack the newest records could elect one of themselves. */
-function canOutvote(cluster: Cluster, brokers: readonly BrokerFiles[], newest: WithLog): boolean {
+function canOutvote(cluster: Cluster, brokers: readonly BrokerFiles[], newest: BrokerWithLog): boolean {
   const voters = brokers.filter(({ brokerId }) => isVoter(cluster, brokerId))
   const behind = voters.filter(({ logEnd }) => logEnd === undefined || !isAtLeast(logEnd, newest.logEnd))
   return behind.length * 2 > voters.length
@@ -167,7 +167,7 @@ function markAsIncomplete({ path }: BrokerFiles, partitions: readonly TopicParti
   replaceWhole(path, missingRecordsName, [new TextEncoder().encode(text)], nodeDisk)
 }
 
-/** The source may be running: any prefix of its log is a valid state for a follower. The target keeps its vote. */
+/** The source broker may be running, since any prefix of its log is a valid state for a follower. The target keeps its vote. */
 function copyMetadataLog({ dataDirectory }: Cluster, from: BrokerFiles, to: BrokerFiles): void {
   const source = `${from.path}/${metadataDirectoryName}`
   const target = `${to.path}/${metadataDirectoryName}`

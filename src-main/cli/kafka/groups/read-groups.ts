@@ -66,8 +66,8 @@ export async function readGroupOffsets(
   endOptions: RetryOptions = {},
 ): Promise<readonly (ReadGroup | FailedGroup)[]> {
   // Like Kafka's tool, this reads committed offsets whatever the type of the group.
-  const located = batch.flatMap(it => ('error' in it ? [] : { ...it, type: 'consumer' }))
-  const commits = await readOffsetsOfGroups(client, located)
+  const described = batch.flatMap(it => ('error' in it ? [] : { ...it, type: 'consumer' }))
+  const commits = await readOffsetsOfGroups(client, described)
   const assigned = batch.map(group => {
     if ('error' in group) return group
     const committed = commits.get(group.groupId) ?? []
@@ -78,7 +78,7 @@ export async function readGroupOffsets(
   const ends = await lookUpOffsets(client, partitions, 'latest', endOptions)
   const toOffset = ({ commit, ...row }: Row): GroupOffset => {
     const committed = commit?.offset ?? null
-    const end = ends.get(nameOf(row)) ?? null
+    const end = ends.get(toPartitionName(row)) ?? null
     const leaderEpoch = commit === undefined || commit.leaderEpoch < 0 ? null : commit.leaderEpoch
     return { ...row, committed, leaderEpoch, end, lag: committed === null || end === null ? null : end - committed }
   }
@@ -90,12 +90,12 @@ interface Row extends TopicPartition, Pick<GroupOffset, 'member'> {
 }
 
 function listRows({ members }: GroupDescription, offsets: readonly CommittedOffset[]): Row[] {
-  const commits = new Map(offsets.map(it => [nameOf(it), it]))
+  const commits = new Map(offsets.map(it => [toPartitionName(it), it]))
   const assigned = members.flatMap(member => sortPartitions(member.assignment).map(it => ({ ...it, member })))
-  const names = new Set(assigned.map(nameOf))
-  const others = sortPartitions(offsets.filter(it => !names.has(nameOf(it))))
+  const names = new Set(assigned.map(toPartitionName))
+  const others = sortPartitions(offsets.filter(it => !names.has(toPartitionName(it))))
   const all = [...assigned, ...others.map(({ topic, partition }) => ({ topic, partition, member: null }))]
-  return all.map(it => ({ ...it, commit: commits.get(nameOf(it)) }))
+  return all.map(it => ({ ...it, commit: commits.get(toPartitionName(it)) }))
 }
 
 /** Returns the offsets by partition name. Those that could not be read are missing. */
@@ -107,7 +107,7 @@ export async function lookUpOffsets(
 ): Promise<ReadonlyMap<string, number>> {
   const queries = new Map(partitions.map(({ topic, partition }) => [partitionName(topic, partition), { topic, partition, at }]))
   const responses = await listOffsets(client, [...queries.values()], options)
-  return new Map(responses.filter(it => it.error === 'NONE').map(it => [nameOf(it), it.offset]))
+  return new Map(responses.filter(it => it.error === 'NONE').map(it => [toPartitionName(it), it.offset]))
 }
 
-const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
+const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)

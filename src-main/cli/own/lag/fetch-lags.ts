@@ -5,6 +5,7 @@ import { type Lag, sumLags, toLag, unknownLag } from '../../../contract/lag.ts'
 import { type FailedGroup, type GroupOffset, lookUpOffsets, readGroupOffsets } from '../../kafka/groups/read-groups.ts'
 
 export interface PrintedLag extends GroupOffset {
+  /** The unread records that retention has deleted. */
   readonly removed: number
   /** True if the partition may have records, but its lag is unknown, for example because nothing is committed. */
   readonly isUnknown: boolean
@@ -29,23 +30,24 @@ export async function fetchLagsOfGroups(
   const results = (await readGroupOffsets(client, batch, offsetOptions)).map(result =>
     'error' in result ? result : { ...result, others: listOtherPartitions(client, result.offsets) },
   )
-  const read = results.flatMap(it => ('error' in it ? [] : it))
-  const others = read.flatMap(it => it.others)
+  const groups = results.flatMap(it => ('error' in it ? [] : it))
+  const others = groups.flatMap(it => it.others)
   const ends = await lookUpOffsets(client, others, 'latest', offsetOptions)
   // The start offset cannot change a lag of zero.
-  const lagging = read.flatMap(it => it.offsets.filter(({ end, lag }) => end !== null && lag !== 0))
+  const lagging = groups.flatMap(it => it.offsets.filter(({ end, lag }) => end !== null && lag !== 0))
   const starts = await lookUpOffsets(
     client,
-    [...lagging, ...others.filter(it => ends.has(nameOf(it)))],
+    [...lagging, ...others.filter(it => ends.has(toPartitionName(it)))],
     'earliest',
     offsetOptions,
   )
   const uncommitted = { member: null, committed: null, leaderEpoch: null, lag: null }
   return results.map(result => {
     if ('error' in result) return result
-    const unlisted = result.others.map(it => ({ ...it, ...uncommitted, end: ends.get(nameOf(it)) ?? null }))
-    const offsets = [...result.offsets, ...unlisted.filter(it => it.end !== starts.get(nameOf(it)))]
-    return { groupId: result.group.groupId, lags: offsets.map(it => toPartitionLag(it, starts.get(nameOf(it)))) }
+    const unlisted = result.others.map(it => ({ ...it, ...uncommitted, end: ends.get(toPartitionName(it)) ?? null }))
+    const nonEmpty = unlisted.filter(it => it.end !== starts.get(toPartitionName(it)))
+    const offsets = [...result.offsets, ...nonEmpty]
+    return { groupId: result.group.groupId, lags: offsets.map(it => toPartitionLag(it, starts.get(toPartitionName(it)))) }
   })
 }
 
@@ -55,13 +57,13 @@ export async function fetchLags(client: KafkaClient, group: GroupDescription): P
   return result?.lags ?? []
 }
 
-/** The lookup of the end offsets has loaded the metadata of these topics. */
+/** Returns the remaining partitions of the listed topics. Looking up the end offsets has already loaded their metadata. */
 function listOtherPartitions(client: KafkaClient, listed: readonly TopicPartition[]): TopicPartition[] {
-  const names = new Set(listed.map(nameOf))
+  const names = new Set(listed.map(toPartitionName))
   const { topics } = client.cluster()
   return [...new Set(listed.map(it => it.topic))]
     .flatMap(topic => topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? [])
-    .filter(it => !names.has(nameOf(it)))
+    .filter(it => !names.has(toPartitionName(it)))
 }
 
 function toPartitionLag(offset: GroupOffset, start: number | undefined): PrintedLag {
@@ -77,4 +79,4 @@ function toPartitionLag(offset: GroupOffset, start: number | undefined): Printed
 export const sumPartitionLags = (lags: readonly PrintedLag[]): Lag =>
   sumLags(lags.map(it => (it.isUnknown ? unknownLag : toLag(it.lag ?? 0))))
 
-const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
+const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)

@@ -69,9 +69,9 @@ export async function browseRecords(
   })
   if (resolved.unreadable !== null) throw new CommandFailure(resolved.unreadable)
   const fromMs = start.kind === 'time' ? start.timestampMs : 0
-  let hasEarlier = false
+  let hasRecordsBeforeStart = false
   const deliver = (records: readonly BrowsedRecord[]) => {
-    hasEarlier ||= records.some(({ record }) => record.timestampMs >= 0 && record.timestampMs < fromMs)
+    hasRecordsBeforeStart ||= records.some(({ record }) => record.timestampMs >= 0 && record.timestampMs < fromMs)
     const { decoding } = request
     if (decoding === undefined || !search.filter.hasPoisonTerm) return take(records)
     return take(records.map(it => ({ ...it, poison: describePoison(it.record, decoding) })))
@@ -81,16 +81,19 @@ export async function browseRecords(
   const offsets = countOffsets(resolved.ranges)
   const read: ResolvedSelection['read'] = (ranges, onChunk) =>
     resolved.read(ranges, async chunk => {
-      const goesOn = await onChunk(chunk)
+      const shouldContinue = await onChunk(chunk)
       request.onProgress?.(search.scanned, offsets)
-      return goesOn
+      return shouldContinue
     })
   const deliverMatches = (chunk: FetchedChunk) => {
     const found: BrowsedRecord[] = []
     return search.read(chunk, {
       found: record => isShown(record) && found.push({ topic, partition: chunk.partition, record }),
       async flush() {
-        if (found.length > 0 && !(await deliver(found.splice(0)))) return false
+        if (found.length > 0) {
+          const wantsMore = await deliver(found.splice(0))
+          if (!wantsMore) return false
+        }
         // With a slow filter, one chunk can take many seconds.
         request.signal.throwIfAborted()
         request.onProgress?.(search.scanned, offsets)
@@ -117,20 +120,20 @@ export async function browseRecords(
     isInterrupted = true
     if (newest !== null) await deliver(keepNewest(candidates, newest))
   }
-  return conclude(search, resolved, { isInterrupted, hasEarlier })
+  return conclude(search, resolved, { isInterrupted, hasRecordsBeforeStart })
 }
 
 function conclude(
   search: RecordSearch,
   resolved: ResolvedSelection,
-  { isInterrupted, hasEarlier }: Record<'isInterrupted' | 'hasEarlier', boolean>,
+  { isInterrupted, hasRecordsBeforeStart }: Record<'isInterrupted' | 'hasRecordsBeforeStart', boolean>,
 ): FilterOutcome {
   const failure = search.failure()
   if (failure !== null) throw new CommandFailure(failure)
   const detail = `partial result: the search was interrupted after ${plural(search.scanned, 'record')}`
   const coverage = resolved.coverage(search.gaps(), isInterrupted ? [createGap('limit', { detail })] : [])
   const { explanation } = search.explain(!isInterrupted)
-  const notes = [...listGaps(coverage), ...listHintMessages(explanation), ...(hasEarlier ? [earlierNote] : [])]
+  const notes = [...listGaps(coverage), ...listHintMessages(explanation), ...(hasRecordsBeforeStart ? [earlierNote] : [])]
   return {
     failed: search.filter.undecodable,
     firstProblem: search.filter.firstProblem ?? undefined,
@@ -250,14 +253,9 @@ export function formatValue({ record }: BrowsedRecord, decoding: Decoding, onFai
     return `0x${extractHex(value)}`
   // In valid JSON, these characters are only whitespace. Printing the parsed value instead would round large numbers.
   const isIndentedJson = /[\t\n\r]/.test(value) && tryParseJson(value) !== undefined
-  return withoutControls(
-    isIndentedJson
-      ? value
-          .split(/[\t\n\r]/)
-          .map(line => line.trim())
-          .join('')
-      : value,
-  )
+  if (!isIndentedJson) return withoutControls(value)
+  const lines = value.split(/[\t\n\r]/).map(line => line.trim())
+  return withoutControls(lines.join(''))
 }
 
 /** A header that isn't UTF-8 is decoded or printed in hex, because converting it to text would lose bytes. */

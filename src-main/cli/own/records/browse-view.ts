@@ -1,3 +1,4 @@
+// What `browse --view` needs beyond the plain command, which never loads this file.
 import { parseField, type RecordField } from '../../../shared/fields/record-field.ts'
 import { builtInColumnNames } from '../../../shared/fields/view-columns.ts'
 import { tmpdir } from 'node:os'
@@ -23,8 +24,6 @@ import { CommandFailure } from '../../shell/failure.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import type { BrowsedRecord } from './browse-records.ts'
 import { localTimeZone, type SelectionFlags } from './selection-options.ts'
-
-/** What `browse --view` needs beyond the plain command, which never loads this file. */
 
 export interface BrowsedView {
   readonly view: SavedView
@@ -67,19 +66,22 @@ function findView(name: string, { views, path, problem }: SavedFileState): Saved
   const alike = views.filter(view => view.name.toLowerCase() === typed)
   const found = views.find(view => view.name === name) ?? (alike.length === 1 ? alike[0] : undefined)
   if (found !== undefined) return found
-  const distanceTo = (other: string) =>
-    other.toLowerCase().includes(typed) ? 0 : editDistance(typed.slice(0, 100), other.toLowerCase())
-  const ranked = views.map(view => ({ name: view.name, distance: distanceTo(view.name) })).sort((a, b) => a.distance - b.distance)
+  const names = views.map(view => view.name)
+  throw new CommandFailure(withoutControls(`no view ${JSON.stringify(name)} in ${path}: ${suggestViews(typed, names)}`))
+}
+
+/** Suggests the names that resemble the typed one, which is in lower case. If there are none, lists the existing names. */
+function suggestViews(typed: string, names: readonly string[]): string {
+  if (names.length === 0) return 'it has none'
+  const measureDistance = (name: string) => (name.includes(typed) ? 0 : editDistance(typed.slice(0, 100), name))
+  const ranked = names
+    .map(name => ({ name, distance: measureDistance(name.toLowerCase()) }))
+    .sort((a, b) => a.distance - b.distance)
+  const quoteFirst = (candidates: typeof ranked) => candidates.slice(0, nearNamesMax).map(it => JSON.stringify(it.name))
   const near = ranked.filter(({ distance }) => distance <= Math.max(1, typed.length / 3))
-  const list = (names: typeof ranked, separator: string) =>
-    names
-      .slice(0, nearNamesMax)
-      .map(it => JSON.stringify(it.name))
-      .join(separator)
-  const others = ranked.length > nearNamesMax ? ` and ${ranked.length - nearNamesMax} more` : ''
-  const known = ranked.length === 0 ? 'it has none' : `it has ${list(ranked, ', ')}${others}`
-  const advice = near.length === 0 ? known : `did you mean ${list(near, ' or ')}?`
-  throw new CommandFailure(withoutControls(`no view ${JSON.stringify(name)} in ${path}: ${advice}`))
+  if (near.length > 0) return `did you mean ${quoteFirst(near).join(' or ')}?`
+  const more = ranked.length > nearNamesMax ? ` and ${ranked.length - nearNamesMax} more` : ''
+  return `it has ${quoteFirst(ranked).join(', ')}${more}`
 }
 
 /** Anyone can change a shared file, so the user must have seen its code or regular expression, as in the UI. */
@@ -93,9 +95,10 @@ function assertHarmless({ name, query }: SavedView): void {
 
 function mergeFlags(view: SavedView, given: SelectionFlags): SelectionFlags {
   const query = given.query ?? (view.query === '' ? undefined : view.query)
+  const viewFrom = given.offsets === undefined ? view.from : undefined
   return {
     ...given,
-    from: given.from ?? (given.offsets === undefined ? (view.from ?? undefined) : undefined),
+    from: given.from ?? viewFrom ?? undefined,
     partition: given.partition?.length ? given.partition : view.partitions?.map(String),
     query,
     'match-case': given['match-case'] === true || (view.caseSensitive && query !== undefined),
@@ -111,8 +114,13 @@ function resolveRange(view: SavedView, given: SelectionFlags): Partial<ResolvedR
   return { ...(keepsStart ? { start: range.start } : {}), ...(given.until === undefined ? { untilMs: range.untilMs } : {}) }
 }
 
-/** The view's columns, separated by tabs. */
-export function createTable(columns: readonly string[], decoding: Decoding) {
+interface ViewTable {
+  readonly header: string
+  format(record: BrowsedRecord): string
+}
+
+/** Formats the view's columns, separated by tabs. */
+export function createTable(columns: readonly string[], decoding: Decoding): ViewTable {
   const cells = createViewCells(columns, decoding, localTimeZone())
   const join = (row: readonly (string | number | null)[]) => row.map(cell => withoutControls(String(cell ?? ''))).join('\t')
   return { header: join(cells.titles), format: ({ partition, record }: BrowsedRecord) => join(cells.whole(partition, record)) }
@@ -126,11 +134,21 @@ interface SortOptions {
   readonly io: CommandIo
 }
 
+interface SortedOutput {
+  add(records: readonly BrowsedRecord[]): Promise<void>
+  /** Prints the sorted lines. */
+  finish(): Promise<void>
+  close(): Promise<void>
+}
+
 /** Holds the lines back until all records have been read. Those that don't fit into memory wait in a temporary file. */
-export function createSortedOutput({ io, ...options }: SortOptions, format: (record: BrowsedRecord) => string | undefined) {
+export function createSortedOutput(
+  { io, ...options }: SortOptions,
+  format: (record: BrowsedRecord) => string | undefined,
+): SortedOutput {
   const sorter = new RecordSorter({ ...options, openScratchFile: () => openScratchFile(tmpdir()), signal: io.signal })
-  let last = Promise.resolve()
-  const add = async (records: readonly BrowsedRecord[]) => {
+  let lastAddition = Promise.resolve()
+  const addToSorter = async (records: readonly BrowsedRecord[]) => {
     for (const one of records) {
       const line = format(one)
       if (line !== undefined) sorter.add(one.partition, one.record, Buffer.from(`${line}\n`))
@@ -139,7 +157,10 @@ export function createSortedOutput({ io, ...options }: SortOptions, format: (rec
   }
   return {
     /** Several brokers respond at the same time, but calls of the sorter must not overlap. */
-    add: (records: readonly BrowsedRecord[]) => (last = last.then(() => add(records))),
+    add(records) {
+      lastAddition = lastAddition.then(() => addToSorter(records))
+      return lastAddition
+    },
     async finish() {
       try {
         for await (const lines of sorter.lines()) await io.write(Buffer.concat(lines))

@@ -40,7 +40,7 @@ export const browse = command({
   ],
   async run(context) {
     const { given, io } = context
-    const saved = given.view === undefined ? undefined : await (await import('./browse-view.ts')).openView(given.view, given, io)
+    const saved = await openRequestedView(context)
     const { selection, isCapped } = selectRecords(context, saved)
     const { topic } = selection
     const registry = await findBrowseRegistry(context)
@@ -81,9 +81,16 @@ export const browse = command({
   },
 })
 
+async function openRequestedView({ given, io }: Context): Promise<BrowsedView | undefined> {
+  if (given.view === undefined) return undefined
+  const { openView } = await import('./browse-view.ts')
+  return await openView(given.view, given, io)
+}
+
 function selectRecords(context: Context, saved: BrowsedView | undefined) {
   const { given } = context
-  const topic = (parseTopics(context).length === 0 ? saved?.view.topic : undefined) ?? parseTopic(context)
+  const viewTopic = parseTopics(context).length === 0 ? saved?.view.topic : undefined
+  const topic = viewTopic ?? parseTopic(context)
   if (given.values && given.json) throw new UsageFailure('give --values or --json, not both')
   const isCapped = (given.newest ?? given.from ?? given.offsets ?? saved?.range.start) === undefined
   const parsed = parseSelection({ ...(saved?.flags ?? given), newest: isCapped ? newestDefault : given.newest }, { newestMin: 0 })
