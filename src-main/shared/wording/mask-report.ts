@@ -1,3 +1,4 @@
+// The text of a masking report, for the CLI and the UI.
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import type { NameGroup, SafeValues } from '../../contract/views/masking.ts'
 import { formatCount, plural } from '../text/numbers.ts'
@@ -20,58 +21,93 @@ const treeLevels = 2
 const dottedNamesMax = 1_000
 const sharedNamesMax = 30
 
+/** The names in a field's path. */
 type Steps = readonly string[]
 
-/** Groups paths by their first step, and by the further steps that a whole group shares. Each group has the rest of its paths. */
-function groupPaths(paths: readonly Steps[]): { name: string; inner: Steps[] }[] {
-  const groups = new Map<string, Steps[]>()
-  for (const [name, ...rest] of paths) {
-    if (name === undefined) continue
-    const group = groups.get(name) ?? []
-    group.push(rest)
-    groups.set(name, group)
-  }
-  return Array.from(groups, ([name, inner]) => {
-    const [only] = inner.every(steps => steps[0] === inner[0]?.[0]) ? groupPaths(inner) : []
-    return only === undefined ? { name, inner } : { name: `${name}.${only.name}`, inner: only.inner }
-  })
+interface PathGroup {
+  /** The steps that all paths of the group start with, joined by dots. */
+  readonly name: string
+  /** The remaining steps of each path. */
+  readonly rests: readonly Steps[]
 }
 
-/** Draws paths as a tree. The largest branches get a line, and smaller or deeper ones only a count. */
-function drawTree(paths: readonly Steps[], levels: number): { text: string; tree: string[] } {
+/** Groups paths by their first step. */
+function groupPaths(paths: readonly Steps[]): PathGroup[] {
+  const restsByName = new Map<string, Steps[]>()
+  for (const [name, ...rest] of paths) {
+    if (name === undefined) continue
+    const rests = restsByName.get(name) ?? []
+    rests.push(rest)
+    restsByName.set(name, rests)
+  }
+  return Array.from(restsByName, ([name, rests]) => extendGroupName({ name, rests }))
+}
+
+/** Moves the further steps that all paths of a group share into its name. */
+function extendGroupName(group: PathGroup): PathGroup {
+  const { name, rests } = group
+  const nextStep = rests[0]?.[0]
+  if (nextStep === undefined || rests.some(rest => rest[0] !== nextStep)) return group
+  return extendGroupName({ name: `${name}.${nextStep}`, rests: rests.map(rest => rest.slice(1)) })
+}
+
+const formatGroup = ({ name, rests }: PathGroup): string => (rests.length > 1 ? `${name} (${formatCount(rests.length)})` : name)
+
+/** Draws paths as a tree. The largest groups become branches with lines of their own, and `summary` lists the others. */
+function drawTree(paths: readonly Steps[], levels: number): { summary: string; lines: string[] } {
   const groups = groupPaths(paths)
-  const branches = groups
-    .filter(it => levels > 0 && it.inner.length > 1)
-    .sort((left, right) => right.inner.length - left.inner.length)
-    .slice(0, branchesMax)
-  const label = ({ name, inner }: (typeof groups)[number]) => (inner.length > 1 ? `${name} (${formatCount(inner.length)})` : name)
-  const tree = branches.flatMap(group => {
-    const branch = drawTree(group.inner, levels - 1)
-    return [`${label(group)}${branch.text && `: ${branch.text}`}`, ...branch.tree.map(line => `  ${line}`)]
-  })
+  const expandable = levels > 0 ? groups.filter(group => group.rests.length > 1) : []
+  const branches = expandable.sort((left, right) => right.rests.length - left.rests.length).slice(0, branchesMax)
+  const summarized = groups.filter(group => !branches.includes(group)).map(formatGroup)
   // A branch is a field too if it has map keys or text of its own.
-  const own = paths.some(steps => steps.length === 0) ? ['(itself)'] : []
-  return { text: formatList([...own, ...groups.filter(it => !branches.includes(it)).map(label)], namesPerLineMax), tree }
+  if (paths.some(steps => steps.length === 0)) summarized.unshift('(itself)')
+  return { summary: formatList(summarized, namesPerLineMax), lines: branches.flatMap(branch => drawBranch(branch, levels - 1)) }
+}
+
+function drawBranch(branch: PathGroup, levels: number): string[] {
+  const { summary, lines } = drawTree(branch.rests, levels)
+  const heading = summary === '' ? formatGroup(branch) : `${formatGroup(branch)}: ${summary}`
+  return [heading, ...lines.map(line => `  ${line}`)]
 }
 
 /** Splits a path at the dots that are not part of a name. */
 function splitPath(path: string, dottedNames: readonly string[]): Steps {
   const steps: string[] = []
   for (const part of path.split('.')) {
-    const joined = `${steps.at(-1)}.${part.replaceAll('[]', '')}.`
-    steps.push(dottedNames.some(name => `${name}.`.startsWith(joined)) ? `${steps.pop()}.${part}` : part)
+    const previous = steps.at(-1)
+    if (previous !== undefined && continuesName(previous, part, dottedNames)) steps[steps.length - 1] = `${previous}.${part}`
+    else steps.push(part)
   }
   return steps
 }
 
+function continuesName(start: string, part: string, dottedNames: readonly string[]): boolean {
+  const joined = `${start}.${part.replaceAll('[]', '')}`
+  return dottedNames.some(name => name === joined || name.startsWith(`${joined}.`))
+}
+
+const createLine = (label: string, text: string, tree: readonly string[] = []): ReportLine => ({
+  label,
+  text,
+  tree,
+  isWarning: false,
+})
+const createWarning = (label: string, text: string, tree: readonly string[] = []): ReportLine => ({
+  label,
+  text,
+  tree,
+  isWarning: true,
+})
+
+/** Lists a few fields in one line, and draws more as a tree. */
 function describeFields(label: string, fields: readonly string[], { dottedNames = [] }: MaskReport): ReportLine[] {
   if (fields.length === 0) return []
   const list = fields.join(', ')
-  if (fields.length <= listedFieldsMax && list.length <= listedCharsMax)
-    return [{ label, text: list, tree: [], isWarning: false }]
-  const paths = fields.map(field => splitPath(field, dottedNames.slice(0, dottedNamesMax)))
-  const { text, tree } = drawTree(paths, treeLevels)
-  return [{ label, text: plural(fields.length, 'field'), tree: text === '' ? tree : [text, ...tree], isWarning: false }]
+  if (fields.length <= listedFieldsMax && list.length <= listedCharsMax) return [createLine(label, list)]
+  const consideredNames = dottedNames.slice(0, dottedNamesMax)
+  const paths = fields.map(field => splitPath(field, consideredNames))
+  const { summary, lines } = drawTree(paths, treeLevels)
+  return [createLine(label, plural(fields.length, 'field'), summary === '' ? lines : [summary, ...lines])]
 }
 
 export const safeValuesCaution = 'These values stay because they look safe, which is only a guess'
@@ -82,7 +118,19 @@ export const formatSafeValues = (safeValues: readonly SafeValues[]): string[] =>
 
 function describeSafeValues({ safeValues = [] }: MaskReport, howToMask: string): ReportLine[] {
   if (safeValues.length === 0) return []
-  return [{ label: 'guessed', text: `${safeValuesCaution}. ${howToMask}`, tree: formatSafeValues(safeValues), isWarning: true }]
+  return [createWarning('guessed', `${safeValuesCaution}. ${howToMask}`, formatSafeValues(safeValues))]
+}
+
+function describeUnreviewedNames({ unreviewedNames = 0 }: MaskReport, howToReview: string): ReportLine[] {
+  if (unreviewedNames === 0) return []
+  const namesStay = plural(unreviewedNames, 'name stays', 'names stay')
+  return [createWarning('unreviewed', `${namesStay}, and may be data, also in this report. ${howToReview}`)]
+}
+
+function describeSharedNames({ sharedNames = [] }: MaskReport): ReportLine[] {
+  if (sharedNames.length === 0) return []
+  const names = formatList(sharedNames, sharedNamesMax)
+  return [createWarning('review first', `These names stay because most records share them: ${names}`)]
 }
 
 const timeTexts = { keep: 'timestamps are not shifted', shift: 'times are shifted into the past by a secret number of weeks' }
@@ -91,7 +139,7 @@ const unmaskableTexts = { skip: 'are skipped', placeholder: 'become placeholders
 function describeOptions({ times, unmaskable }: MaskReport): ReportLine[] {
   if (times === undefined || unmaskable === undefined) return []
   const text = `${timeTexts[times]}, and records that cannot be masked ${unmaskableTexts[unmaskable]}`
-  return [{ label: 'options', text, tree: [], isWarning: false }]
+  return [createLine('options', text)]
 }
 
 /** Sentences that name the options of the CLI, or the controls of the UI. */
@@ -104,18 +152,14 @@ export const howToMaskInCli = 'If one is private, add --mask FIELD.'
 
 /** Describes what masking did to a topic. What needs a check comes first. Slices and copies list the skipped records themselves. */
 export function describeMasking(report: MaskReport, { howToReview, howToMask }: MaskingAdvice): ReportLine[] {
-  const { masked, partlyMasked, kept, looksPrivate, warnings } = report
-  const { unreviewedNames = 0, sharedNames = [], namesReplacedIn = [] } = report
-  const warn = (label: string, text: string): ReportLine => ({ label, text, tree: [], isWarning: true })
+  const { masked, partlyMasked, kept, looksPrivate, warnings, namesReplacedIn = [] } = report
   const whollyKept = kept.filter(field => !partlyMasked.includes(field))
-  const unreviewed = `${plural(unreviewedNames, 'name stays', 'names stay')}, and may be data, also in this report. ${howToReview}`
-  const shared = `These names stay because most records share them: ${formatList(sharedNames, sharedNamesMax)}`
   return [
-    ...looksPrivate.map(it => warn('looks private', `${it.field}, because ${it.reason}`)),
+    ...looksPrivate.map(({ field, reason }) => createWarning('looks private', `${field}, because ${reason}`)),
     ...describeSafeValues(report, howToMask),
-    ...(unreviewedNames === 0 ? [] : [warn('unreviewed', unreviewed)]),
-    ...(sharedNames.length === 0 ? [] : [warn('review first', shared)]),
-    ...warnings.map(it => warn('warning', it)),
+    ...describeUnreviewedNames(report, howToReview),
+    ...describeSharedNames(report),
+    ...warnings.map(warning => createWarning('warning', warning)),
     ...describeFields('names replaced in', namesReplacedIn, report),
     ...describeFields('partly kept', partlyMasked, report),
     ...describeFields('kept', kept.length === 0 ? ['no values'] : whollyKept, report),
@@ -124,11 +168,12 @@ export function describeMasking(report: MaskReport, { howToReview, howToMask }: 
   ]
 }
 
-export const formatMasking = (report: MaskReport): string[] =>
-  describeMasking(report, {
-    howToReview: `To review them, run: brokerbench mask ${report.topic} --anonymize`,
-    howToMask: howToMaskInCli,
-  }).flatMap(({ label, text, tree }) => [`  ${label}: ${text}`, ...tree.map(line => `    ${line}`)])
+/** Returns the lines of a report for the CLI. */
+export function formatMasking(report: MaskReport): string[] {
+  const howToReview = `To review them, run: brokerbench mask ${report.topic} --anonymize`
+  const lines = describeMasking(report, { howToReview, howToMask: howToMaskInCli })
+  return lines.flatMap(({ label, text, tree }) => [`  ${label}: ${text}`, ...tree.map(line => `    ${line}`)])
+}
 
 const groupLabels: Readonly<Record<NameGroup['kind'], string>> = {
   doubtful: 'Stay, but may be data',

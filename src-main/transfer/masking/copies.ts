@@ -1,8 +1,11 @@
+// Finds and replaces copies: masked values that a record repeats in a field that it keeps, such as a name in an error message.
 import { escape as escapeQuery } from 'node:querystring'
+import { percentSign, plusSign } from './ascii.ts'
+import { decodeReadableText } from './formats/mask-json.ts'
+import type { LeafType } from './pseudonyms/domain.ts'
 import type { AsciiType, FieldNode } from './survey/field-node.ts'
-import { readableText } from './formats/mask-json.ts'
-import { signOfName, signOfValue } from './survey/private-fields.ts'
-import type { LeafType } from './pseudonyms/pseudonyms.ts'
+import { findSignInName } from './survey/private-fields.ts'
+import { findSignInValue } from './survey/private-values.ts'
 import { Trigrams } from './survey/trigrams.ts'
 
 /** What happened to one value of the current record. `after` is undefined if it was kept. */
@@ -32,9 +35,14 @@ export interface MaskedValue {
   readonly pseudonym: string
 }
 
-/** Shorter values occur in other fields by chance. */
-export const isSearchable = (text: string): boolean =>
-  text.length >= 4 || (text.length > 1 && /^\p{L}{3}$|[^\p{ASCII}]{2}/u.test(text))
+/** Whether a value is long enough to search for. Shorter values occur in other fields by chance. */
+export function isSearchable(text: string): boolean {
+  if (text.length >= 4) return true
+  return text.length > 1 && shortWordPattern.test(text)
+}
+
+/** Three letters, or two characters beyond ASCII, as in a Chinese name. */
+const shortWordPattern = /^\p{L}{3}$|[^\p{ASCII}]{2}/u
 
 /** The Base64 of four bytes, without padding. */
 const base64CharsMin = 6
@@ -46,125 +54,154 @@ export function mayBeEncoded(bytes: Buffer, from: number, to: number): boolean {
   let mayBeBase64 = to - from >= base64CharsMin
   for (let at = from; at < to; at += 1) {
     const byte = bytes[at] as number
-    if (byte === 0x25 || byte === 0x2b) return true
+    if (byte === percentSign || byte === plusSign) return true
     if (isBase64Byte[byte] === 0) mayBeBase64 = false
   }
   return mayBeBase64
 }
 
-/** Adds the decoded form of a text that may be in Base64. */
-const withDecoded = (text: string): string => (isBase64(text) ? `${text}\n${Buffer.from(text, 'base64').toString()}` : text)
+/** Lists the ways in which a text may be quoted: as it is, in a URL, in a form, and in JSON. */
+function listSpellings(text: string): string[] {
+  // The round trip through UTF-8 replaces lone surrogates, which cannot be escaped.
+  const inUrl = escapeQuery(Buffer.from(text).toString())
+  const inForm = String(new URLSearchParams({ '': text })).slice('='.length)
+  const inJson = JSON.stringify(text).slice(1, -1)
+  return [...new Set([text, inUrl, inForm, inJson])]
+}
 
-/** The ways in which a value is quoted: as it is, in a URL, in a form, and in JSON. */
-const spellingsOf = (text: string): string[] => [
-  ...new Set([
-    text,
-    escapeQuery(Buffer.from(text).toString()),
-    String(new URLSearchParams({ '': text })).slice(1),
-    JSON.stringify(text).slice(1, -1),
-  ]),
-]
+const wasMasked = (outcome: MaskingOutcome): boolean =>
+  outcome.before === undefined ? outcome.node.isMasked : outcome.after !== undefined
 
-const isMasked = (it: MaskingOutcome): boolean => (it.before === undefined ? it.node.isMasked : it.after !== undefined)
+const readOriginal = (outcome: MaskingOutcome): string =>
+  outcome.before ?? outcome.bytes.toString('latin1', outcome.from, outcome.to)
 
-const textOf = (it: MaskingOutcome): string => it.before ?? it.bytes.toString('latin1', it.from, it.to)
-
-const keptTextOf = (it: MaskingOutcome): string =>
-  it.type === 'hex' ? Buffer.from(it.before, 'hex').toString() : it.type === 'number' ? textOf(it) : withDecoded(textOf(it))
+/** Returns the text of a kept value in which to search for copies. Bytes and Base64 are decoded. */
+function readKeptText(outcome: MaskingOutcome): string {
+  if (outcome.type === 'hex') return Buffer.from(outcome.before, 'hex').toString()
+  const text = readOriginal(outcome)
+  if (outcome.type === 'number' || !isBase64(text)) return text
+  return `${text}\n${Buffer.from(text, 'base64').toString()}`
+}
 
 const hasEscapes = (text: string): boolean => /[%+\\]/.test(text)
 
-/** Returns the masked values that may occur in what the record keeps. It errs towards more. */
+/** Returns the masked values that may occur in what the record keeps. It may return too many, but never too few. */
 export function findCopies(
   outcomes: readonly MaskingOutcome[],
   getPseudonym: (node: FieldNode, text: string, type: LeafType) => string,
 ): readonly MaskedValue[] {
   const candidates = findCandidates(outcomes)
   if (candidates.length === 0) return []
-  const kept = outcomes.filter(it => !isMasked(it) && it.type !== 'choice')
-  const haystack = kept.map(keptTextOf).join('\n').toLowerCase()
-  const isEscaped = hasEscapes(haystack)
-  return candidates.flatMap(it => {
-    const original = textOf(it)
-    if (original.length > haystack.length || !isSearchable(original)) return []
-    if (!(isEscaped ? spellingsOf(original) : [original]).some(spelling => haystack.includes(spelling.toLowerCase()))) return []
-    const pseudonym = it.before === undefined ? getPseudonym(it.node, original, it.type) : (it.after as string)
-    return [{ node: it.node, original, pseudonym }]
-  })
+  const kept = outcomes.filter(outcome => !wasMasked(outcome) && outcome.type !== 'choice')
+  const keptText = kept.map(readKeptText).join('\n').toLowerCase()
+  const isEscaped = hasEscapes(keptText)
+  const copies: MaskedValue[] = []
+  for (const candidate of candidates) {
+    const original = readOriginal(candidate)
+    if (original.length > keptText.length || !isSearchable(original)) continue
+    const spellings = isEscaped ? listSpellings(original) : [original]
+    if (!spellings.some(spelling => keptText.includes(spelling.toLowerCase()))) continue
+    const { node } = candidate
+    const pseudonym = candidate.before === undefined ? getPseudonym(node, original, candidate.type) : (candidate.after as string)
+    copies.push({ node, original, pseudonym })
+  }
+  return copies
 }
 
+/** The trigrams of what the current record keeps. The set is reused for every record. */
 const keptTrigrams = new Trigrams()
 
-/** Rules out most values without decoding them: a copy would have the same sequences of three bytes. */
+/** Rules out most masked values without decoding them: a copy would have the same sequences of three bytes. */
 function findCandidates(outcomes: readonly MaskingOutcome[]): MaskingOutcome[] {
   const candidates: MaskingOutcome[] = []
   let keepsAny = false
   let isEscaped = false
   keptTrigrams.clear()
-  for (const it of outcomes) {
-    if (isMasked(it) || it.type === 'choice') continue
+  for (const outcome of outcomes) {
+    if (wasMasked(outcome) || outcome.type === 'choice') continue
     keepsAny = true
-    if (it.before === undefined) keptTrigrams.add(it.bytes, it.from, it.to)
-    else {
-      const text = keptTextOf(it)
+    if (outcome.before === undefined) {
+      keptTrigrams.add(outcome.bytes, outcome.from, outcome.to)
+    } else {
+      const text = readKeptText(outcome)
       isEscaped ||= hasEscapes(text)
       keptTrigrams.add(Buffer.from(text.toLowerCase()))
     }
   }
   if (!keepsAny) return candidates
-  for (const it of outcomes) {
-    if (!isMasked(it) || it.type === 'choice') continue
-    const mayOccur =
-      isEscaped ||
-      (it.before === undefined
-        ? keptTrigrams.hasAll(it.bytes, it.from, it.to)
-        : keptTrigrams.hasAll(Buffer.from(it.before.toLowerCase())))
-    if (mayOccur) candidates.push(it)
+  for (const outcome of outcomes) {
+    if (!wasMasked(outcome) || outcome.type === 'choice') continue
+    // An escaped copy has other trigrams than its original.
+    if (isEscaped || hasOnlyKeptTrigrams(outcome)) candidates.push(outcome)
   }
   return candidates
 }
 
-/** A short value counts only as a whole word, and a number only if no digits adjoin it. */
-function patternOf(spelling: string): string {
-  const edge = spelling.length < 8 ? String.raw`[\p{L}\d]` : /^\d+$/.test(spelling) ? String.raw`\d` : undefined
-  const escaped = spelling.replace(/[$()*+.?[\\\]^{|}/]/g, String.raw`\$&`)
-  return edge === undefined || /[^\p{Script=Latin}\p{ASCII}]/u.test(spelling) ? escaped : `(?<!${edge})${escaped}(?!${edge})`
+function hasOnlyKeptTrigrams(outcome: MaskingOutcome): boolean {
+  if (outcome.before === undefined) return keptTrigrams.hasAll(outcome.bytes, outcome.from, outcome.to)
+  return keptTrigrams.hasAll(Buffer.from(outcome.before.toLowerCase()))
+}
+
+/** Returns the class of characters that must not adjoin a copy. Undefined if the copy counts wherever it occurs. */
+function findForbiddenNeighbors(spelling: string): string | undefined {
+  // Other scripts may have no spaces between words.
+  if (/[^\p{Script=Latin}\p{ASCII}]/u.test(spelling)) return undefined
+  // A short value counts only as a whole word.
+  if (spelling.length < 8) return String.raw`[\p{L}\d]`
+  return /^\d+$/.test(spelling) ? String.raw`\d` : undefined
 }
 
 /** Longer values are searched without a regular expression, whose size is limited. */
 const patternCharsMax = 1_000
 
-/** Replaces each copy by its pseudonym, also inside of Base64. Returns undefined if the text has none. */
-export function replaceCopies(text: string, copies: readonly MaskedValue[]): string | undefined {
-  let result = text
-  for (const { original, pseudonym } of copies.toSorted((a, b) => b.original.length - a.original.length))
-    for (const spelling of spellingsOf(original)) {
-      const replacement = spelling === original ? pseudonym : escapeQuery(pseudonym)
-      result = result.replaceAll(
-        spelling.length > patternCharsMax ? spelling : new RegExp(patternOf(spelling), 'giu'),
-        () => replacement,
-      )
-    }
-  if (result !== text) return result
-  if (!isBase64(text)) return undefined
-  const bytes = Buffer.from(text, 'base64')
-  const decoded = readableText(bytes)
-  const replaced = decoded === undefined ? overwriteCopies(bytes, copies) : replaceCopies(decoded, copies)
-  const encoded = replaced === undefined ? undefined : Buffer.from(replaced).toString('base64')
-  return text.length % 4 === 0 ? encoded : encoded?.replaceAll('=', '')
+function createSearchPattern(spelling: string): RegExp | string {
+  if (spelling.length > patternCharsMax) return spelling
+  const escaped = spelling.replace(/[$()*+.?[\\\]^{|}/]/g, String.raw`\$&`)
+  const neighbors = findForbiddenNeighbors(spelling)
+  return new RegExp(neighbors === undefined ? escaped : `(?<!${neighbors})${escaped}(?!${neighbors})`, 'giu')
 }
 
-/** Keeps the length of each copy, on which binary formats depend. Three bytes would often match by chance. */
+/** Replaces each copy by its pseudonym, also inside of Base64. Returns undefined if the text has none. */
+export function replaceCopies(text: string, copies: readonly MaskedValue[]): string | undefined {
+  const longestFirst = copies.toSorted((a, b) => b.original.length - a.original.length)
+  let result = text
+  for (const { original, pseudonym } of longestFirst)
+    for (const spelling of listSpellings(original)) {
+      const replacement = spelling === original ? pseudonym : escapeQuery(pseudonym)
+      result = result.replaceAll(createSearchPattern(spelling), () => replacement)
+    }
+  if (result !== text) return result
+  return isBase64(text) ? replaceCopiesInBase64(text, copies) : undefined
+}
+
+function replaceCopiesInBase64(base64: string, copies: readonly MaskedValue[]): string | undefined {
+  const bytes = Buffer.from(base64, 'base64')
+  const decoded = decodeReadableText(bytes)
+  const replaced = decoded === undefined ? overwriteCopies(bytes, copies) : replaceCopies(decoded, copies)
+  if (replaced === undefined) return undefined
+  const encoded = Buffer.from(replaced).toString('base64')
+  const isPadded = base64.length % 4 === 0
+  return isPadded ? encoded : encoded.replaceAll('=', '')
+}
+
+/** Fewer bytes would often occur in binary data by chance. */
+const binaryCopyBytesMin = 4
+
+/** Overwrites each copy with `x`, which keeps the lengths on which binary formats depend. Returns undefined if there is none. */
 function overwriteCopies(bytes: Buffer, copies: readonly MaskedValue[]): Buffer | undefined {
-  const toLowerCase = (it: Buffer) => it.toString('latin1').toLowerCase()
-  const haystack = toLowerCase(bytes)
-  const needles = copies.map(it => toLowerCase(Buffer.from(it.original))).filter(it => it.length >= 4 && haystack.includes(it))
-  for (const needle of needles)
-    for (let at = haystack.indexOf(needle); at >= 0; at = haystack.indexOf(needle, at + 1))
-      bytes.fill('x', at, at + needle.length)
-  return needles.length === 0 ? undefined : bytes
+  const toSearchText = (source: Buffer) => source.toString('latin1').toLowerCase()
+  const haystack = toSearchText(bytes)
+  const originals = copies.map(copy => toSearchText(Buffer.from(copy.original)))
+  const found = originals.filter(original => original.length >= binaryCopyBytesMin && haystack.includes(original))
+  for (const original of found)
+    for (let at = haystack.indexOf(original); at >= 0; at = haystack.indexOf(original, at + 1))
+      bytes.fill('x', at, at + original.length)
+  return found.length === 0 ? undefined : bytes
 }
 
 /** Whether a copy is masked even in a field that a rule keeps. An ordinary word may be part of a kept enum or class name. */
-export const isPrivateCopy = ({ node, original }: MaskedValue, keptText: string): boolean =>
-  original !== keptText && (keptText.includes(' ') || (signOfValue(original) ?? signOfName(node.path)) !== undefined)
+export function isPrivateCopy({ node, original }: MaskedValue, keptText: string): boolean {
+  if (original === keptText) return false
+  const isInSentence = keptText.includes(' ')
+  return isInSentence || findSignInValue(original) !== undefined || findSignInName(node.path) !== undefined
+}

@@ -1,34 +1,23 @@
+// A domain is a set of fields in which equal values get equal pseudonyms. Every field has its own, so that guessing the originals of one
+// field, such as a counter, reveals nothing about another. Only fields that are joined share one.
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { PseudonymKind } from '../../contract/views/masking.ts'
-import { normalizeName, type FieldNode } from './survey/field-node.ts'
-import type { SurveyedFieldStats } from './survey/field-stats.ts'
-import { hasBirthName, hasIdName, hasTimeName, kindOfField, rangeOfField, signOfName } from './survey/private-fields.ts'
-import type { Domain } from './pseudonyms/pseudonyms.ts'
+import { compareFields, findRepeatedFields, isIdentifier, isInKey, maskRepetitions, type FieldPair } from './field-joins.ts'
+import type { Domain } from './pseudonyms/domain.ts'
+import type { FieldNode } from './survey/field-node.ts'
+import { normalizeName } from './survey/field-rules.ts'
+import { choosePseudonymKind, findSignInName, findValidRange, hasBirthName, hasTimeName } from './survey/private-fields.ts'
 import type { TopicSurvey } from './survey/survey.ts'
 
-/*
- * Every field has its own domain, so that guessing the originals of one field, such as a counter, reveals nothing about another. Only
- * fields that are joined share one. Equal values prove a join unless they could be equal by chance, as customer numbers and PINs can.
- */
-
-const isInKey = ({ path }: FieldNode): boolean => /^key(?:$|[.[])/.test(path)
-const isIdentifier = (node: FieldNode): boolean => isInKey(node) || node.isEntryKey || hasIdName(node.path)
-const isCommonplace = ({ commonplace, values }: SurveyedFieldStats): boolean => commonplace > values / 2
-const lastName = ({ path }: FieldNode): string => normalizeName(path.replace(/\.\$\w+$/, '').replace(/^.*\./, ''))
-
-/** The domain of a field that is not joined. A row of Debezium has the same domains before and after a change. */
-function ownDomainName(node: FieldNode): string {
-  if (node.rule?.domain !== undefined) return `domain ${node.rule.domain}`
-  const path = normalizeName(node.path).replace(/^value\.before\./, 'value.after.')
-  return `${node.rule?.isShared === true ? '*' : node.tree.topic}:${path}${node.isEntryKey ? ' keys' : ''}`
-}
+/** For fields that are joined or unique: the name of the shared domain, by the name of their own. */
+type Joins = ReadonlyMap<string, string>
 
 /** Assigns each masked field its domain. */
 export class Domains {
-  /** For fields that are joined or unique: the name of the shared domain, by the name of their own. */
-  readonly joins: ReadonlyMap<string, string>
+  readonly joins: Joins
   /** Fields with equal values that were not joined, because that may be a coincidence. */
-  readonly doubtful: readonly (readonly [FieldNode, FieldNode])[]
+  readonly doubtful: readonly FieldPair[]
   /** The names of the domains whose values are hexadecimal. */
   readonly hexDomains: ReadonlySet<string>
   readonly #byName = new Map<string, Domain>()
@@ -39,19 +28,23 @@ export class Domains {
     this.#shiftsTimes = masking.times === 'shift'
     const repeated = surveys.flatMap(findRepeatedFields)
     maskRepetitions(repeated)
-    const fields = surveys.flatMap(it => [...it.tree.root.descendants()]).filter(it => it.isMasked && it.stats.values > 0)
+
+    const fields = surveys.flatMap(survey => survey.tree.listNodes()).filter(node => node.isMasked && node.stats.values > 0)
     const { joined, doubtful } = compareFields(fields)
+    const maskedRepetitions = repeated.filter(([left, right]) => left.isMasked && right.isMasked)
+    const foundJoins = mergeJoinedFields(fields, [...maskedRepetitions, ...joined])
     this.doubtful = doubtful
-    const found = nameJoins(fields, [...repeated.filter(pair => pair.every(it => it.isMasked)), ...joined])
     if (earlier !== undefined) this.joins = new Map(earlier.joins)
-    else this.joins = masking.version === 1 ? joinByKind(fields, found, masking.rules) : found
+    else if (masking.version === 1) this.joins = joinByKind(fields, foundJoins, masking.rules)
+    else this.joins = foundJoins
+
     const domains = [...groupByDomain(fields, this.joins)]
-    const hexDomains = domains.filter(([, nodes]) => isHexadecimal(nodes)).map(([name]) => name)
+    const hexDomains = domains.filter(([, nodes]) => nodes.some(looksHexadecimal)).map(([name]) => name)
     this.hexDomains = new Set(earlier === undefined ? hexDomains : earlier.hexDomains)
     for (const [name, nodes] of domains) this.#byName.set(name, this.#create(name, nodes))
   }
 
-  of(node: FieldNode): Domain {
+  get(node: FieldNode): Domain {
     if (node.domain !== undefined) return node.domain
     const name = findDomainName(node, this.joins)
     node.domain = this.#byName.get(name) ?? this.#create(name, [node])
@@ -61,174 +54,128 @@ export class Domains {
 
   #create(name: string, nodes: readonly FieldNode[]): Domain {
     const { kind, isKey, range } = describeDomain(name, nodes)
-    const isNamed = (it: FieldNode) => it.rule !== undefined && normalizeName(it.rule.field) === normalizeName(it.path)
-    const isId = this.joins.has(name) || nodes.some(it => isNamed(it) || isIdentifier(it))
-    const isDistinct = isKey || (isId && (kind === 'id' || kind === 'number' || kind === 'phone'))
-    const values = nodes.reduce((sum, it) => sum + it.stats.values, 0)
-    const rarelyRepeats = !isKey && values >= 1_000 && nodes.some(it => it.stats.distinct.count > 0.9 * values)
+    const isId = this.joins.has(name) || nodes.some(node => hasOwnRule(node) || isIdentifier(node))
+    const hasIdKind = kind === 'id' || kind === 'number' || kind === 'phone'
     return {
       name,
       kind,
-      isDistinct,
-      rarelyRepeats,
-      isBounded: nodes.some(it => it.stats.isBounded),
+      isDistinct: isKey || (isId && hasIdKind),
+      rarelyRepeats: !isKey && hasMostlyUniqueValues(nodes),
+      isBounded: nodes.some(node => node.stats.isBounded),
       isHex: this.hexDomains.has(name),
       range,
       // Timestamps that stay would give a shift away.
-      eventTimes: this.#shiftsTimes ? findEventTimes(nodes) : undefined,
+      eventTimes: this.#shiftsTimes ? chooseEventTimeDetection(nodes) : undefined,
     }
   }
 }
 
-const isHexadecimal = (nodes: readonly FieldNode[]): boolean => nodes.some(({ stats }) => stats.hexHints > stats.hexVetoes)
+/** Whether a rule names exactly this field, and not one that contains it. */
+const hasOwnRule = ({ rule, path }: FieldNode): boolean => rule !== undefined && normalizeName(rule.field) === normalizeName(path)
 
-function findEventTimes(nodes: readonly FieldNode[]): Domain['eventTimes'] {
-  if (nodes.some(it => it.rule?.kind === 'date' || hasBirthName(it.path))) return undefined
-  if (nodes.some(it => hasTimeName(it.path))) return 'by name'
-  return nodes.some(it => isIdentifier(it) || signOfName(it.path) !== undefined) ? 'by schema' : 'by value'
+const looksHexadecimal = ({ stats }: FieldNode): boolean => stats.hexHints > stats.hexVetoes
+
+function hasMostlyUniqueValues(nodes: readonly FieldNode[]): boolean {
+  const values = nodes.reduce((sum, node) => sum + node.stats.values, 0)
+  return values >= 1_000 && nodes.some(node => node.stats.distinct.count > 0.9 * values)
 }
 
-type Joins = ReadonlyMap<string, string>
+function chooseEventTimeDetection(nodes: readonly FieldNode[]): Domain['eventTimes'] {
+  if (nodes.some(node => node.rule?.kind === 'date' || hasBirthName(node.path))) return undefined
+  if (nodes.some(node => hasTimeName(node.path))) return 'by name'
+  const isIdOrPrivate = nodes.some(node => isIdentifier(node) || findSignInName(node.path) !== undefined)
+  return isIdOrPrivate ? 'by schema' : 'by value'
+}
+
+/** Names the domain of a field that is not joined. The secret key of a domain derives from its name, so names must never change. */
+function nameOwnDomain(node: FieldNode): string {
+  if (node.rule?.domain !== undefined) return `domain ${node.rule.domain}`
+  const topic = node.rule?.isShared === true ? '*' : node.tree.topic
+  // A row of Debezium has the same domains before and after a change.
+  const path = normalizeName(node.path).replace(/^value\.before\./, 'value.after.')
+  return node.isEntryKey ? `${topic}:${path} keys` : `${topic}:${path}`
+}
+
+const isDeclaredDomain = (name: string): boolean => name.startsWith('domain ')
+const isKeyDomain = (name: string): boolean => /^[^:]+:key/.test(name)
 
 function findDomainName(node: FieldNode, joins: Joins): string {
-  const own = ownDomainName(node)
+  const own = nameOwnDomain(node)
   return joins.get(own) ?? own
 }
 
-function groupByDomain(fields: readonly FieldNode[], joins: Joins): Map<string, FieldNode[]> {
-  const members = new Map<string, FieldNode[]>()
-  for (const node of fields) {
-    const name = findDomainName(node, joins)
-    members.set(name, [...(members.get(name) ?? []), node])
-  }
-  return members
+const groupByDomain = (fields: readonly FieldNode[], joins: Joins): Map<string, FieldNode[]> =>
+  groupedBy(fields, node => findDomainName(node, joins))
+
+function describeDomain(name: string, nodes: readonly FieldNode[]): Pick<Domain, 'kind' | 'range'> & { isKey: boolean } {
+  // A declared domain may be a key in another run.
+  const isKey = isDeclaredDomain(name) || isKeyDomain(name) || nodes.some(node => isInKey(node) || node.isEntryKey)
+  const range = isKey ? undefined : findValidRange(nodes[0]?.path ?? '')
+  return { kind: chooseDomainKind(nodes, isKey), isKey, range }
 }
 
-function describeDomain(name: string, nodes: readonly FieldNode[]) {
-  const kinds = new Set(nodes.map(it => it.rule?.kind ?? kindOfField(it.path)))
-  // Keys must not merge, so they never get invented words. A declared domain may be a key in another run.
-  const isKey = name.startsWith('domain ') || /^[^:]+:key/.test(name) || nodes.some(it => isInKey(it) || it.isEntryKey)
-  const kind = kinds.size === 1 && !(isKey && !kinds.has('date')) ? [...kinds][0]! : 'id'
-  return { kind, isKey, range: isKey ? undefined : rangeOfField(nodes[0]?.path ?? '') }
+function chooseDomainKind(nodes: readonly FieldNode[], isKey: boolean): PseudonymKind {
+  const [kind, ...otherKinds] = new Set(nodes.map(node => node.rule?.kind ?? choosePseudonymKind(node.path)))
+  if (kind === undefined || otherKinds.length > 0) return 'id'
+  // Keys must not merge, so they never get invented words.
+  return isKey && kind !== 'date' ? 'id' : kind
 }
 
 /**
- * A file of version 1 can't declare domains. It promises that equal values of the same kind get equal pseudonyms in every run, so all
- * fields of a kind share one domain. Its name depends only on the rules: it is the own domain of the first one, or of the first key.
+ * A rules file of version 1 can't declare domains. It promises that equal values of the same kind get equal pseudonyms in every run, so
+ * all fields of a kind share one domain. That domain is named after the first rule of the kind, and rules for keys come first.
  */
-function joinByKind(fields: readonly FieldNode[], found: Joins, rules: readonly MaskRule[]): Joins {
-  const getKind = (rule: MaskRule) => rule.as ?? kindOfField(rule.field)
-  const keyRules = rules.filter(it => it.field.startsWith('key'))
+function joinByKind(fields: readonly FieldNode[], foundJoins: Joins, rules: readonly MaskRule[]): Joins {
+  const getKind = (rule: MaskRule) => rule.as ?? choosePseudonymKind(rule.field)
+  const keyRules = rules.filter(rule => rule.field.startsWith('key'))
   // Keys are masked like ids. Without keys, whose pseudonyms must fit a partition, numbers are masked like ids too.
   const idKinds: readonly PseudonymKind[] = keyRules.length > 0 ? keyRules.map(getKind) : ['number', 'phone']
   const toSharedKind = (kind: PseudonymKind) => (kind !== 'date' && idKinds.includes(kind) ? 'id' : kind)
-  const candidates = [...keyRules, ...rules.filter(it => rangeOfField(it.field) === undefined)]
-  const joins = new Map(found)
-  for (const [name, nodes] of groupByDomain(fields, found)) {
+  const namingRules = [...keyRules, ...rules.filter(rule => findValidRange(rule.field) === undefined)]
+  const nameSharedDomain = (kind: PseudonymKind): string => {
+    const first = namingRules.find(rule => toSharedKind(getKind(rule)) === kind)
+    return first === undefined ? `kind ${kind}` : `${first.topic ?? '*'}:${normalizeName(first.field)}`
+  }
+
+  const joins = new Map(foundJoins)
+  for (const [name, nodes] of groupByDomain(fields, foundJoins)) {
     const { kind, range } = describeDomain(name, nodes)
-    if (range !== undefined || nodes.every(it => it.rule === undefined)) continue
-    const first = candidates.find(rule => toSharedKind(getKind(rule)) === toSharedKind(kind))
-    const shared = first === undefined ? `kind ${toSharedKind(kind)}` : `${first.topic ?? '*'}:${normalizeName(first.field)}`
+    if (range !== undefined || nodes.every(node => node.rule === undefined)) continue
+    const shared = nameSharedDomain(toSharedKind(kind))
     if (!joins.has(shared)) joins.set(shared, shared)
-    for (const node of nodes) joins.set(ownDomainName(node), shared)
+    for (const node of nodes) joins.set(nameOwnDomain(node), shared)
   }
   return joins
 }
 
-type Pair = readonly [FieldNode, FieldNode]
-
-/** Finds the fields that have the same value in nearly every record that has both, such as the key and an id. */
-function findRepeatedFields({ equalCounts }: TopicSurvey): Pair[] {
-  return [...equalCounts].flatMap(([node, counts]) =>
-    [...counts].flatMap(([other, count]): Pair[] => {
-      const isUsual = count >= 0.9 * Math.min(node.stats.records, other.stats.records)
-      const isChance = isCommonplace(node.stats) && node.stats.distinct.count < 3 && !(isIdentifier(node) && isIdentifier(other))
-      return isUsual && !isChance ? [[node, other]] : []
-    }),
-  )
+/** A field whose values are all different may be a primary key, whatever it is called. */
+function mayBePrimaryKey({ stats: { values, distinct } }: FieldNode): boolean {
+  const distinctShareMin = distinct.isExact ? 1 : 0.95
+  return values >= 20 && distinct.count >= values * distinctShareMin
 }
 
-/** A field that repeats a masked one would give it away, so it is masked too, unless a rule keeps it. */
-function maskRepetitions(pairs: readonly Pair[]): void {
-  // Each field is paired with the first one that has its value, so two rounds reach all of them.
-  for (const [left, right] of [...pairs, ...pairs])
-    for (const [node, other] of [[left, right] as const, [right, left] as const]) {
-      if (node.isMasked || !other.isMasked) continue
-      if (node.rule === undefined) node.isMasked = true
-      else node.stats.warning = `it repeats ${other.path}`
-    }
+/** A shared domain is named after a declared domain, or else a key, so that other runs are likely to choose the same name. */
+function toNamingOrder(name: string): string {
+  if (isDeclaredDomain(name)) return `0${name}`
+  return isKeyDomain(name) ? `1${name}` : `2${name}`
 }
 
-/** Comparing takes quadratic time, so fields beyond this many are joined only by rules. */
-const comparedFieldsMax = 2_000
-
-function compareFields(all: readonly FieldNode[]): { joined: Pair[]; doubtful: Pair[] } {
-  const described = all.map(node => ({ node, isId: isIdentifier(node), isKey: isInKey(node), name: lastName(node) }))
-  const fields = described.sort((a, b) => Number(b.isId) - Number(a.isId)).slice(0, comparedFieldsMax)
-  const joined: Pair[] = []
-  const doubtful: Pair[] = []
-  for (const [index, left] of fields.entries())
-    for (const right of fields.slice(index + 1)) {
-      const pair = [left.node, right.node] as const
-      const { stats: a } = left.node
-      const { stats: b } = right.node
-      const hasId = left.isId || right.isId
-      const hasSameName = left.name === right.name && !/^(?:id|number|no|code|value|\*)$/.test(left.name)
-      const isWeak = isCommonplace(a) && isCommonplace(b)
-      if (isWeak && !hasId && !hasSameName) continue
-      const { shared, share } = measureOverlap(a, b, hasId ? Infinity : 256)
-      if (shared === 0) continue
-      const isOtherTopic = left.node.tree !== right.node.tree
-      const referencesKey = isOtherTopic && (left.isKey || right.isKey)
-      const isJoined = isWeak
-        ? hasSameName || (referencesKey && left.isId && right.isId) || (hasId && isBeyondChance(a, b, shared, share))
-        : hasId || share >= 0.5
-      if (isJoined) joined.push(pair)
-      else if (share >= 0.9 && shared >= 5 && (referencesKey || (left.isId && right.isId))) doubtful.push(pair)
-    }
-  return { joined, doubtful }
-}
-
-/** `share` is the part of the smaller sample that is also in the larger one. */
-function measureOverlap(
-  left: SurveyedFieldStats,
-  right: SurveyedFieldStats,
-  probesMax: number,
-): { shared: number; share: number } {
-  const small = left.distinct.count <= right.distinct.count ? left : right
-  const large = small === left ? right : left
-  let probes = 0
-  let shared = 0
-  for (const hash of small.distinct.hashes) {
-    if (hash >= large.distinct.limit) continue
-    if (large.distinct.has(hash)) shared += 1
-    if (++probes >= Math.min(probesMax, 20_000)) break
+/** Merges the domains of each pair, with a union-find structure. */
+function mergeJoinedFields(fields: readonly FieldNode[], pairs: readonly FieldPair[]): Joins {
+  const parents = new Map<string, string>()
+  const findRoot = (name: string): string => {
+    const parent = parents.get(name) ?? name
+    return parent === name ? name : findRoot(parent)
   }
-  return { shared, share: shared / Math.max(1, probes) }
-}
-
-/** Whether far more numbers are shared than the density of the denser field explains. */
-function isBeyondChance(left: SurveyedFieldStats, right: SurveyedFieldStats, shared: number, share: number): boolean {
-  const density = Math.max(...[left, right].map(it => it.distinct.count / (it.highest - it.lowest + 1)))
-  return share > 2 * density && shared * Math.log(share / density) > 14
-}
-
-/** Merges joined fields into domains. Each is named after a declared domain, or else a key, so that other runs are likely to agree. */
-function nameJoins(fields: readonly FieldNode[], pairs: readonly Pair[]): Map<string, string> {
-  const joins = new Map<string, string>()
-  const rootOf = (name: string): string => {
-    const parent = joins.get(name) ?? name
-    return parent === name ? name : rootOf(parent)
-  }
-  const rank = (name: string) => `${name.startsWith('domain ') ? 0 : /^[^:]+:key/.test(name) ? 1 : 2}${name}`
-  // A field whose values are all different may be a primary key, whatever it is called.
-  for (const node of fields)
-    if (node.stats.values >= 20 && node.stats.distinct.count >= node.stats.values * (node.stats.distinct.isExact ? 1 : 0.95))
-      joins.set(ownDomainName(node), ownDomainName(node))
-  for (const pair of pairs) {
-    const [first = '', second = ''] = pair.map(it => rootOf(ownDomainName(it))).sort((a, b) => (rank(a) < rank(b) ? -1 : 1))
+  for (const name of fields.filter(mayBePrimaryKey).map(nameOwnDomain)) parents.set(name, name)
+  for (const [leftField, rightField] of pairs) {
+    const left = findRoot(nameOwnDomain(leftField))
+    const right = findRoot(nameOwnDomain(rightField))
+    const [root, merged] = toNamingOrder(left) < toNamingOrder(right) ? [left, right] : [right, left]
     // Two declared domains stay apart.
-    if (first !== second && !second.startsWith('domain ')) joins.set(first, first).set(second, first)
+    if (root === merged || isDeclaredDomain(merged)) continue
+    parents.set(root, root)
+    parents.set(merged, root)
   }
-  return new Map([...joins.keys()].map(name => [name, rootOf(name)]))
+  return new Map([...parents.keys()].map(name => [name, findRoot(name)]))
 }

@@ -1,4 +1,5 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { badInput, toFailure } from '../../base/failures.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
@@ -7,8 +8,9 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
 import { sampleNewestByPartition } from '../../records/reading/newest-records.ts'
 import { lookUpOffsets } from '../../records/reading/offset-lookups.ts'
-import { Masker, ruleName } from './masker.ts'
-import { appliesTo, copyRecord, SampleBudget, TopicSurvey } from './survey/survey.ts'
+import { formatRuleName, Masker } from './masker.ts'
+import { DistinctValueBudget } from './survey/distinct-sample.ts'
+import { appliesTo, copyRecord, TopicSurvey } from './survey/survey.ts'
 import type { SurveyedRecord } from './topic-parts.ts'
 
 export interface MaskSource {
@@ -93,7 +95,7 @@ export const scanNewest =
 export async function surveyTopic(
   source: MaskSource,
   name: string,
-  { masking, scan, budget = new SampleBudget() }: { masking: Masking; scan: TopicScan; budget?: SampleBudget },
+  { masking, scan, budget = new DistinctValueBudget() }: { masking: Masking; scan: TopicScan; budget?: DistinctValueBudget },
 ): Promise<TopicSurvey> {
   const { client, schemas, signal } = source
   const { partitions } = await client.topic(name, { signal })
@@ -118,63 +120,108 @@ export interface MaskRequest {
 }
 
 /** Surveys the topics and creates their masker. It accepts rules that match nothing. */
-export async function createMasker(source: MaskSource, request: MaskRequest, topics: readonly string[], scan: TopicScan) {
+export async function createMasker(
+  source: MaskSource,
+  request: MaskRequest,
+  topics: readonly string[],
+  scan: TopicScan,
+): Promise<Masker> {
   const { masking } = request
-  const budget = new SampleBudget()
+  const budget = new DistinctValueBudget()
+  const keyedElsewhere = await surveyOtherTopics(source, masking, topics, budget)
   const surveys: TopicSurvey[] = []
-  const keyedElsewhere: TopicSurvey[] = []
-  const others = [...masking.rules, ...(masking.keep ?? [])].filter(({ topic }) => topic !== null && !topics.includes(topic))
-  for (const name of new Set(others.map(it => it.topic as string))) {
-    const rules = others.filter(it => it.topic === name)
-    try {
-      // A key without a rule is masked too if it repeats a masked field.
-      if (masking.version === 1 || rules.some(rule => 'as' in rule && rule.field.startsWith('key')))
-        keyedElsewhere.push(await surveyTopic(source, name, { masking, scan: scanNewest(source), budget }))
-      else await source.client.topic(name, { signal: source.signal })
-    } catch (error) {
-      if (toFailure(error).code !== 'NOT_FOUND') throw error
-      if (rules.some(({ isOptional }) => !isOptional))
-        throw badInput(`a masking rule names the topic ${name}, which does not exist`, 'Check its spelling.')
-    }
-  }
   for (const name of topics) surveys.push(await surveyTopic(source, name, { masking, scan, budget }))
   return new Masker({ ...request, surveys, keyedElsewhere })
 }
 
-/** Reads all records once, and rejects whatever would make the result differ from what was asked, before anything is written. */
-export async function openMasker(given: MaskSource, request: MaskRequest, topics: readonly string[], scan: TopicScan) {
+/** Checks that the other topics that rules name exist, and surveys those whose keys may be masked. */
+async function surveyOtherTopics(
+  source: MaskSource,
+  masking: Masking,
+  maskedTopics: readonly string[],
+  budget: DistinctValueBudget,
+): Promise<TopicSurvey[]> {
+  const surveys: TopicSurvey[] = []
+  for (const [name, rules] of groupedBy([...masking.rules, ...(masking.keep ?? [])], rule => rule.topic)) {
+    if (name === null || maskedTopics.includes(name)) continue
+    // A key without a rule is masked too if it repeats a masked field.
+    const mayMaskKeys = masking.version === 1 || rules.some(rule => isMaskRule(rule) && rule.field.startsWith('key'))
+    try {
+      if (mayMaskKeys) surveys.push(await surveyTopic(source, name, { masking, scan: scanNewest(source), budget }))
+      else await source.client.topic(name, { signal: source.signal })
+    } catch (error) {
+      if (toFailure(error).code !== 'NOT_FOUND') throw error
+      if (rules.some(rule => !rule.isOptional))
+        throw badInput(`a masking rule names the topic ${name}, which does not exist`, 'Check its spelling.')
+    }
+  }
+  return surveys
+}
+
+const isMaskRule = (rule: MaskRule | KeepRule): boolean => 'as' in rule
+
+/** Reads all records once, and rejects whatever would make the result differ from the request, before anything is written. */
+export async function openMasker(
+  given: MaskSource,
+  request: MaskRequest,
+  topics: readonly string[],
+  scan: TopicScan,
+): Promise<Masker> {
   const { masking } = request
-  const masksByDefault = masking.anonymize === true || masking.proposed === true
-  if (!masksByDefault && !masking.rules.some(rule => topics.some(name => appliesTo(rule, name))))
-    throw badInput(`no masking rule applies to ${topics.join(', ')}`)
+  checkAnyRuleApplies(masking, topics)
   const registry = watchRegistry(given.schemas)
   const source = { ...given, schemas: registry.schemas }
   const masker = await createMasker(source, request, topics, scan)
-  const surveys = [...masker.topics.values()].map(it => it.survey)
-  const unread = surveys.flatMap(it => it.unread.all())
-  if (registry.problem() !== undefined && unread.some(it => it.reason.includes('registry')))
+  const unread = masker.surveys.flatMap(survey => survey.unread.all())
+  if (registry.problem() !== undefined && unread.some(({ reason }) => reason.includes('registry')))
     throw new FailureError({
       code: 'UNREACHABLE',
       message: `cannot fetch the schemas that masking needs: ${registry.problem()}`,
       hint: 'Nothing was written. Try again when the schema registry responds.',
     })
-  const hasMasked = surveys.some(({ tree }) => [...tree.root.descendants()].some(it => it.isMasked))
-  if (masking.proposed === true && masking.rules.length === 0 && !hasMasked && surveys.some(it => it.records > 0))
-    throw badInput('no field looks private, so nothing would be masked', 'Name the fields with --mask, or use --anonymize.')
-  let missed = masker.findUnmatched().filter(({ isOptional }) => !isOptional)
-  // A small selection may lack a field that the topic does have.
-  for (const name of topics.filter(topic => missed.some(rule => appliesTo(rule, topic)))) {
-    const { matchedRules } = await surveyTopic(source, name, { masking, scan: scanNewest(source) })
-    missed = missed.filter(rule => !matchedRules.has(rule))
-  }
-  if (missed.length > 0) throw typoFailure(missed, unread[0])
+  checkProposalMasksSomething(masking, masker.surveys)
+  const misspelled = await findMisspelledRules(source, masker, masking, topics)
+  if (misspelled.length > 0) throw createTypoFailure(misspelled, unread[0])
   return masker
 }
 
-function typoFailure(missed: readonly (MaskRule | KeepRule)[], unread: { reason: string; records: number } | undefined): Error {
+function checkAnyRuleApplies({ anonymize, proposed, rules }: Masking, topics: readonly string[]): void {
+  const masksWithoutRules = anonymize === true || proposed === true
+  const hasRule = rules.some(rule => topics.some(topic => appliesTo(rule, topic)))
+  if (!masksWithoutRules && !hasRule) throw badInput(`no masking rule applies to ${topics.join(', ')}`)
+}
+
+function checkProposalMasksSomething({ proposed, rules }: Masking, surveys: readonly TopicSurvey[]): void {
+  if (proposed !== true || rules.length > 0) return
+  const hasRecords = surveys.some(survey => survey.records > 0)
+  const hasMaskedField = surveys.some(survey => survey.tree.listNodes().some(node => node.isMasked))
+  if (hasRecords && !hasMaskedField)
+    throw badInput('no field looks private, so nothing would be masked', 'Name the fields with --mask, or use --anonymize.')
+}
+
+/** A small selection may lack a field that its topic does have, so the newest records are checked too. */
+async function findMisspelledRules(
+  source: MaskSource,
+  masker: Masker,
+  masking: Masking,
+  topics: readonly string[],
+): Promise<(MaskRule | KeepRule)[]> {
+  let unmatched = masker.findUnmatched().filter(rule => !rule.isOptional)
+  const affectedTopics = topics.filter(topic => unmatched.some(rule => appliesTo(rule, topic)))
+  for (const name of affectedTopics) {
+    const { matchedRules } = await surveyTopic(source, name, { masking, scan: scanNewest(source) })
+    unmatched = unmatched.filter(rule => !matchedRules.has(rule))
+  }
+  return unmatched
+}
+
+function createTypoFailure(
+  rules: readonly (MaskRule | KeepRule)[],
+  unread: { reason: string; records: number } | undefined,
+): Error {
+  const unreadNote = unread === undefined ? '' : `; ${unread.records} could not be read, because ${unread.reason}`
   return badInput(
-    `no record has the field ${missed.map(ruleName).join(', ')}` +
-      (unread === undefined ? '' : `; ${unread.records} could not be read, because ${unread.reason}`),
+    `no record has the field ${rules.map(formatRuleName).join(', ')}${unreadNote}`,
     'Check its spelling: brokerbench mask TOPIC lists the fields. If only rare records have it, make the rule optional.',
   )
 }

@@ -1,7 +1,7 @@
 import type { BatchCodecs } from '../../../broker-core/kafka/records/batch-writer.ts'
 import { batchBaseOffset } from '../../../broker-core/kafka/records/batch-header.ts'
 import { openRecords } from '../../../broker-core/kafka/records/record-reader.ts'
-import { Unmaskable } from '../masking/survey/field-node.ts'
+import { Unmaskable } from '../masking/unmaskable.ts'
 import type { TopicMasker } from '../masking/topic-masker.ts'
 import type { SurveyedRecord } from '../masking/topic-parts.ts'
 import { openMasker, type MaskSource, type MaskRequest } from '../masking/open-masker.ts'

@@ -12,16 +12,17 @@ import {
   openBracket,
   quote,
 } from '../../../formats/json/json-bytes.ts'
-import { checkDepth, Unmaskable, type FieldNode } from '../survey/field-node.ts'
+import { firstNonAscii, letterN, space } from '../ascii.ts'
+import type { FieldNode } from '../survey/field-node.ts'
 import { parseConnectSchema, type JsonType } from '../survey/json-schemas.ts'
+import { checkDepth, Unmaskable } from '../unmaskable.ts'
 
 const failed = -1
 /** The pseudonym of a name takes 0.1 ms, and masking cannot be stopped within a record. */
 const maskedNamesMax = 100_000
-const letterN = 0x6e
 const recordSeparator = 0x1e
 const isPlainAscii = Uint8Array.from({ length: 256 }, (_, byte) =>
-  Number(byte >= 0x20 && byte < 0x80 && byte !== quote && byte !== backslash),
+  Number(byte >= space && byte < firstNonAscii && byte !== quote && byte !== backslash),
 )
 
 /** Returns the position of the first quote, backslash, control character or byte beyond ASCII. */
@@ -53,6 +54,7 @@ export class JsonLeaves {
   /** False for a string with escapes or other characters than ASCII. */
   readonly isPlain: boolean[] = []
   #needsUtf8Check = false
+  /** Whether the string that was read last is plain. */
   #wasPlain = true
 
   /** Accepts several objects or arrays in a row, as in JSON Lines. Returns false if the JSON is invalid. Throws Unmaskable. */
@@ -60,38 +62,39 @@ export class JsonLeaves {
     this.count = 0
     this.#needsUtf8Check = false
     let at = findJsonStart(bytes, start)
-    const mayContinue = type === undefined && opensContainer(bytes[at])
+    const allowsMoreDocuments = type === undefined && opensContainer(bytes[at])
     for (;;) {
-      const end = this.#document(bytes, at, node, depth, type)
+      const end = this.#scanDocument(bytes, at, node, depth, type)
       if (end === failed) return false
-      at = mayContinue ? findJsonStart(bytes, end) : afterBlanks(bytes, end)
+      at = allowsMoreDocuments ? findJsonStart(bytes, end) : afterBlanks(bytes, end)
       if (at === bytes.length) return !this.#needsUtf8Check || isUtf8(bytes.subarray(start))
-      if (!mayContinue || !opensContainer(bytes[at])) return false
+      if (!allowsMoreDocuments || !opensContainer(bytes[at])) return false
     }
   }
 
-  /** Like the methods below, returns the position after what it has read, or `failed`. */
-  #document(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
+  /** Each scan method returns the position after what it has read, or `failed`. */
+  #scanDocument(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
     const envelope = type === undefined ? findEnvelope(bytes, from) : undefined
-    if (envelope === undefined) return this.#value(bytes, from, node, depth, type)
+    if (envelope === undefined) return this.#scanValue(bytes, from, node, depth, type)
     this.#needsUtf8Check = true
-    const end = this.#value(bytes, envelope.payloadAt, node.payload(), depth + 1, envelope.payloadType)
+    const end = this.#scanValue(bytes, envelope.payloadAt, node.payload(), depth + 1, envelope.payloadType)
     return end === failed ? failed : envelope.end
   }
 
-  #value(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
+  #scanValue(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
     checkDepth(depth)
     if (from >= bytes.length) return failed
     const first = bytes[from]
-    if (first === openBrace) return this.#object(bytes, from, node, depth, type)
-    if (first === openBracket) return this.#array(bytes, from, node.element(), depth, type)
+    if (first === openBrace) return this.#scanObject(bytes, from, node, depth, type)
+    if (first === openBracket) return this.#scanArray(bytes, from, node.element(), depth, type)
     this.#wasPlain = true
-    const end = first === quote ? this.#string(bytes, from) : afterScalar(bytes, from)
-    if (first !== letterN) this.#add(node, type, from, end)
+    const end = first === quote ? this.#scanString(bytes, from) : afterScalar(bytes, from)
+    const isNull = first === letterN
+    if (!isNull) this.#add(node, type, from, end)
     return end
   }
 
-  #string(bytes: Buffer, from: number): number {
+  #scanString(bytes: Buffer, from: number): number {
     const at = afterPlainAscii(bytes, from + 1)
     this.#wasPlain = bytes[at] === quote
     if (this.#wasPlain) return at + 1
@@ -99,11 +102,11 @@ export class JsonLeaves {
     return afterScalar(bytes, from)
   }
 
-  #array(bytes: Buffer, from: number, element: FieldNode, depth: number, type: JsonType | undefined): number {
+  #scanArray(bytes: Buffer, from: number, element: FieldNode, depth: number, type: JsonType | undefined): number {
     let at = afterBlanks(bytes, from + 1)
     if (bytes[at] === closeBracket) return at + 1
     for (let index = 0; ; index += 1) {
-      const end = this.#value(bytes, at, element, depth + 1, type?.item(index))
+      const end = this.#scanValue(bytes, at, element, depth + 1, type?.item(index))
       if (end === failed) return failed
       at = afterBlanks(bytes, end)
       if (bytes[at] !== comma) return bytes[at] === closeBracket ? at + 1 : failed
@@ -111,7 +114,7 @@ export class JsonLeaves {
     }
   }
 
-  #object(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
+  #scanObject(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
     let at = afterBlanks(bytes, from + 1)
     if (bytes[at] === closeBrace) return at + 1
     node.stats.objects += 1
@@ -120,21 +123,27 @@ export class JsonLeaves {
       // Most objects have the same names in the same order as the one before, so a comparison replaces decoding and a lookup.
       const expected = previous === undefined ? node.firstMember : previous.nextMember
       const isExpected = expected !== undefined && hasBytesAt(bytes, at, expected.quotedName)
-      const nameEnd = isExpected ? at + expected.quotedName.length : bytes[at] === quote ? this.#string(bytes, at) : failed
+      const nameEnd = isExpected ? at + expected.quotedName.length : this.#scanName(bytes, at)
       const valueAt = findValue(bytes, nameEnd)
       if (valueAt === failed) return failed
       const name = isExpected ? expected.name : decodeString(bytes, at, nameEnd, this.#wasPlain)
       const declared = type?.field(name)
       const member = isExpected && type === undefined ? expected : findMember(node, name, declared, type)
-      if (member === undefined) this.#addKey(node, name, at, nameEnd, this.#wasPlain && !isExpected)
-      else if (previous === undefined) previous = node.firstMember = member
-      else previous = previous.nextMember = member
+      if (member === undefined) {
+        this.#addMapKey(node, name, at, nameEnd, this.#wasPlain && !isExpected)
+      } else {
+        if (previous === undefined) node.firstMember = member
+        else previous.nextMember = member
+        previous = member
+      }
+
       const field = member ?? node.entry(name)
       if (!field.isReviewed) node.tree.recordNames?.add(name)
       if (members > maskedNamesMax && node.isMasked) throw new Unmaskable('has more than 100,000 names in one object')
       field.countOccurrence(bytes[valueAt] as number)
       if (members > node.stats.membersMax) node.stats.membersMax = members
-      const end = this.#value(bytes, valueAt, field, depth + 1, declared ?? type?.entries)
+
+      const end = this.#scanValue(bytes, valueAt, field, depth + 1, declared ?? type?.entries)
       if (end === failed) return failed
       at = afterBlanks(bytes, end)
       if (bytes[at] !== comma) return bytes[at] === closeBrace ? at + 1 : failed
@@ -142,12 +151,17 @@ export class JsonLeaves {
     }
   }
 
-  #addKey(map: FieldNode, name: string, from: number, to: number, isPlain: boolean): void {
+  #scanName(bytes: Buffer, from: number): number {
+    return bytes[from] === quote ? this.#scanString(bytes, from) : failed
+  }
+
+  #addMapKey(map: FieldNode, name: string, from: number, to: number, isPlain: boolean): void {
     if (!map.sharedMapKeys.has(name)) this.#add(map.entryKey(), undefined, from, to, isPlain)
   }
 
   #add(node: FieldNode, type: JsonType | undefined, from: number, to: number, isPlain = this.#wasPlain): void {
-    const index = this.count++
+    const index = this.count
+    this.count += 1
     this.nodes[index] = node
     this.types[index] = type
     this.starts[index] = from
@@ -157,7 +171,12 @@ export class JsonLeaves {
 }
 
 /** Undefined if the name is a map key. */
-function findMember(node: FieldNode, name: string, declared: JsonType | undefined, type: JsonType | undefined) {
+function findMember(
+  node: FieldNode,
+  name: string,
+  declared: JsonType | undefined,
+  type: JsonType | undefined,
+): FieldNode | undefined {
   if (declared !== undefined) return node.member(name)
   return type?.entries === undefined ? node.jsonMember(name) : undefined
 }
@@ -170,8 +189,9 @@ function hasBytesAt(bytes: Buffer, at: number, expected: Uint8Array): boolean {
 
 /** Skips the colon after a name. */
 function findValue(bytes: Buffer, nameEnd: number): number {
-  const at = nameEnd === failed ? failed : afterBlanks(bytes, nameEnd)
-  return at !== failed && bytes[at] === colon ? afterBlanks(bytes, at + 1) : failed
+  if (nameEnd === failed) return failed
+  const colonAt = afterBlanks(bytes, nameEnd)
+  return bytes[colonAt] === colon ? afterBlanks(bytes, colonAt + 1) : failed
 }
 
 export const decodeString = (bytes: Buffer, from: number, to: number, isPlain: boolean): string =>
@@ -182,28 +202,52 @@ const payloadName = Buffer.from('"payload"')
 const connectSchemas = new Map<string, JsonType | undefined>()
 const connectSchemasMax = 100
 
+interface ConnectEnvelope {
+  /** Undefined if the schema is null. */
+  readonly payloadType: JsonType | undefined
+  readonly payloadAt: number
+  readonly end: number
+}
+
 /** Detects Kafka Connect's `{"schema":…,"payload":…}`. Its schema describes the fields, and has to stay as it is. */
-function findEnvelope(bytes: Buffer, from: number) {
+function findEnvelope(bytes: Buffer, from: number): ConnectEnvelope | undefined {
   if (bytes[from] !== openBrace) return undefined
   const firstAt = afterBlanks(bytes, from + 1)
   const isSchemaFirst = hasBytesAt(bytes, firstAt, schemaName)
-  const first = findEnvelopePart(bytes, firstAt, isSchemaFirst ? schemaName : payloadName, comma)
-  const second = first && findEnvelopePart(bytes, first.next, isSchemaFirst ? payloadName : schemaName, closeBrace)
-  if (first === undefined || second === undefined) return undefined
-  const { start, end } = isSchemaFirst ? first : second
-  const schema = bytes.toString('utf8', start, end)
-  if (!connectSchemas.has(schema)) {
-    if (connectSchemas.size === connectSchemasMax) connectSchemas.clear()
-    connectSchemas.set(schema, parseConnectSchema(JSON.parse(schema)))
-  }
-  const payloadType = connectSchemas.get(schema)
-  if (payloadType === undefined && schema !== 'null') return undefined
-  return { payloadType, payloadAt: (isSchemaFirst ? second : first).start, end: second.next }
+  const first = locateMember(bytes, firstAt, isSchemaFirst ? schemaName : payloadName, comma)
+  if (first === undefined) return undefined
+  const second = locateMember(bytes, first.next, isSchemaFirst ? payloadName : schemaName, closeBrace)
+  if (second === undefined) return undefined
+  const schema = isSchemaFirst ? first : second
+  const payload = isSchemaFirst ? second : first
+  const schemaJson = bytes.toString('utf8', schema.start, schema.end)
+  const payloadType = getConnectType(schemaJson)
+  if (payloadType === undefined && schemaJson !== 'null') return undefined
+  return { payloadType, payloadAt: payload.start, end: second.next }
 }
 
-function findEnvelopePart(bytes: Buffer, at: number, name: Buffer, separator: number) {
-  const start = hasBytesAt(bytes, at, name) ? findValue(bytes, at + name.length) : failed
-  const end = start === failed ? failed : afterValue(bytes, start)
-  if (end === failed || bytes[afterBlanks(bytes, end)] !== separator) return undefined
-  return { start, end, next: afterBlanks(bytes, afterBlanks(bytes, end) + 1) }
+function getConnectType(schemaJson: string): JsonType | undefined {
+  if (!connectSchemas.has(schemaJson)) {
+    if (connectSchemas.size === connectSchemasMax) connectSchemas.clear()
+    connectSchemas.set(schemaJson, parseConnectSchema(JSON.parse(schemaJson)))
+  }
+  return connectSchemas.get(schemaJson)
+}
+
+/** The range of a member's value, and the position after the separator that follows it. */
+interface MemberLocation {
+  readonly start: number
+  readonly end: number
+  readonly next: number
+}
+
+/** Returns undefined unless the member at this position has the name and is followed by the separator. */
+function locateMember(bytes: Buffer, at: number, name: Buffer, separator: number): MemberLocation | undefined {
+  if (!hasBytesAt(bytes, at, name)) return undefined
+  const start = findValue(bytes, at + name.length)
+  if (start === failed) return undefined
+  const end = afterValue(bytes, start)
+  if (end === failed) return undefined
+  const separatorAt = afterBlanks(bytes, end)
+  return bytes[separatorAt] === separator ? { start, end, next: afterBlanks(bytes, separatorAt + 1) } : undefined
 }

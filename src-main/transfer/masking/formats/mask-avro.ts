@@ -1,13 +1,15 @@
-import { visitAvro } from '../../../formats/decoders/avro/avro.ts'
 import { dashedUuid } from '../../../base/hex.ts'
 import { AvroCursor, type AvroReader, type AvroStep, type AvroVisitor } from '../../../formats/decoders/avro/avro-cursor.ts'
 import { encodeDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
 import type { AvroField, AvroFixed, AvroType } from '../../../formats/decoders/avro/avro-type.ts'
-import { maskBytes, maskText } from './mask-json.ts'
-import { checkDepth, declaredNodesMax, Unmaskable, type FieldNode } from '../survey/field-node.ts'
-import { maskFloat, Splices, varintBytes, zigzagBytes, type Piece } from './splices.ts'
-import { smallInteger } from '../survey/json-schemas.ts'
+import { visitAvro } from '../../../formats/decoders/avro/avro.ts'
 import { connectTimeUnits, type TimeUnit } from '../pseudonyms/dates.ts'
+import { declaredNodesMax, type FieldNode } from '../survey/field-node.ts'
+import { smallInteger } from '../survey/json-schemas.ts'
+import { checkDepth, Unmaskable } from '../unmaskable.ts'
+import { encodeVarint, encodeZigzag, maskFloat } from './binary-numbers.ts'
+import { maskBytes, maskText } from './mask-json.ts'
+import { Splices, type Piece } from './splices.ts'
 
 /** Replaces values in the Avro data that begins at `start`. Throws Unmaskable and DecodeError. */
 export function maskAvro(type: AvroType, bytes: Buffer, start: number, node: FieldNode): Buffer {
@@ -18,21 +20,35 @@ export function maskAvro(type: AvroType, bytes: Buffer, start: number, node: Fie
 }
 
 /** Adds the fields of a schema to the tree, including those that are null or empty in every record. */
-export function declareAvro(type: AvroType, node: FieldNode, open: ReadonlySet<AvroType> = new Set()): void {
+export function declareAvro(type: AvroType, node: FieldNode, enclosing: ReadonlySet<AvroType> = new Set()): void {
   // A type may contain itself, and is then followed only as far as a rule goes.
-  if ((open.has(type) && !node.leadsOn) || node.tree.nodeCount > declaredNodesMax) return
-  if (type.kind === 'record')
-    for (const field of type.fields) declareAvro(field.type, nodeOfField(field, node), new Set(open).add(type))
-  else if (type.kind === 'union') for (const branch of type.branches) declareAvro(branch, node, open)
-  else if (type.kind === 'array') declareAvro(type.items, node.element(), open)
-  else if (type.kind === 'map') declareAvro(type.values, node.entry('*'), open)
-  else if (type.kind !== 'null') node.stats.isDeclared = true
+  const isRecursive = enclosing.has(type) && !node.hasMaskRuleInside
+  if (isRecursive || node.tree.nodeCount > declaredNodesMax) return
+  switch (type.kind) {
+    case 'record':
+      for (const field of type.fields) declareAvro(field.type, findFieldNode(field, node), new Set(enclosing).add(type))
+      return
+    case 'union':
+      for (const branch of type.branches) declareAvro(branch, node, enclosing)
+      return
+    case 'array':
+      return declareAvro(type.items, node.element(), enclosing)
+    case 'map':
+      return declareAvro(type.values, node.entry('*'), enclosing)
+    case 'null':
+      return
+    default:
+      node.stats.isDeclared = true
+  }
 }
 
-/** A rule also finds a field that was renamed. */
-const nodeOfField = ({ name, aliases }: AvroField, node: FieldNode): FieldNode =>
-  node.member(aliases.length === 0 || node.isNamedByRule(name) ? name : (aliases.find(it => node.isNamedByRule(it)) ?? name))
+/** A rule also finds a field that was renamed, by its alias. */
+function findFieldNode({ name, aliases }: AvroField, record: FieldNode): FieldNode {
+  if (aliases.length === 0 || record.isNamedByRule(name)) return record.member(name)
+  return record.member(aliases.find(alias => record.isNamedByRule(alias)) ?? name)
+}
 
+/** Encodes `false`, and the first symbol of an enum. */
 const zero = Uint8Array.of(0)
 
 class AvroMasker implements AvroVisitor {
@@ -50,7 +66,7 @@ class AvroMasker implements AvroVisitor {
   value(type: AvroType, read: AvroReader, step: AvroStep, keyFrom: number): string {
     checkDepth(this.#depth)
     const parent = this.#node
-    const node = this.#child(parent, step, keyFrom)
+    const node = this.#enterChild(parent, step, keyFrom)
     if (type.kind === 'record' || type.kind === 'union' || type.kind === 'array' || type.kind === 'map') {
       this.#node = node
       this.#depth += 1
@@ -59,62 +75,65 @@ class AvroMasker implements AvroVisitor {
       this.#node = parent
     } else {
       const from = this.cursor.at
-      const parts = this.#scalar(type, node, this.#depth)
-      if (parts !== undefined) this.splices.put(from, this.cursor.at, ...parts)
+      const replacement = this.#maskScalar(type, node, this.#depth)
+      if (replacement !== undefined) this.splices.put(from, this.cursor.at, ...replacement)
     }
     return ''
   }
 
   /** A negative count is followed by the block's size in bytes, which pseudonyms would invalidate. */
   block(from: number, count: number): void {
-    if ((this.cursor.bytes[from]! & 1) === 1) this.splices.put(from, this.cursor.at, varintBytes(count * 2))
+    const isNegative = ((this.cursor.bytes[from] as number) & 1) === 1
+    if (isNegative) this.splices.put(from, this.cursor.at, encodeCount(count))
   }
 
-  #child(parent: FieldNode, step: AvroStep, keyFrom: number): FieldNode {
+  /** Returns the node of an array element, a record field or a map entry. The key of an entry is masked on the way. */
+  #enterChild(parent: FieldNode, step: AvroStep, keyFrom: number): FieldNode {
     if (step === undefined) return parent
-    if (typeof step !== 'string') return typeof step === 'number' ? parent.element() : nodeOfField(step, parent)
-    const masked = parent.entryKey().leaf(step, 'text')
-    if (masked !== undefined) this.splices.put(keyFrom, this.cursor.at, ...sized(masked))
+    if (typeof step === 'number') return parent.element()
+    if (typeof step !== 'string') return findFieldNode(step, parent)
+    const maskedKey = parent.entryKey().visitValue(step, 'text')
+    if (maskedKey !== undefined) this.splices.put(keyFrom, this.cursor.at, ...withLength(maskedKey))
     return parent.entry(step)
   }
 
-  /** Returns the bytes that replace it. */
-  #scalar(type: AvroType, node: FieldNode, depth: number): readonly Piece[] | undefined {
+  /** Reads a scalar, and returns the bytes that replace it. Undefined keeps it. */
+  #maskScalar(type: AvroType, node: FieldNode, depth: number): readonly Piece[] | undefined {
     const { cursor } = this
     const { bytes } = cursor
     switch (type.kind) {
       case 'boolean': {
         const isSet = bytes[cursor.skip(1)] !== 0
-        return node.choice(String(isSet), 'false') ? [zero] : undefined
+        return node.visitChoice(String(isSet), 'false') ? [zero] : undefined
       }
       case 'enum': {
         const symbol = type.symbols[cursor.index(type.symbols.length, 'symbol')] as string
-        return node.choice(symbol, type.symbols[0] as string) ? [zero] : undefined
+        return node.visitChoice(symbol, type.symbols[0] as string) ? [zero] : undefined
       }
       case 'int':
       case 'long': {
         const number = cursor.long()
-        return listed(maskInteger(String(number), type, node))
+        return toPieces(maskInteger(String(number), type, node))
       }
       case 'float':
       case 'double': {
         const from = cursor.skip(type.kind === 'float' ? 4 : 8)
-        return listed(maskFloat(bytes.subarray(from, cursor.at), node))
+        return toPieces(maskFloat(bytes.subarray(from, cursor.at), node))
       }
       case 'string': {
         const from = cursor.sized()
         const masked = maskText(bytes.toString('utf8', from, cursor.at), node, depth)
-        return masked === undefined ? undefined : sized(masked)
+        return masked === undefined ? undefined : withLength(masked)
       }
       case 'bytes': {
         const from = cursor.sized()
-        const read = bytes.subarray(from, cursor.at)
-        const masked = isDecimal(type, read) ? maskDecimal(read, type, node) : maskBytes(read, node, depth)
-        return masked === undefined ? undefined : sized(masked)
+        const content = bytes.subarray(from, cursor.at)
+        const masked = isDecimal(type, content) ? maskDecimal(content, type, node) : maskBytes(content, node, depth)
+        return masked === undefined ? undefined : withLength(masked)
       }
       case 'fixed': {
         const from = cursor.skip(type.sizeBytes)
-        return listed(maskFixed(bytes.subarray(from, cursor.at), type, node))
+        return toPieces(maskFixed(bytes.subarray(from, cursor.at), type, node))
       }
       default:
         return undefined
@@ -122,16 +141,27 @@ class AvroMasker implements AvroVisitor {
   }
 }
 
-const sized = (piece: Piece): readonly Piece[] => [varintBytes(Buffer.byteLength(piece) * 2), piece]
-const listed = (bytes: Uint8Array | undefined) => (bytes === undefined ? undefined : [bytes])
+/** Avro writes counts and lengths in zigzag encoding, which doubles a positive number. */
+const encodeCount = (count: number): Uint8Array => encodeVarint(count * 2)
+const withLength = (piece: Piece): readonly Piece[] => [encodeCount(Buffer.byteLength(piece)), piece]
+const toPieces = (bytes: Uint8Array | undefined): readonly Piece[] | undefined => (bytes === undefined ? undefined : [bytes])
 
-function maskInteger(text: string, type: AvroType & { kind: 'int' | 'long' }, node: FieldNode): Uint8Array | undefined {
-  const logical = type.logical === undefined ? undefined : String(type.attributes['logicalType'])
-  const unit = logical === 'date' ? 'days' : (logical?.replace(/^.*timestamp-/, '') as TimeUnit | undefined)
+type IntegerType = AvroType & { kind: 'int' | 'long' }
+
+/** Returns the unit of a date or time, from its logical type in Avro or in Kafka Connect. */
+function findTimeUnit({ logical, attributes }: IntegerType): TimeUnit | undefined {
+  if (logical === undefined) return connectTimeUnits.get(attributes['connect.name'])
+  const logicalType = String(attributes['logicalType'])
+  return logicalType === 'date' ? 'days' : (logicalType.replace(/^.*timestamp-/, '') as TimeUnit)
+}
+
+function maskInteger(text: string, type: IntegerType, node: FieldNode): Uint8Array | undefined {
+  // Connect marks its int8 and int16, which Avro lacks.
   const isSmall = type.attributes['connect.type'] !== undefined
-  const leafType = unit ?? connectTimeUnits.get(type.attributes['connect.name']) ?? 'number'
-  const masked = node.leaf(text, leafType, isSmall ? smallInteger : undefined)
-  return masked === undefined ? undefined : zigzagBytes(BigInt.asIntN(type.kind === 'int' ? 32 : 64, BigInt(masked)))
+  const masked = node.visitValue(text, findTimeUnit(type) ?? 'number', isSmall ? smallInteger : undefined)
+  if (masked === undefined) return undefined
+  const bits = type.kind === 'int' ? 32 : 64
+  return encodeZigzag(BigInt.asIntN(bits, BigInt(masked)))
 }
 
 type BytesType = AvroType & { kind: 'bytes' | 'fixed' }
@@ -141,15 +171,17 @@ const isDecimal = (type: BytesType, bytes: Buffer): boolean =>
 
 /** Masked as the text that JSON would have, so that both formats get the same pseudonym. */
 function maskDecimal(bytes: Buffer, type: BytesType, node: FieldNode): Buffer | undefined {
-  const masked = node.leaf(type.logical?.show(bytes) as string, 'number')
+  const masked = node.visitValue(type.logical?.show(bytes) as string, 'number')
   if (masked === undefined) return undefined
   if (type.attributes['logicalType'] === 'big-decimal') return type.logical?.parse(masked) ?? type.logical?.parse(0)
-  const digits = BigInt(masked.replace('.', '')) % 10n ** BigInt(type.attributes['precision'] as number)
-  return type.kind === 'fixed' ? encodeDecimal(BigInt.asIntN(type.sizeBytes * 8, digits), type.sizeBytes) : encodeDecimal(digits)
+  const precision = BigInt(type.attributes['precision'] as number)
+  const unscaled = BigInt(masked.replace('.', '')) % 10n ** precision
+  if (type.kind !== 'fixed') return encodeDecimal(unscaled)
+  return encodeDecimal(BigInt.asIntN(type.sizeBytes * 8, unscaled), type.sizeBytes)
 }
 
 function maskFixed(bytes: Buffer, type: AvroFixed, node: FieldNode): Buffer | undefined {
   if (isDecimal(type, bytes)) return maskDecimal(bytes, type, node)
-  const masked = node.leaf(bytes.length === 16 ? dashedUuid(bytes) : bytes.toString('hex'), 'hex')
+  const masked = node.visitValue(bytes.length === 16 ? dashedUuid(bytes) : bytes.toString('hex'), 'hex')
   return masked === undefined ? undefined : Buffer.from(masked.replaceAll('-', ''), 'hex')
 }

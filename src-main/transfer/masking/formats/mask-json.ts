@@ -1,9 +1,11 @@
 import { isUtf8 } from 'node:buffer'
-import { openBrace, openBracket, quote } from '../../../formats/json/json-bytes.ts'
 import { encodeDecimal, formatAvroDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
-import { Unmaskable, type AsciiType, type Constraint, type FieldNode } from '../survey/field-node.ts'
-import { decodeString, findJsonStart, JsonLeaves } from './json-leaves.ts'
+import { openBrace, openBracket, quote } from '../../../formats/json/json-bytes.ts'
+import { capitalW, letterE, letterF, letterT, letterY, space } from '../ascii.ts'
+import type { AsciiType, Constraint, FieldNode } from '../survey/field-node.ts'
 import type { JsonType } from '../survey/json-schemas.ts'
+import { Unmaskable } from '../unmaskable.ts'
+import { decodeString, findJsonStart, JsonLeaves } from './json-leaves.ts'
 import { Splices } from './splices.ts'
 
 /** Replaces values in the JSON that begins at `start`. Everything else keeps its bytes. Throws Unmaskable. */
@@ -26,9 +28,6 @@ export function tryMaskJson(bytes: Buffer, start: number, node: FieldNode, depth
   return masked
 }
 
-const letterT = 0x74
-const letterF = 0x66
-
 function maskLeaves(bytes: Buffer, { count, nodes, types, starts, ends, isPlain }: JsonLeaves, depth: number): Buffer {
   const splices = new Splices(bytes)
   for (let index = 0; index < count; index += 1) {
@@ -37,41 +36,58 @@ function maskLeaves(bytes: Buffer, { count, nodes, types, starts, ends, isPlain 
     const from = starts[index] as number
     const to = ends[index] as number
     const first = bytes[from] as number
-    const quotes = first === quote ? 1 : 0
+    const isString = first === quote
     const isBoolean = first === letterT || first === letterF
-    const isSimple = isPlain[index] === true && !isBoolean && (type === undefined || isUnconstrained(type, node))
-    if (isSimple && maskAscii(node, bytes, from + quotes, to - quotes, quotes === 1 ? 'text' : 'number', splices)) continue
-    const text = quotes === 1 ? decodeString(bytes, from, to, isPlain[index] === true) : decodeLiteral(bytes, from, to)
-    const symbols = type?.symbols?.includes(quotes === 0 ? text : JSON.stringify(text)) ? type.symbols : undefined
-    if (symbols === undefined && quotes === 1) {
-      const masked = node.isEntryKey ? node.leaf(text, 'text') : maskString(text, node, depth, type)
+
+    if (isPlain[index] === true && !isBoolean && (type === undefined || isUnconstrained(type, node))) {
+      const quoteBytes = isString ? 1 : 0
+      const tookFastPath = maskAscii(node, bytes, from + quoteBytes, to - quoteBytes, isString ? 'text' : 'number', splices)
+      if (tookFastPath) continue
+    }
+
+    const text = isString ? decodeString(bytes, from, to, isPlain[index] === true) : decodeLiteral(bytes, from, to)
+    const symbols = type?.symbols
+    if (symbols?.includes(isString ? JSON.stringify(text) : text)) {
+      const masked = maskSymbol(text, node, symbols)
+      if (masked !== undefined) splices.put(from, to, masked)
+    } else if (isString) {
+      const masked = node.isEntryKey ? node.visitValue(text, 'text') : maskString(text, node, depth, type)
       if (masked !== undefined) splices.putJsonString(from, to, masked)
     } else {
-      const masked = symbols === undefined ? maskLiteral(text, node, type) : maskSymbol(text, node, symbols)
+      const masked = maskLiteral(text, node, type)
       if (masked !== undefined) splices.put(from, to, masked)
     }
   }
   return splices.result() ?? bytes
 }
 
-const decodeLiteral = (bytes: Buffer, from: number, to: number): string =>
-  bytes[from] === letterT ? 'true' : bytes[from] === letterF ? 'false' : bytes.toString('latin1', from, to)
+function decodeLiteral(bytes: Buffer, from: number, to: number): string {
+  if (bytes[from] === letterT) return 'true'
+  if (bytes[from] === letterF) return 'false'
+  return bytes.toString('latin1', from, to)
+}
 
-const isUnconstrained = ({ bytes, symbols, unit, constraintFor }: JsonType, node: FieldNode): boolean =>
-  bytes === undefined && symbols === undefined && (!node.isMasked || (unit === undefined && constraintFor === undefined))
+/** Whether a value can be treated as if it had no schema. Units and limits matter only for a masked value. */
+function isUnconstrained({ bytes, symbols, unit, findConstraint }: JsonType, node: FieldNode): boolean {
+  if (bytes !== undefined || symbols !== undefined) return false
+  return !node.isMasked || (unit === undefined && findConstraint === undefined)
+}
 
 /** Offers a value to the fast path of the visitor. Returns false if it has to be decoded. */
 export function maskAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean {
   if (from === to) return true
-  if (node.leadsOn || (type === 'text' && mayHoldJson(bytes[from] as number, to - from > 1 ? bytes[from + 1] : 0))) return false
-  return node.tree.visitor.ascii?.(node, bytes, from, to, type, splices) === true
+  if (node.hasMaskRuleInside) return false
+  if (type === 'text' && mayHoldJson(bytes[from] as number, to - from > 1 ? bytes[from + 1] : 0)) return false
+  return node.tree.visitor.visitAscii?.(node, bytes, from, to, type, splices) === true
 }
 
-/** Judges a text by its first two characters: a bracket, whitespace, or the Base64 of a bracket. */
-const mayHoldJson = (first: number, second: number | undefined): boolean =>
-  first === openBrace || first === openBracket || first <= 0x20 || first === 0x57 || (first === 0x65 && second === 0x79)
+/** Judges a text by its first two characters: a bracket, whitespace, or the Base64 of a bracket, which is `W` or `ey`. */
+function mayHoldJson(first: number, second: number | undefined): boolean {
+  if (first === openBrace || first === openBracket || first <= space) return true
+  return first === capitalW || (first === letterE && second === letterY)
+}
 
-/** True if it begins like an object, a list or a string. */
+/** Whether the bytes begin like an object, a list or a string. */
 export function beginsLikeJson(bytes: Buffer): boolean {
   const first = bytes[findJsonStart(bytes, 0)]
   return first === openBrace || first === openBracket || first === quote
@@ -85,46 +101,59 @@ const base64JsonPattern = /^(?:ey[IJ]|W3[st]|Wy[IJ])[A-Za-z\d+/]+={0,2}$/
  * Unmaskable.
  */
 export function maskText(text: string, node: FieldNode, depth: number, constraint?: Constraint): string | undefined {
-  if (!mayHoldJson(text.charCodeAt(0), text.charCodeAt(1))) return node.leaf(text, 'text', constraint)
+  if (!mayHoldJson(text.charCodeAt(0), text.charCodeAt(1))) return node.visitValue(text, 'text', constraint)
   const isBase64 = base64JsonPattern.test(text)
-  const bytes = isBase64 || /^\s*[[{]/.test(text) ? Buffer.from(text, isBase64 ? 'base64' : 'utf8') : undefined
-  const masked = bytes && tryMaskJson(bytes, 0, node, depth + 1)
-  if (masked === undefined) return node.leaf(text, 'text', constraint)
-  return masked === bytes ? undefined : masked.toString(isBase64 ? 'base64' : 'utf8')
+  if (!isBase64 && !/^\s*[[{]/.test(text)) return node.visitValue(text, 'text', constraint)
+  const encoding = isBase64 ? 'base64' : 'utf8'
+  const json = Buffer.from(text, encoding)
+  const masked = tryMaskJson(json, 0, node, depth + 1)
+  if (masked === undefined) return node.visitValue(text, 'text', constraint)
+  return masked === json ? undefined : masked.toString(encoding)
 }
 
 // oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
 const controls = /[\u0000-\u0008\u000B\u000C\u000E-\u001F]/
 
-/** Undefined for binary data. */
-export function readableText(bytes: Buffer): string | undefined {
-  const text = isUtf8(bytes) ? bytes.toString('utf8') : undefined
-  return text === undefined || controls.test(text) ? undefined : text
+/** Returns undefined for binary data. */
+export function decodeReadableText(bytes: Buffer): string | undefined {
+  if (!isUtf8(bytes)) return undefined
+  const text = bytes.toString('utf8')
+  return controls.test(text) ? undefined : text
 }
 
-/** As `maskText`, for a field of bytes. */
+/** Returns the pseudonym of a field of bytes, or undefined to keep it. Bytes that are text are masked like text. */
 export function maskBytes(bytes: Buffer, node: FieldNode, depth: number): Buffer | undefined {
-  const text = readableText(bytes)
-  const masked = text === undefined ? node.leaf(bytes.toString('hex'), 'hex') : maskText(text, node, depth)
-  return masked === undefined ? undefined : Buffer.from(masked, text === undefined ? 'hex' : 'utf8')
+  const text = decodeReadableText(bytes)
+  if (text === undefined) {
+    const maskedHex = node.visitValue(bytes.toString('hex'), 'hex')
+    return maskedHex === undefined ? undefined : Buffer.from(maskedHex, 'hex')
+  }
+  const maskedText = maskText(text, node, depth)
+  return maskedText === undefined ? undefined : Buffer.from(maskedText)
 }
 
-const maskString = (text: string, node: FieldNode, depth: number, type: JsonType | undefined): string | undefined =>
-  type?.bytes === undefined
-    ? maskText(text, node, depth, type?.constraintFor?.(text, true))
-    : maskBase64(Buffer.from(text, 'base64'), node, depth, type.bytes.scale)?.toString('base64')
+function maskString(text: string, node: FieldNode, depth: number, type: JsonType | undefined): string | undefined {
+  if (type?.bytes === undefined) return maskText(text, node, depth, type?.findConstraint?.(text, true))
+  const bytes = Buffer.from(text, 'base64')
+  return maskConnectBytes(bytes, node, depth, type.bytes.scale)?.toString('base64')
+}
 
-function maskBase64(bytes: Buffer, node: FieldNode, depth: number, scale: number | undefined): Buffer | undefined {
-  const decimal = scale === undefined || scale < 0 || scale > 1_000 ? undefined : formatAvroDecimal(bytes, scale, Infinity)
+/** Kafka Connect writes a decimal as bytes, with a scale in its schema. */
+function maskConnectBytes(bytes: Buffer, node: FieldNode, depth: number, scale: number | undefined): Buffer | undefined {
+  const hasUsualScale = scale !== undefined && scale >= 0 && scale <= 1_000
+  const decimal = hasUsualScale ? formatAvroDecimal(bytes, scale, Infinity) : undefined
   if (decimal === undefined) return maskBytes(bytes, node, depth)
-  const masked = node.leaf(decimal, 'number')
+  const masked = node.visitValue(decimal, 'number')
   return masked === undefined ? undefined : encodeDecimal(BigInt(masked.replace('.', '')))
 }
 
-function maskLiteral(word: string, node: FieldNode, type: JsonType | undefined): string | undefined {
-  if (word === 'true' || word === 'false') return node.choice(word, 'false') ? 'false' : undefined
-  return node.leaf(word, type?.unit ?? 'number', type?.constraintFor?.(word, false))
+function maskLiteral(literal: string, node: FieldNode, type: JsonType | undefined): string | undefined {
+  if (literal === 'true' || literal === 'false') return node.visitChoice(literal, 'false') ? 'false' : undefined
+  return node.visitValue(literal, type?.unit ?? 'number', type?.findConstraint?.(literal, false))
 }
 
-const maskSymbol = (text: string, node: FieldNode, [first = '']: readonly string[]): string | undefined =>
-  node.choice(text, String(JSON.parse(first))) ? first : undefined
+/** A masked enum gets its first symbol. The symbols and the result are JSON. */
+function maskSymbol(text: string, node: FieldNode, symbols: readonly string[]): string | undefined {
+  const firstSymbol = symbols[0] as string
+  return node.visitChoice(text, String(JSON.parse(firstSymbol))) ? firstSymbol : undefined
+}

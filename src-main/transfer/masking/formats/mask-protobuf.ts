@@ -1,12 +1,19 @@
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
 import { scalarWireType, type ScalarType } from '../../../formats/decoders/protobuf/proto-source.ts'
 import type { EnumType, FieldType, MessageType } from '../../../formats/decoders/protobuf/proto-types.ts'
-import { ProtobufBytes, type ProtobufTag, encodingOf } from '../../../formats/decoders/protobuf/protobuf-bytes.ts'
+import { encodingOf, ProtobufBytes, type ProtobufTag } from '../../../formats/decoders/protobuf/protobuf-bytes.ts'
 import { readScalarJson } from '../../../formats/decoders/protobuf/protobuf-scalars.ts'
+import type { LeafType } from '../pseudonyms/domain.ts'
+import { declaredNodesMax, type FieldNode } from '../survey/field-node.ts'
+import { checkDepth } from '../unmaskable.ts'
+import { encodeVarint, encodeZigzag, maskFloat } from './binary-numbers.ts'
 import { maskBytes, maskText } from './mask-json.ts'
-import { checkDepth, declaredNodesMax, type FieldNode } from '../survey/field-node.ts'
-import { maskFloat, Splices, varintBytes, zigzagBytes, type Piece } from './splices.ts'
-import type { LeafType } from '../pseudonyms/pseudonyms.ts'
+import { Splices, type Piece } from './splices.ts'
+
+const varintWire = 0
+const sizedWire = 2
+const startGroupWire = 3
+const endGroupWire = 4
 
 /** Replaces values in the message that begins at `start`. Throws Unmaskable and DecodeError. */
 export function maskProtobuf(type: MessageType, bytes: Buffer, start: number, node: FieldNode): Buffer {
@@ -15,27 +22,33 @@ export function maskProtobuf(type: MessageType, bytes: Buffer, start: number, no
 }
 
 /** Adds the fields of a schema to the tree, since a message omits those that are empty. */
-export function declareProtobuf(type: MessageType, node: FieldNode, open: ReadonlySet<MessageType> = new Set()): void {
-  if ((open.has(type) && !node.leadsOn) || node.tree.nodeCount > declaredNodesMax) return
+export function declareProtobuf(type: MessageType, node: FieldNode, enclosing: ReadonlySet<MessageType> = new Set()): void {
+  // A type may contain itself, and is then followed only as far as a rule goes.
+  const isRecursive = enclosing.has(type) && !node.hasMaskRuleInside
+  if (isRecursive || node.tree.nodeCount > declaredNodesMax) return
   for (const field of type.fields) {
-    const own = node.member(field.name)
-    const inner = field.keyType === undefined ? (field.isRepeated ? own.element() : own) : own.entry('*')
-    if (isMessage(field.type) && !isWrapper(field.type)) declareProtobuf(field.type, inner, new Set(open).add(type))
-    else inner.stats.isDeclared = true
+    const valueNode = findValueNode(field, node.member(field.name))
+    if (isMessage(field.type) && !isWrapper(field.type)) declareProtobuf(field.type, valueNode, new Set(enclosing).add(type))
+    else valueNode.stats.isDeclared = true
   }
+}
+
+function findValueNode(field: FieldType, fieldNode: FieldNode): FieldNode {
+  if (field.keyType !== undefined) return fieldNode.entry('*')
+  return field.isRepeated ? fieldNode.element() : fieldNode
 }
 
 const isMessage = (type: FieldType['type']): type is MessageType => typeof type === 'object' && type.kind === 'message'
 
-/** Messages whose fields are no steps of a rule, because people see only what is in them. */
+/** Well-known types are shown as their content, so rules don't name their fields. */
 const isWrapper = ({ fullName }: MessageType): boolean => /^google\.protobuf\.(?:Struct|Timestamp|\w*Value)$/.test(fullName)
 
-/** Stands for a field that is left out. */
 const removed = Symbol('removed')
+/** The new value of a field, or `removed` to leave the field out, or undefined to keep it. */
 type Replacement = Piece | typeof removed | undefined
 
-/** Calls `replace` after each tag. It may read the value and return a replacement. Undefined if nothing was replaced. */
-function rewritten(bytes: Buffer, replace: (tag: ProtobufTag, reader: ProtobufBytes) => Replacement): Buffer | undefined {
+/** Calls `replace` after each tag, which may read the value and return a replacement. Returns undefined if nothing was replaced. */
+function rewriteFields(bytes: Buffer, replace: (tag: ProtobufTag, reader: ProtobufBytes) => Replacement): Buffer | undefined {
   const reader = new ProtobufBytes(bytes)
   const splices = new Splices(bytes)
   reader.forEachField(bytes.length, (tag, tagFrom) => {
@@ -43,126 +56,147 @@ function rewritten(bytes: Buffer, replace: (tag: ProtobufTag, reader: ProtobufBy
     const masked = replace(tag, reader)
     if (masked === undefined) return
     if (masked === removed) splices.put(tagFrom, reader.at)
-    else if (tag.wireType === 2) splices.put(from, reader.at, varintBytes(Buffer.byteLength(masked)), masked)
-    else splices.put(from, reader.at, masked, ...(tag.wireType === 3 ? [varintBytes(tag.number * 8 + 4)] : []))
+    else if (tag.wireType === sizedWire) splices.put(from, reader.at, encodeVarint(Buffer.byteLength(masked)), masked)
+    else if (tag.wireType === startGroupWire) splices.put(from, reader.at, masked, encodeVarint(tag.number * 8 + endGroupWire))
+    else splices.put(from, reader.at, masked)
   })
   return splices.result()
 }
 
-function taken(reader: ProtobufBytes, tag: ProtobufTag): Buffer {
+function readValueBytes(reader: ProtobufBytes, tag: ProtobufTag): Buffer {
   const { from, to } = reader.pass(tag)
   return reader.bytes.subarray(from, to) as Buffer
 }
 
-/** Readers with this schema skip a field that it doesn't describe, so the field can be removed wherever it may be private. */
-function unknown(node: FieldNode, reader: ProtobufBytes, tag: ProtobufTag): Replacement {
-  const bytes = taken(reader, tag)
+function readString(reader: ProtobufBytes): string {
+  const to = reader.end()
+  return reader.text(to - reader.at)
+}
+
+const readIntegerText = (type: ScalarType, reader: ProtobufBytes): string => readScalarJson(type, reader).replaceAll('"', '')
+
+/** Consumers with this schema skip a field that it doesn't describe, so the field can be removed wherever it may be private. */
+function maskUnknownField(node: FieldNode, reader: ProtobufBytes, tag: ProtobufTag): Replacement {
+  const bytes = readValueBytes(reader, tag)
   const { visitor } = node.tree
-  if (!node.mayHoldMasked) return void visitor.opaque(node, bytes)
-  visitor.removed?.()
-  return removed
+  if (node.mayHoldMasked) {
+    visitor.noteRemovedField?.()
+    return removed
+  }
+  visitor.visitOpaque(node, bytes)
+  return undefined
 }
 
 function maskMessage(type: MessageType, bytes: Buffer, node: FieldNode, depth: number): Buffer | undefined {
   checkDepth(depth)
   if (type.fullName === 'google.protobuf.Any') return maskAny(type, bytes, node, depth)
-  const isTransparent = isWrapper(type)
+  const isInWrapper = isWrapper(type)
   const isTimestamp = type.fullName === 'google.protobuf.Timestamp'
-  return rewritten(bytes, (tag, reader) => {
+  return rewriteFields(bytes, (tag, reader) => {
     const field = type.numbered(tag.number)
-    if (field === undefined) return unknown(node, reader, tag)
-    // The fraction of a second stays, like the timestamp of the record.
-    const isKept = isTransparent && (field.name === 'null_value' || field.name === 'nanos') && tag.wireType === 0
-    if (isKept) return undefined
-    const own = isTransparent ? node : node.member(field.name)
-    if (isTimestamp && tag.wireType === 0) return maskInteger('int64', reader, text => own.leaf(text, 'seconds'))
-    return maskField(field, tag, reader, field.isRepeated && field.keyType === undefined ? own.element() : own, depth)
+    if (field === undefined) return maskUnknownField(node, reader, tag)
+    if (isInWrapper && tag.wireType === varintWire) {
+      // The fraction of a second stays, like the timestamp of the record.
+      if (field.name === 'null_value' || field.name === 'nanos') return undefined
+      if (isTimestamp) return maskInteger('int64', reader, node, 'seconds')
+    }
+    const fieldNode = isInWrapper ? node : node.member(field.name)
+    const isList = field.isRepeated && field.keyType === undefined
+    return maskField(field, tag, reader, isList ? fieldNode.element() : fieldNode, depth)
   })
 }
 
 function maskField(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, node: FieldNode, depth: number): Replacement {
   const encoding = encodingOf(field, tag.wireType)
-  if (encoding === 'mismatch') return unknown(node, reader, tag)
-  if (encoding === 'entry') return maskEntry(field, taken(reader, tag), node, depth)
+  if (encoding === 'mismatch') return maskUnknownField(node, reader, tag)
+  if (encoding === 'entry') return maskMapEntry(field, readValueBytes(reader, tag), node, depth)
   if (encoding === 'single') return maskValue(field, tag, reader, node, depth)
-  const bytes = taken(reader, tag)
-  const packed = new ProtobufBytes(bytes)
+  return maskPacked(field, tag.number, readValueBytes(reader, tag), node, depth)
+}
+
+function maskPacked(field: FieldType, number: number, bytes: Buffer, node: FieldNode, depth: number): Replacement {
+  const reader = new ProtobufBytes(bytes)
   const splices = new Splices(bytes)
-  while (!packed.isAtEnd()) {
-    const from = packed.at
-    const masked = maskValue(field, { number: tag.number, wireType: field.wireType }, packed, node, depth)
+  while (!reader.isAtEnd()) {
+    const from = reader.at
+    const masked = maskValue(field, { number, wireType: field.wireType }, reader, node, depth)
     if (masked === removed) return removed
-    if (masked !== undefined) splices.put(from, packed.at, masked)
+    if (masked !== undefined) splices.put(from, reader.at, masked)
   }
   return splices.result()
 }
 
 function maskValue(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, node: FieldNode, depth: number): Replacement {
   const { type } = field
-  if (tag.wireType !== field.wireType || (typeof type === 'object' && type.kind === 'missing')) return unknown(node, reader, tag)
-  if (typeof type === 'object')
-    return type.kind === 'enum' ? maskEnum(type, reader, node) : maskMessage(type, taken(reader, tag), node, depth + 1)
-  if (type === 'bool') return node.choice(String(reader.unsigned() !== 0), 'false') ? varintBytes(0) : undefined
-  if (type === 'float' || type === 'double') return maskFloat(taken(reader, tag), node)
-  if (type === 'bytes') return maskBytes(taken(reader, tag), node, depth)
-  if (type === 'string') return maskText(textOf(reader), node, depth)
-  return maskInteger(type, reader, text => node.leaf(text, 'number'))
+  if (tag.wireType !== field.wireType) return maskUnknownField(node, reader, tag)
+  if (typeof type === 'object') {
+    if (type.kind === 'missing') return maskUnknownField(node, reader, tag)
+    if (type.kind === 'enum') return maskEnum(type, reader, node)
+    return maskMessage(type, readValueBytes(reader, tag), node, depth + 1)
+  }
+  if (type === 'bool') return maskBoolean(reader, node)
+  if (type === 'float' || type === 'double') return maskFloat(readValueBytes(reader, tag), node)
+  if (type === 'bytes') return maskBytes(readValueBytes(reader, tag), node, depth)
+  if (type === 'string') return maskText(readString(reader), node, depth)
+  return maskInteger(type, reader, node, 'number')
 }
 
-function textOf(reader: ProtobufBytes): string {
-  const to = reader.end()
-  return reader.text(to - reader.at)
+function maskBoolean(reader: ProtobufBytes, node: FieldNode): Uint8Array | undefined {
+  const isSet = reader.unsigned() !== 0
+  return node.visitChoice(String(isSet), 'false') ? encodeVarint(0) : undefined
 }
 
+/** A masked enum gets its first value. */
 function maskEnum({ names }: EnumType, reader: ProtobufBytes, node: FieldNode): Uint8Array | undefined {
   const number = Number(BigInt.asIntN(32, BigInt(reader.unsigned())))
-  const [firstNumber = 0, firstName = '0'] = names.entries().next().value ?? []
-  return node.choice(names.get(number) ?? String(number), firstName) ? varintBytes(BigInt(firstNumber)) : undefined
+  const firstNumber = names.keys().next().value ?? 0
+  const isMasked = node.visitChoice(names.get(number) ?? String(number), names.get(firstNumber) ?? '0')
+  return isMasked ? encodeVarint(BigInt(firstNumber)) : undefined
 }
 
-const integerText = (type: ScalarType, reader: ProtobufBytes): string => readScalarJson(type, reader).replaceAll('"', '')
-
-function maskInteger(type: ScalarType, reader: ProtobufBytes, mask: (text: string) => string | undefined) {
-  const masked = mask(integerText(type, reader))
+function maskInteger(type: ScalarType, reader: ProtobufBytes, node: FieldNode, leafType: LeafType): Uint8Array | undefined {
+  const masked = node.visitValue(readIntegerText(type, reader), leafType)
   if (masked === undefined) return undefined
   const number = BigInt(masked)
-  if (scalarWireType(type) === 0) return type.startsWith('sint') ? zigzagBytes(number) : varintBytes(number)
+  if (scalarWireType(type) === varintWire) return type.startsWith('sint') ? encodeZigzag(number) : encodeVarint(number)
   const bytes = Buffer.allocUnsafe(8)
   bytes.writeBigUInt64LE(BigInt.asUintN(64, number))
   return type.endsWith('32') ? bytes.subarray(0, 4) : bytes
 }
 
-/** The last field with this number and wire type, which is the one that counts. It may come after those that depend on it. */
-function lastText(bytes: Buffer, number: number, type: ScalarType): string {
+/** Reads a string or integer field ahead of the others, which may depend on it but precede it. If it repeats, the last one counts. */
+function peekField(bytes: Buffer, number: number, type: ScalarType): string {
+  const reader = new ProtobufBytes(bytes)
   let text = ''
-  rewritten(bytes, (tag, reader) => {
-    if (tag.number !== number) return undefined
+  reader.forEachField(bytes.length, tag => {
+    if (tag.number !== number) return
     if (tag.wireType !== scalarWireType(type)) throw new DecodeError('wrong wire type')
-    text = type === 'string' ? textOf(reader) : integerText(type, reader)
+    text = type === 'string' ? readString(reader) : readIntegerText(type, reader)
   })
   return text
 }
 
 /** An entry of a map is a message with its key as field 1, and its value as field 2. */
-function maskEntry(field: FieldType, bytes: Buffer, node: FieldNode, depth: number): Buffer | undefined {
+function maskMapEntry(field: FieldType, bytes: Buffer, map: FieldNode, depth: number): Buffer | undefined {
   const keyType = field.keyType as ScalarType
-  const own = node.entry(lastText(bytes, 1, keyType))
-  const rename = (type: LeafType) => (name: string) => node.entryKey().leaf(name, type)
-  return rewritten(bytes, (tag, reader) => {
-    if (tag.number > 2) return unknown(node, reader, tag)
-    if (tag.number === 2) return maskValue(field, tag, reader, own, depth)
-    if (keyType === 'string') return rename('text')(textOf(reader))
-    return keyType === 'bool' ? undefined : maskInteger(keyType, reader, rename('number'))
+  const valueNode = map.entry(peekField(bytes, 1, keyType))
+  return rewriteFields(bytes, (tag, reader) => {
+    if (tag.number > 2) return maskUnknownField(map, reader, tag)
+    if (tag.number === 2) return maskValue(field, tag, reader, valueNode, depth)
+    if (keyType === 'bool') return undefined
+    if (keyType === 'string') return map.entryKey().visitValue(readString(reader), 'text')
+    return maskInteger(keyType, reader, map.entryKey(), 'number')
   })
 }
 
-/** Field 1 names the type of the message in field 2. */
+/** In an `Any`, field 1 is a URL that names the type of the message in field 2. */
 function maskAny(any: MessageType, bytes: Buffer, node: FieldNode, depth: number): Buffer | undefined {
-  const url = lastText(bytes, 1, 'string')
+  const url = peekField(bytes, 1, 'string')
   const type = any.types.message(url.slice(url.lastIndexOf('/') + 1))
-  return rewritten(bytes, (tag, reader) => {
-    if (tag.number === 1) return type === undefined ? unknown(node, reader, tag) : undefined
-    if (tag.number !== 2 || tag.wireType !== 2 || type === undefined) return unknown(node, reader, tag)
-    return maskMessage(type, taken(reader, tag), node, depth + 1)
+  return rewriteFields(bytes, (tag, reader) => {
+    if (type === undefined) return maskUnknownField(node, reader, tag)
+    if (tag.number === 1) return undefined
+    const isContent = tag.number === 2 && tag.wireType === sizedWire
+    return isContent ? maskMessage(type, readValueBytes(reader, tag), node, depth + 1) : maskUnknownField(node, reader, tag)
   })
 }

@@ -1,18 +1,17 @@
-import { shortestFloat32 } from '../../../formats/decoders/value-text.ts'
-import { backslash, quote } from '../../../formats/json/json-bytes.ts'
-import type { FieldNode } from '../survey/field-node.ts'
+import { quote } from '../../../formats/json/json-bytes.ts'
+import { firstNonAscii, isVerbatimInJson } from '../ascii.ts'
 
 /** Text is written as UTF-8. */
 export type Piece = Uint8Array | string
 
 /**
- * Results are written one after the other into a buffer that holds about a batch of them. It is never overwritten, because callers keep
- * their results, and replaced when it is full.
+ * The slab is a buffer into which about a batch of results is written, one after the other. Callers keep their results, so a full slab
+ * is replaced instead of being overwritten.
  */
 const slabBytes = 262_144
 const slab = { bytes: Buffer.alloc(0), usedBytes: 0 }
 
-/** A copy of some bytes in which parts are replaced, from the first to the last. */
+/** Builds a copy of some bytes in which ranges are replaced. The ranges must be given in ascending order. */
 export class Splices {
   readonly #bytes: Buffer
   /** The result is between `#start` and `#end`, and may grow up to `#limit`. */
@@ -20,36 +19,40 @@ export class Splices {
   #start = 0
   #end = 0
   #limit = 0
+  /** The original bytes before this position have been copied or replaced. */
   #copiedTo = 0
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes
   }
 
+  /** Replaces a range by the pieces. Without pieces, it removes the range. */
   put(from: number, to: number, ...pieces: readonly Piece[]): void {
-    this.#skip(from, to)
+    this.#copyAndSkip(from, to)
     for (const piece of pieces) {
       const result = this.#reserve(typeof piece === 'string' ? piece.length * 3 : piece.length)
       const at = this.#end
-      this.#end = typeof piece === 'string' ? writeText(piece, result, at) : copy(piece, 0, piece.length, result, at)
+      this.#end = typeof piece === 'string' ? writeText(piece, result, at) : copyRange(piece, 0, piece.length, result, at)
     }
   }
 
+  /** Replaces a range by a range of `source`, without allocating a view of it. */
   putRange(from: number, to: number, source: Buffer, sourceFrom: number, sourceTo: number): void {
     const result = this.#reserve(from - this.#copiedTo + sourceTo - sourceFrom)
-    const at = copy(this.#bytes, this.#copiedTo, from, result, this.#end)
-    this.#end = copy(source, sourceFrom, sourceTo, result, at)
+    const at = copyRange(this.#bytes, this.#copiedTo, from, result, this.#end)
+    this.#end = copyRange(source, sourceFrom, sourceTo, result, at)
     this.#copiedTo = to
   }
 
+  /** Replaces a range by the text as a JSON string. */
   putJsonString(from: number, to: number, text: string): void {
-    this.#skip(from, to)
+    this.#copyAndSkip(from, to)
     const result = this.#reserve(text.length + 2)
     let at = this.#end
     result[at++] = quote
     for (let index = 0; index < text.length; index += 1) {
       const code = text.charCodeAt(index)
-      if (code < 0x20 || code > 0x7e || code === quote || code === backslash) return this.put(to, to, JSON.stringify(text))
+      if (!isVerbatimInJson(code)) return this.put(to, to, JSON.stringify(text))
       result[at++] = code
     }
     result[at++] = quote
@@ -59,15 +62,20 @@ export class Splices {
   /** Undefined if nothing was replaced. */
   result(): Buffer | undefined {
     if (this.#result === undefined) return undefined
-    const result = this.#skip(this.#bytes.length, this.#bytes.length)
-    if (result === slab.bytes && this.#limit === slab.usedBytes) slab.usedBytes = this.#limit = this.#end
+    const result = this.#copyAndSkip(this.#bytes.length, this.#bytes.length)
+    const isLastInSlab = result === slab.bytes && this.#limit === slab.usedBytes
+    if (isLastInSlab) {
+      // The next result can use the room that this one didn't need.
+      this.#limit = this.#end
+      slab.usedBytes = this.#end
+    }
     return result.subarray(this.#start, this.#end)
   }
 
   /** Copies the bytes before `from`, and continues after `to`. */
-  #skip(from: number, to: number): Buffer {
+  #copyAndSkip(from: number, to: number): Buffer {
     const result = this.#reserve(from - this.#copiedTo)
-    this.#end = copy(this.#bytes, this.#copiedTo, from, result, this.#end)
+    this.#end = copyRange(this.#bytes, this.#copiedTo, from, result, this.#end)
     this.#copiedTo = to
     return result
   }
@@ -76,60 +84,46 @@ export class Splices {
     return this.#result !== undefined && this.#end + sizeBytes <= this.#limit ? this.#result : this.#grow(sizeBytes)
   }
 
+  /** Moves the result to a larger room: in the slab if it fits there, and otherwise in a buffer of its own. */
   #grow(sizeBytes: number): Buffer {
     const length = this.#end - this.#start
     const roomBytes = Math.ceil(Math.max(length + sizeBytes, this.#bytes.length) * 1.25) + 64
-    if (slab.usedBytes + roomBytes > slab.bytes.length && roomBytes <= slabBytes) {
-      slab.bytes = Buffer.allocUnsafeSlow(slabBytes)
-      slab.usedBytes = 0
-    }
-    const larger = roomBytes > slabBytes ? Buffer.allocUnsafeSlow(roomBytes) : slab.bytes
-    const start = larger === slab.bytes ? slab.usedBytes : 0
-    if (larger === slab.bytes) slab.usedBytes += roomBytes
+    const fitsInSlab = roomBytes <= slabBytes
+    const start = fitsInSlab ? reserveInSlab(roomBytes) : 0
+    const larger = fitsInSlab ? slab.bytes : Buffer.allocUnsafeSlow(roomBytes)
     this.#result?.copy(larger, start, this.#start, this.#end)
+    this.#result = larger
     this.#start = start
     this.#end = start + length
     this.#limit = start + roomBytes
-    return (this.#result = larger)
+    return larger
   }
+}
+
+/** Returns the position of the room in `slab.bytes`, which may be a new buffer. */
+function reserveInSlab(roomBytes: number): number {
+  if (slab.usedBytes + roomBytes > slab.bytes.length) {
+    slab.bytes = Buffer.allocUnsafeSlow(slabBytes)
+    slab.usedBytes = 0
+  }
+  const start = slab.usedBytes
+  slab.usedBytes += roomBytes
+  return start
 }
 
 /** Returns the position after the text. For ASCII, a loop is faster than a call into Node. */
 export function writeText(text: string, target: Buffer, at: number): number {
   for (let index = 0; index < text.length; index += 1) {
     const code = text.charCodeAt(index)
-    if (code >= 0x80) return at + target.write(text, at)
+    if (code >= firstNonAscii) return at + target.write(text, at)
     target[at + index] = code
   }
   return at + text.length
 }
 
 /** Returns the position after the copy. For a few bytes, a loop is faster than a view. */
-function copy(source: Uint8Array, from: number, to: number, target: Uint8Array, at: number): number {
+function copyRange(source: Uint8Array, from: number, to: number, target: Uint8Array, at: number): number {
   if (to - from > 100) target.set(new Uint8Array(source.buffer, source.byteOffset + from, to - from), at)
   else for (let index = from; index < to; index += 1) target[at + index - from] = source[index] as number
   return at + to - from
-}
-
-/** Seven bits a byte, the lowest first. A negative number takes 64 bits. */
-export function varintBytes(value: number | bigint): Uint8Array {
-  if (typeof value === 'number' && value < 0x80) return Uint8Array.of(value)
-  const bytes: number[] = []
-  let rest = BigInt.asUintN(64, BigInt(value))
-  for (; rest >= 0x80n; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80)
-  return Uint8Array.of(...bytes, Number(rest))
-}
-
-export const zigzagBytes = (value: bigint): Uint8Array => varintBytes((value << 1n) ^ (value >> 63n))
-
-/** Masks a little-endian float of four or eight bytes, as Avro and Protobuf write them. Undefined keeps it. */
-export function maskFloat(bytes: Buffer, node: FieldNode): Buffer | undefined {
-  const isShort = bytes.length === 4
-  const number = isShort ? shortestFloat32(bytes.readFloatLE()) : bytes.readDoubleLE()
-  const masked = Number.isFinite(number) ? node.leaf(String(number), 'number') : undefined
-  if (masked === undefined) return undefined
-  const written = Buffer.allocUnsafe(bytes.length)
-  if (isShort) written.writeFloatLE(Number(masked))
-  else written.writeDoubleLE(Number(masked))
-  return written
 }

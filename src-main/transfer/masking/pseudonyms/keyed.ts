@@ -1,3 +1,4 @@
+// Derives pseudorandom bytes and permutations from the masking secret. FF1 is NIST's format-preserving encryption.
 import { createCipheriv, createHmac } from 'node:crypto'
 import { ctr } from '@noble/ciphers/aes.js'
 import { FF1 } from '@noble/ciphers/ff1.js'
@@ -27,19 +28,23 @@ export class Keyring {
   }
 
   domain(name: string): DomainKey {
-    const key = hmac.create(sha256, createHmac('sha256', this.#secret).update(`brokerbench masking 2\n${name}`).digest())
+    const derived = createHmac('sha256', this.#secret).update(`brokerbench masking 2\n${name}`).digest()
+    const key = hmac.create(sha256, derived)
     let ff1Key: Buffer | undefined
     return {
       random: (text, bytes) => randomBytes(key, `value ${text}`, bytes),
       permutation: (size, tweak) => {
-        if (size >= ff1SizeMin) return encryption((ff1Key ??= randomBytes(key, 'FF1', digestBytes)), size, tweak)
-        const table = this.#table(key, size)
-        return index => table[index] as number
+        if (size < ff1SizeMin) {
+          const table = this.#getTable(key, size)
+          return index => table[index] as number
+        }
+        ff1Key ??= randomBytes(key, 'FF1', digestBytes)
+        return createFf1Permutation(ff1Key, size, tweak)
       },
     }
   }
 
-  #table(key: Mac, size: number): Uint32Array {
+  #getTable(key: Mac, size: number): Uint32Array {
     const known = this.#tables.get(key)?.get(size)
     if (known !== undefined) return known
     if (this.#tableEntries + size > tableEntriesMax) {
@@ -47,7 +52,9 @@ export class Keyring {
       this.#tableEntries = 0
     }
     const table = shuffle(key, size)
-    this.#tables.set(key, (this.#tables.get(key) ?? new Map<number, Uint32Array>()).set(size, table))
+    const tablesBySize = this.#tables.get(key) ?? new Map<number, Uint32Array>()
+    tablesBySize.set(size, table)
+    this.#tables.set(key, tablesBySize)
     this.#tableEntries += size
     return table
   }
@@ -60,6 +67,7 @@ export interface DomainKey {
   permutation(size: number, tweak: string): Permutation
 }
 
+/** Reused for every digest. */
 let workingMac: Mac | undefined
 const counterStart = new Uint8Array(16)
 /** Node's cipher is faster, but takes longer to set up. */
@@ -77,15 +85,16 @@ function randomBytes(key: Mac, text: string, bytes: number): Buffer {
   return stream
 }
 
-/** For integers below 2^53. Beyond 32 bits, the operator `%` calls into the C library. */
+/** A faster `%` for integers below 2^53. Beyond 32 bits, the operator calls into the C library. */
 export const remainder = (dividend: number, divisor: number): number => dividend - Math.floor(dividend / divisor) * divisor
 
 /** Sattolo's shuffle, which yields a single cycle: no number keeps its value, and repeated steps reach all others. */
 function shuffle(key: Mac, size: number): Uint32Array {
-  const random = randomBytes(key, `table ${size}`, size * 6)
+  const bytesPerDraw = 6
+  const random = randomBytes(key, `table ${size}`, size * bytesPerDraw)
   const table = new Uint32Array(size)
   for (let at = 1; at < size; at += 1) {
-    const other = remainder(random.readUIntLE(at * 6, 6), at)
+    const other = remainder(random.readUIntLE(at * bytesPerDraw, bytesPerDraw), at)
     table[at] = table[other] as number
     table[other] = at
   }
@@ -93,17 +102,24 @@ function shuffle(key: Mac, size: number): Uint32Array {
 }
 
 /** FF1 works on digits of one radix, so their range is slightly too large. Results beyond `size` are encrypted again (cycle walking). */
-function encryption(key: Buffer, size: number, tweak: string): Permutation {
-  const length = size < 2 ** 31 ? 2 : 4
-  const radix = Math.floor(size ** (1 / length)) + 1
+function createFf1Permutation(key: Buffer, size: number, tweak: string): Permutation {
+  const digitCount = size < 2 ** 31 ? 2 : 4
+  const radix = Math.floor(size ** (1 / digitCount)) + 1
   const cipher = FF1(radix, key, Buffer.from(`${size} ${tweak}`))
   const base = BigInt(radix)
   return index => {
-    let digits = Array.from({ length }, (_, at) => Number((BigInt(index) / base ** BigInt(length - 1 - at)) % base))
+    let digits = toDigits(BigInt(index), base, digitCount)
     for (;;) {
       digits = cipher.encrypt(digits)
-      const result = digits.reduce((sum, digit) => sum * base + BigInt(digit), 0n)
+      const result = fromDigits(digits, base)
       if (result < size) return Number(result)
     }
   }
 }
+
+/** The most significant digit comes first. */
+const toDigits = (value: bigint, base: bigint, length: number): number[] =>
+  Array.from({ length }, (_, at) => Number((value / base ** BigInt(length - 1 - at)) % base))
+
+const fromDigits = (digits: readonly number[], base: bigint): bigint =>
+  digits.reduce((sum, digit) => sum * base + BigInt(digit), 0n)

@@ -1,10 +1,15 @@
+import { firstNonAscii } from '../ascii.ts'
+
 /** The lengths of a text and its pseudonym are stored in one byte each. */
 const textBytesMax = 255
 const lengthBytes = 2
-/** The table is at most half full. */
+/** What an entry takes in the hash table: a slot has 8 bytes, and the table is at most half full. */
 const slotBytes = 16
 
-/** UTF-8 takes at most three bytes for each code. */
+/** No entry starts at position 0. */
+export const notCached = 0
+
+/** Scratch space for one text and its pseudonym. UTF-8 takes at most three bytes for each code. */
 const encoded = Buffer.allocUnsafeSlow(3 * 2 * textBytesMax)
 
 /**
@@ -19,7 +24,7 @@ export class PseudonymCache {
   #slots = new Int32Array(8)
   #count = 0
 
-  /** Returns the position of the pseudonym in `bytes`, or 0. */
+  /** Returns the position of the pseudonym in `bytes`, or `notCached`. */
   find(text: Buffer, from: number, to: number): number {
     const hash = hashBytes(text, from, to)
     const { bytes } = this
@@ -29,29 +34,35 @@ export class PseudonymCache {
       const entry = slots[slot + 1] as number
       if (slots[slot] !== hash || bytes[entry] !== to - from) continue
       let at = from
-      let cached = entry + 1
-      while (at < to && text[at] === bytes[cached++]) at += 1
-      if (at === to) return cached + 1
+      let cachedAt = entry + 1
+      while (at < to && text[at] === bytes[cachedAt]) {
+        at += 1
+        cachedAt += 1
+      }
+      // The pseudonym follows its length.
+      if (at === to) return cachedAt + 1
     }
-    return 0
+    return notCached
   }
 
-  /** The end of the pseudonym that `find` has found. */
-  endOf(position: number): number {
+  /** Returns the end of the pseudonym that `find` has found. */
+  findEnd(position: number): number {
     return position + (this.bytes[position - 1] as number)
   }
 
   get(text: string): string | undefined {
     const length = encode(text, 0)
-    const position = length === undefined ? 0 : this.find(encoded, 0, length)
-    return position === 0 ? undefined : this.bytes.toString('utf8', position, this.endOf(position))
+    if (length === undefined) return undefined
+    const position = this.find(encoded, 0, length)
+    return position === notCached ? undefined : this.bytes.toString('utf8', position, this.findEnd(position))
   }
 
   /** The text must not be in the cache yet. Returns the number of bytes that it takes, which is 0 if it cannot be cached. */
   set(text: string, pseudonym: string): number {
     const textBytes = encode(text, 1)
-    const pseudonymBytes = textBytes === undefined ? undefined : encode(pseudonym, textBytes + lengthBytes)
-    if (textBytes === undefined || pseudonymBytes === undefined) return 0
+    if (textBytes === undefined) return 0
+    const pseudonymBytes = encode(pseudonym, textBytes + lengthBytes)
+    if (pseudonymBytes === undefined) return 0
     encoded[0] = textBytes
     encoded[textBytes + 1] = pseudonymBytes
     const entryBytes = lengthBytes + textBytes + pseudonymBytes
@@ -60,7 +71,9 @@ export class PseudonymCache {
     if (this.#sizeBytes > this.bytes.length) this.bytes = Buffer.concat([this.bytes], 2 * this.#sizeBytes)
     const { bytes } = this
     for (let at = 0; at < entryBytes; at += 1) bytes[entry + at] = encoded[at] as number
-    if (++this.#count * 4 > this.#slots.length) this.#grow()
+    this.#count += 1
+    const slotCount = this.#slots.length / 2
+    if (this.#count > slotCount / 2) this.#grow()
     this.#insert(hashBytes(encoded, 1, textBytes + 1), entry)
     return entryBytes + slotBytes
   }
@@ -82,6 +95,7 @@ export class PseudonymCache {
   }
 }
 
+/** FNV-1a with a final mix. The result has 30 bits, so that V8 never allocates it. */
 function hashBytes(bytes: Buffer, from: number, to: number): number {
   let hash = 0x811c9dc5 | 0
   for (let at = from; at < to; at += 1) hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193)
@@ -94,7 +108,7 @@ function encode(text: string, at: number): number | undefined {
   if (text.length > textBytesMax) return undefined
   for (let index = 0; index < text.length; index += 1) {
     const code = text.charCodeAt(index)
-    if (code >= 0x80) {
+    if (code >= firstNonAscii) {
       const length = encoded.write(text, at)
       return length > textBytesMax || /\p{Cs}/u.test(text) ? undefined : length
     }

@@ -1,3 +1,4 @@
+import { firstNonAscii, isDigitCode, isLowercaseCode, isUppercaseCode } from '../ascii.ts'
 import { ff1SizeMin, remainder, type DomainKey } from './keyed.ts'
 
 /** The set of texts that look like a given one, and from which its pseudonym is chosen. */
@@ -24,14 +25,19 @@ export const usesFf1 = ({ size }: Shape, isDistinct: boolean): boolean =>
 
 /** With `isDistinct`, no two texts get the same candidates, unless the shape is so large that collisions are improbable. */
 export function createCandidates(shape: Shape, text: string, key: DomainKey, isDistinct: boolean): Candidates {
-  if (shape.size > (isDistinct ? Number.MAX_SAFE_INTEGER : smallSizeMax)) return shape.draw(bytes => key.random(text, bytes))
-  const permute = key.permutation(shape.size, shape.size < ff1SizeMin ? '' : shape.name())
+  const permutedSizeMax = isDistinct ? Number.MAX_SAFE_INTEGER : smallSizeMax
+  if (shape.size > permutedSizeMax) return shape.draw(bytes => key.random(text, bytes))
+  const tweak = shape.size < ff1SizeMin ? '' : shape.name()
+  const permute = key.permutation(shape.size, tweak)
   let index = shape.index()
-  return () => shape.textAt((index = permute(index)))
+  return () => {
+    index = permute(index)
+    return shape.textAt(index)
+  }
 }
 
 /** The integers from `low` to `high`, inclusive. */
-export function rangeShape(value: bigint, low: bigint, high: bigint, format: (value: bigint) => string = String): Shape {
+export function createRangeShape(value: bigint, low: bigint, high: bigint, format: (value: bigint) => string = String): Shape {
   const size = high - low + 1n
   return {
     size: Number(size),
@@ -39,50 +45,60 @@ export function rangeShape(value: bigint, low: bigint, high: bigint, format: (va
     index: () => Number(value - low),
     textAt: index => format(low + BigInt(index)),
     draw(random) {
+      // Far more bytes than the size needs, so that all remainders are about equally likely.
       const length = String(size).length + 8
-      let next = BigInt(`0x${random(length).toString('hex', 0, length)}`)
-      return () => format(low + (next++ % size))
+      let counter = BigInt(`0x${random(length).toString('hex', 0, length)}`)
+      return () => {
+        const candidate = format(low + (counter % size))
+        counter += 1n
+        return candidate
+      }
     },
   }
 }
 
 /** Where the usual integer types end. A pseudonym stays between the same two, so it fits every type that the original fits. */
 const typeLimits = [7n, 8n, 15n, 16n, 31n, 32n, 53n, 63n, 64n].map(bits => 2n ** bits)
+/** Signed types reach one further below zero than above. */
+const negativeTypeLimits = typeLimits.map(limit => limit + 1n)
 /** Latitudes and longitudes stay valid. */
 const degreeLimits = [90n, 180n]
 
-function boundsOf(magnitude: bigint, limits: readonly bigint[]): readonly [low: bigint, high: bigint] {
-  let high = 10n
-  while (high <= magnitude) high *= 10n
-  let low = high / 10n
-  for (const limit of limits)
-    if (limit <= magnitude && limit > low) low = limit
-    else if (limit > magnitude && limit < high) high = limit
-  return [low, high - 1n]
+/** Returns the range of the numbers that have as many digits as this one, and lie between the same two limits. */
+function findBounds(magnitude: bigint, limits: readonly bigint[]): readonly [low: bigint, high: bigint] {
+  let end = 10n
+  while (end <= magnitude) end *= 10n
+  let low = end / 10n
+  for (const limit of limits) {
+    if (limit > low && limit <= magnitude) low = limit
+    if (limit > magnitude && limit < end) end = limit
+  }
+  return [low, end - 1n]
 }
 
 export const integerPattern = /^(?:0|-?[1-9]\d{0,39})$/
-const decimalPattern = /^(-?)(0|[1-9]\d{0,39})\.(\d{1,40})$/
+const decimalPattern = /^(?<sign>-?)(?<whole>0|[1-9]\d{0,39})\.(?<fraction>\d{1,40})$/
 
 /** Numbers keep their sign and their number of digits. Undefined for any other text. */
-export function numberShape(text: string): Shape | undefined {
-  if (integerPattern.test(text)) {
-    const value = BigInt(text)
-    if (value >= 0n) return value < 10n ? rangeShape(value, 0n, 9n) : rangeShape(value, ...boundsOf(value, typeLimits))
-    // Signed types reach one further below zero than above.
-    const [low, high] = boundsOf(
-      -value,
-      typeLimits.map(limit => limit + 1n),
-    )
-    return rangeShape(value, -high, -low)
-  }
-  const [, sign, whole, fraction = ''] = decimalPattern.exec(text) ?? []
-  if (whole === undefined) return undefined
+export const createNumberShape = (text: string): Shape | undefined =>
+  integerPattern.test(text) ? createIntegerShape(BigInt(text)) : createDecimalShape(text)
+
+function createIntegerShape(value: bigint): Shape {
+  if (value >= 10n) return createRangeShape(value, ...findBounds(value, typeLimits))
+  if (value >= 0n) return createRangeShape(value, 0n, 9n)
+  const [low, high] = findBounds(-value, negativeTypeLimits)
+  return createRangeShape(value, -high, -low)
+}
+
+/** A decimal is treated as the integer of all its digits. */
+function createDecimalShape(text: string): Shape | undefined {
+  const match = decimalPattern.exec(text)
+  if (match === null) return undefined
+  const { sign, whole, fraction } = match.groups as Record<'sign' | 'whole' | 'fraction', string>
   const scale = 10n ** BigInt(fraction.length)
-  const value = BigInt(whole + fraction)
-  const [low, high] = whole === '0' ? [0n, 0n] : boundsOf(BigInt(whole), degreeLimits)
-  const format = (digits: bigint) => `${sign}${digits / scale}.${String(digits % scale).padStart(fraction.length, '0')}`
-  return rangeShape(value, low * scale, (high + 1n) * scale - 1n, format)
+  const [lowWhole, highWhole] = whole === '0' ? [0n, 0n] : findBounds(BigInt(whole), degreeLimits)
+  const format = (unscaled: bigint) => `${sign}${unscaled / scale}.${String(unscaled % scale).padStart(fraction.length, '0')}`
+  return createRangeShape(BigInt(whole + fraction), lowWhole * scale, (highWhole + 1n) * scale - 1n, format)
 }
 
 const digits = '0123456789'
@@ -93,7 +109,7 @@ const hexDigits = `${digits}abcdef`
 const counterSizeMin = 2 ** 24
 
 /** `alphabets` has the possible characters for each position of the text. */
-export function textShape(text: string, alphabets: readonly string[]): Shape {
+export function createTextShape(text: string, alphabets: readonly string[]): Shape {
   let size = 1
   for (const { length } of alphabets) size *= length
   return {
@@ -101,24 +117,35 @@ export function textShape(text: string, alphabets: readonly string[]): Shape {
     name: () => alphabets.map(alphabet => alphabet.at(-1)).join(''),
     index: () => alphabets.reduce((sum, alphabet, at) => sum * alphabet.length + alphabet.indexOf(text.charAt(at)), 0),
     textAt: index => spell(alphabets, 0, index),
-    draw(random) {
-      const bytes = random(alphabets.length)
-      let from = alphabets.length
-      let counter = 0
-      for (let combinations = 1; from > 0 && combinations < counterSizeMin; combinations *= (alphabets[from] as string).length) {
-        from -= 1
-        counter += ((bytes[from] as number) % (alphabets[from] as string).length) * combinations
-      }
-      for (let at = 0; at < from; at += 1) {
-        const alphabet = alphabets[at] as string
-        bytes[at] = alphabet.charCodeAt((bytes[at] as number) % alphabet.length)
-      }
-      const front = bytes.toString('latin1', 0, from)
-      return () => front + spell(alphabets, from, counter++)
-    },
+    draw: random => drawCandidates(alphabets, random(alphabets.length)),
   }
 }
 
+/** Each byte picks one character. The front is the same in all candidates, and the last characters count upwards. */
+function drawCandidates(alphabets: readonly string[], bytes: Buffer): Candidates {
+  let counterAt = alphabets.length
+  let counter = 0
+  let combinations = 1
+  while (counterAt > 0 && combinations < counterSizeMin) {
+    counterAt -= 1
+    const radix = (alphabets[counterAt] as string).length
+    counter += ((bytes[counterAt] as number) % radix) * combinations
+    combinations *= radix
+  }
+  // The characters overwrite their bytes, which saves a buffer.
+  for (let at = 0; at < counterAt; at += 1) {
+    const alphabet = alphabets[at] as string
+    bytes[at] = alphabet.charCodeAt((bytes[at] as number) % alphabet.length)
+  }
+  const front = bytes.toString('latin1', 0, counterAt)
+  return () => {
+    const candidate = front + spell(alphabets, counterAt, counter)
+    counter += 1
+    return candidate
+  }
+}
+
+/** Writes an index as a number whose digits come from the alphabets at `from` and after. */
 function spell(alphabets: readonly string[], from: number, index: number): string {
   let text = ''
   for (let at = alphabets.length - 1, rest = index; at >= from; at -= 1) {
@@ -131,38 +158,47 @@ function spell(alphabets: readonly string[], from: number, index: number): strin
 }
 
 /** Letters stay letters and digits stay digits. Characters beyond ASCII become letters, and punctuation is unchanged. */
-export function plainAlphabets(text: string): string[] {
+export function listPlainAlphabets(text: string): string[] {
   const alphabets: string[] = []
   for (let at = 0; at < text.length; at += 1) {
     const code = text.charCodeAt(at)
-    if (code >= 0x30 && code <= 0x39) alphabets.push(code === 0x30 && startsNumber(text, at) ? '0' : digitsAt(text, at))
-    else if (code >= 0x41 && code <= 0x5a) alphabets.push(uppercase)
-    else alphabets.push(code >= 0x80 || (code >= 0x61 && code <= 0x7a) ? lowercase : text.charAt(at))
+    if (isDigitCode(code)) alphabets.push(chooseDigits(text, at))
+    else if (isUppercaseCode(code)) alphabets.push(uppercase)
+    else if (isLowercaseCode(code) || code >= firstNonAscii) alphabets.push(lowercase)
+    else alphabets.push(text.charAt(at))
   }
   return alphabets
 }
 
-/** As `plainAlphabets`, with only the letters of hexadecimal digits. The prefix `0x` stays. */
-export const shortHexAlphabets = (text: string): string[] =>
-  plainAlphabets(text).map((alphabet, at) => {
+/** Digits stay digits, and letters stay within A to F. The prefix `0x` stays. */
+export const listShortHexAlphabets = (text: string): string[] =>
+  listPlainAlphabets(text).map((alphabet, at) => {
     if (text.charAt(at) === 'x') return 'x'
     return alphabet === lowercase || alphabet === uppercase ? alphabet.slice(0, 6) : alphabet
   })
 
 /** A phone number or postcode neither gains nor loses its leading zero. */
-const startsNumber = (text: string, at: number): boolean => (at === 0 ? text.length > 1 : at === 1 && /^[+-]/.test(text))
-const digitsAt = (text: string, at: number): string => (startsNumber(text, at) ? '123456789' : digits)
+function chooseDigits(text: string, at: number): string {
+  const isFirstOfSeveral = at === 0 && text.length > 1
+  const followsSign = at === 1 && /^[+-]/.test(text)
+  if (!isFirstOfSeveral && !followsSign) return digits
+  return text.charAt(at) === '0' ? '0' : '123456789'
+}
 
-export const uuidPattern = /^[\da-f]{8}-[\da-f]{4}-[\da-f]{4}-[\da-f]{4}-[\da-f]{12}$/i
+export const dashedUuidPattern = /^[\da-f]{8}-[\da-f]{4}-[\da-f]{4}-[\da-f]{4}-[\da-f]{12}$/i
+
+const uuidVersionAt = 14
+const uuidVariantAt = 19
 
 /** For hexadecimal text with any separators. A UUID keeps its version and variant. */
-export function hexAlphabets(text: string): string[] {
+export function listHexAlphabets(text: string): string[] {
   const isUpper = /[A-F]/.test(text)
   const alphabet = isUpper ? hexDigits.toUpperCase() : hexDigits
   const alphabets: string[] = []
   for (const character of text) alphabets.push(character === '-' || character === ':' ? character : alphabet)
-  if (text.length !== 36 || !uuidPattern.test(text)) return alphabets
-  alphabets[14] = text.charAt(14)
-  if ('89abAB'.includes(text.charAt(19))) alphabets[19] = isUpper ? '89AB' : '89ab'
+  if (text.length !== 36 || !dashedUuidPattern.test(text)) return alphabets
+  alphabets[uuidVersionAt] = text.charAt(uuidVersionAt)
+  const hasStandardVariant = '89abAB'.includes(text.charAt(uuidVariantAt))
+  if (hasStandardVariant) alphabets[uuidVariantAt] = isUpper ? '89AB' : '89ab'
   return alphabets
 }

@@ -1,14 +1,12 @@
-import { everyMember, tryParsePath } from '../../../shared/fields/field-path.ts'
-import type { PseudonymKind } from '../../../contract/views/masking.ts'
-import { SurveyedFieldStats } from './field-stats.ts'
-import { isClearlyData, signOfName } from './private-fields.ts'
-import { detach, type Domain, type DomainPseudonyms, type LeafType } from '../pseudonyms/pseudonyms.ts'
+import { detachString } from '../detach-string.ts'
 import type { Splices } from '../formats/splices.ts'
-
-/** Why a record cannot be masked. The message completes "left out because its value …", and never quotes the record. */
-export class Unmaskable extends Error {
-  override readonly name = 'Unmaskable'
-}
+import type { Domain, LeafType } from '../pseudonyms/domain.ts'
+import type { DomainPseudonyms } from '../pseudonyms/pseudonyms.ts'
+import { Unmaskable } from '../unmaskable.ts'
+import { advanceRule, normalizeName, startMatching, type FieldRule, type PendingRule } from './field-rules.ts'
+import { SurveyedFieldStats } from './field-stats.ts'
+import { isClearlyData } from './name-forms.ts'
+import { findSignInName } from './private-fields.ts'
 
 /** What a JSON Schema demands of a value. */
 export interface Constraint {
@@ -22,66 +20,24 @@ export type AsciiType = Extract<LeafType, 'text' | 'number'>
 /** One pass over records. The walker of each format reports every value to it, and writes back what it returns. */
 export interface FieldVisitor {
   /** Returns the replacement, or undefined to keep the value. May throw Unmaskable. */
-  leaf(node: FieldNode, text: string, type: LeafType, constraint?: Constraint): string | undefined
-  /** Whether a boolean or a symbol is replaced by `first`: with so few values, any other pseudonym could be guessed. */
-  choice(node: FieldNode, text: string, first: string): boolean
+  visitValue(node: FieldNode, text: string, type: LeafType, constraint?: Constraint): string | undefined
+  /** Visits a choice, which is a boolean or an enum. Returns true to replace it by `first`: with so few values, any other pseudonym could be guessed. */
+  visitChoice(node: FieldNode, text: string, first: string): boolean
   /**
-   * The fast path for a value in ASCII without quotes, backslashes and controls. Returns true if it has done all that `leaf` would do,
+   * The fast path for a value in ASCII without quotes, backslashes and controls. Returns true if it has done all that `visitValue` would do,
    * without decoding the value, and has put any replacement into `splices`.
    */
-  ascii?(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean
+  visitAscii?(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean
   /** Called for bytes that stay unchanged because they cannot be decoded, or because they name a schema. */
-  opaque(node: FieldNode, bytes: Uint8Array, isSchemaId?: boolean): void
+  visitOpaque(node: FieldNode, bytes: Uint8Array, isSchemaId?: boolean): void
   /** Called for a Protobuf field that is removed because its schema doesn't describe it. */
-  removed?(): void
+  noteRemovedField?(): void
   /** Called for a value that is masked as text, although it may have a structure. */
-  plainText?(): void
-}
-
-export interface FieldRule {
-  readonly field: string
-  readonly isKept: boolean
-  readonly kind?: PseudonymKind | null
-  readonly domain?: string | undefined
-  /** Whether the rule applies to all topics. Its field then has the same domain in each. */
-  readonly isShared?: boolean
-  /** Called when a record or its schema has the field. */
-  readonly onMatch: () => void
-}
-
-/** A rule, with the part of its path that remains to be matched. */
-interface PendingRule {
-  readonly rule: FieldRule
-  readonly rest: string
-}
-
-/** `firstName` also matches `first_name`, and `items.note` matches `items[].note`. */
-export const normalizeName = (name: string): string =>
-  name
-    .normalize()
-    .toLowerCase()
-    .replace(/_|\[\]/g, '')
-
-/**
- * Returns the dotted names that a rule matches. Array steps are dropped, so an index masks every element. The text of the rule also
- * matches literally, because flattened JSON has names such as `user[email]` or `items[0].note`.
- */
-function dottedNames(field: string): readonly string[] {
-  const steps = tryParsePath(field)
-  if (typeof steps === 'number') return [normalizeName(field)]
-  const names = steps.map(step => (step === everyMember ? '*' : step)).filter(step => typeof step === 'string')
-  return [...new Set([normalizeName(field), normalizeName(names.join('.'))])]
-}
-
-/** A name may have dots, and then takes several steps. `*` matches any name. */
-function advance({ rule, rest }: PendingRule, name: string): PendingRule[] {
-  if (rest === '*' || name === rest || (!rule.isKept && name.startsWith(`${rest}.`))) return [{ rule, rest: '' }]
-  if (rest.startsWith(`${name}.`)) return [{ rule, rest: rest.slice(name.length + 1) }]
-  return rest.startsWith('*.') ? [{ rule, rest: rest.slice(2) }] : []
+  notePlainText?(): void
 }
 
 /** What is masked where no rule applies. */
-export type Default = 'everything' | 'private fields' | 'nothing'
+type DefaultMasking = 'everything' | 'private fields' | 'nothing'
 
 /** Beyond these limits, further names are treated as map keys. */
 const nodesMax = 100_000
@@ -98,6 +54,7 @@ export class NameCount {
   records = 0
   #lastRecord = -1
 
+  /** Counts the record with this number, unless it was counted last. */
   see(record: number): void {
     if (record !== this.#lastRecord) this.records += 1
     this.#lastRecord = record
@@ -107,7 +64,7 @@ export class NameCount {
 /** The fields of one topic. It grows as records are walked. */
 export class FieldTree {
   readonly topic: string
-  readonly masks: Default
+  readonly masks: DefaultMasking
   readonly root: FieldNode
   visitor!: FieldVisitor
   /** In masked objects of plain JSON, only these names stay. Undefined if nobody has reviewed the names. */
@@ -127,17 +84,21 @@ export class FieldTree {
   readonly nameCounts = new Map<string, NameCount>()
   nodeCount = 0
 
-  constructor(topic: string, rules: readonly FieldRule[], masks: Default, confirmedNames?: ReadonlySet<string>) {
+  constructor(topic: string, rules: readonly FieldRule[], masks: DefaultMasking, confirmedNames?: ReadonlySet<string>) {
     this.topic = topic
     this.masks = masks
     this.confirmedNames = confirmedNames
-    const pending = rules.flatMap(rule => dottedNames(rule.field).map(rest => ({ rule, rest })))
+    const pending = rules.flatMap(startMatching)
     this.root = new FieldNode(this, '', pending, undefined)
+  }
+
+  listNodes(): FieldNode[] {
+    return [...this.root.descendants()]
   }
 
   /** Undefined if too many names are counted already. */
   findNameCount(name: string): NameCount | undefined {
-    if (!this.nameCounts.has(name) && this.nameCounts.size < nodesMax) this.nameCounts.set(detach(name), new NameCount())
+    if (!this.nameCounts.has(name) && this.nameCounts.size < nodesMax) this.nameCounts.set(detachString(name), new NameCount())
     return this.nameCounts.get(name)
   }
 
@@ -173,7 +134,7 @@ export class FieldNode {
   /** The innermost rule for this field or one that contains it. */
   readonly rule: FieldRule | undefined
   /** Whether a rule masks a field inside of this one. */
-  readonly leadsOn: boolean
+  readonly hasMaskRuleInside: boolean
   readonly members = new Map<string, FieldNode>()
   readonly stats = new SurveyedFieldStats()
   isMasked: boolean
@@ -215,16 +176,20 @@ export class FieldNode {
     this.path = path
     this.rule = rule
     this.#pending = pending
-    this.leadsOn = pending.some(it => !it.rule.isKept)
-    const isProposed = () => tree.masks === 'private fields' && signOfName(path) !== undefined
-    this.isMasked = rule === undefined ? tree.masks === 'everything' || isProposed() : !rule.isKept
+    this.hasMaskRuleInside = pending.some(({ rule }) => !rule.isKept)
+    this.isMasked = rule === undefined ? isMaskedByDefault(tree.masks, path) : !rule.isKept
     this.isOnlyInSample = tree.isSampling
     tree.nodeCount += 1
   }
 
   /** Whether bytes that cannot be decoded here may hold something that has to be masked. */
   get mayHoldMasked(): boolean {
-    return this.isMasked || this.leadsOn || (this.tree.masks === 'private fields' && this.rule === undefined)
+    return this.isMasked || this.hasMaskRuleInside || (this.tree.masks === 'private fields' && this.rule === undefined)
+  }
+
+  /** Whether a rule masks only fields inside of this one, so that a value without fields cannot be masked. */
+  get expectsFields(): boolean {
+    return this.hasMaskRuleInside && !this.isMasked
   }
 
   /** The field with a name that a schema declares, or that is known not to be data. */
@@ -240,14 +205,19 @@ export class FieldNode {
     const known = this.members.get(name)
     if (known !== undefined) return known
     const isReviewed = this.#isReviewed(name)
-    if (this.isNamedByRule(name) || (isReviewed && this.#hasRoom(name, membersMax))) return this.#addMember(name, isReviewed)
+    if (this.isNamedByRule(name)) return this.#addMember(name, isReviewed)
+    if (isReviewed && this.#hasRoom(name, membersMax)) return this.#addMember(name, true)
     if (!this.tree.isSurveying) return undefined
     if (!isClearlyData(name) && this.#hasRoom(name, jsonMembersMax)) return this.#addMember(name, false)
+    this.#surveyMapKey(name)
+    return undefined
+  }
+
+  #surveyMapKey(name: string): void {
     this.isFull ||= this.members.size >= jsonMembersMax
     if (name.length <= nameCharsMax) this.countMapKey(name, 1)
     if (this.mapKeyCounts.has(name)) this.tree.findNameCount(name)?.see(this.tree.surveyedRecords)
     this.noteReplaced(name, 'data')
-    return undefined
   }
 
   /** Counts an occurrence of this member. `firstByte` is that of its value in JSON. */
@@ -256,7 +226,7 @@ export class FieldNode {
     this.nameCount?.see(this.tree.surveyedRecords)
   }
 
-  /** The member that takes the place of one from another entry of the same map. */
+  /** When the entries of a map are merged, returns the member of this node into which `other` is merged. */
   adopt(name: string, other: FieldNode): FieldNode {
     const isNew = !this.members.has(name)
     if (isNew && this.members.size >= membersMax && !this.isNamedByRule(name)) return this.#anyEntry()
@@ -268,47 +238,55 @@ export class FieldNode {
   countMapKey(name: string, objects: number): void {
     const count = this.mapKeyCounts.get(name)
     if (count !== undefined) this.mapKeyCounts.set(name, count + objects)
-    else if (this.mapKeyCounts.size < countedMapKeysMax) this.mapKeyCounts.set(detach(name), objects)
+    else if (this.mapKeyCounts.size < countedMapKeysMax) this.mapKeyCounts.set(detachString(name), objects)
   }
 
   noteReplaced(name: string, reason: 'data' | 'unconfirmed'): void {
-    if (this.replacedNames.size < replacedNamesMax) this.replacedNames.set(detach(name.slice(0, nameCharsMax)), reason)
+    if (this.replacedNames.size < replacedNamesMax) this.replacedNames.set(detachString(name.slice(0, nameCharsMax)), reason)
   }
 
-  /** The value of a map's entry. Its key is a leaf of `entryKey()`. */
+  /** The value of a map's entry. Its key is visited as a value of `entryKey()`. */
   entry(key: string): FieldNode {
     if (!this.isNamedByRule(key)) return this.#anyEntry()
     return this.members.get(key) ?? this.#addMember(key, this.#isReviewed(key))
   }
 
   entryKey(): FieldNode {
-    return (this.inner.entryKey ??= Object.assign(new FieldNode(this.tree, this.path, [], this.rule), { isEntryKey: true }))
+    if (this.inner.entryKey === undefined) {
+      this.inner.entryKey = new FieldNode(this.tree, this.path, [], this.rule)
+      this.inner.entryKey.isEntryKey = true
+    }
+    return this.inner.entryKey
   }
 
   element(): FieldNode {
-    return (this.inner.element ??= new FieldNode(this.tree, `${this.path}[]`, this.#pending, this.rule))
+    this.inner.element ??= new FieldNode(this.tree, `${this.path}[]`, this.#pending, this.rule)
+    return this.inner.element
   }
 
   /** Rules name the fields of Connect's envelope with or without `payload`. */
   payload(): FieldNode {
-    return (this.inner.payload ??= this.#child('payload', this.path, this.#pending))
+    this.inner.payload ??= this.#createChild('payload', this.path, this.#pending)
+    return this.inner.payload
   }
 
-  leaf(text: string, type: LeafType, constraint?: Constraint): string | undefined {
+  /** Reports a value to the current visitor. Returns its replacement, or undefined to keep it. */
+  visitValue(text: string, type: LeafType, constraint?: Constraint): string | undefined {
     if (text === '') return undefined
     this.#assertScalarAllowed()
-    return this.tree.visitor.leaf(this, text, type, constraint)
+    return this.tree.visitor.visitValue(this, text, type, constraint)
   }
 
-  choice(text: string, first: string): boolean {
+  /** Reports a boolean or an enum to the current visitor. Returns true to replace it by `first`. */
+  visitChoice(text: string, first: string): boolean {
     this.#assertScalarAllowed()
-    return this.tree.visitor.choice(this, text, first)
+    return this.tree.visitor.visitChoice(this, text, first)
   }
 
   isNamedByRule(name: string): boolean {
     if (this.#pending.length === 0) return false
-    const normal = normalizeName(name)
-    return this.#pending.some(it => !it.rest.startsWith('*') && advance(it, normal).length > 0)
+    const normalized = normalizeName(name)
+    return this.#pending.some(pending => !pending.rest.startsWith('*') && advanceRule(pending, normalized) !== undefined)
   }
 
   /** Whether a rule such as `value.visits.*` masks all members, which declares this to be a map. */
@@ -316,55 +294,58 @@ export class FieldNode {
     return this.isMasked && this.#pending.some(({ rule, rest }) => rest === '*' && !rule.isKept)
   }
 
+  listChildren(): FieldNode[] {
+    return [...this.members.values(), ...Object.values(this.inner)]
+  }
+
   /** This node and all nodes inside of it. */
   *descendants(): Generator<FieldNode> {
     yield this
-    for (const child of [...this.members.values(), ...Object.values(this.inner)]) yield* child.descendants()
+    for (const child of this.listChildren()) yield* child.descendants()
   }
 
   #assertScalarAllowed(): void {
-    if (this.leadsOn && !this.isMasked) throw new Unmaskable('has a single value where a rule expects fields')
+    if (this.expectsFields) throw new Unmaskable('has a single value where a rule expects fields')
   }
 
-  /** A rule also matches longer names with dots, whose rest the user has not seen. */
+  /** Whether the user has confirmed the name, or written all of it in a rule. A rule also matches longer names, which don't count. */
   #isReviewed(name: string): boolean {
     if (this.tree.confirmedNames?.has(name) === true && !this.isDeclaredMap()) return true
     return this.#pending.some(({ rest }) => `${rest}.`.startsWith(`${normalizeName(name)}.`))
   }
 
   #hasRoom(name: string, limit: number): boolean {
-    return (
-      (this.members.size < limit && this.tree.nodeCount < nodesMax && name.length <= nameCharsMax) || this.isNamedByRule(name)
-    )
+    const isWithinLimits = this.members.size < limit && this.tree.nodeCount < nodesMax && name.length <= nameCharsMax
+    return isWithinLimits || this.isNamedByRule(name)
   }
 
-  #addMember(name: string, isReviewed: boolean): FieldNode {
-    const own = detach(name)
-    const node = this.#child(own, this.path === '' ? own : `${this.path}.${own}`)
-    node.name = own
-    node.quotedName = new TextEncoder().encode(JSON.stringify(own))
+  #addMember(nameInRecord: string, isReviewed: boolean): FieldNode {
+    const name = detachString(nameInRecord)
+    const node = this.#createChild(name, this.path === '' ? name : `${this.path}.${name}`)
+    node.name = name
+    node.quotedName = new TextEncoder().encode(JSON.stringify(name))
     node.isReviewed = isReviewed
-    if (!isReviewed) node.nameCount = this.tree.findNameCount(own)
-    this.members.set(own, node)
+    if (!isReviewed) node.nameCount = this.tree.findNameCount(name)
+    this.members.set(name, node)
     return node
   }
 
   #anyEntry(): FieldNode {
-    return (this.inner.entry ??= this.#child('*', `${this.path}.*`))
+    this.inner.entry ??= this.#createChild('*', `${this.path}.*`)
+    return this.inner.entry
   }
 
-  #child(name: string, path: string, others: readonly PendingRule[] = []): FieldNode {
-    const advanced = this.#pending.flatMap(it => advance(it, normalizeName(name)))
-    const matched = advanced.filter(it => it.rest === '').map(it => it.rule)
+  /** `skippingRules` are passed on to the child without having to match its name. */
+  #createChild(name: string, path: string, skippingRules: readonly PendingRule[] = []): FieldNode {
+    const advanced = this.#pending.flatMap(pending => advanceRule(pending, normalizeName(name)) ?? [])
+    const matched = advanced.filter(({ rest }) => rest === '').map(({ rule }) => rule)
+    const stillPending = advanced.filter(({ rest }) => rest !== '')
     for (const rule of matched) rule.onMatch()
-    const pending = [...advanced.filter(it => it.rest !== ''), ...others]
     // A field that is both masked and kept is masked.
-    return new FieldNode(this.tree, path, pending, matched.findLast(it => !it.isKept) ?? matched.at(-1) ?? this.rule)
+    const ownRule = matched.findLast(rule => !rule.isKept) ?? matched.at(-1)
+    return new FieldNode(this.tree, path, [...stillPending, ...skippingRules], ownRule ?? this.rule)
   }
 }
 
-const depthMax = 200
-
-export function checkDepth(depth: number): void {
-  if (depth > depthMax) throw new Unmaskable(`is nested more than ${depthMax} levels deep`)
-}
+const isMaskedByDefault = (masks: DefaultMasking, path: string): boolean =>
+  masks === 'everything' || (masks === 'private fields' && findSignInName(path) !== undefined)

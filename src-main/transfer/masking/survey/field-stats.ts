@@ -1,77 +1,42 @@
-import { signOfValue, type Sign } from './private-fields.ts'
-import { suggestsHex } from '../pseudonyms/hex-ids.ts'
-import { detach, type LeafType } from '../pseudonyms/pseudonyms.ts'
+import { quote } from '../../../formats/json/json-bytes.ts'
+import { digitNine, digitZero, dot, hyphen, isDigitCode, letterF, letterN, letterT } from '../ascii.ts'
+import { detachString } from '../detach-string.ts'
 import { writeText } from '../formats/splices.ts'
+import { isTimeUnit, type LeafType } from '../pseudonyms/domain.ts'
+import { suggestsHex } from '../pseudonyms/hex-ids.ts'
+import { DistinctSample, hashValue } from './distinct-sample.ts'
+import type { PrivacySign } from './private-fields.ts'
+import { findSignInValue } from './private-values.ts'
 
-/** A 53-bit hash that only has to spread values evenly. It never leaves the process. */
-function hashOf(bytes: Buffer, from: number, to: number): number {
-  let low = 0x811c9dc5 | 0
-  let high = to - from
-  for (let at = from; at < to; at += 1) {
-    const code = bytes[at] as number
-    low = Math.imul(low ^ code, 0x01000193)
-    high = Math.imul(high ^ (high >>> 15) ^ code, 0x2c1b3c6d)
-  }
-  return (Math.imul(high ^ (high >>> 16), 0x45d9f3b) >>> 11) * 2 ** 32 + (low >>> 0)
-}
-
-const noSlots = new Float64Array(1)
-
-/** A sample of distinct values. All fields choose by the same hash, so equal values are in both samples or in neither. */
-export class DistinctSample {
-  /** In the order of their arrival. */
-  hashes: number[] = []
-  /** The sample has the values whose hash is below this limit. */
-  limit = 2 ** 53
-  /** A hash table of each hash plus one. A Set would allocate an object for each. */
-  #slots = noSlots
-
-  /** The estimated number of distinct values. */
-  get count(): number {
-    return this.hashes.length * (2 ** 53 / this.limit)
-  }
-
-  get isExact(): boolean {
-    return this.limit === 2 ** 53
-  }
-
-  has(hash: number): boolean {
-    return this.#slots[this.#findSlot(hash)] !== 0
-  }
-
-  /** Returns true if the sample grew. */
-  add(hash: number): boolean {
-    if (hash >= this.limit || this.has(hash)) return false
-    if (this.hashes.push(hash) * 2 > this.#slots.length) this.#rebuild()
-    else this.#slots[this.#findSlot(hash)] = hash + 1
-    return true
-  }
-
-  shrink(limit = this.limit / 2): void {
-    this.limit = limit
-    this.hashes = this.hashes.filter(hash => hash < limit)
-    this.#rebuild()
-  }
-
-  #findSlot(hash: number): number {
-    const slots = this.#slots
-    const mask = slots.length - 1
-    let slot = (Math.imul(hash >>> 0, 0x9e3779b1) >>> 8) & mask
-    while (slots[slot] !== 0 && slots[slot] !== hash + 1) slot = (slot + 1) & mask
-    return slot
-  }
-
-  #rebuild(): void {
-    this.#slots = new Float64Array(2 ** Math.ceil(Math.log2(this.hashes.length * 2 + 4)))
-    for (const hash of this.hashes) this.#slots[this.#findSlot(hash)] = hash + 1
-  }
-}
-
+/** Scratch space for the UTF-8 of one value. */
 const encoded = Buffer.allocUnsafeSlow(16_384)
 
 export const safeValuesMax = 50
 const examplesMax = 3
 const exampleChars = 200
+
+/** The JSON type of a member that has only been null, or has had several types. Any other type is named by a byte that it starts with. */
+export const noJsonType = 0
+const mixedJsonTypes = -1
+
+function toJsonType(firstByte: number): number {
+  if (firstByte === letterF) return letterT
+  const isNumber = firstByte <= digitNine && firstByte !== quote
+  return isNumber ? digitZero : firstByte
+}
+
+/** The counts that are added up when two positions are merged. */
+const summedCounts = [
+  'objects',
+  'occurrences',
+  'records',
+  'values',
+  'choices',
+  'commonplace',
+  'judged',
+  'hexHints',
+  'hexVetoes',
+] as const
 
 /** What the passes over a topic have seen at one position. */
 export class SurveyedFieldStats {
@@ -80,11 +45,12 @@ export class SurveyedFieldStats {
   membersMax = 0
   /** How many JSON objects had this member. */
   occurrences = 0
-  /** The first byte of the member's JSON type, or -1 if its type varies. */
-  jsonType = 0
+  jsonType = noJsonType
 
+  /** How many records had a value here, and the number of the last one. */
   records = 0
   lastRecord = -1
+  /** The number of booleans and enums is `choices`, and that of all other values is `values`. */
   values = 0
   choices = 0
   /** Values that two unrelated fields may well have in common: small numbers, decimals, times and one or two letters. */
@@ -104,19 +70,23 @@ export class SurveyedFieldStats {
   highest = -Infinity
   smallSteps = 0
   #lastNumber = Number.NaN
-  readonly signs = new Map<Sign, number>()
+  /** Of the `judged` values, how many showed each sign of being private. */
+  readonly signs = new Map<PrivacySign, number>()
   judged = 0
   #lastJudged = ''
-  #lastSign: Sign | undefined
+  #lastSign: PrivacySign | undefined
 
   /** Why the values would give a masked field away if they were kept. */
   warning: string | undefined
 
   addMember(firstByte: number): void {
     this.occurrences += 1
-    if (firstByte === 0x6e) return
-    const type = firstByte === 0x66 ? 0x74 : firstByte <= 0x39 && firstByte !== 0x22 ? 0x30 : firstByte
-    this.jsonType = this.jsonType === 0 || this.jsonType === type ? type : -1
+    const isNull = firstByte === letterN
+    if (!isNull) this.#addJsonType(toJsonType(firstByte))
+  }
+
+  #addJsonType(type: number): void {
+    this.jsonType = this.jsonType === noJsonType || this.jsonType === type ? type : mixedJsonTypes
   }
 
   /** Returns true if the sample of distinct values grew. */
@@ -125,26 +95,27 @@ export class SurveyedFieldStats {
     return this.addBytes(bytes, 0, writeText(text, bytes, 0), type, text.length)
   }
 
-  /** As `addValue`, for the UTF-8 of a text with this length. */
+  /** Adds a value in UTF-8, which has `length` characters. Returns true if the sample of distinct values grew. */
   addBytes(bytes: Buffer, from: number, to: number, type: LeafType, length = to - from): boolean {
     this.values += 1
-    const number = trailingNumber(bytes, from, to)
+    const number = readTrailingNumber(bytes, from, to)
     if (isCommonplace(bytes, from, to, type, length)) this.commonplace += 1
-    if (number > this.#lastNumber && number - this.#lastNumber <= 100 && !isDate(bytes, from, to)) this.smallSteps += 1
+    const step = number - this.#lastNumber
+    if (step > 0 && step <= 100 && !isDate(bytes, from, to)) this.smallSteps += 1
     if (number < this.lowest) this.lowest = number
     if (number > this.highest) this.highest = number
     this.#lastNumber = number
-    return this.distinct.add(hashOf(bytes, from, to))
+    return this.distinct.add(hashValue(bytes, from, to))
   }
 
   addExample(text: string): void {
     if (this.examples.length === examplesMax) return
     const example = text.slice(0, exampleChars)
-    if (!this.examples.includes(example)) this.examples.push(detach(example))
+    if (!this.examples.includes(example)) this.examples.push(detachString(example))
   }
 
   addSafeValue(text: string): void {
-    if (this.safeValues.size <= safeValuesMax) this.safeValues.add(detach(text))
+    if (this.safeValues.size <= safeValuesMax) this.safeValues.add(detachString(text))
   }
 
   countHex(text: string): void {
@@ -155,36 +126,26 @@ export class SurveyedFieldStats {
   /** Checks whether a value looks private. */
   judge(text: string): void {
     this.judged += 1
-    const sign = text === this.#lastJudged ? this.#lastSign : signOfValue(text)
+    const sign = text === this.#lastJudged ? this.#lastSign : findSignInValue(text)
     this.#lastJudged = text
     this.#lastSign = sign
     if (sign !== undefined) this.signs.set(sign, (this.signs.get(sign) ?? 0) + 1)
   }
 
   /** What the judged values look like, if they look private. */
-  contentSign(): Sign | undefined {
-    return [...this.signs].find(([sign, count]) => count > this.judged * (sign.share ?? 0))?.[0]
+  findValueSign(): PrivacySign | undefined {
+    for (const [sign, count] of this.signs) if (count > this.judged * (sign.share ?? 0)) return sign
+    return undefined
   }
 
   /** Adds the counts of another position, which turned out to be an entry of the same map. */
   merge(other: SurveyedFieldStats): void {
-    const sums = [
-      'objects',
-      'occurrences',
-      'records',
-      'values',
-      'choices',
-      'commonplace',
-      'judged',
-      'hexHints',
-      'hexVetoes',
-    ] as const
-    for (const name of sums) this[name] += other[name]
+    for (const name of summedCounts) this[name] += other[name]
     this.membersMax = Math.max(this.membersMax, other.membersMax)
     this.lowest = Math.min(this.lowest, other.lowest)
     this.highest = Math.max(this.highest, other.highest)
     this.isBounded ||= other.isBounded
-    if (other.jsonType !== 0) this.jsonType = this.jsonType === 0 || this.jsonType === other.jsonType ? other.jsonType : -1
+    if (other.jsonType !== noJsonType) this.#addJsonType(other.jsonType)
     for (const [sign, count] of other.signs) this.signs.set(sign, (this.signs.get(sign) ?? 0) + count)
     for (const example of other.examples) this.addExample(example)
     for (const value of other.safeValues) this.addSafeValue(value)
@@ -195,28 +156,33 @@ export class SurveyedFieldStats {
 
 function isCommonplace(bytes: Buffer, from: number, to: number, type: LeafType, length: number): boolean {
   if (type === 'number') return length <= 6 || hasPoint(bytes, from, to)
-  if (length <= 2 || (type !== 'text' && type !== 'hex') || isDate(bytes, from, to)) return true
-  return length <= 6 && (bytes[from] as number) <= 0x39 && !Number.isNaN(Number(bytes.toString('utf8', from, to)))
+  if (length <= 2 || isTimeUnit(type) || isDate(bytes, from, to)) return true
+  const mayBeSmallNumber = length <= 6 && (bytes[from] as number) <= digitNine
+  return mayBeSmallNumber && !Number.isNaN(Number(bytes.toString('utf8', from, to)))
 }
 
 function hasPoint(bytes: Buffer, from: number, to: number): boolean {
-  for (let at = from; at < to; at += 1) if (bytes[at] === 0x2e) return true
+  for (let at = from; at < to; at += 1) if (bytes[at] === dot) return true
   return false
 }
 
+/** Whether a text starts like `2026-03-`. */
 const isDate = (bytes: Buffer, from: number, to: number): boolean =>
-  to - from > 7 && bytes[from + 4] === 0x2d && bytes[from + 7] === 0x2d && countDigitsBefore(bytes, from, from + 4) === 4
+  to - from > 7 && bytes[from + 4] === hyphen && bytes[from + 7] === hyphen && countTrailingDigits(bytes, from, from + 4) === 4
 
-/** NaN if the text doesn't end in digits. */
-function trailingNumber(bytes: Buffer, from: number, to: number): number {
-  const start = to - countDigitsBefore(bytes, Math.max(from, to - 15), to)
+/** A double holds this many digits exactly. */
+const exactDigitsMax = 15
+
+/** Returns NaN if the text doesn't end in digits. */
+function readTrailingNumber(bytes: Buffer, from: number, to: number): number {
+  const start = to - countTrailingDigits(bytes, Math.max(from, to - exactDigitsMax), to)
   let number = 0
-  for (let at = start; at < to; at += 1) number = number * 10 + (bytes[at] as number) - 0x30
+  for (let at = start; at < to; at += 1) number = number * 10 + (bytes[at] as number) - digitZero
   return start === to ? Number.NaN : number
 }
 
-function countDigitsBefore(bytes: Buffer, from: number, to: number): number {
+function countTrailingDigits(bytes: Buffer, from: number, to: number): number {
   let at = to
-  while (at > from && (bytes[at - 1] as number) >= 0x30 && (bytes[at - 1] as number) <= 0x39) at -= 1
+  while (at > from && isDigitCode(bytes[at - 1] as number)) at -= 1
   return to - at
 }

@@ -1,5 +1,6 @@
 import type { NameGroup } from '../../../contract/views/masking.ts'
 import type { FieldNode } from './field-node.ts'
+import { noJsonType } from './field-stats.ts'
 import {
   findLastWord,
   hasFieldEnding,
@@ -8,7 +9,7 @@ import {
   isPrivateName,
   isQualifiedName,
   looksLikeData,
-} from './private-fields.ts'
+} from './name-forms.ts'
 
 /*
  * Plain JSON doesn't tell field names from data, such as user names in a map, and no statistic can. A name that most records share is
@@ -26,7 +27,7 @@ interface EarlierNames {
 export function decideNames(root: FieldNode, earlier: EarlierNames | undefined): void {
   const words = new Set<string>()
   collectWords(root, words)
-  decide(root, { words, earlier, fieldText: '' })
+  decideObject(root, { words, earlier, fieldText: '' })
   root.tree.isSurveying = false
 }
 
@@ -50,7 +51,7 @@ function isShared(name: string, occurrences: number, node: FieldNode): boolean {
   return (isInMostRecords || isInMostObjects) && !isPrivateName(name) && !isHugeMap(node)
 }
 
-/** The last words of the names that every object has. They identify fields elsewhere, such as the changed columns of a row. */
+/** Collects the last words of the names that every object has. They identify fields elsewhere, such as the changed columns of a row. */
 function collectWords(node: FieldNode, words: Set<string>): void {
   const varying = findVarying(node, words)
   for (const member of node.members.values()) {
@@ -69,21 +70,26 @@ function findVarying(node: FieldNode, words: ReadonlySet<string>): Set<FieldNode
   const unknown = listUnreviewed(node).filter(({ name }) => isCompoundName(name) || !isKnownWord(name, words))
   if (isHugeMap(node)) return new Set(unknown)
   const optional = unknown.filter(member => !isInEveryObject(member, node))
-  const takeTurns = optional.length > stats.membersMax && (isFull || areAlike(optional) || rarelyRecur(node, optional))
-  // Beside keys, an unknown name with the same kind of value looks like a key too.
+  const outnumberMembers = optional.length > stats.membersMax
+  const takeTurns = outnumberMembers && (isFull || areAlike(optional) || rarelyRecur(node, optional))
+  // Beside map keys, an unknown name with the same kind of value looks like a map key too.
+  const hasMapKeys = takeTurns || inner.entry !== undefined
   const values = [...node.members.values(), ...(inner.entry === undefined ? [] : [inner.entry])]
-  if ((takeTurns || inner.entry !== undefined) && areAlike(values)) return new Set(unknown)
+  if (hasMapKeys && areAlike(values)) return new Set(unknown)
   return new Set(takeTurns ? optional : [])
 }
 
 /** Objects with different required fields are not alike. That tells a map from a wrapper whose one name is the type of an event. */
 function areAlike(members: readonly FieldNode[]): boolean {
-  const types = members.map(member => member.stats.jsonType).filter(type => type !== 0)
-  const requiredNames = members
-    .map(member => member.inner.element ?? member)
-    .filter(value => value.stats.objects > 1)
-    .map(value => [...value.members.values()].filter(it => isInEveryObject(it, value)).map(it => it.name))
-  return new Set(types).size <= 1 && new Set(requiredNames.map(names => names.sort().join())).size <= 1
+  const types = members.map(member => member.stats.jsonType).filter(type => type !== noJsonType)
+  const objects = members.map(member => member.inner.element ?? member).filter(value => value.stats.objects > 1)
+  return new Set(types).size <= 1 && new Set(objects.map(joinRequiredNames)).size <= 1
+}
+
+function joinRequiredNames(object: FieldNode): string {
+  const required = [...object.members.values()].filter(member => isInEveryObject(member, object))
+  const names = required.map(member => member.name)
+  return names.sort().join()
 }
 
 /** Objects that have no name in common, and whose names are mostly unique, are maps whatever their values are. */
@@ -104,59 +110,106 @@ interface NameContext {
   readonly fieldText: string
 }
 
-function decide(node: FieldNode, outer: NameContext): void {
-  const shared = new Set(listUnreviewed(node).filter(member => isShared(member.name, member.stats.occurrences, node)))
-  const required = mayBeMap(node) ? [] : listUnreviewed(node).filter(member => isInEveryObject(member, node))
-  const ownName = node.path.includes('.') ? node.name : ''
-  const context = { ...outer, fieldText: [outer.fieldText, ownName, ...[...required, ...shared].map(it => it.name)].join('') }
+function decideObject(node: FieldNode, outer: NameContext): void {
+  const unreviewed = listUnreviewed(node)
+  const shared = new Set(unreviewed.filter(member => isShared(member.name, member.stats.occurrences, node)))
+  const required = mayBeMap(node) ? [] : unreviewed.filter(member => isInEveryObject(member, node))
+  const ownName = isNested(node) ? node.name : ''
+  const fieldNames = [...required, ...shared].map(member => member.name)
+  const context = { ...outer, fieldText: outer.fieldText + ownName + fieldNames.join('') }
   keepSharedMapKeys(node, context)
   decideMembers(node, shared, context)
   // From here on, the second pass counts the names that it writes.
   node.stats.occurrences = 0
-  node.firstMember = node.nextMember = undefined
-  for (const child of [...node.members.values(), ...Object.values(node.inner)]) decide(child, context)
+  node.firstMember = undefined
+  node.nextMember = undefined
+  for (const child of node.listChildren()) decideObject(child, context)
 }
 
-const mayBeMap = (node: FieldNode): boolean => node.path.includes('.') && areAlike([...node.members.values()])
+/** False for the key, the value and the headers themselves. */
+const isNested = (node: FieldNode): boolean => node.path.includes('.')
+
+const mayBeMap = (node: FieldNode): boolean => isNested(node) && areAlike([...node.members.values()])
 
 const needsConfirmation = (node: FieldNode): boolean => node.isMasked && node.tree.confirmedNames !== undefined
 
+/** A name such as `200` or `404` was surveyed as a map key, but stays if most records have it. */
 function keepSharedMapKeys(node: FieldNode, { earlier }: NameContext): void {
   if (!node.isMasked && node.tree.masks !== 'private fields') return
+  const isKnownMap = node.isDeclaredMap() || earlier?.maps.has(node.path) === true
   for (const [name, count] of node.mapKeyCounts) {
-    const isField = isShared(name, count, node) && !node.isDeclaredMap() && earlier?.maps.has(node.path) !== true
-    if (!(earlier?.fields?.has(`${node.path}.${name}`) ?? isField)) continue
-    if (needsConfirmation(node)) node.replacedNames.set(name, 'unconfirmed')
-    else {
+    const stayedEarlier = earlier?.fields?.has(`${node.path}.${name}`)
+    const stays = stayedEarlier ?? (!isKnownMap && isShared(name, count, node))
+    if (!stays) continue
+    if (needsConfirmation(node)) {
+      node.replacedNames.set(name, 'unconfirmed')
+    } else {
       node.sharedMapKeys.add(name)
       node.replacedNames.delete(name)
     }
   }
 }
 
-function decideMembers(node: FieldNode, shared: ReadonlySet<FieldNode>, context: NameContext): void {
-  const { words, earlier, fieldText } = context
+/** What speaks for and against a name being a field name. */
+interface NameEvidence {
+  /** Most records have it. */
+  readonly isShared: boolean
+  /** It ends in a word that field names end in. */
+  readonly isKnown: boolean
+  /** A rule or an interrupted run says that its object is a map. */
+  readonly isInKnownMap: boolean
+  readonly looksLikeMapKey: boolean
+  readonly isPersonal: boolean
+  /** It is not in Latin script, although field names around it are. */
+  readonly mixesScripts: boolean
+}
+
+function decideMembers(node: FieldNode, shared: ReadonlySet<FieldNode>, { words, earlier, fieldText }: NameContext): void {
+  // Both must be found before any member is moved.
   const isMapLike = mayBeMap(node)
   const varying = findVarying(node, words)
   for (const member of listUnreviewed(node)) {
     const { name } = member
     if (node.isNamedByRule(name)) continue
     const isKnown = isKnownWord(name, words)
-    const isInMap = node.isDeclaredMap() || (earlier?.maps.has(node.path) === true && !isKnown)
-    const looksLikeKey = varying.has(member) || looksLikeData(name) || (isCompoundName(name) && !isKnown)
-    const isPersonal = looksPersonal(name, node, fieldText)
-    // In an object that is not masked, the name is only listed: as a map key, it could no longer show its value to be private.
-    if (isPersonal && !node.isMasked && !shared.has(member)) node.replacedNames.set(name, 'data')
-    const isData = isInMap || (!shared.has(member) && (looksLikeKey || (isPersonal && node.isMasked)))
-    const stays = !needsConfirmation(node) && (earlier?.fields?.has(member.path) ?? !isData)
-    const mixesScripts = findScript(name) !== undefined && /[a-z]/i.test(fieldText)
-    const isRegular = isKnown || (node.stats.objects > 1 && isInEveryObject(member, node))
-    member.staysAsShared = shared.has(member) && (looksLikeKey || isPersonal || mixesScripts)
-    member.isDoubtful =
-      member.staysAsShared || isUnqualified(name) || mixesScripts || !isRegular || (isMapLike && !isCommonName(name))
-    if (isData && node.isMasked && !isInMap && countRecords(name, node) >= recurringRecordsMin) node.tree.recurringNames.add(name)
-    if (!stays) moveToEntries(node, member, isData ? 'data' : 'unconfirmed')
+    const evidence: NameEvidence = {
+      isShared: shared.has(member),
+      isKnown,
+      isInKnownMap: node.isDeclaredMap() || (earlier?.maps.has(node.path) === true && !isKnown),
+      looksLikeMapKey: varying.has(member) || looksLikeData(name) || (isCompoundName(name) && !isKnown),
+      isPersonal: looksPersonal(name, node, fieldText),
+      mixesScripts: findScript(name) !== undefined && /[a-z]/i.test(fieldText),
+    }
+    member.staysAsShared = evidence.isShared && (evidence.looksLikeMapKey || evidence.isPersonal || evidence.mixesScripts)
+    member.isDoubtful = needsReview(member, node, evidence, isMapLike)
+    keepOrReplaceName(member, node, evidence, earlier)
   }
+}
+
+function needsReview(member: FieldNode, node: FieldNode, { isKnown, mixesScripts }: NameEvidence, isMapLike: boolean): boolean {
+  if (member.staysAsShared || mixesScripts || isUnqualified(member.name)) return true
+  if (isMapLike && !isCommonName(member.name)) return true
+  const isRequired = node.stats.objects > 1 && isInEveryObject(member, node)
+  return !isKnown && !isRequired
+}
+
+function isDataName(node: FieldNode, evidence: NameEvidence): boolean {
+  if (evidence.isInKnownMap) return true
+  if (evidence.isShared) return false
+  return evidence.looksLikeMapKey || (evidence.isPersonal && node.isMasked)
+}
+
+function keepOrReplaceName(member: FieldNode, node: FieldNode, evidence: NameEvidence, earlier: EarlierNames | undefined): void {
+  const { name } = member
+  // In an object that is not masked, the name is only listed: as a map key, it could no longer show its value to be private.
+  if (evidence.isPersonal && !evidence.isShared && !node.isMasked) node.replacedNames.set(name, 'data')
+
+  const isData = isDataName(node, evidence)
+  const isGuessedData = isData && !evidence.isInKnownMap
+  if (isGuessedData && node.isMasked && countRecords(name, node) >= recurringRecordsMin) node.tree.recurringNames.add(name)
+
+  const isField = earlier?.fields?.has(member.path) ?? !isData
+  if (!isField || needsConfirmation(node)) moveToEntries(node, member, isData ? 'data' : 'unconfirmed')
 }
 
 const findScript = (name: string): RegExp | undefined => scripts.find(script => script.test(name))
@@ -164,10 +217,13 @@ const findScript = (name: string): RegExp | undefined => scripts.find(script => 
 const isUnqualified = (name: string): boolean => isCompoundName(name) && !isQualifiedName(name)
 
 function looksPersonal(name: string, node: FieldNode, fieldText: string): boolean {
-  const isForeign = fieldText !== '' && findScript(name)?.test(fieldText) === false
-  return node.tree.repeatedNames.has(name) || isForeign || (isUnqualified(name) && !hasFieldEnding(name))
+  if (node.tree.repeatedNames.has(name)) return true
+  const script = findScript(name)
+  const isInForeignScript = script !== undefined && fieldText !== '' && !script.test(fieldText)
+  return isInForeignScript || (isUnqualified(name) && !hasFieldEnding(name))
 }
 
+/** Turns a member into a map key and its entry. */
 function moveToEntries(node: FieldNode, member: FieldNode, reason: 'data' | 'unconfirmed'): void {
   const { name } = member
   node.members.delete(name)
@@ -199,24 +255,38 @@ const dataNamesMax = 20
 
 /** Lists each name in these objects once for each decision. What most needs a review comes first. */
 export function listNames(objects: readonly FieldNode[]): NameGroup[] {
-  const listed = { kept: new Set<string>(), replaced: new Set<string>() }
-  const createGroup = (kind: NameGroup['kind'], object: string | null, all: readonly string[]): NameGroup[] => {
-    const isKept = kind !== 'data' && kind !== 'unconfirmed'
-    const seen = isKept ? listed.kept : listed.replaced
-    const names = all.filter(name => !seen.has(name) && seen.add(name))
-    const shown = kind === 'data' ? names.slice(0, dataNamesMax) : names
-    return names.length === 0 ? [] : [{ kind, isKept, object, names: shown, hasMore: shown.length < names.length }]
-  }
-  const findKept = (node: FieldNode) => listUnreviewed(node).filter(it => !node.replacedNames.has(it.name))
-  const listKept = (node: FieldNode, isDoubtful: boolean) =>
-    findKept(node).flatMap(it => (it.isDoubtful === isDoubtful ? [it.name] : []))
-  const listReplaced = ({ path, replacedNames }: FieldNode, kind: 'data' | 'unconfirmed') => {
-    const names = [...replacedNames.keys()].filter(name => replacedNames.get(name) === kind)
-    return createGroup(kind, path, names)
-  }
-  const fieldNames = objects.flatMap(node => listKept(node, false))
-  const fields = createGroup('field', null, fieldNames)
-  const doubtful = objects.flatMap(node => createGroup('doubtful', node.path, [...listKept(node, true), ...node.sharedMapKeys]))
-  const replaced = (['unconfirmed', 'data'] as const).flatMap(kind => objects.flatMap(node => listReplaced(node, kind)))
-  return [...doubtful, ...replaced, ...fields]
+  const listed: ListedNames = { kept: new Set(), replaced: new Set() }
+  const certainNames = objects.flatMap(node => listKeptNames(node, { isDoubtful: false }))
+  const fields = createGroup('field', null, certainNames, listed)
+  const doubtful = objects.flatMap(node => {
+    const names = [...listKeptNames(node, { isDoubtful: true }), ...node.sharedMapKeys]
+    return createGroup('doubtful', node.path, names, listed)
+  })
+  const unconfirmed = objects.flatMap(node =>
+    createGroup('unconfirmed', node.path, listReplacedNames(node, 'unconfirmed'), listed),
+  )
+  const data = objects.flatMap(node => createGroup('data', node.path, listReplacedNames(node, 'data'), listed))
+  return [...doubtful, ...unconfirmed, ...data, ...fields]
 }
+
+/** The names that are in a group already. */
+type ListedNames = Readonly<Record<'kept' | 'replaced', Set<string>>>
+
+/** Groups the names that are not listed yet, and adds them to `listed`. Returns no group if there are none. */
+function createGroup(kind: NameGroup['kind'], object: string | null, names: readonly string[], listed: ListedNames): NameGroup[] {
+  const isKept = kind !== 'data' && kind !== 'unconfirmed'
+  const alreadyListed = isKept ? listed.kept : listed.replaced
+  const newNames = [...new Set(names)].filter(name => !alreadyListed.has(name))
+  if (newNames.length === 0) return []
+  for (const name of newNames) alreadyListed.add(name)
+  const shown = kind === 'data' ? newNames.slice(0, dataNamesMax) : newNames
+  return [{ kind, isKept, object, names: shown, hasMore: shown.length < newNames.length }]
+}
+
+function listKeptNames(node: FieldNode, { isDoubtful }: { isDoubtful: boolean }): string[] {
+  const kept = listUnreviewed(node).filter(member => !node.replacedNames.has(member.name))
+  return kept.filter(member => member.isDoubtful === isDoubtful).map(member => member.name)
+}
+
+const listReplacedNames = ({ replacedNames }: FieldNode, reason: 'data' | 'unconfirmed'): string[] =>
+  [...replacedNames.keys()].filter(name => replacedNames.get(name) === reason)

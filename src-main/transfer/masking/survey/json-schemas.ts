@@ -1,8 +1,8 @@
 import { validate, type Schema } from '@cfworker/json-schema'
 import RandExp from 'randexp'
 import type { JsonSchemaNode, ResolvedJsonSchema } from '../../../formats/decoders/schemas/resolve-json-schema.ts'
-import type { Constraint } from './field-node.ts'
 import { connectTimeUnits, type TimeUnit } from '../pseudonyms/dates.ts'
+import type { Constraint } from './field-node.ts'
 
 /** What a JSON Schema or the schema in Kafka Connect's envelope says about one position in a JSON value. */
 export interface JsonType {
@@ -17,7 +17,7 @@ export interface JsonType {
   /** The symbols of an enum, as JSON. */
   readonly symbols?: readonly string[] | undefined
   /** Returns what the schema demands of a pseudonym for this value, if anything. */
-  constraintFor?(text: string, isText: boolean): Constraint | undefined
+  findConstraint?(text: string, isText: boolean): Constraint | undefined
 }
 
 interface ConnectSchema {
@@ -42,28 +42,33 @@ export function parseConnectSchema(json: unknown, depth = 0): JsonType | undefin
   if (typeof json !== 'object' || json === null || depth > connectDepthMax) return undefined
   const { type, name, parameters, fields = [], items, keys, values } = json as ConnectSchema
   if (typeof type !== 'string' || !connectTypes.test(type) || !Array.isArray(fields)) return undefined
-  const inner = [...(fields as unknown[]), items, keys, values].filter(it => it !== undefined)
-  const parsed = new Map<unknown, JsonType | undefined>(inner.map(it => [it, parseConnectSchema(it, depth + 1)]))
-  if (Object.keys(json).some(it => !connectKeywords.has(it)) || [...parsed.values()].includes(undefined)) return undefined
-  const byName = new Map((fields as ConnectSchema[]).map(it => [it.field, parsed.get(it)]))
+  if (Object.keys(json).some(keyword => !connectKeywords.has(keyword))) return undefined
+  const innerTypes = new Map<unknown, JsonType>()
+  for (const inner of [...(fields as unknown[]), items, keys, values]) {
+    if (inner === undefined) continue
+    const innerType = parseConnectSchema(inner, depth + 1)
+    if (innerType === undefined) return undefined
+    innerTypes.set(inner, innerType)
+  }
+  const fieldTypes = new Map((fields as ConnectSchema[]).map(schema => [schema.field, innerTypes.get(schema)]))
   // A map whose keys are not strings is an array of pairs.
-  const pair: JsonType = { field: () => undefined, item: index => parsed.get(index === 0 ? keys : values) }
+  const pair: JsonType = { field: () => undefined, item: index => innerTypes.get(index === 0 ? keys : values) }
   const allowed = name === 'io.debezium.data.Enum' ? parameters?.allowed : undefined
   const scale = name === 'org.apache.kafka.connect.data.Decimal' ? Number(parameters?.scale) || 0 : undefined
   return {
-    field: fieldName => byName.get(fieldName),
-    entries: parsed.get(values),
-    item: () => (type === 'map' ? pair : parsed.get(items)),
+    field: fieldName => fieldTypes.get(fieldName),
+    entries: innerTypes.get(values),
+    item: () => (type === 'map' ? pair : innerTypes.get(items)),
     unit: connectTimeUnits.get(name),
     bytes: type === 'bytes' ? { scale } : undefined,
-    symbols: typeof allowed === 'string' ? allowed.split(',').map(it => JSON.stringify(it)) : undefined,
-    constraintFor: () => (type === 'int8' || type === 'int16' ? smallInteger : undefined),
+    symbols: typeof allowed === 'string' ? allowed.split(',').map(symbol => JSON.stringify(symbol)) : undefined,
+    findConstraint: () => (type === 'int8' || type === 'int16' ? smallInteger : undefined),
   }
 }
 
 const jsonTypes = new WeakMap<ResolvedJsonSchema, JsonType>()
 
-export function jsonSchemaType(schema: ResolvedJsonSchema): JsonType {
+export function getJsonSchemaType(schema: ResolvedJsonSchema): JsonType {
   if (!jsonTypes.has(schema)) jsonTypes.set(schema, createType(schema, [schema.root]))
   return jsonTypes.get(schema) as JsonType
 }
@@ -73,82 +78,118 @@ const limitKeywords = 'minimum maximum exclusiveMinimum exclusiveMaximum multipl
 /** `nodes` are the subschemas for one position, one from each alternative of its parents. */
 function createType(schema: ResolvedJsonSchema, nodes: readonly JsonSchemaNode[]): JsonType {
   const parts = flatten(schema, nodes)
-  const child = (pick: (part: Schema) => JsonSchemaNode | undefined) => {
-    const found = parts.flatMap(part => pick(part) ?? [])
-    return found.length === 0 ? undefined : createType(schema, found)
-  }
+  const declaredNames = new Set(parts.flatMap(part => Object.keys(part.properties ?? {})))
+  const tupleLength = Math.max(0, ...parts.map(part => listTupleSchemas(part).length))
+  const symbols = parts.flatMap(part => part.enum ?? []).filter(symbol => symbol !== null)
+  const hasLimits = parts.some(part => part.const !== undefined || limitKeywords.some(keyword => keyword in part))
+
+  // The inner types are created on first use, because a schema may contain itself.
   const fields = new Map<string, JsonType | undefined>()
   const items = new Map<number, JsonType | undefined>()
-  const declared = new Set(parts.flatMap(part => Object.keys(part.properties ?? {})))
-  const tupleOf = (part: Schema) => part.prefixItems ?? (Array.isArray(part.items) ? part.items : [])
-  const tupleLength = Math.max(0, ...parts.map(part => tupleOf(part).length))
-  const symbols = parts.flatMap(part => part.enum ?? []).filter(it => it !== null)
-  const hasLimits = parts.some(part => part.const !== undefined || limitKeywords.some(keyword => keyword in part))
   let entries: { readonly type: JsonType | undefined } | undefined
+  const createInnerType = (findSubschema: (part: Schema) => JsonSchemaNode | undefined) => {
+    const subschemas = parts.flatMap(part => findSubschema(part) ?? [])
+    return subschemas.length === 0 ? undefined : createType(schema, subschemas)
+  }
   return {
     field(name) {
-      if (declared.has(name) && !fields.has(name))
-        fields.set(
-          name,
-          child(part => part.properties?.[name]),
-        )
+      if (declaredNames.has(name) && !fields.has(name)) {
+        const fieldType = createInnerType(part => part.properties?.[name])
+        fields.set(name, fieldType)
+      }
       return fields.get(name)
     },
-    // Computed on first use, because a schema may contain itself.
     get entries() {
-      const valuesOf = ({ additionalProperties: other, patternProperties = {} }: Schema) =>
-        typeof other === 'object' ? other : Object.values(patternProperties)[0]
-      return (entries ??= { type: child(valuesOf) }).type
+      entries ??= { type: createInnerType(findEntrySchema) }
+      return entries.type
     },
     item(index) {
-      const at = Math.min(index, tupleLength)
-      if (!items.has(at))
-        items.set(
-          at,
-          child(part => tupleOf(part)[at] ?? (Array.isArray(part.items) ? undefined : part.items)),
-        )
-      return items.get(at)
-    },
-    symbols: symbols.length === 0 ? undefined : symbols.map(it => JSON.stringify(it)),
-    constraintFor(text, isText) {
-      if (!hasLimits) return undefined
-      const fits = (node: JsonSchemaNode, it: string) =>
-        validate(isText ? it : Number(it), node, schema.draft, schema.parts).valid
-      const applicable = nodes.filter(node => fits(node, text))
-      return {
-        accepts: candidate => applicable.every(node => fits(node, candidate)),
-        generate: random => generateValue(flatten(schema, applicable), isText ? text.length : undefined, random),
+      // All items after a tuple have the same type.
+      const position = Math.min(index, tupleLength)
+      if (!items.has(position)) {
+        const itemType = createInnerType(part => findItemSchema(part, position))
+        items.set(position, itemType)
       }
+      return items.get(position)
     },
+    symbols: symbols.length === 0 ? undefined : symbols.map(symbol => JSON.stringify(symbol)),
+    findConstraint: (text, isText) => (hasLimits ? createConstraint(schema, nodes, text, isText) : undefined),
+  }
+}
+
+const listTupleSchemas = (part: Schema): readonly JsonSchemaNode[] =>
+  part.prefixItems ?? (Array.isArray(part.items) ? part.items : [])
+
+const findItemSchema = (part: Schema, index: number): JsonSchemaNode | undefined =>
+  listTupleSchemas(part)[index] ?? (Array.isArray(part.items) ? undefined : part.items)
+
+const findEntrySchema = ({ additionalProperties, patternProperties = {} }: Schema): JsonSchemaNode | undefined =>
+  typeof additionalProperties === 'object' ? additionalProperties : Object.values(patternProperties)[0]
+
+/** A pseudonym must satisfy each subschema that its original satisfies. */
+function createConstraint(
+  schema: ResolvedJsonSchema,
+  nodes: readonly JsonSchemaNode[],
+  original: string,
+  isText: boolean,
+): Constraint {
+  const isValid = (node: JsonSchemaNode, text: string) =>
+    validate(isText ? text : Number(text), node, schema.draft, schema.parts).valid
+  const satisfied = nodes.filter(node => isValid(node, original))
+  return {
+    accepts: candidate => satisfied.every(node => isValid(node, candidate)),
+    generate: random => generateValue(flatten(schema, satisfied), isText ? original.length : undefined, random),
   }
 }
 
 /** Follows references and combinations. */
 function flatten({ parts }: ResolvedJsonSchema, nodes: readonly JsonSchemaNode[]): Schema[] {
   const all = new Set(nodes)
+  // The loop also visits the nodes that it adds.
   for (const node of all) {
     if (typeof node !== 'object') continue
-    const target = node.$ref === undefined ? [] : (parts[node.__absolute_ref__ ?? node.$ref] ?? [])
-    for (const other of [target, node.allOf ?? [], node.anyOf ?? [], node.oneOf ?? []].flat()) all.add(other)
+    const referenced = node.$ref === undefined ? [] : (parts[node.__absolute_ref__ ?? node.$ref] ?? [])
+    for (const other of [referenced, node.allOf ?? [], node.anyOf ?? [], node.oneOf ?? []].flat()) all.add(other)
   }
   return [...all].filter(node => typeof node === 'object')
 }
 
-/** Generates text if `length` is given, and otherwise a number. */
-function generateValue(parts: readonly Schema[], length: number | undefined, random: Buffer): string | undefined {
+/** Returns an integer from `low` to `high`, inclusive. */
+type DrawInteger = (low: number, high: number) => number
+
+/** Generates text if `textLength` is given, and otherwise a number. */
+function generateValue(parts: readonly Schema[], textLength: number | undefined, random: Buffer): string | undefined {
   const constants = parts.flatMap(part => (part.const === undefined ? [] : [String(part.const)]))
   if (constants.length > 0) return constants[random.readUInt32LE() % constants.length]
   const merged = Object.assign({}, ...parts) as Schema
-  let at = 0
-  const between = (low: number, high: number) => low + (random.readUInt32LE((at += 4) % (random.length - 3)) % (high - low + 1))
-  if (length !== undefined) {
-    const { pattern = `[a-z]{${Math.min(length, 1_000)}}` } = merged
-    return Object.assign(new RandExp(pattern), { max: Math.max(1, Math.min(length, 100)), randInt: between }).gen()
+  let position = 0
+  const drawInteger: DrawInteger = (low, high) => {
+    position += 4
+    const drawn = random.readUInt32LE(position % (random.length - 3))
+    return low + (drawn % (high - low + 1))
   }
-  const bound = (...limits: unknown[]) => limits.find(it => typeof it === 'number')
-  const low = bound(merged.minimum, merged.exclusiveMinimum)
-  const high = bound(merged.maximum, merged.exclusiveMaximum) ?? (low ?? 0) + 1_000
-  const step = merged.multipleOf ?? (high - (low ?? 0) > 2 || [merged.type].flat().includes('integer') ? 1 : 0.001)
-  const steps = between(Math.ceil((low ?? high - 1_000) / step), Math.floor(high / step))
+  return textLength === undefined ? generateNumber(merged, drawInteger) : generateText(merged, textLength, drawInteger)
+}
+
+function generateText({ pattern }: Schema, length: number, drawInteger: DrawInteger): string {
+  const generator = new RandExp(pattern ?? `[a-z]{${Math.min(length, 1_000)}}`)
+  generator.max = Math.max(1, Math.min(length, 100))
+  generator.randInt = drawInteger
+  return generator.gen()
+}
+
+/** The size of a range that the schema leaves open. */
+const openRangeSize = 1_000
+
+function generateNumber(schema: Schema, drawInteger: DrawInteger): string {
+  const isNumber = (limit: unknown) => typeof limit === 'number'
+  const minimum = [schema.minimum, schema.exclusiveMinimum].find(isNumber)
+  const maximum = [schema.maximum, schema.exclusiveMaximum].find(isNumber)
+  const high = maximum ?? (minimum ?? 0) + openRangeSize
+  const low = minimum ?? high - openRangeSize
+  const usesIntegers = high - (minimum ?? 0) > 2 || [schema.type].flat().includes('integer')
+  const step = schema.multipleOf ?? (usesIntegers ? 1 : 0.001)
+  const steps = drawInteger(Math.ceil(low / step), Math.floor(high / step))
+  // Removes the error of binary fractions, as in 3 * 0.1.
   return String(Number((steps * step).toPrecision(15)))
 }

@@ -1,8 +1,9 @@
 import type { SafeValues } from '../../../contract/views/masking.ts'
+import { detachString } from '../detach-string.ts'
 import type { FieldNode } from './field-node.ts'
 import { safeValuesMax } from './field-stats.ts'
-import { hasTimeName, isEnvelopeField, signOfName, signOfValue, toWords } from './private-fields.ts'
-import { detach } from '../pseudonyms/pseudonyms.ts'
+import { findSignInName, hasTimeName, isEnvelopeField, toWords } from './private-fields.ts'
+import { findSignInValue } from './private-values.ts'
 
 /** Statistics cannot tell an enum from a person's name that repeats, so the name of the field has to suggest one. */
 const enumName =
@@ -37,9 +38,23 @@ const mediaTypePattern = /^(?:application|text|avro)\/[a-z\d.+-]+(?:; ?charset=[
 /** Tokens mix cases and digits in ways that words don't. */
 const wordPattern = /^(?:(?:[a-z]{1,20}|[A-Z]{1,20}(?![a-z])|[A-Z]{1,5}[a-z]{2,20})(?:[A-Z][a-z]{1,20})*(?:V?\d{1,2})?|\d{0,5})$/
 
-const isSymbol = (text: string): boolean =>
-  /^\d{1,3}(?:\.\d{1,2}){0,2}(?:\.[A-Z][a-z]+\d?)?$/.test(text) ||
-  (/^[A-Za-z]/.test(text) && text.split(/[-_.:/+$]/).every(word => wordPattern.test(word)) && signOfValue(text) === undefined)
+/** Such as `2`, `1.0.3` or `2.5.0.Final`. */
+const versionPattern = /^\d{1,3}(?:\.\d{1,2}){0,2}(?:\.[A-Z][a-z]+\d?)?$/
+/** Such as `PAID`, `NOT FOUND` or `in_progress`. */
+const enumColumnValue = /^(?:[A-Z][A-Z_ -]*|[A-Za-z][A-Za-z_-]*)$/
+
+/** Whether a text has the form of an enum's symbol: a version, or words joined by punctuation. */
+function isSymbol(text: string): boolean {
+  if (versionPattern.test(text)) return true
+  const consistsOfWords = /^[A-Za-z]/.test(text) && text.split(/[-_.:/+$]/).every(word => wordPattern.test(word))
+  return consistsOfWords && findSignInValue(text) === undefined
+}
+
+/** A state such as Ohio or OH may be part of an address. */
+const mayBeAddressState = (path: string, text: string): boolean =>
+  /^[A-Z](?:[A-Z]|[a-z]+)$/.test(text) && /state(?:_?code)?$/i.test(path)
+
+const isTypeName = (text: string): boolean => mediaTypePattern.test(text) || (classNamePattern.test(text) && isSymbol(text))
 
 /** Finds the columns that look like enums. They may just as well hold surnames, so they are only suggested. */
 export class EnumColumns {
@@ -48,21 +63,25 @@ export class EnumColumns {
   count(node: FieldNode, text: string): void {
     if (!node.name.startsWith('column') || node.rule !== undefined || text.length > valueCharsMax) return
     const counts = this.#counts.get(node) ?? new Map<string, number>()
-    if (counts.size <= valuesMax) this.#counts.set(node, counts.set(detach(text), (counts.get(text) ?? 0) + 1))
+    if (counts.size > valuesMax) return
+    counts.set(detachString(text), (counts.get(text) ?? 0) + 1)
+    this.#counts.set(node, counts)
   }
 
   /** One rare value rules a column out: it may be a name that a stray delimiter has moved there. */
   has(node: FieldNode): boolean {
+    if (!/^value\.column\d+$/.test(node.path)) return false
     const counts = [...(this.#counts.get(node) ?? [])]
+    const countedValues = counts.reduce((sum, [, count]) => sum + count, 0)
     return (
-      /^value\.column\d+$/.test(node.path) &&
-      counts.reduce((sum, [, count]) => sum + count, 0) === node.stats.values &&
-      counts.every(([text, count]) => count >= repeatsMin && /^(?:[A-Z][A-Z_ -]*|[A-Za-z][A-Za-z_-]*)$/.test(text))
+      countedValues === node.stats.values && counts.every(([text, count]) => count >= repeatsMin && enumColumnValue.test(text))
     )
   }
 }
 
+/** What the path of a field says about keeping its values, and which values it has had. */
 interface Candidate {
+  /** The standard codes for a field of this name. */
   readonly codes: RegExp | undefined
   readonly isEnvelope: boolean
   readonly mayBeEnum: boolean
@@ -106,8 +125,12 @@ export class SafeFields {
     const { mayBeEnum, counts } = this.#describe(node)
     if (!mayBeEnum || node.isEntryKey || counts.size > valuesMax) return
     const count = counts.get(text)
-    if (count === undefined) counts.set(detach(text.slice(0, valueCharsMax + 1)), { records: 1, last: record })
-    else if (count.last !== record) Object.assign(count, { records: count.records + 1, last: record })
+    if (count === undefined) {
+      counts.set(detachString(text.slice(0, valueCharsMax + 1)), { records: 1, last: record })
+    } else if (count.last !== record) {
+      count.records += 1
+      count.last = record
+    }
   }
 
   /** False if no value of the field is counted or kept. */
@@ -124,15 +147,17 @@ export class SafeFields {
   keeps(node: FieldNode, text: string): boolean {
     if (node.isEntryKey || text.length > valueCharsMax) return false
     if (text === 'true' || text === 'false') return this.keepsChoice(node)
-    // Such a state may be part of an address: Ohio or OH.
-    if (/^[A-Z](?:[A-Z]|[a-z]+)$/.test(text) && /state(?:_?code)?$/i.test(node.path)) return false
+    if (mayBeAddressState(node.path, text)) return false
     const { codes, isEnvelope, mayBeEnum, counts } = this.#describe(node)
     if (codes?.test(text) === true) return true
-    if (!mayBeEnum || (node.path.startsWith('value.source.') && !this.#byPath.has('value.source.connector'))) return false
-    // These describe the record instead of its subject, so a rare one is safe too.
-    if (isEnvelope && (mediaTypePattern.test(text) || (classNamePattern.test(text) && isSymbol(text)))) return true
+    if (!mayBeEnum) return false
+    // `source` is metadata only in a record of Debezium, which names its connector there.
+    if (node.path.startsWith('value.source.') && !this.#byPath.has('value.source.connector')) return false
+    // Types and positions describe the record instead of its subject, so a rare one is safe too.
+    if (isEnvelope && isTypeName(text)) return true
     if (isEnvelope && /^header\..*(?:partition|offset)$/.test(node.path)) return /^\d{1,12}$/.test(text)
-    return counts.size <= valuesMax && (counts.get(text)?.records ?? 0) >= repeatsMin && isSymbol(text)
+    const records = counts.get(text)?.records ?? 0
+    return counts.size <= valuesMax && records >= repeatsMin && isSymbol(text)
   }
 
   /** Completes "looks safe to keep because …". */
@@ -145,18 +170,22 @@ export class SafeFields {
   }
 
   #describe({ path }: FieldNode): Candidate {
-    let candidate = this.#byPath.get(path)
-    if (candidate !== undefined) return candidate
-    const words = toWords(path)
-    // A time that stayed would give the shift of all others away.
-    const isEnvelope = isEnvelopeField(path) && (!hasTimeName(path) || path.endsWith('type'))
-    const isPrivate = sensitiveName.test(words) || signOfName(path) !== undefined
-    const name = toWords(path.slice(path.lastIndexOf('.') + 1))
-    const mayBeEnum = !isPrivate && (isEnvelope || enumName.test(name))
-    const isSafeChoice = mayBeEnum || (!isPrivate && choiceName.test(name))
-    const codes = isPrivate ? undefined : standardCodes.find(([pattern]) => pattern.test(name))?.[1]
-    candidate = { codes, isEnvelope, mayBeEnum, isSafeChoice, counts: new Map() }
+    const known = this.#byPath.get(path)
+    if (known !== undefined) return known
+    const candidate = createCandidate(path)
     this.#byPath.set(path, candidate)
     return candidate
   }
+}
+
+function createCandidate(path: string): Candidate {
+  // A time that stayed would give the shift of all others away.
+  const isTime = hasTimeName(path) && !path.endsWith('type')
+  const isEnvelope = isEnvelopeField(path) && !isTime
+  const isPrivate = sensitiveName.test(toWords(path)) || findSignInName(path) !== undefined
+  if (isPrivate) return { codes: undefined, isEnvelope, mayBeEnum: false, isSafeChoice: false, counts: new Map() }
+  const name = toWords(path.slice(path.lastIndexOf('.') + 1))
+  const codes = standardCodes.find(([pattern]) => pattern.test(name))?.[1]
+  const mayBeEnum = isEnvelope || enumName.test(name)
+  return { codes, isEnvelope, mayBeEnum, isSafeChoice: mayBeEnum || choiceName.test(name), counts: new Map() }
 }

@@ -23,7 +23,7 @@ export class Trigrams {
     }
   }
 
-  /** False for fewer than three bytes. */
+  /** Whether the set has every trigram of the range. False for fewer than three bytes. */
   hasAll(bytes: Buffer, from = 0, to = bytes.length): boolean {
     for (let at = from, hash = 0; at < to; at += 1) {
       hash = roll(hash, bytes[at] as number)

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { moveDateText } from '../../../../src-main/transfer/masking/pseudonyms/dates.ts'
+import { moveDateText } from '../../../../src-main/transfer/masking/pseudonyms/date-text.ts'
 import { Keyring } from '../../../../src-main/transfer/masking/pseudonyms/keyed.ts'
 import { PseudonymCache } from '../../../../src-main/transfer/masking/pseudonyms/pseudonym-cache.ts'
 import { Splices } from '../../../../src-main/transfer/masking/formats/splices.ts'

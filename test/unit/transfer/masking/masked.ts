@@ -2,9 +2,10 @@ import { murmur2 } from '../../../../broker-core/kafka/base/bytes/hashes.ts'
 import { masking, type Masking } from '../../../../src-main/contract/masking.ts'
 import type { RegisteredSchema, Schemas } from '../../../../src-main/formats/decoders/schemas/schemas.ts'
 import type { SchemaSources } from '../../../../src-main/formats/decoders/decoding.ts'
-import { Unmaskable } from '../../../../src-main/transfer/masking/survey/field-node.ts'
+import { Unmaskable } from '../../../../src-main/transfer/masking/unmaskable.ts'
 import { Masker } from '../../../../src-main/transfer/masking/masker.ts'
-import { SampleBudget, TopicSurvey } from '../../../../src-main/transfer/masking/survey/survey.ts'
+import { DistinctValueBudget } from '../../../../src-main/transfer/masking/survey/distinct-sample.ts'
+import { TopicSurvey } from '../../../../src-main/transfer/masking/survey/survey.ts'
 import type { TopicMasker } from '../../../../src-main/transfer/masking/topic-masker.ts'
 import type { SurveyedRecord, RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
 
@@ -71,7 +72,7 @@ export function surveyOf(
   rules: Masking,
   schemas: SchemaSources = {},
 ): TopicSurvey {
-  const survey = new TopicSurvey(name, partitionCount, { masking: rules, schemas, budget: new SampleBudget() })
+  const survey = new TopicSurvey(name, partitionCount, { masking: rules, schemas, budget: new DistinctValueBudget() })
   survey.add(sample)
   return survey
 }

@@ -1,7 +1,8 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { PseudonymKind } from '../../../../src-main/contract/views/masking.ts'
-import { Pseudonyms, type LeafType } from '../../../../src-main/transfer/masking/pseudonyms/pseudonyms.ts'
+import { Pseudonyms } from '../../../../src-main/transfer/masking/pseudonyms/pseudonyms.ts'
+import type { LeafType } from '../../../../src-main/transfer/masking/pseudonyms/domain.ts'
 import { secret } from './masked.ts'
 
 const createPseudonyms = (key: string, name = 'field') => {

@@ -1,0 +1,78 @@
+// Masks text whose fields have no names: CSV and the like, and text with control characters between its fields.
+import { isUtf8 } from 'node:buffer'
+import { detectDecoder } from '../../../formats/decoders/decode.ts'
+import type { FieldNode } from '../survey/field-node.ts'
+import { Unmaskable } from '../unmaskable.ts'
+import { maskText } from './mask-json.ts'
+
+/** Each pattern matches a quoted field, an unquoted field, or one delimiter or line break. */
+const dialects = [',', ';', '\t', '|'].map(delimiter => {
+  const separators = `${delimiter}\\r\\n`
+  const quotedField = `"(?<quotedContent>[^"]*(?:""[^"]*)*)"(?![^${separators}])`
+  return { delimiter, tokenPattern: new RegExp(`${quotedField}|[^${separators}]+|[${separators}]`, 'g') }
+})
+
+const columnsMin = 3
+
+/** Masks delimited text as the fields `column1`, `column2` and so on. Returns undefined for other text. */
+export function maskDelimited(text: string, node: FieldNode): string | undefined {
+  const dialect = detectDialect(text)
+  if (dialect === undefined) return undefined
+  let column = 1
+  return text.replace(dialect.tokenPattern, (token, quotedContent: string | undefined) => {
+    if (token === dialect.delimiter) column += 1
+    else if (token === '\r' || token === '\n') column = 1
+    else return maskColumn(token, quotedContent, node.member(`column${column}`))
+    return token
+  })
+}
+
+/** Picks the delimiter that gives the most columns. */
+function detectDialect(text: string): (typeof dialects)[number] | undefined {
+  const unquoted = text.replace(/"[^"]*"/g, '""')
+  let best: (typeof dialects)[number] | undefined
+  let mostColumns = columnsMin - 1
+  for (const dialect of dialects) {
+    const columns = countColumns(unquoted, dialect.delimiter)
+    if (columns <= mostColumns) continue
+    best = dialect
+    mostColumns = columns
+  }
+  return best
+}
+
+function countColumns(text: string, delimiter: string): number {
+  // In a sentence, a space follows each comma or semicolon.
+  const isSentence = /[,;]/.test(delimiter) && text.includes(`${delimiter} `)
+  return isSentence ? 0 : text.split(delimiter).length
+}
+
+function maskColumn(written: string, quotedContent: string | undefined, node: FieldNode): string {
+  if (quotedContent === undefined) return maskText(written, node, 1) ?? written
+  const masked = maskText(quotedContent.replaceAll('""', '"'), node, 1)
+  return masked === undefined ? written : `"${masked.replaceAll('"', '""')}"`
+}
+
+/** Matches colour codes, which stay, and captures the text between control characters and the `=` after a tag. */
+// oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
+const separatedPattern = /\u001B\[[\d;]{0,20}m|(?<piece>[^\u0000-\u001F=]+)/g
+const jsonObjectStart = /^[\s\p{Cc}]*(?:\[\s*)?\{\s*"/u
+
+/** Masks text with separators, such as FIX, piece by piece. Returns undefined for binary data. Throws Unmaskable. */
+export function maskSeparated(bytes: Buffer, node: FieldNode): Uint8Array | undefined {
+  if (detectDecoder(bytes) !== 'text' || !isUtf8(bytes)) return undefined
+  const text = bytes.toString()
+  if (node.mayHoldMasked && jsonObjectStart.test(text)) throw new Unmaskable('is not valid JSON')
+  if (node.expectsFields) throw new Unmaskable('is text without fields')
+  if (node.isMasked && node.path === 'value') node.tree.visitor.notePlainText?.()
+  // A kept text stays in one piece, because the copy of a masked value may span a separator.
+  const masked = node.isMasked ? maskPieces(text, node) : (node.visitValue(text, 'text') ?? text)
+  return masked === text ? bytes : Buffer.from(masked)
+}
+
+function maskPieces(text: string, node: FieldNode): string {
+  return text.replace(separatedPattern, (match, piece: string | undefined) => {
+    if (piece === undefined) return match
+    return node.visitValue(piece, 'text') ?? piece
+  })
+}

@@ -1,0 +1,132 @@
+// Masks keys, values and headers that have no schema. Their format is recognized from their bytes.
+import { dashedUuid } from '../../../base/hex.ts'
+import { hasGlueHeader } from '../../../contract/decoders.ts'
+import { uuidDecoder } from '../../../formats/decoders/binary.ts'
+import { lessThan } from '../ascii.ts'
+import type { FieldNode } from '../survey/field-node.ts'
+import { Unmaskable } from '../unmaskable.ts'
+import { maskFloat } from './binary-numbers.ts'
+import { afterPlainAscii } from './json-leaves.ts'
+import { maskDelimited, maskSeparated } from './mask-delimited.ts'
+import { maskEncoded } from './mask-encoded.ts'
+import { maskHl7 } from './mask-hl7.ts'
+import { beginsLikeJson, decodeReadableText, maskAscii, maskBytes, maskJson, maskText, tryMaskJson } from './mask-json.ts'
+import { maskXml } from './mask-xml.ts'
+import { Splices } from './splices.ts'
+
+export const missingSchemaReason = 'is binary, and no registry gave its schema'
+
+const uuidBytes = 16
+/** Kafka's serializers write integers in four or eight bytes, and others write UUIDs in sixteen. */
+const hasScalarSize = ({ length }: Buffer): boolean => length === 4 || length === 8 || length === uuidBytes
+
+/** Returns the same bytes if nothing was replaced. Throws Unmaskable. */
+export function maskWithoutSchema(bytes: Buffer, node: FieldNode): Uint8Array {
+  if (beginsLikeJson(bytes)) {
+    const json = node.expectsFields ? maskJson(bytes, 0, node) : tryMaskJson(bytes, 0, node)
+    if (json !== undefined) return json
+  }
+  if (node.path !== 'value' && isPlainAsciiText(bytes)) {
+    const splices = new Splices(bytes)
+    const tookFastPath = maskAscii(node, bytes, 0, bytes.length, 'text', splices)
+    if (tookFastPath) return splices.result() ?? bytes
+  }
+  const text = decodeReadableText(bytes)
+  return text === undefined ? maskUnreadable(bytes, node) : maskReadable(bytes, text, node)
+}
+
+/** Excludes XML. */
+const isPlainAsciiText = (bytes: Buffer): boolean => bytes[0] !== lessThan && afterPlainAscii(bytes, 0) === bytes.length
+
+function maskUnreadable(bytes: Buffer, node: FieldNode): Uint8Array {
+  if (isScalar(bytes, node)) return maskBinary(bytes, node)
+  return maskEncoded(bytes, decoded => maskWithoutSchema(decoded, node)) ?? maskSeparated(bytes, node) ?? maskBinary(bytes, node)
+}
+
+/** A record's value of 16 bytes may also be a short document, so it must look like a UUID. */
+function isScalar(bytes: Buffer, node: FieldNode): boolean {
+  if (bytes.length === uuidBytes && node.path === 'value') return uuidDecoder.recognise(bytes, true) !== undefined
+  return hasScalarSize(bytes)
+}
+
+/** A word, a number, an id, a time or an email address, which has no fields that masking could have missed. */
+const singleTermPattern = /^[\p{L}\p{M}\d_.@:+-]*$/u
+
+function maskReadable(bytes: Buffer, text: string, node: FieldNode): Uint8Array {
+  const isRecordValue = node.path === 'value'
+  if (isRecordValue && node.mayHoldMasked && !node.rule?.kind) {
+    const maskedByField = maskTextByField(text, node)
+    if (maskedByField !== undefined) return maskedByField === text ? bytes : Buffer.from(maskedByField)
+  }
+  if (node.expectsFields) throw new Unmaskable('is text without fields')
+  // Proposals go by the names of fields, which cannot be found in broken JSON or XML.
+  const dependsOnNames = node.mayHoldMasked && !node.isMasked
+  if (dependsOnNames && /^\s*[{<]/.test(text)) throw new Unmaskable('is not valid JSON')
+  const masked = maskText(text, node, 0)
+  if (masked === undefined) return bytes
+  if (node.isMasked && isRecordValue && !singleTermPattern.test(text)) node.tree.visitor.notePlainText?.()
+  return Buffer.from(masked)
+}
+
+const jsonObjectStart = /^\s*(?:\[\s*)?\{\s*"/
+const xmlStart = /^\s*<[?!\p{L}_]/u
+
+/** Masks XML, HL7 and delimited text. Returns undefined for text that has no fields. */
+function maskTextByField(text: string, node: FieldNode): string | undefined {
+  if (jsonObjectStart.test(text)) throw new Unmaskable('is not valid JSON')
+  if (xmlStart.test(text)) {
+    const xml = maskXml(text, node)
+    if (xml === undefined) throw new Unmaskable('is XML that is malformed, or has a DOCTYPE or a processing instruction')
+    return xml
+  }
+  if (!node.isMasked) return undefined
+  return maskHl7(text, node) ?? maskDelimited(text, node)
+}
+
+/** Masks a big-endian short, float or double, as Kafka's serializers write them. */
+export function maskShortOrFloat(bytes: Buffer, node: FieldNode): Uint8Array {
+  const copy = Buffer.from(bytes)
+  if (bytes.length === 2) {
+    const text = String(bytes.readInt16BE())
+    copy.writeInt16BE(Number(node.visitValue(text, 'number') ?? text))
+    return copy
+  }
+  const number = bytes.length === 4 ? bytes.readFloatBE() : bytes.readDoubleBE()
+  // The spare bits of NaN may hold anything, so they are cleared.
+  if (Number.isNaN(number) && node.mayHoldMasked) return copy.fill(0, 2)
+  const littleEndian = copy.reverse()
+  return maskFloat(littleEndian, node)?.reverse() ?? bytes
+}
+
+/** Headers have no schema, so binary data in them that is no integer or UUID is replaced byte for byte. */
+export function maskHeader(bytes: Buffer, node: FieldNode): Uint8Array {
+  if (hasScalarSize(bytes) || decodeReadableText(bytes) !== undefined) return maskWithoutSchema(bytes, node)
+  if (node.isMasked || node.hasMaskRuleInside) return maskBytes(bytes, node, 0) ?? bytes
+  node.tree.visitor.visitOpaque(node, bytes)
+  return bytes
+}
+
+/** Masks a big-endian integer or a UUID. Throws Unmaskable for other binary data. */
+export function maskBinary(bytes: Buffer, node: FieldNode): Uint8Array {
+  const mayBeAvro = node.path === 'value' && looksLikeShortAvro(bytes)
+  if (!hasScalarSize(bytes) || node.expectsFields || mayBeAvro) throw new Unmaskable(explainUnknownBinary(bytes))
+  if (bytes.length === uuidBytes) {
+    const uuid = dashedUuid(bytes)
+    const maskedUuid = node.visitValue(uuid, 'hex') ?? uuid
+    return Buffer.from(maskedUuid.replaceAll('-', ''), 'hex')
+  }
+  const text = String(bytes.length === 4 ? bytes.readInt32BE() : bytes.readBigInt64BE())
+  const masked = BigInt(node.visitValue(text, 'number') ?? text)
+  const long = Buffer.allocUnsafe(8)
+  long.writeBigInt64BE(BigInt.asIntN(64, masked))
+  return long.subarray(8 - bytes.length)
+}
+
+/** Avro with a schema id can have the size of a UUID, which hardly ever starts with two zero bytes. */
+const looksLikeShortAvro = (bytes: Buffer): boolean => bytes.length === uuidBytes && bytes[0] === 0 && bytes[1] === 0
+
+function explainUnknownBinary(bytes: Buffer): string {
+  if (hasGlueHeader(bytes)) return 'has a schema of AWS Glue, which cannot be masked'
+  const mayHaveSchemaId = bytes[0] === 0 && bytes.length >= 5
+  return mayHaveSchemaId ? missingSchemaReason : 'is binary, and has no known schema'
+}

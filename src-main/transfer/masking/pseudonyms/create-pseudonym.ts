@@ -1,0 +1,285 @@
+// Chooses a pseudonym that is valid wherever its original was. Each `replace…` function handles one kind of value, and returns undefined
+// for the others. Joins with earlier runs depend on the exact results, so no change here may alter one.
+import { digitZero } from '../ascii.ts'
+import { restoreClasses } from './character-classes.ts'
+import { moveDateText } from './date-text.ts'
+import { guessUnit, moveTime, shiftTime } from './dates.ts'
+import { anyPartition, emailDomain, hexIdDomain, isTimeUnit, type Domain, type LeafType, type PartitionTarget } from './domain.ts'
+import { isHexText, splitAtHexIds } from './hex-ids.ts'
+import { inventWords } from './invented-words.ts'
+import type { DomainKey } from './keyed.ts'
+import {
+  createCandidates,
+  createNumberShape,
+  createRangeShape,
+  createTextShape,
+  integerPattern,
+  listHexAlphabets,
+  listPlainAlphabets,
+  listShortHexAlphabets,
+  lowercase,
+  usesFf1,
+  type Candidates,
+  type Shape,
+} from './same-shape.ts'
+
+/** A value, with everything that its pseudonym depends on. */
+interface Original {
+  readonly text: string
+  readonly type: LeafType
+  readonly domain: Domain
+  readonly key: DomainKey
+  readonly target: PartitionTarget
+  /** Zero unless the value is shifted if it turns out to be a time. */
+  readonly shiftDays: number
+  readonly replaceHexId: (id: string) => string
+}
+
+/** Also true for `0.00`, the nil UUID and MySQL's `0000-00-00`. */
+export const isZero = (text: string): boolean => text.charCodeAt(0) <= digitZero && /^-?0[0.:-]*$/.test(text)
+
+const asciiPunctuationPattern = /^[\t-/:-@[-`{-~]*$/
+
+export function createPseudonym(original: Original): string {
+  const { text, type, domain, key } = original
+  // A zero stays, except for the day 0, which may be a birthday.
+  if (isZero(text) && type !== 'days') return text
+  if (asciiPunctuationPattern.test(text)) return text
+  if (domain === emailDomain) return replaceEmailAddress(original)
+  if (domain === hexIdDomain || type === 'hex') return replaceHexDigits(original)
+  return (
+    replaceAroundIds(original) ??
+    replaceTime(original) ??
+    replaceNumber(original) ??
+    replaceKnownFormat(original) ??
+    replaceShortHex(original) ??
+    (domain.isDistinct ? undefined : inventWords(text, domain.kind, key)) ??
+    replaceId(original)
+  )
+}
+
+const emailAlphabets = Array.from({ length: 15 }, () => lowercase)
+
+function replaceEmailAddress(original: Original): string {
+  const nextLocalPart = drawTexts(original, emailAlphabets)
+  // RFC 2606 reserves this domain, so no mail reaches anybody.
+  return findFitting(() => `${nextLocalPart()}@example.invalid`, original)
+}
+
+const replaceHexDigits = (original: Original): string =>
+  pickFromShape(original, createTextShape(original.text, listHexAlphabets(original.text)))
+
+/** Ids with a version or flags, as in the tracing headers of W3C, Zipkin and Jaeger. */
+const traceContextPattern = /^(?:[\da-f]{2}-)?(?:[\da-f]{16}){1,2}[-:][\da-f]{16}(?:[-:](?:[\da-f]{1,2}|[\da-f]{16})){0,2}$/
+
+/** The text between two ids. The punctuation beside an id stays, and so does the `0x` before it. */
+const betweenIdsPattern = /^(?<before>[^\p{L}\d]*)(?<words>.*?)(?<after>[^\p{L}\d]?(?:0x)?)$/su
+
+/** The UUIDs and hashes in a text get the pseudonyms that they have on their own, so that they still join. */
+function replaceAroundIds(original: Original): string | undefined {
+  const { text, type, domain, replaceHexId } = original
+  if (type !== 'text') return undefined
+  // The version and flags stay: they describe no person, and other ones would drop the trace.
+  if (traceContextPattern.test(text)) return text.replace(/[\da-f]{16,}/g, replaceHexId)
+  const { scheme, rest } = splitScheme(text)
+  const pieces = splitAtHexIds(rest)
+  if (pieces === undefined) return undefined
+
+  const betweenIds = { ...original, domain: { ...domain, range: undefined }, target: anyPartition }
+  let result = scheme
+  let firstWordsEnd: number | undefined
+  for (const [index, piece] of pieces.entries()) {
+    const isId = index % 2 === 1
+    if (isId) {
+      result += replaceHexId(piece)
+      continue
+    }
+    const match = betweenIdsPattern.exec(piece) as RegExpExecArray
+    const { before, words, after } = match.groups as Record<'before' | 'words' | 'after', string>
+    result += before + createPseudonym({ ...betweenIds, text: words })
+    if (words !== '') firstWordsEnd ??= result.length
+    result += after
+  }
+  if (firstWordsEnd === undefined) return result
+  return extendToFit(original, result.slice(0, firstWordsEnd), result.slice(firstWordsEnd))
+}
+
+/** Fits a key to its partition by inserting characters between two parts. Changing some instead could merge different keys. */
+function extendToFit(original: Original, front: string, back: string): string {
+  const { odds } = original.target
+  if (odds === 1) return front + back
+  const alphabet = listPlainAlphabets(front.slice(-1)).find(characters => characters.length > 1) ?? lowercase
+  const length = Math.ceil(Math.log(odds * triesFactor) / Math.log(alphabet.length))
+  const nextInsertion = drawTexts(original, Array<string>(length).fill(alphabet))
+  return findFitting(() => front + nextInsertion() + back, original)
+}
+
+function replaceTime(original: Original): string | undefined {
+  const { text, type, domain, key, target, shiftDays } = original
+  const shifted = shiftNumericTime(original)
+  if (shifted !== undefined) return shifted
+  if (isTimeUnit(type)) return moveTime(text, type, key)
+
+  const isDateField = domain.kind === 'date'
+  const movedText = type === 'text' || isDateField ? moveDateText(text, key, isDateField, shiftDays) : undefined
+  if (movedText !== undefined) return movedText
+
+  // Whatever its field is called, such a number is most likely a time of this century in milliseconds.
+  const looksLikeMillis = target.odds === 1 && text.length === 13 && text.startsWith('1')
+  const unit = isDateField || looksLikeMillis ? guessUnit(text) : undefined
+  return unit && moveTime(text, unit, key)
+}
+
+function shiftNumericTime({ text, type, domain, shiftDays }: Original): string | undefined {
+  if (shiftDays === 0) return undefined
+  if (isTimeUnit(type)) return shiftTime(text, type, shiftDays)
+  const unit = domain.eventTimes === 'by name' ? guessUnit(text) : undefined
+  return unit && shiftTime(text, unit, shiftDays)
+}
+
+function replaceNumber(original: Original): string | undefined {
+  const { text, type, domain, target } = original
+  const exponentAt = type === 'number' ? text.search(/e/i) : -1
+  if (exponentAt > 0) return createPseudonym({ ...original, text: text.slice(0, exponentAt) }) + text.slice(exponentAt)
+  const shape = createNumberShape(text)
+  if (shape === undefined) return undefined
+  const isDecimal = !integerPattern.test(text)
+  // Decimals are amounts, which need not stay distinct unless they are keys.
+  if (isDecimal) return pickFromShape(original, shape, target.odds > 1)
+  if (domain.range !== undefined) return replaceInRange(original, domain.range)
+  const widenedShape = isTooNarrow(shape, original) ? createNumberShape(widen(text)) : undefined
+  return pickFromShape(original, widenedShape ?? shape)
+}
+
+/** The pseudonym is in the range, and has the sign of the original. */
+function replaceInRange(original: Original, [low, high]: readonly [number, number]): string {
+  const value = Number(original.text)
+  const clamped = Math.min(high, Math.max(low, value))
+  const sameSign: PartitionTarget = { odds: 1, fits: candidate => Number(candidate) * value > 0 }
+  return pickFromShape({ ...original, target: sameSign }, createRangeShape(BigInt(clamped), BigInt(low), BigInt(high)))
+}
+
+/** With fewer values of its shape in a partition, the partition would nearly give a key away. */
+const valuesPerPartitionMin = 100
+
+/** Whether a key needs a longer pseudonym, and may have one. */
+const isTooNarrow = ({ size }: Shape, { target, domain }: Original): boolean =>
+  target.odds > 1 && size < target.odds * valuesPerPartitionMin && domain.isBounded !== true
+
+/** Extends a text to nine digits, which fit into 32 bits. The last digit says how many were added, which keeps 1 and 10 apart. */
+function widen(text: string): string {
+  const digitCount = text.replace(/\D/g, '').length
+  const added = Math.max(3, 9 - digitCount)
+  return text + String(added).padStart(added, '0')
+}
+
+export const ipv4Pattern = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/
+const ipv6OrMacPattern = /^(?=.*:.*:)[\da-f]{0,4}(?::[\da-f]{0,4}){2,7}$/i
+const isoDurationPattern = /^P(?=.*\d)(?:\d+[YMWD])*(?:T(?:[\d.]+[HMS])+)?$/
+const coordinatesPattern = /^-?\d+\.\d+, ?-?\d+\.\d+$/
+const schemePattern = /^(?:(?:https?|wss?|ftp|s3|file):\/\/|urn:uuid:|urn:)(?=.)/
+
+/** Handles the formats that other letters and digits would make invalid. */
+function replaceKnownFormat(original: Original): string | undefined {
+  const { text, domain } = original
+  if (text === 'true' || text === 'false') return domain.isDistinct ? undefined : 'false'
+  if (ipv4Pattern.test(text)) return replaceIpv4Address(original)
+  if (ipv6OrMacPattern.test(text)) return replaceHexDigits(original)
+  if (isoDurationPattern.test(text) || coordinatesPattern.test(text)) return replaceEachNumber(original)
+  return replaceUrl(original)
+}
+
+function replaceIpv4Address(original: Original): string {
+  const octets = Buffer.from(original.text.split('.').map(Number))
+  return pickFromShape(original, createRangeShape(BigInt(octets.readUInt32BE()), 0n, 2n ** 32n - 1n, formatIpv4Address))
+}
+
+const formatIpv4Address = (address: bigint): string => [24n, 16n, 8n, 0n].map(shift => (address >> shift) & 255n).join('.')
+
+const replaceEachNumber = (original: Original): string =>
+  original.text.replace(/-?\d+(?:\.\d+)?/g, number => createPseudonym({ ...original, text: number, target: anyPartition }))
+
+function replaceUrl(original: Original): string | undefined {
+  const { scheme, rest } = splitScheme(original.text)
+  if (scheme === '') return undefined
+  const nextRest = drawTexts(original, listPlainAlphabets(rest))
+  return findFitting(() => scheme + nextRest(), original)
+}
+
+/** The scheme is empty unless the text is a URL. A URL loses its percent signs, because other characters after them would be invalid. */
+function splitScheme(text: string): { readonly scheme: string; readonly rest: string } {
+  const scheme = schemePattern.exec(text)?.[0] ?? ''
+  return { scheme, rest: scheme === '' ? text : text.slice(scheme.length).replaceAll('%', '-') }
+}
+
+function replaceShortHex(original: Original): string | undefined {
+  const { text, domain } = original
+  if (domain.isHex !== true || !isHexText(text)) return undefined
+  return pickWidenedIfNeeded(original, createTextShape(text, listShortHexAlphabets(text)), listShortHexAlphabets)
+}
+
+/** Replaces each letter by a letter and each digit by a digit. */
+function replaceId(original: Original): string {
+  const { text, target } = original
+  if (/[\u0080-\uffff]/.test(text)) return replaceNonAsciiId(original)
+  // Keys can't keep a common prefix: fitting only the number to a partition would merge some of them.
+  const withCommonPrefix = target.odds === 1 ? replacePrefixedId(original) : undefined
+  if (withCommonPrefix !== undefined) return withCommonPrefix
+  const shape = createTextShape(text, listPlainAlphabets(text))
+  return shape.size === 1 ? text : pickWidenedIfNeeded(original, shape, listPlainAlphabets)
+}
+
+/** Letters that replace other scripts are drawn at random, so an id needs this many to stay distinct. */
+const nonAsciiIdCharsMin = 12
+
+function replaceNonAsciiId(original: Original): string {
+  const { text, domain } = original
+  const padded = domain.isDistinct ? text.padEnd(nonAsciiIdCharsMin, 'a') : text
+  const nextAscii = drawTexts(original, listPlainAlphabets(padded))
+  return findFitting(() => restoreClasses(text, nextAscii()), original)
+}
+
+const prefixedIdPattern = /^(?<prefix>[A-Za-z]+[-_:#/ ]?)(?<zeros>0*)(?<number>[1-9]\d{0,39})$/
+
+/** In ids such as C-1044 and ORD-00017, the prefix and the number are replaced separately, so that the ids still share a prefix. */
+function replacePrefixedId(original: Original): string | undefined {
+  const match = prefixedIdPattern.exec(original.text)
+  if (match === null) return undefined
+  const { prefix, zeros, number } = match.groups as Record<'prefix' | 'zeros' | 'number', string>
+  const maskedPrefix = replaceId({ ...original, text: prefix })
+  const maskedNumber = replaceNumber({ ...original, text: number, domain: { ...original.domain, range: undefined } })
+  return maskedPrefix + zeros + maskedNumber
+}
+
+/** Draws candidates that have one character of each alphabet. */
+const drawTexts = ({ text, key }: Original, alphabets: readonly string[]): Candidates =>
+  createTextShape(text, alphabets).draw(bytes => key.random(text, bytes))
+
+function pickWidenedIfNeeded(original: Original, shape: Shape, listAlphabets: (text: string) => string[]): string {
+  if (!isTooNarrow(shape, original)) return pickFromShape(original, shape)
+  const widened = widen(original.text)
+  return pickFromShape(original, createTextShape(widened, listAlphabets(widened)))
+}
+
+/** Each candidate from FF1 takes 0.1 ms. A key that needs more than this many gets the first, and may hash to another partition. */
+const ff1OddsMax = 1_000
+
+function pickFromShape(original: Original, shape: Shape, isDistinct = original.domain.isDistinct): string {
+  const { text, key, target } = original
+  const isTooSlow = target.odds > ff1OddsMax && usesFf1(shape, isDistinct)
+  return findFitting(createCandidates(shape, text, key, isDistinct), original, isTooSlow ? anyPartition : target)
+}
+
+/** If none fits among this many times the expected number of candidates, none ever will. */
+const triesFactor = 40
+
+/** Returns the first candidate that differs from the original and hashes to its partitions, or else the very first. */
+function findFitting(nextCandidate: Candidates, original: Original, { odds, fits }: PartitionTarget = original.target): string {
+  const first = nextCandidate()
+  let candidate = first
+  for (let tries = 0; tries < odds * triesFactor; tries += 1) {
+    if (candidate !== original.text && !isZero(candidate) && fits(candidate)) return candidate
+    candidate = nextCandidate()
+  }
+  return first
+}

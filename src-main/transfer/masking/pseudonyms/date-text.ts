@@ -1,0 +1,158 @@
+// Pseudonyms for dates and times that are text. They keep their format. dates.ts explains when a time is shifted or moved.
+import { dayMs, isEventDay, isNearTimestamp, isSupportedDay, moveDay, moveUnlessZero, secondsPerDay } from './dates.ts'
+import type { LeafType } from './domain.ts'
+import type { DomainKey } from './keyed.ts'
+
+const months = 'January February March April May June July August September October November December'.split(' ')
+const weekdays = 'Sun Mon Tue Wed Thu Fri Sat'.split(' ')
+
+const monthNameSource = `(?<monthName>${[...months, ...months.map(month => month.slice(0, 3))].join('|')})`
+const optionalWeekday = `(?:(?<weekday>${weekdays.join('|')}),? )?`
+const clock = String.raw`(?<hour>[01]\d|2[0-3]):(?<minute>[0-5]\d)(?::(?<second>[0-5]\d)(?:[.,](?<fraction>\d{1,9}))?)?`
+const optionalZone = String.raw`(?: ?(?:Z|GMT|UTC|[+-]\d\d(?::?\d\d)?)(?:\[[A-Z][a-z]+/[A-Za-z_]+\])?)?`
+const optionalTime = `(?:(?:T|,? )${clock}${optionalZone})?`
+
+/** The first format that gives a valid date counts. */
+const formats = [
+  // 1984-03-09
+  String.raw`(?<year>\d{4})[-/.](?<month>\d\d)[-/.](?<day>\d\d)${optionalTime}`,
+  // 9.3.1984
+  String.raw`(?<day>\d\d?)[-/.](?<month>\d\d?)[-/.](?<year>\d{4})${optionalTime}`,
+  // 3/29/1984
+  String.raw`(?<month>\d\d?)[-/](?<day>\d\d?)[-/](?<year>\d{4})${optionalTime}`,
+  // Fri, 9 Mar 1984
+  String.raw`${optionalWeekday}(?<day>\d\d?)[ -]${monthNameSource}[ -](?<year>\d{4})${optionalTime}`,
+  // March 9, 1984
+  String.raw`${optionalWeekday}${monthNameSource} (?<day>\d\d?),? (?<year>\d{4})${optionalTime}`,
+  // 1984-03
+  String.raw`(?<year>(?:19|20)\d\d)-(?<month>\d\d)`,
+  // 10:15:30Z
+  clock + optionalZone,
+].map(source => new RegExp(`^${source}$`, 'd'))
+/** `19840309`, which could be any number unless its field is known to hold dates. */
+const compactFormats = [/^(?<year>(?:19|20)\d\d)(?<month>\d\d)(?<day>\d\d)$/d]
+/** Each of `formats` starts like this, which rules out most texts with a single test. */
+const dateStart = /^(?:\d{1,4}[-/.: ]|[A-Z][a-z]{2,8},? )/
+const dateCharsMax = 80
+
+/** The named groups of a format. */
+type DateParts = Partial<Record<string, string>>
+
+/** Replaces a date or time in its own format. An event time is shifted unless `shiftDays` is 0. Undefined for any other text. */
+export function moveDateText(text: string, key: DomainKey, isDateField: boolean, shiftDays: number): string | undefined {
+  if (text.length < 5 || text.length > dateCharsMax) return undefined
+  const shifted = shiftDays === 0 ? undefined : shiftIsoTime(text, shiftDays)
+  if (shifted !== undefined) return shifted
+  const startsLikeDate = dateStart.test(text)
+  if (!startsLikeDate && !isDateField) return undefined
+  for (const format of startsLikeDate ? formats : compactFormats) {
+    const match = format.exec(text)
+    if (match === null) continue
+    const moved = moveParts(text, match.groups ?? {}, key, shiftDays)
+    if (moved !== undefined) return replaceParts(match, moved)
+  }
+  return undefined
+}
+
+/** Writes each new part in the position of the old one. Numbers keep their leading zeros. */
+function replaceParts({ input, groups, indices }: RegExpExecArray, parts: DateParts): string {
+  let result = ''
+  let copiedTo = 0
+  // Named groups are listed in the order of the pattern.
+  for (const [name, span] of Object.entries(indices?.groups ?? {})) {
+    if (groups?.[name] === undefined) continue
+    const [from, to] = span
+    const part = parts[name] ?? ''
+    result += input.slice(copiedTo, from) + (name === 'monthName' ? part : part.padStart(to - from, '0'))
+    copiedTo = to
+  }
+  return result + input.slice(copiedTo)
+}
+
+const withoutCaptures = (source: string): string => source.replace(/\?<\w+>/g, '?:')
+const isoTime = new RegExp(withoutCaptures(String.raw`^\d{4}-\d\d-\d\d${optionalTime}$`))
+const isoDateChars = 10
+let lastShift = { date: '', shiftDays: 0, shiftedDate: undefined as string | undefined }
+
+/** The fast path for the usual event time. Only its date changes, which is mostly the same as in the previous call. */
+function shiftIsoTime(text: string, shiftDays: number): string | undefined {
+  if (!isoTime.test(text)) return undefined
+  const date = text.slice(0, isoDateChars)
+  if (date !== lastShift.date || shiftDays !== lastShift.shiftDays)
+    lastShift = { date, shiftDays, shiftedDate: shiftIsoDate(date, shiftDays) }
+  return lastShift.shiftedDate === undefined ? undefined : lastShift.shiftedDate + text.slice(isoDateChars)
+}
+
+function shiftIsoDate(date: string, shiftDays: number): string | undefined {
+  const timeMs = parseDate({ year: date.slice(0, 4), month: date.slice(5, 7), day: date.slice(8) })?.getTime()
+  if (timeMs === undefined || !isEventDay(timeMs / dayMs)) return undefined
+  return new Date(timeMs + shiftDays * dayMs).toISOString().slice(0, isoDateChars)
+}
+
+/** Milliseconds, microseconds or nanoseconds since 1970. */
+const epochTimePattern = /^\d{13}(?:\d{3}){0,2}$/
+
+/** False if neither `findUnitNear` nor `isDateNear` accepts the value, whatever the timestamp is. */
+export function mayBeTime(text: string, type: LeafType): boolean {
+  if (type === 'days' || epochTimePattern.test(text)) return true
+  return type === 'text' && dateStart.test(text) && /\d{4}/.test(text)
+}
+
+/** Whether a date, in text or in days, is within 30 days of a record's timestamp. */
+export function isDateNear(text: string, type: LeafType, timestampMs: number): boolean {
+  if (type === 'days') return isNearTimestamp(Number(text) * dayMs, timestampMs)
+  if (type !== 'text' || text.length > dateCharsMax || !dateStart.test(text)) return false
+  return formats.some(format => {
+    const parts = format.exec(text)?.groups
+    const date = parts && parseDate(parts)
+    return date !== undefined && isNearTimestamp(date.getTime(), timestampMs)
+  })
+}
+
+/** Returns undefined for a date that doesn't exist. */
+function parseDate({ year, month, monthName, day = '1' }: DateParts): Date | undefined {
+  const monthIndex = monthName === undefined ? Number(month) - 1 : months.findIndex(name => name.startsWith(monthName))
+  const date = new Date(0)
+  date.setUTCFullYear(Number(year), monthIndex, Number(day))
+  return date.getUTCMonth() === monthIndex && isSupportedDay(date.getTime() / dayMs) ? date : undefined
+}
+
+function moveParts(text: string, parts: DateParts, key: DomainKey, shiftDays: number): DateParts | undefined {
+  const { year, monthName, day = '1' } = parts
+  if (year === undefined) return moveClockParts(parts, key)
+  const date = parseDate(parts)
+  if (date === undefined) return undefined
+  const epochDay = date.getTime() / dayMs
+  const isShifted = shiftDays !== 0 && isEventDay(epochDay)
+  const movedDay = isShifted ? epochDay + shiftDays : moveDay(epochDay, key)
+  date.setTime(movedDay * dayMs)
+
+  // 03/09/1984 can be read in two ways, so the result must be valid in both. With dots, the day always comes first.
+  const dayMayBeMonth = !text.startsWith(year) && monthName === undefined && Number(day) <= 12
+  const isShiftedWithDots = isShifted && /^\d+\./.test(text)
+  if (dayMayBeMonth && !isShiftedWithDots) date.setUTCDate(((date.getUTCDate() - 1) % 12) + 1)
+
+  const fullMonthName = months[date.getUTCMonth()]
+  return {
+    ...(isShifted ? parts : moveClockParts(parts, key)),
+    year: String(date.getUTCFullYear()),
+    month: String(date.getUTCMonth() + 1),
+    monthName: monthName?.length === 3 ? fullMonthName?.slice(0, 3) : fullMonthName,
+    day: String(date.getUTCDate()),
+    weekday: weekdays[date.getUTCDay()],
+  }
+}
+
+function moveClockParts({ hour, minute, second = '0', fraction = '' }: DateParts, key: DomainKey): DateParts {
+  if (hour === undefined) return {}
+  const secondOfDay = Number(hour) * 3_600 + Number(minute) * 60 + Number(second)
+  const moved = moveUnlessZero(secondOfDay, secondsPerDay, key)
+  const moveDecimals = (digits: string) =>
+    String(moveUnlessZero(Number(digits), 10 ** digits.length, key)).padStart(digits.length, '0')
+  return {
+    hour: String(Math.floor(moved / 3_600)),
+    minute: String(Math.floor(moved / 60) % 60),
+    second: String(moved % 60),
+    fraction: fraction.replace(/\d{1,3}/g, moveDecimals),
+  }
+}

@@ -1,0 +1,63 @@
+import { withoutWindow } from '../../../formats/decoders/streams/streams-key.ts'
+import type { Domains } from '../domains.ts'
+import { detectKeyHashes, identifyForm, type KeyedTopic, type KeyForm } from '../key-partitioning.ts'
+import { findValueDomain, isTimeUnit, type LeafType } from '../pseudonyms/domain.ts'
+import type { RecordParts } from '../topic-parts.ts'
+import { orUnmaskable, Unmaskable } from '../unmaskable.ts'
+import type { FieldVisitor } from './field-node.ts'
+import type { TopicSurvey } from './survey.ts'
+
+/** Learns from the surveyed keys of a topic how they are serialized and hashed. */
+export function describeKeys(survey: TopicSurvey, domains: Domains): KeyedTopic {
+  const { keys, partitionCount } = survey
+  const described = keys.map(record => describeKey(survey, record, domains))
+  const isUsualForm = (formId: string) => described.filter(key => key.formId === formId).length > described.length / 2
+  const hashedKeys = keys.map(({ key, partition }) => ({ key: withoutWindow(key as Uint8Array), partition }))
+  return {
+    domains: [...new Set(described.flatMap(key => key.domains))],
+    form: described.find(({ formId }) => formId !== undefined && isUsualForm(formId))?.form,
+    hashes: detectKeyHashes(hashedKeys, partitionCount),
+    partitionCount,
+  }
+}
+
+interface DescribedKey {
+  /** The names of the domains of its masked values. */
+  readonly domains: readonly string[]
+  /** Set if the key has exactly one masked value, which is not a time. */
+  readonly form?: KeyForm
+  readonly formId?: string
+}
+
+function describeKey(survey: TopicSurvey, record: RecordParts, allDomains: Domains): DescribedKey {
+  const domains: string[] = []
+  const types: LeafType[] = []
+  rewriteKey(survey, record, (node, text, type) => {
+    domains.push(findValueDomain(text, type, allDomains.get(node)).name)
+    types.push(type)
+    return undefined
+  })
+  const [type] = types
+  if (type === undefined || types.length > 1 || isTimeUnit(type)) return { domains }
+  const serialize = (text: string) => {
+    const key = rewriteKey(survey, record, () => text)
+    // The schema of this key may have been evicted since. Keys then change partition, and the report counts them.
+    return key instanceof Unmaskable || key === null ? new Uint8Array() : withoutWindow(key)
+  }
+  const form = { type, serialize }
+  return { domains, form, formId: identifyForm(form) }
+}
+
+/** Replaces the masked values of a key, and keeps everything else. */
+function rewriteKey(
+  { tree, parts }: TopicSurvey,
+  record: RecordParts,
+  replace: FieldVisitor['visitValue'],
+): Uint8Array | null | Unmaskable {
+  const visitor: FieldVisitor = {
+    visitValue: (node, text, type) => (node.isMasked ? replace(node, text, type) : undefined),
+    visitChoice: () => false,
+    visitOpaque: () => undefined,
+  }
+  return orUnmaskable(() => tree.visit(visitor, root => parts.walkKey(record, root)))
+}

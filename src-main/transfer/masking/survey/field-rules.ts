@@ -1,0 +1,50 @@
+// Matches the paths of rules against fields, one name at a time, as the tree of fields grows.
+import type { PseudonymKind } from '../../../contract/views/masking.ts'
+import { everyMember, tryParsePath } from '../../../shared/fields/field-path.ts'
+
+export interface FieldRule {
+  readonly field: string
+  readonly isKept: boolean
+  readonly kind?: PseudonymKind | null
+  readonly domain?: string | undefined
+  /** Whether the rule applies to all topics. Its field then has the same domain in each. */
+  readonly isShared?: boolean
+  /** Called when a record or its schema has the field. */
+  readonly onMatch: () => void
+}
+
+/** A rule, with the part of its path that remains to be matched. */
+export interface PendingRule {
+  readonly rule: FieldRule
+  readonly rest: string
+}
+
+/** `firstName` also matches `first_name`, and `items.note` matches `items[].note`. */
+export const normalizeName = (name: string): string =>
+  name
+    .normalize()
+    .toLowerCase()
+    .replace(/_|\[\]/g, '')
+
+export const startMatching = (rule: FieldRule): PendingRule[] => listDottedPaths(rule.field).map(rest => ({ rule, rest }))
+
+/**
+ * Returns the dotted paths that a rule matches. Array steps are dropped, so an index masks every element. The text of the rule also
+ * matches literally, because flattened JSON has names such as `user[email]` or `items[0].note`.
+ */
+function listDottedPaths(field: string): readonly string[] {
+  const steps = tryParsePath(field)
+  if (typeof steps === 'number') return [normalizeName(field)]
+  const names = steps.map(step => (step === everyMember ? '*' : step)).filter(step => typeof step === 'string')
+  return [...new Set([normalizeName(field), normalizeName(names.join('.'))])]
+}
+
+/** Matches the next part of a rule against a name, which takes several steps if it has dots. Undefined if they don't match. */
+export function advanceRule({ rule, rest }: PendingRule, name: string): PendingRule | undefined {
+  if (rest === '*' || rest === name) return { rule, rest: '' }
+  // A rule that masks `user` also masks the flattened name `user.email`.
+  if (!rule.isKept && name.startsWith(`${rest}.`)) return { rule, rest: '' }
+  if (rest.startsWith(`${name}.`)) return { rule, rest: rest.slice(name.length + 1) }
+  if (rest.startsWith('*.')) return { rule, rest: rest.slice('*.'.length) }
+  return undefined
+}

@@ -1,0 +1,77 @@
+// Recognizes values that look private, such as email addresses and card numbers.
+import { secretsInside } from '../../../shared/connector-secrets.ts'
+import { atSign, dot, equalsSign, hyphen, isDigitCode, letterE, openParenthesis, percentSign, plusSign, space } from '../ascii.ts'
+import { ipv4Pattern } from '../pseudonyms/create-pseudonym.ts'
+import type { PrivacySign } from './private-fields.ts'
+
+/** The check digit of card numbers: from the right, every second digit is doubled, and the sum of all digits ends in 0. */
+function hasLuhnDigit(text: string): boolean {
+  const fromRight = Array.from(text.replace(/\D/g, ''), Number).reverse()
+  let sum = 0
+  for (const [index, digit] of fromRight.entries()) {
+    const weighted = index % 2 === 0 ? digit : digit * 2
+    sum += weighted > 9 ? weighted - 9 : weighted
+  }
+  return sum % 10 === 0
+}
+
+export const freeTextSign: PrivacySign = { kind: 'text', what: 'free text', share: 0.3 }
+
+interface ValueRule {
+  readonly sign: PrivacySign
+  readonly pattern: RegExp
+  /** A slower check of a text that matches the pattern. */
+  readonly confirm?: (text: string) => boolean
+}
+
+/** One value is enough for a distinctive pattern, while a tenth of all numbers have a valid check digit by chance. */
+const valueRules: readonly ValueRule[] = [
+  {
+    sign: { kind: 'text', what: 'passwords' },
+    pattern: /:\/\/[^\s/@:]*:\S+@|(?:passw(?:or)?d|pwd)=|PRIVATE KEY/i,
+    confirm: text => secretsInside(text).length > 0,
+  },
+  { sign: { kind: 'email', what: 'email addresses' }, pattern: /^[^\s@]+@[^\s@]+\.[a-z]{2,}$/i },
+  { sign: { kind: 'text', what: 'text with email addresses' }, pattern: /\w(?:@|%40)[\w-]+\.[a-z]{2}/i },
+  { sign: { kind: 'phone', what: 'phone numbers' }, pattern: /^(?:\+\d|\(\d{3}\))[\d ()./-]{7,18}$/ },
+  { sign: { kind: 'number', what: 'card numbers', share: 0.5 }, pattern: /^[3-6](?:[ -]?\d){13,15}$/, confirm: hasLuhnDigit },
+  {
+    sign: { kind: 'number', what: 'bank account numbers' },
+    pattern: /\b[A-Z]{2}\d\d(?: ?[A-Z\d]{4}) ?\d{4}(?: ?[A-Z\d]){3,22}\b/,
+  },
+  { sign: { kind: 'number', what: 'social security numbers' }, pattern: /^\d{3}-\d\d-\d{4}$/ },
+  { sign: { kind: 'id', what: 'IP addresses', share: 0.3 }, pattern: ipv4Pattern },
+  { sign: { kind: 'id', what: 'tokens' }, pattern: /^(?:Bearer |Basic |eyJ[\w-]+\.)\S{8}/ },
+  {
+    sign: { kind: 'address', what: 'addresses', share: 0.3 },
+    pattern: /^\d+\w? .*\b(?:street|st|road|rd|lane|avenue|ave|way|drive)\b/i,
+  },
+  { sign: freeTextSign, pattern: /^(?:\S+ ){5}/ },
+]
+
+/** Every text that one of `valueRules` matches also matches this, which rules out most values with a single test. */
+const mayBePrivate = /[@ =%]|\d(?:\d{7}|-\d\d-|\.\d+\.)|^[+e(]/
+const privateCharsMin = 6
+const judgedCharsMax = 2_000
+
+export function findSignInValue(value: string): PrivacySign | undefined {
+  if (value.length < privateCharsMin || !mayBePrivate.test(value)) return undefined
+  const text = value.slice(0, judgedCharsMax)
+  return valueRules.find(({ pattern, confirm }) => pattern.test(text) && confirm?.(text) !== false)?.sign
+}
+
+/** Tests ASCII bytes like `mayBePrivate`, without decoding them. It may be true where the pattern is not, but never the reverse. */
+export function mayHoldPrivate(bytes: Uint8Array, from: number, to: number): boolean {
+  if (to - from < privateCharsMin) return false
+  let digitsInRow = 0
+  let separators = 0
+  for (let at = from; at < to; at += 1) {
+    const byte = bytes[at] as number
+    digitsInRow = isDigitCode(byte) ? digitsInRow + 1 : 0
+    if (byte === hyphen || byte === dot) separators += 1
+    if (digitsInRow === 8 || separators === 2) return true
+    if (byte === atSign || byte === space || byte === equalsSign || byte === percentSign) return true
+  }
+  const first = bytes[from]
+  return first === plusSign || first === letterE || first === openParenthesis
+}

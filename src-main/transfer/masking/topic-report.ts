@@ -1,0 +1,137 @@
+// Counts what masking did to one topic, and turns the counts into its report.
+import type { Masking } from '../../contract/masking.ts'
+import type { MaskReport } from '../../contract/slice-contents.ts'
+import type { SafeValues } from '../../contract/views/masking.ts'
+import { formatList } from '../../shared/text/lists.ts'
+import { plural } from '../../shared/text/numbers.ts'
+import type { FieldNode, FieldTally, FieldTree } from './survey/field-node.ts'
+import { findSignInName, hasBirthName, hasTimeName } from './survey/private-fields.ts'
+import { ReasonCounts } from './unmaskable.ts'
+
+/** The options in which a slice and a copy differ by default. */
+export type Treatment = { readonly [Name in 'unmaskable' | 'times']: NonNullable<Masking[Name]> }
+
+/** The counts of the records that were masked so far. */
+export class TopicTally {
+  readonly fields = new Map<FieldNode, FieldTally>()
+  readonly placeholders = new ReasonCounts()
+  readonly dropped = new ReasonCounts()
+  records = 0
+  /** Skipped records that had a key. */
+  droppedKeys = 0
+  /** Values that were masked as plain text, although they may have a structure. */
+  plainTexts = 0
+  /** Keys that hash to another partition once they are masked. */
+  repartitionedKeys = 0
+  /** Protobuf fields that were removed because their schema doesn't describe them. */
+  removedFields = 0
+}
+
+/** `safeValues` is set if `keepSafe` applies to the topic. */
+export function createTopicReport(
+  tree: FieldTree,
+  tally: TopicTally,
+  treatment: Treatment,
+  safeValues: SafeValues[] | undefined,
+): MaskReport {
+  const kept = listPaths(tally, field => field.kept > 0)
+  const replaced = listPaths(tally, field => field.masked > 0)
+  const maskedObjects = tree.listNodes().filter(node => node.isMasked)
+  const { unreviewedNames, sharedNames } = findKeptNames(maskedObjects)
+  const withReplacedNames = maskedObjects.filter(hasReplacedNames)
+  return {
+    topic: tree.topic,
+    records: tally.records,
+    masked: replaced.filter(path => !kept.includes(path)),
+    partlyMasked: replaced.filter(path => kept.includes(path)),
+    kept,
+    unreviewedNames: unreviewedNames.size,
+    ...(sharedNames.size > 0 && { sharedNames: [...sharedNames] }),
+    namesReplacedIn: [...new Set(withReplacedNames.map(node => node.path))],
+    ...(safeValues && { safeValues }),
+    ...treatment,
+    dropped: tally.dropped.all(),
+    looksPrivate: listPrivateKeptFields(tally),
+    warnings: [
+      ...warnAboutUnmaskable(tree.topic, tally),
+      ...warnAboutNames(tree, withReplacedNames),
+      ...warnAboutTimes(tree, replaced, treatment),
+      ...warnAboutSideEffects(tree.topic, tally),
+    ],
+  }
+}
+
+function listPaths({ fields }: TopicTally, matches: (field: FieldTally) => boolean): string[] {
+  const paths = new Set<string>()
+  for (const [node, field] of fields) if (matches(field)) paths.add(node.path)
+  return [...paths]
+}
+
+/** Finds the names that were written although nobody has reviewed them, and those that stay only because most records share them. */
+function findKeptNames(objects: readonly FieldNode[]): { unreviewedNames: Set<string>; sharedNames: Set<string> } {
+  const members = objects.flatMap(node => [...node.members.values()])
+  const unreviewed = members.filter(member => !member.isReviewed && member.stats.occurrences > 0)
+  const shared = unreviewed.filter(member => member.staysAsShared)
+  const mapKeys = objects.flatMap(node => [...node.sharedMapKeys])
+  return {
+    unreviewedNames: new Set([...unreviewed.map(member => member.name), ...mapKeys]),
+    sharedNames: new Set([...shared.map(member => member.name), ...mapKeys]),
+  }
+}
+
+function hasReplacedNames({ replacedNames, inner }: FieldNode): boolean {
+  const maskedMapKeys = inner.entryKey?.tally?.masked ?? 0
+  return replacedNames.size > 0 && maskedMapKeys > 0
+}
+
+function listPrivateKeptFields({ fields }: TopicTally): { field: string; reason: string }[] {
+  const reasons = new Map<string, string>()
+  for (const [node, field] of fields) {
+    const reason = field.kept === 0 ? undefined : explainRisk(node, field)
+    if (reason !== undefined) reasons.set(node.path, reason)
+  }
+  return Array.from(reasons, ([field, reason]) => ({ field, reason }))
+}
+
+/** Completes "looks private because …". Undefined if the kept values don't look private. */
+function explainRisk(node: FieldNode, { kept, stats: keptStats }: FieldTally): string | undefined {
+  if (keptStats.warning !== undefined) return keptStats.warning
+  const valueSign = keptStats.findValueSign()
+  if (valueSign !== undefined) return `it holds ${valueSign.what}`
+  if (node.stats.warning !== undefined) return node.stats.warning
+  const keptOnlyChoices = keptStats.choices === kept
+  const nameSign = keptOnlyChoices ? undefined : findSignInName(node.path)
+  return nameSign && `its name suggests ${nameSign.what}`
+}
+
+function* warnAboutUnmaskable(topic: string, { placeholders, droppedKeys, plainTexts }: TopicTally): Generator<string> {
+  for (const { records, reason } of placeholders.all())
+    yield `${topic} gets ${plural(records, 'placeholder')}, because ${reason}.`
+  if (droppedKeys > 0)
+    yield `Skipped ${plural(droppedKeys, 'record')} with a key. In a compacted topic, the key's older value stays current.`
+  if (plainTexts > 0)
+    yield `Masked ${plural(plainTexts, 'value')} of ${topic} as plain text, because the structure is unknown. Parsing the result may fail.`
+}
+
+function* warnAboutNames(tree: FieldTree, withReplacedNames: readonly FieldNode[]): Generator<string> {
+  const { topic, recurringNames, confirmedNames } = tree
+  const hasUnconfirmedNames = (node: FieldNode) => [...node.replacedNames.values()].includes('unconfirmed')
+  const paths = withReplacedNames.filter(hasUnconfirmedNames).map(node => node.path)
+  if (paths.length > 0)
+    yield `Names that are not confirmed were replaced, which includes any new fields: ${formatList(paths, 5)}.`
+  if (recurringNames.size > 0 && confirmedNames === undefined)
+    yield `Replaced ${plural(recurringNames.size, 'name')} that many records of ${topic} have. If any is a field, review the names.`
+}
+
+function* warnAboutTimes(tree: FieldTree, replacedPaths: readonly string[], { times }: Treatment): Generator<string> {
+  if (times === 'shift' || tree.masks !== 'everything') return
+  const scrambled = replacedPaths.filter(path => hasTimeName(path) && !hasBirthName(path))
+  if (scrambled.length > 0)
+    yield `Times lose their order unless you shift them or keep their fields: ${formatList(scrambled, 5)}.`
+}
+
+function* warnAboutSideEffects(topic: string, { repartitionedKeys, removedFields }: TopicTally): Generator<string> {
+  if (repartitionedKeys > 0)
+    yield `${plural(repartitionedKeys, 'masked key')} of ${topic} would hash to another partition than before.`
+  if (removedFields > 0) yield `Removed ${plural(removedFields, 'Protobuf field')} that the schemas of ${topic} do not describe.`
+}
