@@ -15,7 +15,11 @@ export function selectPartitions(peaks: readonly number[], sampleCount: number):
   let tiesLeft = highest.lastIndexOf(lowest) + 1
   const selected: number[] = []
   peaks.forEach((peak, index) => {
-    if (peak > lowest || (peak === lowest && tiesLeft-- > 0)) selected.push(index)
+    if (peak > lowest) selected.push(index)
+    else if (peak === lowest && tiesLeft > 0) {
+      selected.push(index)
+      tiesLeft -= 1
+    }
   })
   return selected
 }

@@ -102,7 +102,10 @@ export class MessagePlan {
       this.quiet[number * 8 + field.wireType] = quiet
       this.quietChars = Math.max(this.quietChars, field.chars)
     }
-    if (number >= denseNumbersMax || !(number > 0)) return void this.sparse.set(number, field)
+    if (number >= denseNumbersMax || !(number > 0)) {
+      this.sparse.set(number, field)
+      return
+    }
     while (this.dense.length <= number) this.dense.push(undefined)
     this.dense[number] = field
   }
@@ -181,7 +184,8 @@ export class ProtobufCompiler {
     const { type, keyType } = field
     const plan = new FieldPlan(field)
     plan.isDecoded = path !== undefined && (keyType !== undefined || (field.isRepeated && !selectsEveryElement(path)))
-    const valuePath = plan.isDecoded ? undefined : field.isRepeated ? path?.children.get(everyElement) : path
+    const elementPath = field.isRepeated ? path?.children.get(everyElement) : path
+    const valuePath = plan.isDecoded ? undefined : elementPath
     plan.fixedNeedles = this.#needles.findInName(field.name)
     const symbols = typeof type === 'object' && type.kind === 'enum' ? [...type.names.values()] : []
     plan.chars = memberChars + field.key.length + symbols.reduce((max, { length }) => Math.max(max, length), 0)

@@ -49,7 +49,10 @@ function listFields(type: MessageType): readonly PrintedField[] | null {
 
 function printMessage(output: JsonOutput, reader: ProtobufReader, type: MessageType, to: number, depth: number): void {
   let fields = printedFields.get(type)
-  if (fields === undefined) printedFields.set(type, (fields = listFields(type)))
+  if (fields === undefined) {
+    fields = listFields(type)
+    printedFields.set(type, fields)
+  }
   const { at } = reader
   const { length } = output
   if (fields !== null && depth < walkDepthMax && printInOrder(output, reader, fields, to, depth)) return
@@ -77,8 +80,11 @@ function printInOrder(
     output.addBytes(text)
     if (tag !== printed.tag) continue
     const { oneof, isRepeated } = printed.field
-    if (oneof !== undefined && oneofs?.includes(oneof) === true) return false
-    if (oneof !== undefined) (oneofs ??= []).push(oneof)
+    if (oneof !== undefined) {
+      oneofs ??= []
+      if (oneofs.includes(oneof)) return false
+      oneofs.push(oneof)
+    }
     let separator = openBracket
     do {
       if (isRepeated) output.addByte(separator)

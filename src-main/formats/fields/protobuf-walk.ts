@@ -121,7 +121,8 @@ function skipValue(scan: FieldScan, wireType: number, from: number): number {
     return length === unsure ? unsure : scan.at + length
   }
   if (wireType === varintWire) return scan.skipVarint(from)
-  return wireType === fixed64Wire ? from + 8 : wireType === fixed32Wire ? from + 4 : unsure
+  if (wireType === fixed64Wire) return from + 8
+  return wireType === fixed32Wire ? from + 4 : unsure
 }
 
 /** Must be called directly after `skipValue`, which leaves `scan.at` after a length. */

@@ -75,8 +75,9 @@ export function findColumnSource(column: string): ColumnSource | undefined {
 
 /** Converts the id of a table column to its name in a view. */
 export function toViewColumn(id: string): string {
-  const [, kind, name = ''] = /^(first|field|query) (.*)$/s.exec(id) ?? []
-  if (kind === undefined) return builtInColumnNames.find(builtIn => builtInColumns[builtIn].id === id) ?? id
+  const match = /^(?<kind>first|field|query) (?<name>.*)$/s.exec(id)
+  if (match === null) return builtInColumnNames.find(builtIn => builtInColumns[builtIn].id === id) ?? id
+  const { kind, name } = match.groups as Record<'kind' | 'name', string>
   const title = formatColumnTitle(kind === 'first' ? formatPath([name]) : name)
   return title === 'producerSequence' ? `value.${title}` : title
 }

@@ -105,6 +105,12 @@ function takeKeyword(cursor: QueryCursor, subject: Subject | null, word: string)
   return true
 }
 
+function takeMinus(cursor: QueryCursor): boolean {
+  if (cursor.peek(minus) === null) return false
+  cursor.take('keyword', cursor.at + 1)
+  return true
+}
+
 function missingTerm(cursor: QueryCursor, side: 'before' | 'after'): QueryError {
   const { from, to } = cursor.tokens.at(-1) ?? { from: 0, to: 0 }
   const word = cursor.text.slice(from, to)
@@ -145,7 +151,8 @@ function parseTerm(cursor: QueryCursor, subject: Subject | null, nesting: number
   const { at, text } = cursor
   if (nesting > nestingMax) throw new QueryError(`the query is nested more than ${nestingMax} levels deep`, at - 1, at)
   if (cursor.isAtEnd || text[at] === ')' || isAtScript(cursor)) return null
-  if (takeKeyword(cursor, subject, 'NOT') || (cursor.peek(minus) !== null && cursor.take('keyword', at + 1) !== '')) {
+  const isNegated = takeKeyword(cursor, subject, 'NOT') || takeMinus(cursor)
+  if (isNegated) {
     const child = parseTerm(cursor, subject, nesting + 1)
     if (child === null) throw missingTerm(cursor, 'after')
     return { kind: 'not', child }

@@ -20,9 +20,9 @@ export async function openCopyWriteCheck({ source, target, request }: CopyContex
     topic: request.topic,
     schemas: source.registry === null ? undefined : registrySchemas(source.registry),
   }
+  const unmaskedOrigin = request.withSchemas ? origin : undefined
   // Masking changes values after the source's serializer has applied its rules, so those no longer count.
-  const ruleOrigin =
-    request.masking === undefined ? (request.withSchemas ? origin : undefined) : { ...origin, schemas: undefined }
+  const ruleOrigin = request.masking === undefined ? unmaskedOrigin : { ...origin, schemas: undefined }
   return {
     target: check,
     async admit(records) {

@@ -110,7 +110,8 @@ export class RecordSorter {
       tail = { pending: [], mergedAtMs: -Infinity }
       this.#tails.set(entry.partition, tail)
     }
-    if (tail.pending.push(entry) > lookAhead) this.#release(tail)
+    tail.pending.push(entry)
+    if (tail.pending.length > lookAhead) this.#release(tail)
   }
 
   /** Sorting by the highest merge key so far in each partition gives the same order as merging the partitions. */

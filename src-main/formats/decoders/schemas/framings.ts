@@ -139,8 +139,11 @@ function readConfluentHeader(header: Uint8Array, subject: string): Framing | und
   }
 }
 
-const readIdHeader = (header: Uint8Array | undefined): number =>
-  header?.length === 8 ? readUint64(header, 0) : header?.length === 4 ? readUint32(header, 0) : 0
+/** Returns 0 if the header is missing or holds no id. */
+function readIdHeader(header: Uint8Array | undefined): number {
+  if (header?.length === 8) return readUint64(header, 0)
+  return header?.length === 4 ? readUint32(header, 0) : 0
+}
 
 /** Avro in its JSON encoding needs no schema. */
 function readApicurioHeaders(

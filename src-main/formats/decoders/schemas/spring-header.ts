@@ -6,7 +6,7 @@ import { versionKey } from './schema-keys.ts'
 
 export const springHeaderName = 'contentType'
 /** Older header mappers put it in quotes. */
-const contentType = /^"?application\/vnd\.([^\s"/]+)\.v(\d{1,9})\+avro"?$/
+const contentType = /^"?application\/vnd\.(?<subject>[^\s"/]+)\.v(?<version>\d{1,9})\+avro"?$/
 const utf8 = new TextDecoder()
 
 const matchHeader = ({ name, value }: LogHeader): RegExpExecArray | null =>
@@ -21,7 +21,7 @@ export function readSpringFraming(part: 'key' | 'value', headers: readonly LogHe
   const header = part === 'value' ? headers.findLast(isContentType) : undefined
   const match = header === undefined ? null : matchHeader(header)
   if (match === null) return undefined
-  const [, subject = '', version = ''] = match
+  const { subject, version } = match.groups as Record<'subject' | 'version', string>
   return {
     kind: 'spring',
     id: { kind: 'version', value: version },
