@@ -12,12 +12,12 @@ const clock = String.raw`(?<hour>\d\d)(?<minute>\d\d)(?<second>\d\d(?:\.\d{1,4})
 const timePattern = new RegExp(`^${date}(?:${clock})?$`)
 
 /** Masks a message of HL7 v2 by its fields, such as `PID-5`. Returns undefined for other text. */
-export function maskHl7(message: string, node: FieldNode): string | undefined {
-  if (!messageStart.test(message)) return undefined
+export function maskHl7(hl7Text: string, node: FieldNode): string | undefined {
+  if (!messageStart.test(hl7Text)) return undefined
   // The first line break ends segments. Any other kind is part of a text, and the word after it must not stay as a segment's name.
-  const terminator = /\r\n?|\n/.exec(message)?.[0] ?? '\r'
+  const terminator = /\r\n?|\n/.exec(hl7Text)?.[0] ?? '\r'
   const maskLine = (line: string) => (segmentStart.test(line) ? maskSegment(line, node) : maskWrappedLine(line, node))
-  return message.split(terminator).map(maskLine).join(terminator)
+  return hl7Text.split(terminator).map(maskLine).join(terminator)
 }
 
 function maskSegment(segment: string, node: FieldNode): string {
