@@ -13,6 +13,7 @@ import { isSpringSchemaHeader } from '../../formats/decoders/schemas/spring-head
 import { isOuterJoinStore } from '../../formats/decoders/streams/guess-layout.ts'
 import { splitRecentKey, withoutWindow } from '../../formats/decoders/streams/streams-key.ts'
 import { guessFixedSize } from '../../formats/decoders/topic-format/guess-fixed-size.ts'
+import { toBuffer } from '../../formats/decoders/value-text.ts'
 import type { LogHeader, LogRecord } from '../../formats/log-record.ts'
 import { declareAvro, maskAvro } from './formats/mask-avro.ts'
 import { beginsLikeJson, decodeReadableText, maskBytes, maskJson } from './formats/mask-json.ts'
@@ -203,9 +204,6 @@ function guessFormat(size: 2 | 4 | 8, all: readonly Buffer[], part: 'key' | 'val
   const sample = Array.from(distinct.values(), bytes => ({ bytes, format: detectDecoder(bytes), isEncodedText: false, count: 1 }))
   return guessFixedSize(size, sample, [], part).decoder
 }
-
-const toBuffer = (bytes: Uint8Array): Buffer =>
-  Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 
 /** Returns a copy of a window in which each 64-bit timestamp is shifted. */
 function shiftWindow(window: Uint8Array, shiftDays: number): Buffer {

@@ -10,6 +10,7 @@ import { headersOf, rewriteBatch } from './rewrite-batch.ts'
 import type { SliceMask, SliceScan } from './take-slice.ts'
 import type { SchemaSources } from '../../formats/decoders/decoding.ts'
 import type { Schemas } from '../../formats/decoders/schemas/schemas.ts'
+import { toBuffer } from '../../formats/decoders/value-text.ts'
 import { HttpError } from '../../connections/http/http-error.ts'
 import { registrySchemas, schemaStore } from '../../connections/registry/registry-schemas.ts'
 import type { SliceSource, SliceContext } from './slice-source.ts'
@@ -32,15 +33,13 @@ export async function createSliceMask(source: MaskSource, request: MaskRequest, 
   }
 }
 
-/** Keys and values are then Buffers too, which saves converting each. */
-const toBuffer = ({ buffer, byteOffset, length }: Uint8Array): Buffer => Buffer.from(buffer, byteOffset, length)
-
 async function maskBatch(batch: Uint8Array, partition: number, masker: TopicMasker, codecs: BatchCodecs): Promise<Uint8Array> {
   const { decoding } = masker.survey.parts
   // Transaction markers and empty batches have timestamps too.
   const hasRecords = countRecords(batch) > 0
   if (decoding.needsSchemas) await decoding.prepare(readRecords(batch, partition, codecs))
   return rewriteBatch(
+    // Keys and values are then Buffers too, which saves converting each.
     toBuffer(batch),
     record => {
       if (!hasRecords) return {}
