@@ -128,7 +128,7 @@ it('leads from Avro keys under new schema ids to the registry and the link that 
   expect(undecoded).toMatchObject({ status: 2, stdout: expect.stringMatching(registryHint) as string })
   expect(undecoded.stdout).not.toContain('only in the second topic')
   const { stdout } = await compare(`--to-registry ${toRegistry}`)
-  expect(stdout).toMatch(/6 missing[^]*keys are equal when decoded.*matches 6 of them\. Try --link value\n/)
+  expect(stdout).toMatch(/keys are equal when decoded.*matches 6 of them\. Try --link value\n\n6 missing:/)
   expect(await compare(`--to-registry ${toRegistry} --link value`)).toMatchObject({ status: 0 })
 })
 
