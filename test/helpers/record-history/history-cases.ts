@@ -218,8 +218,8 @@ const groupCases: readonly CaseDefinition[] = [
       await test.send(['a'])
       await (await test.startConsumer(test.group, { poisonOffset: 1 })).reach(1)
       await test.send(['poison', 'c'])
-      // On another cluster, a group whose commit interval is unknown counts as stuck only after minutes.
-      await test.expectHistory(1, { requests: ofGroup('stuck-on'), proxy: ofGroup('redelivered'), samples: ofGroup('pending') })
+      // Without observed requests, a group whose commit interval is unknown counts as stuck only after minutes.
+      await test.expectHistory(1, { requests: ofGroup('stuck-on'), proxy: ofGroup('stuck-on'), samples: ofGroup('pending') })
       await test.expectHistory(2, { requests: ofGroup('stuck-before') })
     },
   },
