@@ -157,3 +157,12 @@ it('finds the copy of a record without a key in another batch, by its timestamp'
     await idempotent.send({ topic: 'retried', messages: [{ value: 'tock', timestamp: '1700000000002' }] })
   expect((await explain(atOffset(3))).headline).toMatchObject({ main: 'Produced more than once.', fix: { setting: null } })
 })
+
+it('says so if a key has too many records nearby to check them all for duplicates', async () => {
+  const { producer, explain } = await setUp('hot')
+  const messages = Array.from({ length: 150 }, (_, index) => ({ key: index === 0 ? 'rare' : 'frequent', value: `${index}` }))
+  await producer.send({ topic: 'hot', messages })
+  const note = 'Not all records nearby were checked for duplicates.'
+  expect((await explain(atOffset(0))).basis.notes).not.toContain(note)
+  expect((await explain(atOffset(1))).basis.notes).toContain(note)
+})

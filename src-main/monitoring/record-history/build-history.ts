@@ -11,11 +11,12 @@ import { createDeadLetterEvent, type RecordEvidence } from './record-evidence.ts
 import { isInLog, judgeRecord, type RecordFate } from './record-outcome.ts'
 
 const toneRanks: Readonly<Record<HistoryHeadline['tone'], number>> = { bad: 0, warn: 1, info: 2, muted: 2, good: 3 }
-const outcomes = Object.keys(groupWordings)
+const outcomesBySeverity = Object.keys(groupWordings)
+const acksAll = -1
 
 const mostTroubledFirst = ({ history: one }: JudgedGroup, { history: other }: JudgedGroup): number =>
   toneRanks[one.tone] - toneRanks[other.tone] ||
-  outcomes.indexOf(one.outcome) - outcomes.indexOf(other.outcome) ||
+  outcomesBySeverity.indexOf(one.outcome) - outcomesBySeverity.indexOf(other.outcome) ||
   (one.group < other.group ? -1 : 1)
 
 /** Turns the evidence about a record into its history. It sends no requests, and reports as unknown what the evidence does not prove. */
@@ -94,12 +95,11 @@ function chooseRecordWording(outcome: keyof typeof recordWordings, { evidence, f
 /** If no acknowledgement was seen and all producers use acks=all, the record was lost before it was acknowledged. */
 function chooseLossWording(evidence: RecordEvidence, fate: RecordFate): Wording {
   const wording = recordWordings.lost
-  if (fate.acks !== null) return fate.acks === acksAll ? recordCauseWordings['lost-despite-acks'] : wording
+  if (fate.acks === acksAll) return recordCauseWordings['lost-despite-acks']
+  if (fate.acks !== null) return wording
   const acks = evidence.observed.brokers.flatMap(it => it.acks)
   return acks.length > 0 && acks.every(it => it === acksAll) ? recordCauseWordings.unacknowledged : wording
 }
-
-const acksAll = -1
 
 function chooseConsumerHeadline({ evidence, judged, consumers }: Conclusions): HistoryHeadline {
   const [worst] = judged

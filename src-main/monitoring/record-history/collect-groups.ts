@@ -1,4 +1,4 @@
-// Collects, for each group that consumes the topic, its committed offset, its pace and whether it is stuck before the record.
+// Collects, for each group that consumes the topic, its committed offset, its rate and whether it is stuck before the record.
 import { resultWithin } from '../../base/scheduling/time.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { Finding, GroupDiagnosis, PartitionPosition } from '../../contract/views/findings.ts'
@@ -32,21 +32,19 @@ export async function listGroupStates(
 ): Promise<GroupState[]> {
   const { client, signal, sampler, diagnose } = sources
   const consumers = addObservedConsumers(commits, observed)
-  let diagnoses = 0
-  let undiagnosed = 0
+  let diagnosesRequested = 0
+  let diagnosesSkipped = 0
   const diagnoseWithinLimits = async (group: string): Promise<GroupDiagnosis | null> => {
     if (diagnose === undefined) return null
-    diagnoses += 1
-    const diagnosis =
-      diagnoses <= diagnosesMax ? await resultWithin(client.env.timers, diagnosisTimeoutMs, diagnose(group)) : undefined
-    if (diagnosis === undefined) undiagnosed += 1
+    diagnosesRequested += 1
+    const isWithinLimit = diagnosesRequested <= diagnosesMax
+    const diagnosis = isWithinLimit ? await resultWithin(client.env.timers, diagnosisTimeoutMs, diagnose(group)) : undefined
+    if (diagnosis === undefined) diagnosesSkipped += 1
     return diagnosis ?? null
   }
   const toState = async (group: string): Promise<GroupState> => {
     const { committedOffset, pastEnd } = findCommittedOffset(commits, group)
     const tracker = sampler?.group(group)
-    const topicRate = tracker?.now.topicRates[tracker.now.topics.indexOf(at.topic)] ?? undefined
-    const countLaggingPartitions = () => tracker?.now.lags.listTopic(at.topic).filter(it => it.isBehind).length ?? 0
     const isWaiting = committedOffset !== undefined && (committedOffset ?? -1) <= at.offset
     const diagnosis = isWaiting ? await diagnoseWithinLimits(group) : null
     const stall = diagnosis && findStall(diagnosis, at, committedOffset ?? null)
@@ -56,7 +54,7 @@ export async function listGroupStates(
       committedOffset,
       pastEnd,
       hasMembers: commits?.groups.get(group)?.state !== 'Empty',
-      offsetsPerSecond: topicRate === undefined ? null : topicRate / Math.max(1, countLaggingPartitions()),
+      offsetsPerSecond: estimatePartitionRate(sampler, group, at.topic),
       stall: stall && { ...stall, earlier: await readEarlierRecords(client, at, stall.offset, readOptions) },
       findings: selectGroupFindings(diagnosis?.findings ?? findings, group, at),
       jumps: tracker?.jumps.filter(it => isSamePartition(it, at)) ?? [],
@@ -66,8 +64,18 @@ export async function listGroupStates(
   // The rates and stalls of the waiting groups come from the samples, so the sampler should read those groups first.
   const waiting = states.filter(it => typeof it.committedOffset === 'number' && it.committedOffset <= at.offset)
   sampler?.show({ groups: waiting.slice(0, diagnosesMax).map(it => it.group), isListed: true })
-  if (undiagnosed > 0) notes.push(`The check for stuck consumers has skipped ${plural(undiagnosed, 'group')}.`)
+  if (diagnosesSkipped > 0) notes.push(`The check for stuck consumers has skipped ${plural(diagnosesSkipped, 'group')}.`)
   return states
+}
+
+/** The sampler keeps one rate for each topic. It is divided evenly among the partitions that have lag. */
+function estimatePartitionRate(sampler: CommitSources['sampler'], group: string, topic: string): number | null {
+  const sample = sampler?.group(group)?.now
+  if (sample === undefined) return null
+  const topicRate = sample.topicRates[sample.topics.indexOf(topic)] ?? null
+  if (topicRate === null) return null
+  const laggingPartitions = sample.lags.listTopic(topic).filter(it => it.isBehind).length
+  return topicRate / Math.max(1, laggingPartitions)
 }
 
 /** Adds the groups whose members were seen to consume the topic to `commits.consumers`, and returns that set. */

@@ -23,7 +23,7 @@ interface Matches {
   readonly rows: readonly RecordRow[]
   readonly hasMore: boolean
   readonly coverage: Coverage
-  /** About the query. */
+  /** Advice about the query, such as a misspelled field name. */
   readonly hints: readonly string[]
 }
 
@@ -80,7 +80,8 @@ export async function findMatchesUpToNow(request: Request, sources: SearchSource
   const ranges = searched
     .map(({ partition, toOffset }, index) => ({ partition, fromOffset: toOffset, toOffset: ends[index]?.offset ?? -1 }))
     .filter(it => it.fromOffset < it.toOffset)
-  if (ranges.length + failures.length === 0 || !(await mayBeCompacted(client, topic, options))) return first
+  const mayHaveGrown = ranges.length > 0 || failures.length > 0
+  if (!mayHaveGrown || !(await mayBeCompacted(client, topic, options))) return first
   const second = ranges.length === 0 ? noMatches : await findNewest(request, sources, { ...search, ranges })
   const rows = [...second.rows, ...first.rows]
   return {

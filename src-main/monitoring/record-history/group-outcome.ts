@@ -39,7 +39,8 @@ export function judgeGroup(record: ObservedRecord, state: GroupState): JudgedGro
   const { group, committedOffset = null } = state
   const { evidence, fate, offset } = record
   const observation = observeGroup(record, state)
-  const groupCase = { record, state, observation, isPast: (committedOffset ?? -1) > offset && fate.outcome !== 'lost' }
+  const isPast = (committedOffset ?? -1) > offset && fate.outcome !== 'lost'
+  const groupCase = { record, state, observation, isPast }
   const deadLetters = evidence.deadLetters.filter(it => isConsumerOf(group, it.consumer))
   const outcome = deadLetters.length > 0 ? 'dead-lettered' : findOutcome(groupCase)
   const events = [...observation.events, ...deadLetters.map(createDeadLetterEvent), ...describeOffset(outcome, groupCase)]
@@ -119,7 +120,8 @@ function describeOffset(outcome: GroupOutcome, { record, state, observation, isP
 }
 
 function estimateWaitMs({ record, state: { hasMembers, offsetsPerSecond, committedOffset } }: GroupCase): number | null {
-  if (record.fate.outcome !== 'visible' || !hasMembers || !offsetsPerSecond || typeof committedOffset !== 'number') return null
+  if (record.fate.outcome !== 'visible' || !hasMembers) return null
+  if (!offsetsPerSecond || typeof committedOffset !== 'number') return null
   return Math.round(((record.offset + 1 - committedOffset) / offsetsPerSecond) * 1_000)
 }
 

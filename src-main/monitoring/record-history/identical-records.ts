@@ -1,6 +1,6 @@
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { Preview, RecordRow } from '../../contract/views/records.ts'
-import { findNewest, type SearchSources } from './find-newest.ts'
+import { findNewest, type RecordSearch, type SearchSources } from './find-newest.ts'
 import type { IdenticalRecord } from './record-evidence.ts'
 
 /** A retried batch follows soon after the original. The search reads about this much on either side of the record. */
@@ -8,37 +8,40 @@ const recordsMax = 1_000
 const bytesMax = 1_000_000
 const hitsMax = 100
 
+interface IdenticalRecords {
+  readonly records: readonly IdenticalRecord[]
+  /** False if the search stopped early, as it does for a key with very many records. */
+  readonly isComplete: boolean
+}
+
 /** Finds the records nearby that a consumer cannot tell from this one. To the user, they are the same record delivered again. */
 export async function findIdenticalRecords(
   request: ParsedOf<'records.explain'>,
   sources: SearchSources,
   row: RecordRow,
-): Promise<IdenticalRecord[]> {
+): Promise<IdenticalRecords> {
   const { partition, offset, key, timestampMs } = row
-  if (row.transaction !== null) return []
-  const distance = Math.max(1, Math.min(recordsMax, Math.floor(bytesMax / Math.max(1, row.sizeBytes))))
+  if (row.transaction !== null) return { records: [], isComplete: true }
+  const recordsWithinBytes = Math.floor(bytesMax / Math.max(1, row.sizeBytes))
+  const distance = Math.max(1, Math.min(recordsMax, recordsWithinBytes))
   const ranges = [{ partition, fromOffset: Math.max(0, offset - distance), toOffset: offset + distance + 1 }]
-  const search = { partitions: [partition], ranges, hitsMax }
   // Records without a key often have equal values by design, so they also need the same timestamp.
-  const { rows } = await findNewest(
-    request,
-    sources,
-    key === null || key.truncated
-      ? { ...search, filter: { kind: 'query', text: `timestamp=${timestampMs}` } }
-      : { ...search, filter: { kind: 'key', text: key.text } },
-  )
-  return rows.filter(it => isCopy(it, row)).map(it => describeCopy(it, row))
+  const filter: RecordSearch['filter'] =
+    key === null || key.truncated ? { kind: 'query', text: `timestamp=${timestampMs}` } : { kind: 'key', text: key.text }
+  const { rows, hasMore } = await findNewest(request, sources, { filter, partitions: [partition], ranges, hitsMax })
+  const records = rows.filter(it => isCopy(it, row)).map(it => describeCopy(it, row))
+  return { records, isComplete: !hasMore }
 }
 
 /** A preview shows only the start of a long value, so such records must also have the same timestamp. */
 function isCopy(other: RecordRow, row: RecordRow): boolean {
   if (other.offset === row.offset || other.transaction !== null) return false
-  const isAlike = other.sizeBytes === row.sizeBytes && isSame(other.key, row.key) && isSame(other.value, row.value)
+  const isAlike = other.sizeBytes === row.sizeBytes && hasSameText(other.key, row.key) && hasSameText(other.value, row.value)
   const isWhole = row.key?.truncated === false && row.value?.truncated === false
   return isAlike && (isWhole || other.timestampMs === row.timestampMs)
 }
 
-const isSame = (one: Preview | null, other: Preview | null): boolean => one?.text === other?.text
+const hasSameText = (one: Preview | null, other: Preview | null): boolean => one?.text === other?.text
 
 const describeCopy = ({ offset, timestampMs, batch }: RecordRow, row: RecordRow): IdenticalRecord => ({
   offset,

@@ -1,3 +1,4 @@
+// Reads from the partition's leader what an offset holds, and what may keep a consumer from it.
 import { describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import { describeProducers } from '../../../broker-core/client/admin/transactions.ts'
@@ -50,24 +51,44 @@ async function readOnce(
   if (offset < startOffset || offset >= highWatermark) return { ...state, content: 'outside' }
   if (batch === undefined) return { ...state, content: 'missing' }
   if (isDamaged(batch)) return { ...state, content: 'damaged' }
-  const { baseOffset, recordCount, leaderEpoch } = batch.header
-  const isDense = recordCount === batch.lastOffset - baseOffset + 1
-  const exists = baseOffset <= offset && (isDense || (recordCount > 0 && (await hasRecord())))
-  if (exists === true) return { ...state, leaderEpoch, content: await findContent(client, position, batch, options) }
-  return { ...state, content: exists === false && (await mayBeCompacted(client, topic, options)) ? 'compacted' : 'missing' }
+  const isInBatch = await containsOffset(batch, offset, hasRecord)
+  if (isInBatch === undefined) return { ...state, content: 'missing' }
+  if (!isInBatch) return { ...state, content: (await mayBeCompacted(client, topic, options)) ? 'compacted' : 'missing' }
+  const content = await classifyRecord(client, position, batch, options)
+  return { ...state, leaderEpoch: batch.header.leaderEpoch, content }
 }
 
-async function findContent(client: KafkaClient, position: PartitionPosition, batch: FetchedBatch, options: RetryOptions) {
+/** `batch` is the first one that ends at the offset or after it. Returns undefined if its records could not be searched. */
+async function containsOffset(
+  batch: FetchedBatch,
+  offset: number,
+  hasRecord: () => Promise<boolean | undefined>,
+): Promise<boolean | undefined> {
+  const { baseOffset, recordCount } = batch.header
+  if (offset < baseOffset) return false
+  const hasAllOffsets = recordCount === batch.lastOffset - baseOffset + 1
+  if (hasAllOffsets) return true
+  return recordCount > 0 ? await hasRecord() : false
+}
+
+async function classifyRecord(
+  client: KafkaClient,
+  position: PartitionPosition,
+  batch: FetchedBatch,
+  options: RetryOptions,
+): Promise<LogAtOffset['content']> {
   if (batchIsControl(batch.bytes, 0)) return 'marker'
   if (batch.outcome === 'none') return 'record'
   if (batch.outcome !== 'open') return batch.outcome === 'aborted' ? 'aborted' : 'committed'
   // The search for the marker is limited, so the transaction may have ended behind an older one that is still open.
   const producers = await describeProducers(client, position, options).catch(() => undefined)
-  const startOffset = producers?.find(it => it.producerId === batch.header.producerId)?.transactionStartOffset ?? -1
-  return producers === undefined || (startOffset >= 0 && startOffset <= position.offset) ? 'open' : 'ended'
+  if (producers === undefined) return 'open'
+  const transactionStartOffset = producers.find(it => it.producerId === batch.header.producerId)?.transactionStartOffset ?? -1
+  const isInOpenTransaction = transactionStartOffset >= 0 && transactionStartOffset <= position.offset
+  return isInOpenTransaction ? 'open' : 'ended'
 }
 
-/** Reads which records a group that has committed `fromOffset` still has before a position. Says `other` if that is unknown. */
+/** Classifies the records from a committed offset, `fromOffset`, up to a position. Returns `other` if they cannot all be read. */
 export async function readEarlierRecords(
   client: KafkaClient,
   position: PartitionPosition,
@@ -77,33 +98,45 @@ export async function readEarlierRecords(
   if (fromOffset === position.offset) return 'none'
   const request = { ...position, ...options, offset: fromOffset, isolation: 'read_uncommitted', bytesMax } as const
   const read = await readPartition(client, request).catch(() => undefined)
+  if (read === undefined || read.nextOffset < position.offset) return 'other'
   // The group cannot resume at an offset that was deleted.
-  if (read === undefined || read.startOffset > fromOffset || read.nextOffset < position.offset) return 'other'
-  const earlier = read.batches.filter(it =>
-    isDamaged(it) ? it.firstOffset < position.offset : it.header.baseOffset < position.offset && it.header.recordCount > 0,
-  )
-  const data = earlier.filter(it => isDamaged(it) || !batchIsControl(it.bytes, 0))
-  return data.length === 0 ? 'none' : data.every(it => !isDamaged(it) && it.outcome === 'aborted') ? 'aborted' : 'other'
+  if (read.startOffset > fromOffset) return 'other'
+  const dataBatches = read.batches.filter(batch => {
+    if (isDamaged(batch)) return batch.firstOffset < position.offset
+    const { baseOffset, recordCount } = batch.header
+    return baseOffset < position.offset && recordCount > 0 && !batchIsControl(batch.bytes, 0)
+  })
+  if (dataBatches.length === 0) return 'none'
+  return dataBatches.every(it => !isDamaged(it) && it.outcome === 'aborted') ? 'aborted' : 'other'
 }
 
-/** A leader keeps the coordinator epoch of each producer's last marker. True if that cannot be read. */
-export async function mayHaveTransactions(client: KafkaClient, position: PartitionPosition, options: RetryOptions) {
+/**
+ * Returns false only if the leader knows of no transactional producer. Such a producer has either an open transaction, or the
+ * coordinator epoch of its last marker.
+ */
+export async function mayHaveTransactions(
+  client: KafkaClient,
+  position: PartitionPosition,
+  options: RetryOptions,
+): Promise<boolean> {
   const producers = await describeProducers(client, position, options).catch(() => undefined)
   return producers?.some(it => it.coordinatorEpoch >= 0 || it.transactionStartOffset >= 0) ?? true
 }
 
+/** Also returns true if the topic's configuration cannot be read. */
 export async function mayBeCompacted(client: KafkaClient, name: string, options: RetryOptions): Promise<boolean> {
   const [described] = await describeConfigs(client, [{ type: 'topic', name }], options).catch(() => [])
-  return described?.configs.find(it => it.name === 'cleanup.policy')?.value?.includes('compact') ?? true
+  const cleanupPolicy = described?.configs.find(it => it.name === 'cleanup.policy')?.value
+  return cleanupPolicy?.includes('compact') ?? true
 }
 
-/** Whether the current log has no record of an earlier leader epoch at this offset (KIP-101). Throws if the leader does not tell. */
+/** Whether the current log has no record of an earlier leader epoch at this offset (KIP-101). Throws if the request fails. */
 export async function wasTruncatedAt(
   client: KafkaClient,
   position: PartitionPosition,
   leaderEpoch: number,
   options: RetryOptions,
-) {
+): Promise<boolean> {
   const { topic, partition, offset } = position
   const body = { replicaId: -1, topics: [{ topic, partitions: [{ partition, currentLeaderEpoch: -1, leaderEpoch }] }] }
   const response = await client.send(offsetForLeaderEpoch, body, { to: 'leader', topic, partition }, options)

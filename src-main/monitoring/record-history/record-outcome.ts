@@ -35,13 +35,17 @@ export function judgeRecord(evidence: RecordEvidence): RecordFate {
   const isReused = log !== null && offset < log.highWatermark
   const surviving = appends.find(it => !lostEpochs.includes(it.leaderEpoch))
   const newest = surviving ?? (isReused ? undefined : appends[0])
+  // The epoch identifies the record that is meant, since several may have had this offset.
   const leaderEpoch = position.leaderEpoch ?? log?.leaderEpoch ?? newest?.leaderEpoch ?? null
   const append = appends.find(it => it.leaderEpoch === leaderEpoch)
   const isFullyObserved = append !== undefined && isObservedSince(evidence, append)
-  const outcome = leaderEpoch !== null && lostEpochs.includes(leaderEpoch) ? 'lost' : findOutcome(log, offset, leaderEpoch)
-  const deletion = outcome === 'deleted' ? explainDeletion(evidence, offset, isFullyObserved ? append : undefined) : undefined
-  const lost = lostEpochs.filter(it => it !== leaderEpoch).map(epoch => describeEarlierLoss(epoch, appends))
-  const events = [...lost, ...describeAppend(append, outcome), ...(deletion ?? describeOutcome(evidence, outcome, append))]
+  const isLost = leaderEpoch !== null && lostEpochs.includes(leaderEpoch)
+  const outcome = isLost ? 'lost' : findOutcome(log, offset, leaderEpoch)
+  const observedAppend = isFullyObserved ? append : undefined
+  const deletion = outcome === 'deleted' ? explainDeletion(evidence, offset, observedAppend) : undefined
+  const earlierLosses = lostEpochs.filter(it => it !== leaderEpoch).map(epoch => describeEarlierLoss(epoch, appends))
+  const outcomeEvents = deletion ?? describeOutcome(evidence, outcome, append)
+  const events = [...earlierLosses, ...describeAppend(append, outcome), ...outcomeEvents]
   return {
     outcome,
     events,
@@ -103,7 +107,8 @@ function describeOutcome(evidence: RecordEvidence, outcome: RecordOutcome, appen
     case 'visible': {
       if (log?.content === 'committed') return [createEvent('visible', 'Its transaction was committed.', transactions)]
       // An earlier transaction may have kept it from read_committed consumers for longer.
-      const time = append?.acks === -1 && append.isTimed && !evidence.mayHaveTransactions ? append.time : null
+      const wasVisibleWhenAcknowledged = append?.acks === -1 && append.isTimed && !evidence.mayHaveTransactions
+      const time = wasVisibleWhenAcknowledged ? append.time : null
       return [createEvent('visible', 'All in-sync replicas had it, so consumers could fetch it.', { time })]
     }
     case 'open-transaction':
@@ -175,7 +180,10 @@ function listRetentionEvents({ retention }: RecordEvidence, offset: number, appe
   return retention.filter(it => (it.untilMs ?? it.atMs) >= append.time.fromMs && (it.offset ?? Infinity) > offset)
 }
 
-/** Returns the rejection of the newest record with the given key, unless the log has that record or a newer one, or may have had. */
+/**
+ * Returns the rejected batch that had the newest record with the given key. Returns undefined if the log has that record or a newer
+ * one, or if such a record may have been deleted from it.
+ */
 export function findRejection(
   evidence: Pick<RecordEvidence, 'key' | 'row' | 'matches' | 'observed' | 'logStarts'>,
 ): RejectedBatch | undefined {

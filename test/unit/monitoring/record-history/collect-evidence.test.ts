@@ -4,6 +4,7 @@ import { listGroups } from '../../../../broker-core/kafka/protocol/messages/16-l
 import { offsetForLeaderEpoch } from '../../../../broker-core/kafka/protocol/messages/23-offset-for-leader-epoch.ts'
 import { searchCalls } from '../../../../src-main/contract/calls/search.ts'
 import { collectEvidence } from '../../../../src-main/monitoring/record-history/collect-evidence.ts'
+import { diagnosisTimeoutMs } from '../../../../src-main/monitoring/record-history/collect-groups.ts'
 import { ManualTime } from '../../../helpers/manual-time.ts'
 import { scriptedCluster } from '../../client/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
@@ -40,4 +41,35 @@ it.each([
   )
   expect(evidence.lostEpochs).toEqual(lostEpochs)
   expect(evidence.notes.filter(it => it.includes('was lost'))).toEqual(reason ? [expect.stringContaining(reason)] : [])
+})
+
+it.each([
+  ['responds', async () => [], []],
+  ['fails', () => Promise.reject(new Error('no samples')), [expect.stringContaining('findings were not available')]],
+  ['is too slow', () => new Promise<never>(() => {}), [expect.stringContaining('findings were not available')]],
+])('says whether findings may be missing if the doctor %s', async (name, diagnose, expected) => {
+  const cluster = await scriptedCluster(1)
+  cluster.topics.set('t', { leaderId: 1, leaderEpoch: 0 })
+  new ScriptedLog().serve(cluster)
+  cluster.answer(listGroups, () => ({ throttleTimeMs: 0, errorCode: 0, groups: [] }))
+  const time = new ManualTime()
+  const client = cluster.client({}, { clock: time, timers: time })
+  onTestFinished(() => client.close())
+  const listFindings = () => {
+    if (name === 'is too slow') queueMicrotask(() => time.advanceSync(diagnosisTimeoutMs))
+    return diagnose()
+  }
+  const record = { kind: 'offset', partition: 0, offset: 0 }
+  const evidence = await collectEvidence(
+    searchCalls['records.explain'].input.parse({ connection: 'local', topic: 't', record }),
+    {
+      client,
+      signal: new AbortController().signal,
+      nowMs: () => 0,
+      traffic: { source: 'proxy', history: async () => ({ brokers: [], sinceMs: null, knowsAllMembers: false }) },
+      scan: () => expect.unreachable('an empty log is not searched'),
+      listFindings,
+    },
+  )
+  expect(evidence.notes).toEqual(expected)
 })

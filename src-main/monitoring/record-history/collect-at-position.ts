@@ -1,0 +1,209 @@
+// Collects the evidence about one offset of one partition. A source that fails leaves a note instead of failing the history.
+import { reasonOf } from '../../base/failures.ts'
+import { once } from '../../base/once.ts'
+import { abortAfter } from '../../base/scheduling/abort-after.ts'
+import { resultWithin } from '../../base/scheduling/time.ts'
+import { timelineCalls } from '../../contract/calls/timeline.ts'
+import type { ParsedOf } from '../../contract/contract.ts'
+import { toSentence } from '../../contract/coverage.ts'
+import type { Finding, PartitionPosition } from '../../contract/views/findings.ts'
+import type { RecordRow } from '../../contract/views/records.ts'
+import type { HostTraffic } from '../../local-cluster/host-traffic.ts'
+import type { TimelineView } from '../timeline/timeline.ts'
+import { diagnosisTimeoutMs, type GroupStateSources, listGroupStates } from './collect-groups.ts'
+import { findMatchesUpToNow, findNewest, type RecordSearch, type SearchSources } from './find-newest.ts'
+import { findIdenticalRecords } from './identical-records.ts'
+import { readCommits } from './read-commits.ts'
+import { mayHaveTransactions, readLogState, wasTruncatedAt } from './read-log-state.ts'
+import type { DeadLetterCopy, IdenticalRecord, LogAtOffset, RecordEvidence } from './record-evidence.ts'
+import { selectTopicFindings } from './related-findings.ts'
+
+interface DeadLetterSearch {
+  readonly copies: readonly DeadLetterCopy[]
+  readonly notes: readonly string[]
+}
+
+/** Where the evidence comes from. Only the client and the scan are required, so the CLI needs no running app. */
+export interface EvidenceSources extends GroupStateSources, SearchSources {
+  readonly findDeadLetters?: (
+    record: PartitionPosition & { readonly timestampMs: number },
+    signal: AbortSignal,
+  ) => Promise<DeadLetterSearch>
+  readonly traffic?: { readonly source: 'requests' | 'proxy'; readonly history: HostTraffic['history'] } | undefined
+  /** The doctor's current findings about the whole cluster. */
+  readonly listFindings?: () => Promise<readonly Finding[]>
+  readonly timeline?: TimelineView | undefined
+}
+
+/** Returns the requests that the brokers or the proxy have observed for a position, or for the topic as a whole. */
+export type ReadObserved = (position: PartitionPosition | null) => Promise<RecordEvidence['observed']>
+
+type Request = ParsedOf<'records.explain'>
+type PositionEvidence = Omit<RecordEvidence, 'topic' | 'key' | 'createdMs' | 'source' | 'sampledSinceMs' | 'matches'>
+
+interface Target {
+  readonly position: NonNullable<RecordEvidence['position']>
+  /** The record, if a search has already found it. */
+  readonly match: RecordRow | null
+  readonly readObserved: ReadObserved
+}
+
+/** What the steps of one collection share. */
+interface Collection {
+  readonly request: Request
+  /** Their signal aborts at the deadline. */
+  readonly sources: EvidenceSources
+  readonly at: PartitionPosition
+  readonly options: { readonly signal: AbortSignal; readonly timeoutMs: number }
+  /** The steps add a sentence for each thing that they could not check. */
+  readonly notes: string[]
+  /** Returns a handler for `catch` that notes why `subject` is missing, and returns null in its place. */
+  readonly noteFailure: (subject: string) => (error: unknown) => null
+}
+
+/** The time for all reads together. What has not arrived by then is reported as unknown. */
+export const deadlineMs = 8_000
+/** Short, because a partition without a leader must still get a history. */
+const requestTimeoutMs = 3_000
+const anyRecord = { kind: 'query', text: 'offset>=0' } as const
+
+/** Reads the log, then the committed offsets, and then the observed requests, so that the requests include every append and commit that was read. */
+export async function collectAtPosition(request: Request, given: EvidenceSources, target: Target): Promise<PositionEvidence> {
+  const { position, match, readObserved } = target
+  const collection = startCollection(request, given, position)
+  const { sources, at, options, notes, noteFailure } = collection
+  const { readRow, hasRecord } = createRowReader(collection, match)
+
+  const log = await readLogState(sources.client, at, hasRecord, options).catch(noteFailure('the partition'))
+  const [{ row, deadLetters }, commits, findings] = await Promise.all([
+    readRowAndDeadLetters(collection, log, readRow),
+    readCommits(sources, at, notes).catch(noteFailure('the groups')),
+    readFindings(collection),
+  ])
+  const copies = await readIdenticalRecords(collection, row)
+  const observed = await readObserved(at)
+
+  const lostEpochs = log === null ? [] : await findLostEpochs(collection, position.leaderEpoch, log, observed)
+  const isCompacted = log?.content === 'compacted'
+  const newerOffset = isCompacted ? await findNewerOffset(collection).catch(noteFailure('the newer records')) : null
+  const checksTransactions = sources.traffic?.source === 'requests' && log?.content === 'record'
+  const isDeleted = log !== null && at.offset < log.startOffset
+  return {
+    position,
+    row,
+    log,
+    mayHaveTransactions: checksTransactions ? await mayHaveTransactions(sources.client, at, options) : true,
+    lostEpochs,
+    observed,
+    groups: await listGroupStates(sources, at, { commits, observed, findings }, notes),
+    retention: isDeleted ? await readRetentionEvents(collection) : [],
+    newerOffset,
+    deadLetters: deadLetters?.copies ?? [],
+    copies,
+    findings: selectTopicFindings(findings, at.topic),
+    notes: [...new Set(notes), ...(deadLetters?.notes ?? [])],
+    asOfMs: sources.nowMs(),
+  }
+}
+
+function startCollection(request: Request, given: EvidenceSources, { partition, offset }: Target['position']): Collection {
+  const signal = abortAfter(given.client.env.timers, deadlineMs, given.signal)
+  const notes: string[] = []
+  const noteFailure = (subject: string) => (error: unknown) => {
+    // The caller's cancellation ends the history, whereas the deadline only leaves a gap.
+    given.signal.throwIfAborted()
+    const reason = signal.aborted ? `the cluster did not respond within ${deadlineMs / 1_000} s` : reasonOf(error)
+    notes.push(toSentence(`${subject} could not be read: ${reason}`))
+    return null
+  }
+  return {
+    request,
+    sources: { ...given, signal },
+    at: { topic: request.topic, partition, offset },
+    options: { signal, timeoutMs: requestTimeoutMs },
+    notes,
+    noteFailure,
+  }
+}
+
+/** Searches for the record at most once, and not at all if it is the `match` of an earlier search. */
+function createRowReader({ request, sources, at: { partition, offset } }: Collection, match: RecordRow | null) {
+  const ranges = [{ partition, fromOffset: offset, toOffset: offset + 1 }]
+  const search = once(() => findNewest(request, sources, { filter: anyRecord, partitions: [partition], ranges, hitsMax: 1 }))
+  const readRow = async (): Promise<RecordRow | null> => match ?? (await search()).rows[0] ?? null
+  /** Returns undefined if the search was incomplete. */
+  async function hasRecord(): Promise<boolean | undefined> {
+    if ((await readRow()) !== null) return true
+    const { coverage } = await search()
+    return coverage.gaps.length === 0 ? false : undefined
+  }
+  return { readRow, hasRecord }
+}
+
+/** The search for dead-letter records starts at the record's timestamp, so it has to wait for the row. */
+async function readRowAndDeadLetters(
+  { sources, at, noteFailure }: Collection,
+  log: LogAtOffset | null,
+  readRow: () => Promise<RecordRow | null>,
+): Promise<{ readonly row: RecordRow | null; readonly deadLetters: DeadLetterSearch | null }> {
+  const hasBatch = log !== null && log.leaderEpoch !== null
+  const row = hasBatch ? await readRow().catch(noteFailure('the record')) : null
+  if (row === null || sources.findDeadLetters === undefined) return { row, deadLetters: null }
+  const search = sources.findDeadLetters({ ...at, timestampMs: row.timestampMs }, sources.signal)
+  return { row, deadLetters: await search.catch(noteFailure('the dead-letter topics')) }
+}
+
+/** Findings about clients need their requests. A diagnosis that is slow must not delay the history. */
+async function readFindings({ sources, notes }: Collection): Promise<readonly Finding[]> {
+  const { client, traffic, listFindings } = sources
+  if (traffic === undefined || listFindings === undefined) return []
+  const findings = await resultWithin(client.env.timers, diagnosisTimeoutMs, listFindings())
+  if (findings === undefined) notes.push('The doctor’s findings were not available in time, so a problem may be missing.')
+  return findings ?? []
+}
+
+/** Identical records only serve to correct a headline that says "delivered once", and such a headline needs the observed requests. */
+async function readIdenticalRecords(collection: Collection, row: RecordRow | null): Promise<readonly IdenticalRecord[]> {
+  const { request, sources, notes, noteFailure } = collection
+  if (row === null || sources.traffic === undefined) return []
+  const search = await findIdenticalRecords(request, sources, row).catch(noteFailure('the records nearby'))
+  if (search?.isComplete === false) notes.push('Not all records nearby were checked for duplicates.')
+  return search?.records ?? []
+}
+
+/** Returns the earlier leader epochs whose record at this offset was truncated. `givenEpoch` is the one that the caller named. */
+async function findLostEpochs(
+  { sources: { client }, at, options, noteFailure }: Collection,
+  givenEpoch: number | null,
+  log: LogAtOffset,
+  { brokers }: RecordEvidence['observed'],
+): Promise<number[]> {
+  const appendedEpochs = brokers.flatMap(broker => broker.appends.map(run => run.source.leaderEpoch))
+  const currentEpoch = client.cluster().topics.get(at.topic)?.partitions[at.partition]?.leaderEpoch ?? -1
+  const onFailure = noteFailure('the leader epochs, which show whether a record was lost,')
+  const lostEpochs: number[] = []
+  for (const epoch of new Set([...appendedEpochs, givenEpoch ?? -1])) {
+    const isEarlierEpoch = epoch >= 0 && epoch < currentEpoch
+    if (!isEarlierEpoch || epoch === log.leaderEpoch) continue
+    const wasTruncated = await wasTruncatedAt(client, at, epoch, options).catch(onFailure)
+    if (wasTruncated) lostEpochs.push(epoch)
+  }
+  return lostEpochs
+}
+
+/** Returns the offset of the record that has replaced a compacted one, if the caller gave its key. */
+async function findNewerOffset({ request, sources, at }: Collection): Promise<number | null> {
+  const key = request.record.kind === 'filter' ? undefined : request.record.key
+  if (key === undefined) return null
+  const search = { filter: { kind: 'key', text: key }, partitions: [at.partition], hitsMax: 1 } satisfies RecordSearch
+  const { rows } = await findMatchesUpToNow(request, sources, search)
+  return rows.find(it => it.offset > at.offset && it.transaction === null)?.offset ?? null
+}
+
+async function readRetentionEvents({ sources, at: { topic, partition } }: Collection): Promise<RecordEvidence['retention']> {
+  const { timeline, nowMs } = sources
+  const request = { connection: 'any', topic, partition, kinds: ['retention'], fromMs: 0, toMs: nowMs(), max: 5_000, steps: 1 }
+  const window = await timeline?.window(timelineCalls['timeline.window'].input.parse(request))
+  // An incomplete list could lack the event that deleted the record.
+  return window !== undefined && window.total === window.events.length ? window.events : []
+}
