@@ -21,7 +21,7 @@ import { openingRow } from './grid/scroll-position.ts'
 import { rowMenu } from './row-menu/row-menu.ts'
 import { rowKey } from './reading/row-window.ts'
 import { rangeText } from './scan/scan-range.ts'
-import { progressOf, totals } from './scan/scan-state.ts'
+import { computeProgress, totals } from './scan/scan-state.ts'
 import type { ScanResult } from './scan/use-search.ts'
 import { noSearch } from './scan/search.ts'
 import { FieldFilterBar } from './stats/field-filter-bar.tsx'
@@ -87,9 +87,10 @@ export function MessagesBody({ messages: unsorted, onColumns, onStats, onCopyLin
 
 /** Whether the range has records, or matches, that are not in the table. */
 function hasMoreRows({ isReading, session, context, scan }: Messages): boolean {
-  if (scan !== null) return !scan.isRunning && progressOf(scan.state) !== 1
+  if (scan !== null) return !scan.isRunning && computeProgress(scan.state) !== 1
   const { atStart, atEnd } = session.window
-  return isReading && !session.isLoading && (!atEnd || (!atStart && context.start.kind === 'newest'))
+  const hasOlderRows = !atStart && context.start.kind === 'newest'
+  return isReading && !session.isLoading && (!atEnd || hasOlderRows)
 }
 
 interface RowsProps {
@@ -105,8 +106,8 @@ function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsPr
   const { context, rows, session, isReading, live, filter, following } = messages
   const { connection, topic } = context
   const readOnlyReason = useReadOnlyReason(connection)
-  const markedKeys = useMarked(connection, topic)
-  // Each new result opens at its newest row. The previous one keeps its position until it is replaced.
+  const markedKeys = useComparedKeys(connection, topic)
+  // The query whose rows are on screen. It is part of the grid's key, so the list reopens only once a new result has arrived.
   const rowsQuery = useLast(messages.matching.state === 'waiting' ? undefined : filter) ?? ''
   const isFiltered = rowsQuery !== ''
   const { isByColumn, isNewestFirst } = order
@@ -124,7 +125,7 @@ function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsPr
     <MessageGrid
       key={`${source} ${rowsQuery} ${isNewestFirst} ${isByColumn && JSON.stringify(order.sorting)}`}
       rows={rows}
-      firstIndex={isByColumn ? 0 : firstIndexOf(messages, isFiltered)}
+      firstIndex={isByColumn ? 0 : findFirstIndex(messages, isFiltered)}
       choice={columns.choice}
       selectedKey={selection.cursor}
       selectedKeys={selection.keys}
@@ -172,13 +173,14 @@ function useOpeningRow(messages: Messages, source: string, query: string, isNewe
   const { context, rows, session, isReading, live } = messages
   const [selected, setSelected] = useState({ source, query, row: null as string | null })
   const isFiltered = query !== ''
+  const isSameList = selected.source === source && (!isFiltered || selected.query === query)
   const opensAt = openingRow({
     rows,
     isReading,
     isLive: live !== null,
     isFiltered,
     session: session.session,
-    reopenAt: selected.source === source && (!isFiltered || selected.query === query) ? selected.row : null,
+    reopenAt: isSameList ? selected.row : null,
     opensAtNewestMatch: context.start.kind === 'newest' || (isFiltered && isNewestFirst),
   })
   return { opensAt, rememberSelected: (row: RecordRow) => setSelected({ source, query, row: rowKey(row) }) }
@@ -193,14 +195,17 @@ function headerMenu(column: string, { sortBy }: RowOrder, onStats: ShowStats): M
   ]
 }
 
-/** Matches are counted from the end at which reading starts, so that the list stays there while more are found. */
-function firstIndexOf({ context, isReading, session, live, rows }: Messages, isFiltered: boolean): number {
+/**
+ * Returns the number of the first row. The grid keeps its scroll position by these numbers when rows are added. Matches are numbered from
+ * the end at which the search starts, so that the list stays there while more are found.
+ */
+function findFirstIndex({ context, isReading, session, live, rows }: Messages, isFiltered: boolean): number {
   if (isReading && !isFiltered) return session.window.firstIndex
   if (live !== null) return isFiltered ? 0 : live.shown.firstIndex
   return context.start.kind === 'newest' ? -rows.length : 0
 }
 
-function useMarked(connection: string, topic: string): ReadonlySet<string> {
+function useComparedKeys(connection: string, topic: string): ReadonlySet<string> {
   const compared = useComparePair(state => state.records)
   return useMemo(() => {
     const own = compared.filter(record => record.connection === connection && record.topic === topic)
@@ -227,7 +232,7 @@ function NoRows(props: Messages) {
 
 function NoHits({ scan: { state, request } }: { readonly scan: ScanResult }) {
   const zone = useTimeZone()
-  if (progressOf(state) !== 1) return <EmptyState title={words.searching} />
+  if (computeProgress(state) !== 1) return <EmptyState title={words.searching} />
   const searched = words.notFoundHint(totals(state).scanned, rangeText(request, zone))
   return <EmptyState title={words.notFound}>{searched}</EmptyState>
 }

@@ -97,7 +97,7 @@ function useStatsPanel({ onInspect, isInspecting }: MessagesViewProps, messages:
   const button = useRef<HTMLButtonElement>(null)
   useEffect(() => {
     if (timesOpened === 0) return undefined
-    // A menu that is closing returns the focus to its own button in a timer, which it may set after this effect but before the next frame.
+    // A menu that is closing moves the focus back to its button in a timer. Wait for a frame and a timer, so that the panel gets it last.
     let timer: ReturnType<typeof setTimeout> | undefined
     const frame = requestAnimationFrame(() => {
       timer = setTimeout(() => element.current?.focus())

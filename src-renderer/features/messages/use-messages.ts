@@ -9,7 +9,7 @@ import { isStringList, useRemembered } from '../../preferences/use-remembered.ts
 import { toast } from '../../widgets/dialogs/toasts.ts'
 import { useDebounced } from '../../widgets/use-debounced.ts'
 import { fieldsKey } from './grid/column-keys.ts'
-import { formatsOf, type RowFormats } from './grid/row-formats.ts'
+import { detectFormats, type RowFormats } from './grid/row-formats.ts'
 import { useBatchFacts } from './grid/use-message-columns.ts'
 import { useMatchingRows } from './grid/use-matching-rows.ts'
 import { useLive } from './live/use-live.ts'
@@ -20,7 +20,7 @@ import { useFollowing, useSession } from './reading/use-session.ts'
 import { useReading } from './reading/use-reading.ts'
 import { combineFilters } from './scan/field-filters.ts'
 import { draftToFilter, type ScanFilter } from '../../common/query-box/query-draft.ts'
-import { highlightOf } from './scan/filter-draft.ts'
+import { buildHighlight } from './scan/filter-draft.ts'
 import { totals } from './scan/scan-state.ts'
 import { hasCode, mustWaitForEnter, narrowingText, searchToUrlState } from './scan/search.ts'
 import { extendSearch, useSearch, type Searching } from './scan/use-search.ts'
@@ -71,7 +71,7 @@ export function useMessages(props: MessagesViewProps, opening: TabState) {
   const following = useFollowing(session, isReading && context.start.kind === 'newest' && filter.trim() === '')
   const formats = useFormats(loaded)
   const highlighted = typedFilter ?? searching.filter
-  const highlight = useMemo(() => highlighted && highlightOf(highlighted), [highlighted])
+  const highlight = useMemo(() => highlighted && buildHighlight(highlighted), [highlighted])
   const { selected, select } = useSelection(props, opening, source)
   const { addTerm, isMatch } = useSelectedMatch(searching, selected, rows)
   useInspectorReset(props, combineFilters([scan?.request.filter ?? null, typedFilter]), isMatch)
@@ -131,6 +131,7 @@ function useSource({ connection, topic }: MessagesViewProps, opening: TabState) 
   return { fields, setFields, reading, context, startAt, searching, scan, live, isReading, session, loaded, filter }
 }
 
+/** Holds the selected row, and selects the record that a link or the restored tab names. */
 function useSelection({ onInspect }: MessagesViewProps, opening: TabState, source: ReturnType<typeof useSource>) {
   const { context, reading, session, loaded } = source
   const [selected, setSelected] = useState<RecordRow | null>(null)
@@ -145,11 +146,13 @@ function useSelection({ onInspect }: MessagesViewProps, opening: TabState, sourc
     if (opening.isInspecting && opening.selected !== null) inspect.current(opening.selected)
   }, [opening, inspect])
   useFirstSelection(reading.choice.kind === 'record' ? reading.choice.record : null, session.window.rows, select)
-  const isOpened = (row: RecordRow) => row.offset === opening.selected?.offset
-  useFirstSelection(opening.selected, loaded, row => isOpened(row) && setSelected(before => before ?? row))
+  useFirstSelection(opening.selected, loaded, row => {
+    if (row.offset === opening.selected?.offset) setSelected(before => before ?? row)
+  })
   return { selected, select }
 }
 
+/** Tells the user if the link contained JavaScript, which is never run. */
 function useCodeNotice(shown: MessagesShown | undefined): void {
   const [isDropped] = useState(() => hasCode(shown?.query) || hasCode(shown?.draft))
   useEffect(() => {
@@ -162,7 +165,7 @@ function useUrlSync(shown: MessagesShown | undefined, search: object, props: Mes
   const isTyping = useDebounced(search, 400) === null
   const text = isTyping ? null : JSON.stringify(shown ?? null)
   const latest = useLatestValue(props.onShown)
-  // The name of a view gives way to its state at once, so that opening the view again is a change of the URL.
+  // A saved view's name in the URL is replaced with its state at once, so that opening that view again changes the URL.
   const written = useRef(props.shown?.view === undefined ? text : null)
   useEffect(() => {
     if (text === null || written.current === text) return
@@ -171,13 +174,17 @@ function useUrlSync(shown: MessagesShown | undefined, search: object, props: Mes
   }, [text, latest])
 }
 
-/** A match still matches after "Filter by this" on one of its fields, although the new search has not listed it yet. */
+/**
+ * Tracks whether the selected row matches the search. After "Filter by this" on one of its own fields, the row is known to match,
+ * although the new search has not listed it yet.
+ */
 function useSelectedMatch(searching: Searching, selected: RecordRow | null, rows: readonly RecordRow[]) {
   const known = useRef<{ readonly query: string; readonly row: RecordRow | null } | null>(null)
-  const isMatch = () =>
-    selected !== null &&
-    ((known.current?.row === selected && known.current.query === searching.search.draft.text) ||
-      rows.some(row => rowKey(row) === rowKey(selected)))
+  const isMatch = () => {
+    if (selected === null) return false
+    const isKnownMatch = known.current?.row === selected && known.current.query === searching.search.draft.text
+    return isKnownMatch || rows.some(row => rowKey(row) === rowKey(selected))
+  }
   const addTerm = (term: string) => {
     const staysMatch = isMatch() && !term.startsWith('-')
     const query = extendSearch(searching, term)
@@ -198,7 +205,7 @@ function useInspectorReset({ onInspect }: MessagesViewProps, filter: ScanFilter 
 
 /** Returns a stable object while the formats are unchanged. */
 function useFormats(rows: readonly RecordRow[]): RowFormats {
-  const text = useMemo(() => JSON.stringify(formatsOf(rows)), [rows])
+  const text = useMemo(() => JSON.stringify(detectFormats(rows)), [rows])
   return useMemo(() => JSON.parse(text) as RowFormats, [text])
 }
 

@@ -3,8 +3,8 @@ import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { type FirstField, firstFields, reviseField, widthFor } from './first-fields.ts'
 
 /**
- * What all rows that a view has loaded so far say about its columns. A column that was informative once stays so, and none gets narrower,
- * so that the table keeps its shape while rows come and go.
+ * Summarizes all rows that a view has loaded so far, to decide on its columns. A column that was informative once stays so, and none
+ * gets narrower, so that the table keeps its shape while rows come and go.
  */
 export interface ColumnProfile {
   /** The latest rows. An empty list, as at the start of a search, does not replace them. */
@@ -28,7 +28,7 @@ export const emptyProfile: ColumnProfile = {
 /** A windowed Kafka Streams key needs extra room for its time window. */
 const windowedKeyMaxPx = 340
 
-/** Returns the same profile if the rows tell nothing new. */
+/** Adds the new rows to the profile. Returns the same profile if the list is empty or unchanged. */
 export function extendProfile(profile: ColumnProfile, rows: readonly RecordRow[]): ColumnProfile {
   if (rows.length === 0 || rows === profile.rows) return profile
   const known = new Set(profile.rows)

@@ -8,14 +8,14 @@ import { PartitionBadge } from '../../../widgets/display/marks.tsx'
 import type { Column } from '../../../widgets/table/column.ts'
 import { recordTime, type RecordTime } from '../../../widgets/display/time.ts'
 import { firstFieldText, type FirstField, maxWidthPx } from './first-fields.ts'
-import type { PartFormat, RowFormats } from './row-formats.ts'
+import type { DetectedFormat, RowFormats } from './row-formats.ts'
 import { texts } from '../texts.ts'
 import { Marked } from './highlight.tsx'
 import { PoisonMark, previewText, ValueCell } from './value-cell.tsx'
 
 const words = texts.grid
 
-export interface ColumnOptions {
+export interface MessageColumnOptions {
   readonly timeZone: string
   /** Whether all rows are from today. The date is then left out. */
   readonly isShortTime: boolean
@@ -23,7 +23,7 @@ export interface ColumnOptions {
   readonly order: string
   readonly formats: RowFormats
   readonly fields: readonly string[]
-  /** The fields after these are temporary. */
+  /** How many of `fields` are stored as columns. The rest come from the query, and are temporary. */
   readonly storedCount?: number
   /** The fields that contain numbers. */
   readonly numericFields: readonly string[]
@@ -45,14 +45,14 @@ export type ColumnWidths = Readonly<Record<'time' | 'partition' | 'offset' | 'ke
 export const defaultWidths: ColumnWidths = { time: 190, partition: 70, offset: 92, key: 130, value: 180, headers: 150 }
 export const shortTimePx = 124
 
-/** Columns that need `batchFacts`. */
+/** The columns that show batch metadata, for which rows must be read with `batchFacts`. */
 export const batchColumns = ['leaderEpoch', 'producer', 'sequence', 'compression']
 
-export function messageColumns(options: ColumnOptions): readonly Column<RecordRow>[] {
+export function messageColumns(options: MessageColumnOptions): readonly Column<RecordRow>[] {
   return [...positionColumns(options), ...payloadColumns(options), ...batchFactColumns]
 }
 
-function positionColumns({ timeZone, isShortTime, order, widths = defaultWidths }: ColumnOptions): Column<RecordRow>[] {
+function positionColumns({ timeZone, isShortTime, order, widths = defaultWidths }: MessageColumnOptions): Column<RecordRow>[] {
   return [
     {
       id: 'time',
@@ -76,7 +76,7 @@ function positionColumns({ timeZone, isShortTime, order, widths = defaultWidths 
   ]
 }
 
-function payloadColumns(options: ColumnOptions): Column<RecordRow>[] {
+function payloadColumns(options: MessageColumnOptions): Column<RecordRow>[] {
   const { formats, fields, numericFields, firstFields, highlight, inColumns = [], widths = defaultWidths } = options
   const { storedCount = fields.length, fieldWidths, redundantFields = [] } = options
   const fieldColumns = fields.map((path, index) => ({
@@ -129,7 +129,7 @@ function payloadColumns(options: ColumnOptions): Column<RecordRow>[] {
 }
 
 /** Text is the usual format, so it is not mentioned. */
-const formatNote = (format: PartFormat | null): Pick<Column<RecordRow>, 'note' | 'hint'> =>
+const formatNote = (format: DetectedFormat | null): Pick<Column<RecordRow>, 'note' | 'hint'> =>
   format === null || format.title === 'Text' ? {} : { note: format.title, hint: format.reason }
 
 const batchFactColumns: readonly Column<RecordRow>[] = [

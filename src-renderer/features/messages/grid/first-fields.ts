@@ -2,6 +2,8 @@ import { isJson, minifyJson, parseString, splitChildren } from '../../../../src-
 import { parseTime } from '../../../../src-main/shared/time/parse-time.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 
+/** Picks the fields of a JSON value that get columns automatically, until the user chooses some. */
+
 /** Why a column would add nothing: it is empty, or it repeats the key, the time or another field. */
 export type Redundancy = { readonly kind: 'empty' | 'key' | 'time' } | { readonly kind: 'field'; readonly name: string }
 
@@ -32,7 +34,8 @@ export const maxWidthPx = 220
  */
 export function firstFields(rows: readonly RecordRow[], before: readonly FirstField[] = []): FirstField[] {
   const sample = rows.slice(-sampleRows).flatMap(row => readFields(row) ?? [])
-  const picked = before.filter(({ name }) => rows.findLast(row => readFields(row)?.has(name) === true) !== undefined)
+  const isInAnyRow = (name: string) => rows.findLast(row => readFields(row)?.has(name) === true) !== undefined
+  const picked = before.filter(({ name }) => isInAnyRow(name))
   for (const name of sample.at(-1)?.keys() ?? []) {
     if (picked.filter(field => field.redundancy?.kind !== 'key').length >= fieldsMax) break
     const isCommon = sample.filter(fields => fields.has(name)).length * 2 > sample.length
@@ -40,17 +43,22 @@ export function firstFields(rows: readonly RecordRow[], before: readonly FirstFi
     const redundancy = findRedundancy(name, rows, picked)
     picked.push({ name, widthPx: widthFor(name.length), isNumeric: true, redundancy })
   }
-  return picked.map(field => {
-    const values = sample.flatMap(fields => fields.get(field.name) ?? [])
-    const widthPx = Math.max(field.widthPx, ...values.map(value => widthFor(value.text.length)))
-    return { ...field, widthPx, isNumeric: field.isNumeric && values.every(value => value.isNumber) }
-  })
+  return picked.map(field => fitToValues(field, sample))
+}
+
+/** Widens a field's column to fit the sampled values, and notes whether they are all numbers. */
+function fitToValues(field: FirstField, sample: readonly Fields[]): FirstField {
+  const values = sample.flatMap(fields => fields.get(field.name) ?? [])
+  const widthPx = Math.max(field.widthPx, ...values.map(value => widthFor(value.text.length)))
+  return { ...field, widthPx, isNumeric: field.isNumeric && values.every(value => value.isNumber) }
 }
 
 /** A single row that differs makes a redundant field informative. */
 export function reviseField(field: FirstField, added: readonly RecordRow[]): FirstField {
   const { name, redundancy } = field
-  return redundancy === null || added.every(row => isRedundantIn(row, name, redundancy)) ? field : { ...field, redundancy: null }
+  if (redundancy === null) return field
+  const isStillRedundant = added.every(row => isRedundantIn(row, name, redundancy))
+  return isStillRedundant ? field : { ...field, redundancy: null }
 }
 
 function findRedundancy(name: string, rows: readonly RecordRow[], earlier: readonly FirstField[]): Redundancy | null {
@@ -121,10 +129,9 @@ const cacheLifetimeMs = 30_000
 function readFields(row: RecordRow): Fields | null {
   const known = parsed.get(row)
   if (known !== undefined) return known
-  const fields =
-    row.value === null || row.damage !== undefined || row.value.poison?.charIndex !== undefined
-      ? null
-      : parseScalarFields(row.value.text, row.value.truncated)
+  const { value } = row
+  const isReadable = value !== null && row.damage === undefined && value.poison?.charIndex === undefined
+  const fields = isReadable ? parseScalarFields(value.text, value.truncated) : null
   if (performance.now() > expiresAtMs) {
     parsed = new WeakMap()
     expiresAtMs = performance.now() + cacheLifetimeMs
@@ -135,11 +142,15 @@ function readFields(row: RecordRow): Fields | null {
 
 /** Returns the top-level strings, numbers and booleans of a JSON object; null for other text. Numbers stay text, to avoid rounding. */
 function parseScalarFields(text: string, isCut: boolean): Fields | null {
-  if (!/^\s*\{/.test(text) || !(isCut || isJson(text))) return null
+  const startsLikeObject = /^\s*\{/.test(text)
+  if (!startsLikeObject) return null
+  // A truncated preview is incomplete JSON, but its first fields can still be read.
+  if (!isCut && !isJson(text)) return null
   const fields = new Map<string, { text: string; isNumber: boolean }>()
   const others = new Map<string, string>()
   for (const [name, value] of splitChildren(text)) {
-    const shown = /^(?:-?\d|true$|false$)/.test(value) ? value : parseString(value)
+    const isNumberOrBoolean = /^(?:-?\d|true$|false$)/.test(value)
+    const shown = isNumberOrBoolean ? value : parseString(value)
     if (shown !== undefined) fields.set(name, { text: shown, isNumber: /^[-\d]/.test(value) })
     else if (isJson(value)) others.set(name, minifyJson(value))
   }

@@ -10,7 +10,7 @@ import { type FirstField, fittingFields, type Redundancy, widthFor } from './fir
 import type { RowFormats } from './row-formats.ts'
 import { isNumericField } from './shown-rows.ts'
 
-interface Content {
+interface TableContent {
   readonly profile: ColumnProfile
   readonly formats: RowFormats
   /** The stored columns, followed by the temporary ones. */
@@ -20,7 +20,7 @@ interface Content {
   readonly named: readonly string[]
 }
 
-interface Room {
+interface TableSpace {
   readonly layout: ColumnLayout
   readonly roomPx: number
   readonly isShortTime: boolean
@@ -53,33 +53,33 @@ interface FittedColumns {
 }
 
 /** Decides which columns are redundant, fits the widths to the rows, and adds as many automatic fields as still leave room for the value. */
-export function fitColumns(content: Content, room: Room): FittedColumns {
-  const { profile, fields, storedCount, formats } = content
+export function fitColumns(content: TableContent, room: TableSpace): FittedColumns {
+  const { profile, fields, storedCount } = content
   const { hidden, widths: resizedWidths } = room.layout
   const titles = fields.map(formatColumnTitle)
-  const candidates = profile.fields.filter(({ name }) => !titles.includes(formatField({ root: 'value', steps: [name] })))
+  const hasOwnColumn = ({ name }: FirstField) => titles.includes(formatField({ root: 'value', steps: [name] }))
+  const candidates = profile.fields.filter(field => !hasOwnColumn(field))
   const redundant = findRedundantColumns(content, candidates, room.layout)
   const isRedundant = (field: FirstField) => redundant[toColumnId(field)] !== undefined
 
-  const keyTitle = `${texts.grid.key} ${formats.key?.title ?? ''}`
-  const key = Math.max(profile.keyPx, widthFor(keyTitle.length - 1))
-  const widths: ColumnWidths = { ...defaultWidths, offset: profile.offsetPx, key }
+  const widths = measureBuiltInColumns(content)
   const fieldWidths = titles.map((title, index) => measureField(profile.rows, title, index, index >= storedCount))
   const isShown = (id: string) => !hidden.includes(id) && !(id in redundant)
-  const sumWidths = (columns: readonly (readonly [string, number])[]) =>
+  const sumShownWidths = (columns: readonly (readonly [string, number])[]) =>
     columns.filter(([id]) => isShown(id)).reduce((sum, [id, px]) => sum + (resizedWidths[id] ?? px), 0)
   const builtInWidths = { ...widths, time: room.isShortTime ? shortTimePx : widths.time }
 
   const hasChosenFields = storedCount > 0 || room.layout.isComplete === true
   const automatic = hasChosenFields ? [] : candidates.filter(field => !isRedundant(field))
   const isWanted = (id: string) => room.layout.chosen?.includes(id) === true || content.named.includes(id)
-  const leftPx = room.roomPx - sumWidths(Object.entries(builtInWidths)) - fieldWidths.reduce((sum, px) => sum + px, 0)
+  const fieldsPx = fieldWidths.reduce((sum, px) => sum + px, 0)
+  const leftPx = room.roomPx - sumShownWidths(Object.entries(builtInWidths)) - fieldsPx
   const picked = pickFields(automatic, room, {
     leftPx,
-    headersPx: isWanted('headers') ? 0 : sumWidths([['headers', widths.headers]]),
+    headersPx: isWanted('headers') ? 0 : sumShownWidths([['headers', widths.headers]]),
     hasOtherFields: fieldWidths.some(px => px > 0),
   })
-  const valuePx = widths.value + leftPx - sumWidths(picked.map(field => [toColumnId(field), field.widthPx]))
+  const valuePx = widths.value + leftPx - sumShownWidths(picked.map(field => [toColumnId(field), field.widthPx]))
   return {
     showsSize: isWanted('size') || valuePx >= valueBeforeSizePx,
     widths,
@@ -97,9 +97,15 @@ export function fitColumns(content: Content, room: Room): FittedColumns {
   }
 }
 
+function measureBuiltInColumns({ profile, formats }: TableContent): ColumnWidths {
+  const keyTitle = `${texts.grid.key} ${formats.key?.title ?? ''}`
+  const keyPx = Math.max(profile.keyPx, widthFor(keyTitle.length - 1))
+  return { ...defaultWidths, offset: profile.offsetPx, key: keyPx }
+}
+
 /** Returns the columns that add nothing, except those that the user switched on or the query names. */
 function findRedundantColumns(
-  { profile, storedCount, named }: Content,
+  { profile, storedCount, named }: TableContent,
   candidates: readonly FirstField[],
   { chosen = [], hidden }: ColumnLayout,
 ): Readonly<Record<string, Redundancy>> {
@@ -124,18 +130,20 @@ function measureField(rows: readonly RecordRow[], title: string, index: number, 
   return isPlainText ? 0 : widthFor(Math.max(title.length, longest))
 }
 
-interface FieldRoom {
+interface FieldSpace {
   /** What the other columns leave, with the value at its minimum. */
   readonly leftPx: number
   readonly headersPx: number
   readonly hasOtherFields: boolean
 }
 
-/** Returns the fields that fit, and those that were asked for in any case. */
-function pickFields(fields: readonly FirstField[], { layout, roomPx }: Room, room: FieldRoom): FirstField[] {
+/** Returns the fields that the user or the query has asked for, and as many others as fit. */
+function pickFields(fields: readonly FirstField[], { layout, roomPx }: TableSpace, room: FieldSpace): FirstField[] {
+  // A redundant field only gets here if the user or the query has asked for it.
   const wanted = fields.filter(field => field.redundancy !== null || layout.chosen?.includes(toColumnId(field)) === true)
   const others = fields.filter(field => !wanted.includes(field))
-  const wantedPx = wanted.reduce((sum, field) => (layout.hidden.includes(toColumnId(field)) ? sum : sum + field.widthPx), 0)
+  const visibleWanted = wanted.filter(field => !layout.hidden.includes(toColumnId(field)))
+  const wantedPx = visibleWanted.reduce((sum, field) => sum + field.widthPx, 0)
   const leftPx = room.leftPx - wantedPx
   const valueReservePx = Math.max(0, roomPx * valueShare - defaultWidths.value)
   const countBesideValue = fittingFields(others, leftPx - valueReservePx).length

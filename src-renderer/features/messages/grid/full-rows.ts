@@ -17,17 +17,17 @@ interface RowReader {
 
 /** `fields` are the paths with which the rows were read. */
 export function rowReader({ connection, topic, keyDecoder, valueDecoder }: ReadContext, fields: readonly string[]): RowReader {
-  const recordOf = ({ partition, offset }: RecordRow) => ({ connection, topic, partition, offset })
+  const toRecordId = ({ partition, offset }: RecordRow) => ({ connection, topic, partition, offset })
   return {
     detail: row =>
       bridge.call('records.detail', {
-        ...recordOf(row),
+        ...toRecordId(row),
         keyDecoder,
         valueDecoder,
         fields: row.fields.length === 0 ? [] : fields,
       }),
     text: (row, part) =>
-      readPartText(recordOf(row), part, part === 'key' ? keyDecoder : part === 'value' ? valueDecoder : 'auto'),
+      readPartText(toRecordId(row), part, part === 'key' ? keyDecoder : part === 'value' ? valueDecoder : 'auto'),
   }
 }
 

@@ -32,7 +32,7 @@ interface MessagesFootProps {
 /** The footer below the table: the progress of reading or searching, and the copy, export and link buttons. */
 export function MessagesFoot({ messages, columns, selection, order, onCopyLink }: MessagesFootProps) {
   const { context, reading, scan, live, rows } = messages
-  // Live rows have no sorting. The closest order in a file is that of time.
+  // Live rows are in arrival order, which an export cannot reproduce, so they are exported by time.
   const table = { sorting: order.sorting ?? { column: 'time', descending: order.isNewestFirst }, columns: columns.choice.shown }
   const toWholeTopic = () => {
     const kind = reading.choice.kind === 'oldest' ? 'oldest' : 'newest'
@@ -61,21 +61,20 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
   )
 }
 
-/** Shows how many rows are loaded and which range they cover. While they are filtered or sorted, buttons load more rows instead of scrolling. */
+/** Shows how many rows are loaded and which range they cover. While they are filtered or sorted, buttons load more, since scrolling doesn't. */
 function LoadedRange({ context, session, rows, loaded, filter, isSorted }: Messages & { readonly isSorted: boolean }) {
   const { atStart, atEnd } = session.window
   const zone = useTimeZone()
   const topic = useTopicSummary(context.connection, context.topic)
   if (session.session === null) return session.isLoading && <span>{words.loading}</span>
   const isFiltered = filter.trim() !== ''
-  // A search covers nothing before its start.
+  // A search never looks before its start, so earlier rows are only offered when it runs backwards from the newest record.
   const offersEarlier = isFiltered ? context.start.kind === 'newest' : isSorted
   const reach = reachText(atStart ? startText(session, zone) : null, atEnd && hasNewest(session))
   const isWhole = reach === words.whole
-  const total = countOf(context, session, loaded.length, topic)
-  const amount = isWhole
-    ? words.all(loaded.length)
-    : words.loaded(loaded.length, (total.records ?? 0) > loaded.length ? recordsText(total) : null)
+  const total = countRecords(context, session, loaded.length, topic)
+  const totalText = (total.records ?? 0) > loaded.length ? recordsText(total) : null
+  const amount = isWhole ? words.all(loaded.length) : words.loaded(loaded.length, totalText)
   const count = rows.length === loaded.length ? amount : `${words.shown(rows.length)} · ${amount}`
   const text = [count, !isWhole && reach, session.isLoading ? words.loading : formatDuration(session.tookMs)]
     .filter(Boolean)
@@ -93,7 +92,7 @@ function LoadedRange({ context, session, rows, loaded, filter, isSorted }: Messa
 }
 
 /** Counts the records in the current view: the topic's own count, or an estimate from offsets for part of it. */
-function countOf(
+function countRecords(
   { partitions, untilMs }: ReadContext,
   session: OpenSession,
   loaded: number,
@@ -105,18 +104,18 @@ function countOf(
     const about = Math.max(loaded, session.session?.recordsAtMost ?? 0)
     return window.atStart && window.atEnd ? { records: loaded, hasGaps: false } : { records: about, hasGaps: true }
   }
-  const isWhole = partitions === null && untilMs === null
-  return isWhole && topic !== undefined ? topic : { records, hasGaps: topic?.hasGaps ?? false }
+  if (partitions === null && topic !== undefined) return topic
+  return { records, hasGaps: topic?.hasGaps ?? false }
 }
 
-/** The rows of a time range start at its first record, which need not be that of the topic. */
+/** Says where the loaded rows begin: at the start of a time range, or at the topic's oldest record. */
 function startText({ session, window: { rows } }: OpenSession, zone: string): string {
   const startedAtMs = session?.startedAtMs ?? null
   const isRange = startedAtMs !== null && rows.every(row => row.damage !== undefined || row.timestampMs >= startedAtMs)
   return isRange ? words.fromTime(formatTime(startedAtMs, zone)) : words.fromFirst
 }
 
-/** `start` is null while earlier rows are not loaded. */
+/** Says how far the loaded rows reach. `start` is null while earlier rows are not loaded. */
 function reachText(start: string | null, atEnd: boolean): string {
   if (start === null) return atEnd ? words.toLast : ''
   return atEnd && start === words.fromFirst ? words.whole : start

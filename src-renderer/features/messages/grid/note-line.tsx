@@ -3,7 +3,7 @@ import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Banner, StaleBanner } from '../../../widgets/display/states.tsx'
 import { zonedNote } from './zoned-note.ts'
 import { startScan } from '../scan/scan-runs.ts'
-import { coverageOf, failureText } from '../scan/scan-state.ts'
+import { toScanCoverage, describeScanFailure } from '../scan/scan-state.ts'
 import type { ScanResult } from '../scan/use-search.ts'
 import type { Messages } from '../use-messages.ts'
 import { texts } from '../texts.ts'
@@ -15,7 +15,7 @@ import { positionName } from '../../../common/topics/partition-name.ts'
 import { openRecordHistory } from '../../../navigation/record-history.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { findAbsentOffset } from '../reading/absent-offset.ts'
-import { isTruncated } from './use-matching-rows.ts'
+import { hasTruncatedPreview } from './use-matching-rows.ts'
 
 /** Messages about the rows below, such as that there are none at the requested time, or that loading more failed. */
 export function NoteLine({ messages }: { readonly messages: Messages }) {
@@ -30,7 +30,7 @@ export function NoteLine({ messages }: { readonly messages: Messages }) {
         <CoverageNotice connection={connection} coverage={toCoverage(live.buffer.coverage.gaps, listPreviewGaps(messages))} />
       </>
     )
-  // If the session has such a gap, its note says the same.
+  // For these gaps, the session's note would only repeat the coverage notice.
   const isNoteRepeated = session.coverage.gaps.some(({ reason }) => reason === 'unreachable' || reason === 'limit')
   const note = isNoteRepeated ? null : (session.session?.note ?? null)
   const hasRows = session.window.rows.length > 0
@@ -46,7 +46,7 @@ export function NoteLine({ messages }: { readonly messages: Messages }) {
   )
 }
 
-/** Also offers the history of the offset that a link or a seek names, if the list has no record there. */
+/** Shows the session's note. If there is no record at the offset that a link or a seek names, offers that offset's history. */
 function StartNote({ messages, note }: { readonly messages: Messages; readonly note: string | null }) {
   const { context, reading, session } = messages
   const absent = session.session && findAbsentOffset(reading.choice, session.session.partitions, session.window)
@@ -76,14 +76,14 @@ export const QueryNotes = ({ explanation, matching, startAt, searching: { search
 
 /** Text that has not been submitted filters the rows on screen, which hold only the start of long values. */
 const listPreviewGaps = ({ matching, loaded }: Messages): Gap[] =>
-  matching.usesPreviews && loaded.some(isTruncated) ? [createGap('limit', { detail: texts.live.previewsOnly })] : []
+  matching.usesPreviews && loaded.some(hasTruncatedPreview) ? [createGap('limit', { detail: texts.live.previewsOnly })] : []
 
 function ScanNotes({ scan: { state, request } }: { readonly scan: ScanResult }) {
-  const failure = failureText(state)
+  const failure = describeScanFailure(state)
   return (
     <>
       {failure !== null && <Banner tone="bad">{failure}</Banner>}
-      <CoverageNotice connection={request.connection} coverage={coverageOf(state)} onRetry={() => startScan(request)} />
+      <CoverageNotice connection={request.connection} coverage={toScanCoverage(state)} onRetry={() => startScan(request)} />
     </>
   )
 }

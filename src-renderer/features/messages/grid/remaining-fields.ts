@@ -26,23 +26,26 @@ export function remainingFields(
   highlight: RegExp | null,
   redundant: readonly string[] = [],
 ): RemainingFields | null {
-  const columns = inColumns.filter(name => ![null, '…'].includes(firstFieldText(row, name)))
   if (row.value === null || inColumns.length === 0 || !hasJsonObject(row)) return null
+  const cellText = (name: string) => firstFieldText(row, name)
   const matches = (text: string | null | undefined) => highlight !== null && (text ?? '').search(highlight) >= 0
-  const omitted = redundant.filter(
-    name => firstFieldText(row, name) !== null && !matches(name) && !matches(firstFieldText(row, name)),
-  )
-  const isRepeated = (name: string) =>
-    columns.includes(name) || omitted.includes(name) || firstFieldText(row, name) === row.key?.text
-  const fields = flatFields(row.value.text, isRepeated)
-  const first = fields.findIndex(({ label, text }) => matches(label) || matches(text))
-  const isInColumn = matches(row.key?.text) || columns.some(name => matches(firstFieldText(row, name)))
-  if (first < 0 && !isInColumn && matches(row.value.text)) return null
-  return { fields: fields.slice(Math.max(0, first)), isShifted: first > 0 }
+  // A cell has an ellipsis if its field may lie beyond the end of the preview.
+  const filledColumns = inColumns.filter(name => cellText(name) !== null && cellText(name) !== '…')
+  const omitted = redundant.filter(name => cellText(name) !== null && !matches(name) && !matches(cellText(name)))
+  const isRepeated = (name: string) => filledColumns.includes(name) || omitted.includes(name) || cellText(name) === row.key?.text
+  const fields = flattenFields(row.value.text, isRepeated)
+  const firstMatch = fields.findIndex(({ label, text }) => matches(label) || matches(text))
+  const hasMatchInColumn = matches(row.key?.text) || filledColumns.some(name => matches(cellText(name)))
+  const matchSpansFields = firstMatch < 0 && !hasMatchInColumn && matches(row.value.text)
+  if (matchSpansFields) return null
+  return { fields: fields.slice(Math.max(0, firstMatch)), isShifted: firstMatch > 0 }
 }
 
-/** A JSON object, which may be cut off, without quotes, colons and commas. Numbers stay as they were written. */
-function flatFields(json: string, isLeftOut: (name: string) => boolean): ShownField[] {
+/**
+ * Lists the values of a JSON object, which may be cut off, without quotes, colons and commas. Numbers stay as they were written.
+ * For example, `{"id":7,"to":{"city":"Lyon"}}` is shown as `id 7 to {city Lyon}`.
+ */
+function flattenFields(json: string, isLeftOut: (name: string) => boolean): ShownField[] {
   const tokens = tokenize(json)
   const fields: ShownField[] = []
   let depth = 0
@@ -50,27 +53,32 @@ function flatFields(json: string, isLeftOut: (name: string) => boolean): ShownFi
   let isSkipping = false
   for (const [index, { token, at }] of tokens.entries()) {
     const isName = tokens[index + 1]?.token === ':'
-    if (isName && depth === 1) isSkipping = isLeftOut(textOf(token))
+    if (isName && depth === 1) isSkipping = isLeftOut(unquote(token))
     const opens = '{['.includes(token)
     const closes = '}]'.includes(token)
-    const isOuter = depth === (closes ? 1 : 0)
-    depth += opens ? 1 : closes ? -1 : 0
-    if (isSkipping || isOuter || ':,'.includes(token)) continue
+    const isOutermostBrace = depth === (closes ? 1 : 0)
+    if (opens) depth += 1
+    else if (closes) depth -= 1
+    if (isSkipping || isOutermostBrace || ':,'.includes(token)) continue
     if (closes) label += token
     else if (opens) label += spaceAfter(label) + token
-    else if (isName) label += `${spaceAfter(label)}${textOf(token)} `
+    else if (isName) label += `${spaceAfter(label)}${unquote(token)} `
     else {
-      fields.push({ at, label: label + spaceAfter(label), text: textOf(token) })
+      fields.push({ at, label: label + spaceAfter(label), text: unquote(token) })
       label = ''
     }
     if (closes && tokens[index + 1]?.token === ',') label += ' '
   }
+  // What is left of the label is closing brackets, or a name whose value was cut off.
   return label.trim() === '' ? fields : [...fields, { at: json.length, label: label.trimEnd(), text: '' }]
 }
 
 /** An empty label follows a value, which needs a space after it. */
 const spaceAfter = (label: string): string => (label === '' ? ' ' : '')
 
-/** A string without its quotes, unless it is empty. It may be cut off. */
-const textOf = (token: string): string =>
-  token.startsWith('"') && token !== '""' ? (parseString(token) ?? token.slice(1)).replaceAll(/\s+/g, ' ') : token
+/** Removes the quotes of a string, which may be cut off. Empty strings and other tokens stay as they are. */
+function unquote(token: string): string {
+  if (!token.startsWith('"') || token === '""') return token
+  const text = parseString(token) ?? token.slice(1)
+  return text.replaceAll(/\s+/g, ' ')
+}

@@ -3,21 +3,21 @@ import { decoderTitle } from '../../../common/decoders/decoder-choice.ts'
 import { texts } from '../texts.ts'
 
 /** How keys or values were decoded, and why. */
-export interface PartFormat {
+export interface DetectedFormat {
   readonly title: string
   readonly reason: string
 }
 
 export interface RowFormats {
-  readonly key: PartFormat | null
-  readonly value: PartFormat | null
+  readonly key: DetectedFormat | null
+  readonly value: DetectedFormat | null
 }
 
 /** The number of rows checked. Most topics have one format. */
 const sampleRows = 50
 
 /** The formats of all keys or values, the most frequent first. Null if no row has any. */
-export function formatOf(rows: readonly RecordRow[], part: 'key' | 'value'): PartFormat | null {
+export function detectFormat(rows: readonly RecordRow[], part: 'key' | 'value'): DetectedFormat | null {
   const sample = samplePreviews(rows, part)
   const counts = new Map<string, number>()
   for (const { decoder } of sample) counts.set(decoder, (counts.get(decoder) ?? 0) + 1)
@@ -40,7 +40,7 @@ function samplePreviews(rows: readonly RecordRow[], part: 'key' | 'value'): Prev
   return sample
 }
 
-export const formatsOf = (rows: readonly RecordRow[]): RowFormats => ({
-  key: formatOf(rows, 'key'),
-  value: formatOf(rows, 'value'),
+export const detectFormats = (rows: readonly RecordRow[]): RowFormats => ({
+  key: detectFormat(rows, 'key'),
+  value: detectFormat(rows, 'value'),
 })

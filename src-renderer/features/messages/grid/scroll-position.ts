@@ -90,15 +90,13 @@ interface OpeningInput {
  */
 export function openingRow(input: OpeningInput): 'start' | 'end' | number {
   const { rows, session, reopenAt } = input
-  const lastIndex = reopenAt === null ? -1 : rows.findIndex(row => rowKey(row) === reopenAt)
-  if (lastIndex >= 0 && !input.isLive) return lastIndex
   if (input.isLive) return 'end'
+  const selectedIndex = reopenAt === null ? -1 : rows.findIndex(row => rowKey(row) === reopenAt)
+  if (selectedIndex >= 0) return selectedIndex
   if (!input.isReading || input.isFiltered) return input.opensAtNewestMatch ? 'end' : 'start'
   if (session === null) return 'start'
   if (session.firstDirection === 'backward') return 'end'
-  const from = new Map(session.partitions.map(({ partition }, index) => [partition, session.anchor[index] as number]))
-  return Math.max(
-    0,
-    rows.findIndex(row => row.offset >= (from.get(row.partition) ?? 0)),
-  )
+  const startOffsets = new Map(session.partitions.map(({ partition }, index) => [partition, session.anchor[index] as number]))
+  const startIndex = rows.findIndex(row => row.offset >= (startOffsets.get(row.partition) ?? 0))
+  return Math.max(0, startIndex)
 }

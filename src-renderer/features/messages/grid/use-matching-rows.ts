@@ -16,7 +16,7 @@ const debounceMs = 300
 /** Rows that are far apart, such as matches of a search, would take too long to read again. */
 const offsetsMax = 50_000
 
-export const isTruncated = ({ key, value, headers, headerCount }: RecordRow): boolean =>
+export const hasTruncatedPreview = ({ key, value, headers, headerCount }: RecordRow): boolean =>
   headerCount > headers.length || [key, value, ...headers.map(header => header.value)].some(part => part?.truncated === true)
 
 interface MatchingRows {
@@ -28,15 +28,18 @@ interface MatchingRows {
   readonly state: 'done' | 'waiting' | 'scanning' | 'skipped'
   /** Whether the query consists of words, which are applied to the rows' previews. */
   readonly usesPreviews: boolean
-  /** That of the previous query, until the rows have been scanned. */
+  /** Until the rows have been scanned, this is the explanation of the previous query. */
   readonly explanation: QueryExplanation | undefined
   readonly isExplanationOutdated: boolean
 }
 
 /**
- * Filters the loaded rows with the same filter that Enter would submit. Words are applied at once. Rows hold only a preview of long values,
- * so truncated ones are also scanned, except in the live view. Only the worker evaluates conditions, so for them all rows are scanned.
- * So they are for words that may have been misread, which only the worker can explain.
+ * Filters the loaded rows with the same filter that Enter would submit. Plain words are matched against the rows' previews at once. In
+ * addition, the search worker scans:
+ * - for a single word, the rows whose preview is truncated;
+ * - for other words, all rows, because only the worker can explain a query that may have been misread;
+ * - for conditions, all rows, because only the worker evaluates them.
+ * In the live view, words are only matched against the previews.
  */
 export function useMatchingRows(
   context: ReadContext,
@@ -48,7 +51,7 @@ export function useMatchingRows(
   const usesPreviews = matchesPreview !== undefined
   const candidates = useMemo(() => {
     if (filter === null || (usesPreviews && isLive)) return []
-    return isOneWord(filter) ? loaded.filter(isTruncated) : loaded
+    return isOneWord(filter) ? loaded.filter(hasTruncatedPreview) : loaded
   }, [loaded, filter, usesPreviews, isLive])
   const { result, isScanning } = useRowScan(context, filter, candidates)
   const isWaiting = !usesPreviews && isScanning && result === undefined
@@ -60,11 +63,17 @@ export function useMatchingRows(
   }, [loaded, filter, isSkipped, matchesPreview, result, context.start])
   const last = useLast(isWaiting ? undefined : current)
   const rows = useMemo(() => (isWaiting ? keepLoaded(last ?? [], loaded) : current), [isWaiting, last, loaded, current])
-  const state = isWaiting ? 'waiting' : isSkipped ? 'skipped' : isScanning ? 'scanning' : 'done'
+  const state = chooseState({ isWaiting, isSkipped, isScanning })
   const isExplained = candidates.length > 0 && candidates === loaded && result?.hasFailed !== true
   const lastExplanation = useLast(isExplained ? result?.explanation : noExplanation)
   const explanation = isExplained ? (result?.explanation ?? lastExplanation) : undefined
   return { rows, state, usesPreviews, explanation, isExplanationOutdated: isExplained && result === undefined }
+}
+
+function chooseState(flags: Readonly<Record<'isWaiting' | 'isSkipped' | 'isScanning', boolean>>): MatchingRows['state'] {
+  if (flags.isWaiting) return 'waiting'
+  if (flags.isSkipped) return 'skipped'
+  return flags.isScanning ? 'scanning' : 'done'
 }
 
 const isOneWord = (filter: ScanFilter): boolean => filter.kind === 'query' && /^[\p{L}\p{N}][\p{L}\p{N}_-]*$/u.test(filter.text)
@@ -104,7 +113,7 @@ function useRowScan(context: ReadContext, filter: ScanFilter | null, rows: reado
     const timer = setTimeout(() => {
       void scanNewRows(before, latestRows.current, abort.signal)
         .catch(() => ({ ...before, hasFailed: true }))
-        .then(scan => abort.signal.aborted || setLast(scan))
+        .then(scan => (abort.signal.aborted ? undefined : setLast(scan)))
     }, debounceMs)
     return () => {
       clearTimeout(timer)
@@ -119,7 +128,8 @@ async function scanNewRows(before: RowScan, rows: readonly RecordRow[], signal: 
   const { connection, topic, isolation, keyDecoder, valueDecoder } = context
   const ranges = findRanges(rows.filter(row => !before.matches.has(rowKey(row))))
   const failed = { ...before, hasFailed: true }
-  if (ranges.reduce((sum, it) => sum + it.toOffset - it.fromOffset, 0) > offsetsMax) return failed
+  const offsetCount = ranges.reduce((sum, range) => sum + range.toOffset - range.fromOffset, 0)
+  if (offsetCount > offsetsMax) return failed
   const request = { connection, topic, isolation, keyDecoder, valueDecoder, filter, ranges, hitsMax: offsetsMax + 1 }
   const hits = new Set<string>()
   for await (const item of bridge.stream('records.scan', request, signal)) {

@@ -93,7 +93,7 @@ export function useMessageColumns(input: ColumnsInput): MessageColumns {
   const { shown, layout, template, resize, show, reset } = useColumnLayout(storageKey, informative, roomPx)
   const showColumn = useLatestValue((id: string, isShown: boolean) => {
     const field = storedCount > 0 ? fitted.firstFields.find(({ name }) => id === `first ${name}`) : undefined
-    // Once the user has chosen fields, only those get columns.
+    // Once the user has chosen fields, only those get columns, so showing an automatic field means adding it to them.
     if (field === undefined) show(id, isShown)
     else input.setFields([...appendColumnPaths(input.fields, [{ root: 'value', steps: [field.name] }])])
   })
@@ -105,7 +105,7 @@ export function useMessageColumns(input: ColumnsInput): MessageColumns {
   return { all, choice, fields: shownFields, rowFields: fields, automaticFields: fitted.automaticFields }
 }
 
-/** Starts over with another decoder, which changes what the rows contain. */
+/** Extends the profile with each set of rows. It starts over when a decoder changes, since the rows then have other content. */
 function useProfile({ context, rows }: ColumnsInput): ColumnProfile {
   const decoders = `${context.keyDecoder} ${context.valueDecoder}`
   const [known, setKnown] = useState({ decoders, profile: emptyProfile })

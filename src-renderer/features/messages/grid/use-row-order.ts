@@ -18,12 +18,14 @@ export function useRowOrder({ rows: loaded, context, reading, live }: Messages, 
   const { start } = context
   const rows = useMemo(() => {
     if (column === undefined || chosen === null) return loaded
-    // In the order of time, rows from before the start are context. Sorted in, they would pass for a part of the range.
+    // Rows from before the start are only loaded as context. Once sorted, they would seem to belong to the range.
     const inRange = loaded.filter(row => isAfterStart(row, start))
     return sortMessages(inRange, column, chosen)
   }, [loaded, start, column, chosen])
-  const sortBy = (next: Sorting) =>
-    setSorting(next.column === 'time' && next.descending === defaultOrder.descending ? null : next)
+  const sortBy = (next: Sorting) => {
+    const isDefault = next.column === 'time' && next.descending === defaultOrder.descending
+    setSorting(isDefault ? null : next)
+  }
   /** Clicks on a title sort ascending, then descending, and then return to the order of time. */
   const toggle = (id: string) => {
     if (id === 'time') sortBy(byColumn === null ? { ...byTime, descending: !byTime.descending } : byTime)

@@ -64,14 +64,14 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
     const { firstIndex: shown, isOpened } = before.current
     if (isOpened) keepInView(element, latest.current)
     const next = {
-      topPx: topOf(element, latest.current.isReversed),
+      topPx: measureTopPx(element, latest.current.isReversed),
       heightPx: element.clientHeight,
       firstIndex: isOpened ? shown : null,
     }
     lastTopPx.current = next.topPx
     const { onTopRow, rows: all, rowHeightPx: rowPx } = latest.current
     onTopRow(all[Math.round(next.topPx / rowPx)])
-    setView(known => (isSame(known, next) ? known : next))
+    setView(known => (isSameFrame(known, next) ? known : next))
   }, [frame, latest])
 
   useLayoutEffect(() => {
@@ -79,13 +79,13 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
     // An empty list has lost its scroll position, so the next rows open anew.
     if (rows.length === 0) before.current.isOpened = false
     if (element === null || rows.length === 0) return
-    const move = (before.current.firstIndex - firstIndex) * rowHeightPx
-    const to = (topPx: number) => scrollTo(element, isReversed, topPx)
-    if (!before.current.isOpened) to(openingTop(input.opensAt, rows.length, rowHeightPx, element.clientHeight))
-    else if (follows) to(element.scrollHeight)
+    const shiftPx = (before.current.firstIndex - firstIndex) * rowHeightPx
+    const scroll = (topPx: number) => scrollTo(element, isReversed, topPx)
+    if (!before.current.isOpened) scroll(openingTop(input.opensAt, rows.length, rowHeightPx, element.clientHeight))
+    else if (follows) scroll(element.scrollHeight)
     // A reversed list grows at the top, so scroll by that growth to keep the visible rows in place.
-    else if (isReversed) element.scrollTop += element.scrollHeight - before.current.scrollPx - move
-    else if (move !== 0) element.scrollTop += move
+    else if (isReversed) element.scrollTop += element.scrollHeight - before.current.scrollPx - shiftPx
+    else if (shiftPx !== 0) element.scrollTop += shiftPx
     before.current = { firstIndex, isOpened: true, scrollPx: element.scrollHeight }
     measure()
   }, [frame, rows, firstIndex, rowHeightPx, follows, isReversed, input.opensAt, measure])
@@ -98,7 +98,7 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
     scrolled() {
       const element = frame.current
       if (element === null) return
-      const topPx = topOf(element, isReversed)
+      const topPx = measureTopPx(element, isReversed)
       // Making the window taller also changes the scroll position, but the end of the list stays in view.
       const isAtEnd = isAtBottom({ ...shape, topPx, heightPx: element.clientHeight })
       // Opening the inspector also moves the list, so only movement since the last measurement counts as the user's scrolling.
@@ -128,17 +128,17 @@ function useResize(frame: RefObject<HTMLDivElement | null>, onResize: () => void
 }
 
 /** How far the list is scrolled from its first row. */
-const topOf = (element: HTMLElement, isReversed: boolean): number =>
+const measureTopPx = (element: HTMLElement, isReversed: boolean): number =>
   isReversed ? Math.max(0, element.scrollHeight - element.clientHeight - element.scrollTop) : element.scrollTop
 
 const revealRow = (element: HTMLElement, isReversed: boolean, index: number, rowHeightPx: number): void =>
-  scrollTo(element, isReversed, revealingTop(index, rowHeightPx, topOf(element, isReversed), element.clientHeight))
+  scrollTo(element, isReversed, revealingTop(index, rowHeightPx, measureTopPx(element, isReversed), element.clientHeight))
 
 function scrollTo(element: HTMLElement, isReversed: boolean, topPx: number): void {
   element.scrollTop = isReversed ? element.scrollHeight - element.clientHeight - topPx : topPx
 }
 
-const isSame = (one: MeasuredFrame, other: MeasuredFrame): boolean =>
+const isSameFrame = (one: MeasuredFrame, other: MeasuredFrame): boolean =>
   one.topPx === other.topPx && one.heightPx === other.heightPx && one.firstIndex === other.firstIndex
 
 type Latest = ScrollInput & { readonly shape: ScrollShape }
@@ -146,20 +146,26 @@ type Latest = ScrollInput & { readonly shape: ScrollShape }
 /** Keeps loading rows while an edge is near, since one page may not be enough. At the end of the topic, polls for new records. */
 function useLoadingAtEdges(frame: RefObject<HTMLDivElement | null>, rows: readonly RecordRow[], latest: RefObject<Latest>): void {
   useEffect(() => {
-    const load = () =>
-      frame.current !== null && document.visibilityState === 'visible' && loadAtEdges(frame.current, latest.current)
+    const load = () => {
+      if (frame.current === null || document.visibilityState !== 'visible') return 'hidden'
+      return loadAtEdges(frame.current, latest.current)
+    }
     load()
-    const timer = setInterval(() => load() === 'far' && latest.current.onFarFromEnd(), newRecordsEveryMs)
+    const timer = setInterval(() => {
+      const distanceToEnd = load()
+      if (distanceToEnd === 'far') latest.current.onFarFromEnd()
+    }, newRecordsEveryMs)
     return () => clearInterval(timer)
   }, [frame, rows, latest])
 }
 
+/** Requests more rows at each edge that is near. Returns whether the end of the list is near. */
 function loadAtEdges(
   element: HTMLElement,
   { rows, rowHeightPx, isReversed, onNearStart, onNearEnd }: Latest,
 ): 'near' | 'far' | 'hidden' {
   if (element.clientHeight === 0) return 'hidden'
-  const shape = { topPx: topOf(element, isReversed), heightPx: element.clientHeight, rowHeightPx, rows: rows.length }
+  const shape = { topPx: measureTopPx(element, isReversed), heightPx: element.clientHeight, rowHeightPx, rows: rows.length }
   // An empty topic is at its end, so its first record is requested too.
   if (rows.length > 0 && isNearStart(shape)) onNearStart()
   if (rows.length > 0 && !isNearEnd(shape)) return 'far'

@@ -59,8 +59,11 @@ function DamageCell({ offset, damage }: { readonly offset: number; readonly dama
   )
 }
 
-/** More do not fit on a screen, and each one costs time while scrolling. */
+/** More fields do not fit on a screen, and each one costs time while scrolling. */
 const fieldsShownMax = 16
+
+/** The first label may start with brackets that close fields which are not shown. */
+const trimClosingBrackets = (label: string): string => label.replace(/^[\]} ]+/, '')
 
 function ValueText({ row, highlight, inColumns, redundantFields }: ValueCellProps) {
   if (row.value === null)
@@ -83,7 +86,7 @@ function ValueText({ row, highlight, inColumns, redundantFields }: ValueCellProp
       {fields.slice(0, fieldsShownMax).map(({ at, label, text }, index) => (
         <span key={at} data-at={at}>
           <span className="muted">
-            <Marked text={index === 0 ? label.replace(/^[\]} ]+/, '') : label} highlight={highlight} />
+            <Marked text={index === 0 ? trimClosingBrackets(label) : label} highlight={highlight} />
           </span>
           <Marked text={text} highlight={highlight} />
         </span>

@@ -2,32 +2,36 @@ import { memo, useRef, useState, type CSSProperties, type KeyboardEvent, type Po
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import type { TimesInView } from '../grid/list-frame.ts'
 import { axisTimes, brushRange, bucketsBetween, bucketText, movedBrush } from './histogram-scale.ts'
-import type { Brush, Bucket, TimeAxis } from './histogram-scale.ts'
+import type { Brush, HistogramBucket, BucketAxis } from './histogram-scale.ts'
 import { texts as words } from './texts.ts'
 import styles from './histogram.module.css'
 
-export interface BarsProps {
-  readonly axis: TimeAxis
-  readonly buckets: readonly Bucket[]
+export interface HistogramBarsProps {
+  readonly axis: BucketAxis
+  readonly buckets: readonly HistogramBucket[]
   readonly inView: TimesInView | null
   /** The time range that is being read, which is highlighted. */
   readonly chosen: { readonly fromMs: number; readonly untilMs: number } | null
   readonly onChoose: (fromMs: number, untilMs: number) => void
 }
 
+/** Ends before it begins, and so contains no bucket. */
+const emptyRange: Brush = [1, 0]
+
 /** One bar for each bucket, in the order of the rows. A click, dragging, or the arrow keys and Enter select a time range. */
-export function Bars({ axis, buckets, inView, chosen, onChoose }: BarsProps) {
+export function HistogramBars({ axis, buckets, inView, chosen, onChoose }: HistogramBarsProps) {
   const zone = useTimeZone()
   const count = buckets.length
   const isNewestFirst = inView?.isNewestFirst ?? true
   const { brush, shown, handlers } = useBrush(count, isNewestFirst, range => onChoose(...brushRange(axis, range)))
-  const topOf = (edge: number) => ((isNewestFirst ? count - edge : edge) / count) * 100
-  const boxOf = ([a, b]: Brush): CSSProperties => ({
-    top: `${Math.min(topOf(Math.min(a, b)), topOf(Math.max(a, b) + 1))}%`,
+  const toTopPercent = (edge: number) => ((isNewestFirst ? count - edge : edge) / count) * 100
+  const toBoxStyle = ([a, b]: Brush): CSSProperties => ({
+    top: `${Math.min(toTopPercent(Math.min(a, b)), toTopPercent(Math.max(a, b) + 1))}%`,
     height: `${((Math.abs(a - b) + 1) / count) * 100}%`,
   })
-  const rowsAt = inView && bucketsBetween(axis, count, inView.fromMs, inView.toMs + 1)
-  const [from, to] = (chosen && bucketsBetween(axis, count, chosen.fromMs, chosen.untilMs)) ?? [1, 0]
+  const bucketsInView = inView && bucketsBetween(axis, count, inView.fromMs, inView.toMs + 1)
+  const chosenBuckets = chosen && bucketsBetween(axis, count, chosen.fromMs, chosen.untilMs)
+  const [from, to] = chosenBuckets ?? emptyRange
   const text = shown === null ? words.noRange : bucketText(axis, buckets, shown, zone)
   const labels = axisTimes(axis, count, zone)
   const labelChars = Math.max(0, ...labels.flatMap(label => label.text.split('\n')).map(line => line.length))
@@ -49,14 +53,14 @@ export function Bars({ axis, buckets, inView, chosen, onChoose }: BarsProps) {
     >
       <BarShapes buckets={buckets} chosenFrom={from} chosenTo={to} />
       {labels.map(({ edge, text: time }) => (
-        <span key={edge} className={styles.time} style={{ top: `${topOf(edge)}%` }} aria-hidden>
+        <span key={edge} className={styles.time} style={{ top: `${toTopPercent(edge)}%` }} aria-hidden>
           {time}
         </span>
       ))}
-      {rowsAt !== null && <div className={styles.inView} style={boxOf(rowsAt)} data-in-view />}
-      {brush !== null && <div className={styles.brush} style={boxOf(brush)} />}
+      {bucketsInView !== null && <div className={styles.inView} style={toBoxStyle(bucketsInView)} data-in-view />}
+      {brush !== null && <div className={styles.brush} style={toBoxStyle(brush)} />}
       {shown !== null && (
-        <div className={styles.tip} style={{ top: `${topOf(shown[1] + 0.5)}%` }} role="tooltip">
+        <div className={styles.tip} style={{ top: `${toTopPercent(shown[1] + 0.5)}%` }} role="tooltip">
           {text}
         </div>
       )}
@@ -84,7 +88,8 @@ function useBrush(count: number, isNewestFirst: boolean, onDone: (range: Brush) 
       const middle = Math.floor((count - 1) / 2)
       const moved = movedBrush(brush ?? [middle, middle], event, count - 1, isNewestFirst)
       if (moved !== undefined) setBrush(moved)
-      else if (brush !== null && ['Enter', 'Escape'].includes(event.key)) end(event.key === 'Enter' ? brush : null)
+      else if (brush !== null && event.key === 'Enter') end(brush)
+      else if (brush !== null && event.key === 'Escape') end(null)
       else return
       event.preventDefault()
     },
@@ -99,7 +104,9 @@ function useBrush(count: number, isNewestFirst: boolean, onDone: (range: Brush) 
       setHovered(bucket)
       if (isDragging.current) setBrush(before => [before?.[0] ?? bucket, bucket])
     },
-    onPointerUp: () => isDragging.current && end(brush),
+    onPointerUp() {
+      if (isDragging.current) end(brush)
+    },
     onPointerCancel: () => end(null),
     onPointerLeave: () => setHovered(null),
     onBlur: () => end(null),
@@ -109,7 +116,7 @@ function useBrush(count: number, isNewestFirst: boolean, onDone: (range: Brush) 
 }
 
 interface ShapesProps {
-  readonly buckets: readonly Bucket[]
+  readonly buckets: readonly HistogramBucket[]
   readonly chosenFrom: number
   readonly chosenTo: number
 }

@@ -6,9 +6,9 @@ import type { ScanState } from '../scan/scan-state.ts'
 import { texts as words } from './texts.ts'
 
 /** Where the buckets begin and how long they are. With `hasGaps`, not every offset in them has a record. */
-export type TimeAxis = Pick<Histogram, 'fromMs' | 'bucketMs' | 'isEstimate'> & { readonly hasGaps: boolean }
+export type BucketAxis = Pick<Histogram, 'fromMs' | 'bucketMs' | 'isEstimate'> & { readonly hasGaps: boolean }
 
-export interface Bucket {
+export interface HistogramBucket {
   /** Null for a bucket that is newer than the last count. */
   readonly records: number | null
   /** How many offsets the search has covered. Null without a search, or if offsets cannot be mapped to times. */
@@ -23,28 +23,41 @@ export type Brush = readonly [number, number]
 type Search = Pick<ScanState, 'rows' | 'whole' | 'remaining'>
 
 /** Builds the buckets, extended up to the newest record in the list. A far outlier is ignored, because it would squeeze the other bars. */
-export function buildBuckets(data: Histogram, search: Search | undefined, newestMs: number): Bucket[] {
-  const indexOf = (atMs: number) => Math.floor((atMs - data.fromMs) / data.bucketMs)
-  const needed = indexOf(newestMs) + 1
-  const length = needed > data.counts.length && needed <= 2 * data.counts.length ? needed : data.counts.length
+export function buildBuckets(data: Histogram, search: Search | undefined, newestMs: number): HistogramBucket[] {
+  const findBucket = (atMs: number) => Math.floor((atMs - data.fromMs) / data.bucketMs)
+  const counted = data.counts.length
+  const needed = findBucket(newestMs) + 1
+  const length = needed > counted && needed <= 2 * counted ? needed : counted
   const hits = new Map<number, number>()
-  for (const { timestampMs, damage } of search?.rows ?? [])
-    if (damage === undefined) hits.set(indexOf(timestampMs), (hits.get(indexOf(timestampMs)) ?? 0) + 1)
-  const [whole, left] = [search?.whole, search?.remaining ?? search?.whole].map(ranges => ranges && offsetsIn(data, ranges))
+  for (const { timestampMs, damage } of search?.rows ?? []) {
+    if (damage !== undefined) continue
+    const index = findBucket(timestampMs)
+    hits.set(index, (hits.get(index) ?? 0) + 1)
+  }
+  const searched = countSearchedOffsets(data, search)
   return Array.from({ length }, (_, index) => ({
     records: data.counts[index] ?? null,
-    searched: whole?.[index] === undefined || data.isEstimate === true ? null : whole[index] - (left?.[index] ?? 0),
+    searched: searched[index] ?? null,
     hits: search === undefined ? null : (hits.get(index) ?? 0),
   }))
 }
 
+/** Returns how many offsets the search has covered in each bucket, or an empty list if that is unknown. */
+function countSearchedOffsets(data: Histogram, search: Search | undefined): number[] {
+  if (!search?.whole || data.isEstimate === true) return []
+  const remaining = countOffsets(data, search.remaining ?? search.whole)
+  return countOffsets(data, search.whole).map((total, index) => total - (remaining[index] ?? 0))
+}
+
 /** How many offsets of the ranges lie in each bucket. */
-function offsetsIn(data: Histogram, ranges: readonly OffsetRange[]): number[] {
-  const edgesOf = new Map(data.offsets?.map(({ partition, edges }) => [partition, edges]))
+function countOffsets(data: Histogram, ranges: readonly OffsetRange[]): number[] {
+  const edgesByPartition = new Map(data.offsets?.map(({ partition, edges }) => [partition, edges]))
   return data.counts.map((_, index) =>
     ranges.reduce((sum, { partition, fromOffset, toOffset }) => {
-      const edges = edgesOf.get(partition)
-      return sum + Math.max(0, Math.min(toOffset, edges?.[index + 1] ?? 0) - Math.max(fromOffset, edges?.[index] ?? 0))
+      const edges = edgesByPartition.get(partition)
+      const overlapFrom = Math.max(fromOffset, edges?.[index] ?? 0)
+      const overlapTo = Math.min(toOffset, edges?.[index + 1] ?? 0)
+      return sum + Math.max(0, overlapTo - overlapFrom)
     }, 0),
   )
 }
@@ -56,7 +69,7 @@ export function barHeights(counts: readonly number[]): number[] {
 }
 
 /** The time range of the selected buckets, from the start of the first to the end of the last. */
-export const brushRange = ({ fromMs, bucketMs }: TimeAxis, brush: Brush): [fromMs: number, untilMs: number] => [
+export const brushRange = ({ fromMs, bucketMs }: BucketAxis, brush: Brush): [fromMs: number, untilMs: number] => [
   fromMs + Math.min(...brush) * bucketMs,
   fromMs + (Math.max(...brush) + 1) * bucketMs,
 ]
@@ -77,27 +90,36 @@ export function movedBrush(
 }
 
 /** The first and the last of `count` buckets that a time range touches, or null if it touches none. */
-export function bucketsBetween(axis: TimeAxis, count: number, fromMs: number, untilMs: number): Brush | null {
+export function bucketsBetween(axis: BucketAxis, count: number, fromMs: number, untilMs: number): Brush | null {
   const first = Math.max(0, Math.floor((fromMs - axis.fromMs) / axis.bucketMs))
   const last = Math.min(count, Math.ceil((untilMs - axis.fromMs) / axis.bucketMs)) - 1
   return first <= last ? [first, last] : null
 }
 
+/** Where the parts of a formatted time, such as `2026-11-20 14:03:00.000`, start and end. */
+const timeStart = { year: 0, month: 5, hour: 11, minute: 14 }
+const timeEnd = { day: 10, minute: 16, second: 19, millisecond: 23 }
+
 /** For example `1,204 records · 12 found · 2026-11-20 14:03:00.000 to 14:04:00.000`. */
-export function bucketText(axis: TimeAxis, buckets: readonly Bucket[], brush: Brush, zone: string): string {
+export function bucketText(axis: BucketAxis, buckets: readonly HistogramBucket[], brush: Brush, zone: string): string {
   const selected = buckets.slice(Math.min(...brush), Math.max(...brush) + 1)
-  const sum = (name: keyof Bucket) =>
-    selected.some(it => it[name] === null) ? null : selected.reduce((all, it) => all + (it[name] ?? 0), 0)
-  const total: Bucket = { records: sum('records'), searched: sum('searched'), hits: sum('hits') }
-  const [from = '', until = ''] = brushRange(axis, brush).map(atMs => formatTime(atMs, zone))
+  const sum = (name: keyof HistogramBucket) => {
+    const isUnknown = selected.some(bucket => bucket[name] === null)
+    return isUnknown ? null : selected.reduce((all, bucket) => all + (bucket[name] ?? 0), 0)
+  }
+  const total: HistogramBucket = { records: sum('records'), searched: sum('searched'), hits: sum('hits') }
+  const [fromMs, untilMs] = brushRange(axis, brush)
+  const from = formatTime(fromMs, zone)
+  const until = formatTime(untilMs, zone)
+  const isSameDay = from.slice(0, timeEnd.day) === until.slice(0, timeEnd.day)
   return [
     total.records === null ? words.notCounted : recordsText({ ...axis, records: total.records }),
     ...searchText(total),
-    `${from} to ${from.slice(0, 10) === until.slice(0, 10) ? until.slice(11) : until}`,
+    `${from} to ${isSameDay ? until.slice(timeStart.hour) : until}`,
   ].join(' · ')
 }
 
-function searchText({ records, searched, hits }: Bucket): string[] {
+function searchText({ records, searched, hits }: HistogramBucket): string[] {
   if (hits === null || records === 0) return []
   if (searched !== null && searched === records) return [words.found(hits)]
   if (hits > 0 || (searched ?? 0) > 0) return [words.partlySearched(hits)]
@@ -121,18 +143,32 @@ export function stepText(bucketMs: number): string {
 const labelsMax = 7
 
 /** The bucket edges that get a label: a few round times, as short as the range allows. A year or a date has its own line. */
-export function axisTimes(axis: TimeAxis, count: number, zone: string): { readonly edge: number; readonly text: string }[] {
+export function axisTimes(axis: BucketAxis, count: number, zone: string): { readonly edge: number; readonly text: string }[] {
   const { fromMs, bucketMs } = axis
   const spanMs = count * bucketMs
   const stepMs = roundDurationsMs.find(step => step % bucketMs === 0 && spanMs / step <= labelsMax) ?? spanMs
-  const end = stepMs >= dayMs ? 10 : stepMs >= minuteMs ? 16 : stepMs >= 1_000 ? 19 : 23
-  const start = spanMs > 365 * dayMs ? 0 : spanMs > dayMs ? 5 : stepMs >= 1_000 ? 11 : 14
-  return Array.from({ length: count - 1 }, (_, index) => index + 1)
+  const start = findLabelStart(spanMs, stepMs)
+  const end = findLabelEnd(stepMs)
+  const formatLabel = (atMs: number) => formatTime(atMs, zone).slice(start, end).replace(afterYearOrDate, '\n')
+  const innerEdges = Array.from({ length: count - 1 }, (_, index) => index + 1)
+  return innerEdges
     .filter(edge => (fromMs + edge * bucketMs) % stepMs === 0)
-    .map(edge => ({
-      edge,
-      text: formatTime(fromMs + edge * bucketMs, zone)
-        .slice(start, end)
-        .replace(/(?<=^\d{4})-| /, '\n'),
-    }))
+    .map(edge => ({ edge, text: formatLabel(fromMs + edge * bucketMs) }))
+}
+
+/** The hyphen after a year, or else the space after a date. */
+const afterYearOrDate = /(?<=^\d{4})-| /
+
+/** A label omits the units that are much larger than the whole range. */
+function findLabelStart(spanMs: number, stepMs: number): number {
+  if (spanMs > 365 * dayMs) return timeStart.year
+  if (spanMs > dayMs) return timeStart.month
+  return stepMs >= 1_000 ? timeStart.hour : timeStart.minute
+}
+
+/** A label omits the units that are smaller than the step between labels. */
+function findLabelEnd(stepMs: number): number {
+  if (stepMs >= dayMs) return timeEnd.day
+  if (stepMs >= minuteMs) return timeEnd.minute
+  return stepMs >= 1_000 ? timeEnd.second : timeEnd.millisecond
 }

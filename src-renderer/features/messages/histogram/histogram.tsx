@@ -7,7 +7,7 @@ import { useWidth } from '../../../widgets/layout/use-width.ts'
 import { ListWidth, ReportTimesInView, type TimesInView } from '../grid/list-frame.ts'
 import type { ReadContext } from '../reading/read-context.ts'
 import type { ScanState } from '../scan/scan-state.ts'
-import { Bars, type BarsProps } from './bars.tsx'
+import { HistogramBars, type HistogramBarsProps } from './bars.tsx'
 import { buildBuckets, stepText } from './histogram-scale.ts'
 import { texts as words } from './texts.ts'
 import styles from './histogram.module.css'
@@ -17,7 +17,7 @@ const bucketsMax = 90
 const refreshMs = 30_000
 const catchUpMs = 5_000
 
-export interface WithHistogramProps extends Pick<BarsProps, 'chosen' | 'onChoose'> {
+export interface WithHistogramProps extends Pick<HistogramBarsProps, 'chosen' | 'onChoose'> {
   readonly context: Pick<ReadContext, 'connection' | 'topic' | 'partitions'>
   /** The search whose matches the list shows. */
   readonly search: ScanState | undefined
@@ -47,7 +47,7 @@ export function WithHistogram({ children, ...props }: WithHistogramProps) {
   )
 }
 
-type HistogramProps = Omit<WithHistogramProps, 'children'> & Pick<BarsProps, 'inView'>
+type HistogramProps = Omit<WithHistogramProps, 'children'> & Pick<HistogramBarsProps, 'inView'>
 
 function Histogram(props: HistogramProps) {
   const { search, inView } = props
@@ -62,18 +62,19 @@ function Histogram(props: HistogramProps) {
         {reason !== undefined && <span className={styles.reason}>{words.unavailable(reason)}</span>}
       </div>
     )
-  const warning = failure === undefined ? data.missing.length > 0 && words.missing(data.missing) : words.outdated
+  const missingText = data.missing.length > 0 ? words.missing(data.missing) : null
+  const warning = failure === undefined ? missingText : words.outdated
   return (
     <div className={styles.histogram}>
       <div className={styles.head} title={recordsText({ ...data, records: data.total })}>
-        {warning !== false && (
+        {warning !== null && (
           <span className="warn" role="img" aria-label={warning} title={warning}>
             <TriangleAlert aria-hidden />
           </span>
         )}
         <span className={styles.step}>{stepText(data.bucketMs)}</span>
       </div>
-      <Bars axis={data} buckets={buckets} inView={inView} chosen={props.chosen} onChoose={props.onChoose} />
+      <HistogramBars axis={data} buckets={buckets} inView={inView} chosen={props.chosen} onChoose={props.onChoose} />
       {data.isOverBudget === true && (
         <span className={styles.note} role="img" aria-label={words.overBudget} title={words.overBudget}>
           ≈<span className={styles.step}> {words.approximate}</span>
@@ -92,7 +93,8 @@ function useHistogram({ context, isShown, isLoadingRows }: HistogramProps, newes
   const { data, failure, asOfMs, reload } = useCall('records.histogram', hasBegun ? input : null, isShown ? { refreshMs } : {})
   // Reload only once for each newer record, because a record with an invalid timestamp never gets a bucket.
   const [reloadedForMs, setReloadedFor] = useState(0)
-  const missedMs = isShown && data !== undefined && newestMs >= data.toMs && newestMs > reloadedForMs ? newestMs : null
+  const hasUncountedRecord = data !== undefined && newestMs >= data.toMs
+  const missedMs = isShown && hasUncountedRecord && newestMs > reloadedForMs ? newestMs : null
   useEffect(() => {
     if (missedMs === null) return undefined
     const catchUp = () => {

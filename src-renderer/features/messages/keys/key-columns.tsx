@@ -5,7 +5,7 @@ import { formatCount } from '../../../../src-main/shared/text/numbers.ts'
 import { formatWindow } from '../../../common/records/key-text.ts'
 import { PartitionBadge } from '../../../widgets/display/marks.tsx'
 import type { Column } from '../../../widgets/table/column.ts'
-import { messageColumns, type ColumnOptions } from '../grid/columns.tsx'
+import { messageColumns, type MessageColumnOptions } from '../grid/columns.tsx'
 import { Marked } from '../grid/highlight.tsx'
 import { previewText, ValueCell } from '../grid/value-cell.tsx'
 import { comparedNames } from './keys-strip.tsx'
@@ -14,7 +14,7 @@ import styles from './keys.module.css'
 
 const words = texts.columns
 
-export interface KeyColumnOptions extends Omit<ColumnOptions, 'order' | 'firstFields'> {
+export interface KeyColumnOptions extends Omit<MessageColumnOptions, 'order' | 'firstFields'> {
   readonly isCompared: boolean
   /** Whether the field columns cover the whole value, whose column is then hidden by default. */
   readonly hasAllFields: boolean
@@ -226,7 +226,7 @@ function ChangeCell({ row, highlight }: ChangeCellProps) {
       </del>
     )
   if (state !== 'changed' || before === null) return <ValueCell row={record} highlight={highlight} />
-  if (changes === undefined) return <Change before={textOf(before)} now={textOf(record)} />
+  if (changes === undefined) return <Change before={readValueText(before)} now={readValueText(record)} />
   if (changes.length === 0) return <span className="faint">{words.sameFields}</span>
   return <Changes changes={changes} />
 }
@@ -246,11 +246,11 @@ const Change = ({ before, now }: Pick<FieldChange, 'before' | 'now'>) => (
   </>
 )
 
-const textOf = ({ value }: RecordRow): string => value?.text ?? ''
+const readValueText = ({ value }: RecordRow): string => value?.text ?? ''
 
 /** Describes a key's change as plain text, for copying. */
 function changeText({ state, record, before, changes }: KeyRow): string | null {
   if (state !== 'changed' || before === null) return (before ?? record).value?.text ?? null
-  if (changes === undefined) return `${textOf(before)} → ${textOf(record)}`
+  if (changes === undefined) return `${readValueText(before)} → ${readValueText(record)}`
   return changes.map(({ path, before: old, now }) => `${path}: ${old ?? '—'} → ${now ?? '—'}`).join(', ')
 }

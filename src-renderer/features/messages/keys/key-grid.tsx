@@ -70,7 +70,7 @@ export function KeyGrid(props: KeyGridProps) {
         >
           <TableHead {...choice} columns={choice.shown} sorting={props.sorting} onSort={props.onSort} onResize={choice.resize} />
           <div role="rowgroup" className={table.body} style={{ height: total * rowHeightPx }}>
-            {indexesOf(view).map(index => {
+            {listIndexes(view).map(index => {
               const row = list?.rows.get(index)
               return row === undefined ? null : (
                 <RowLine
@@ -96,7 +96,7 @@ export function KeyGrid(props: KeyGridProps) {
   )
 }
 
-const indexesOf = ({ from, to }: { readonly from: number; readonly to: number }): readonly number[] =>
+const listIndexes = ({ from, to }: { readonly from: number; readonly to: number }): readonly number[] =>
   Array.from({ length: Math.max(0, to - from) }, (_, index) => from + index)
 
 /** The rows on screen. */

@@ -1,7 +1,7 @@
 import type { KeysProgress } from '../../../../src-main/contract/views/keys.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { Banner, EmptyState } from '../../../widgets/display/states.tsx'
-import type { Removal } from './keys-sentence.ts'
+import type { RemovalCause } from './keys-sentence.ts'
 import { texts } from './texts.ts'
 import { openPage } from '../../../navigation/tabs.ts'
 import { CoverageNotice } from '../../../common/records/coverage-notice.tsx'
@@ -10,7 +10,7 @@ export interface KeyNotesProps {
   readonly connection: string
   readonly progress: KeysProgress
   /** Set if an earlier state is shown or compared, and values of that time may be missing. */
-  readonly removal: Removal | null
+  readonly removal: RemovalCause | null
   readonly find: string
   /** Reads only keys that contain the typed text. */
   readonly onReadFound: () => void

@@ -12,7 +12,7 @@ import { useNow } from '../../../widgets/display/states.tsx'
 import { formatTime } from '../../../widgets/display/time.ts'
 import { barHeights } from '../histogram/histogram-scale.ts'
 import styles from './keys.module.css'
-import { changeSentence, stateSentence, type KeyCounts, type Removal } from './keys-sentence.ts'
+import { changeSentence, stateSentence, type KeyCounts, type RemovalCause } from './keys-sentence.ts'
 import { texts } from './texts.ts'
 
 const words = texts.sentence
@@ -29,7 +29,7 @@ interface KeysHeadProps {
   readonly onMoments: (moments: KeyMoments) => void
   /** Undefined until the topic is read. */
   readonly counts: KeyCounts | undefined
-  readonly removal: Removal | null
+  readonly removal: RemovalCause | null
   /** The line under the sentence. */
   readonly note: ReactNode
   /** Why the counts are not those of the whole topic. */
@@ -59,7 +59,7 @@ export function KeysHead({ connection, topic, moments, onMoments, counts, remova
   )
 }
 
-const keysSentence = (counts: KeyCounts, { at, since }: KeyMoments, removal: Removal | null) =>
+const keysSentence = (counts: KeyCounts, { at, since }: KeyMoments, removal: RemovalCause | null) =>
   since === undefined ? stateSentence(counts, at === undefined) : changeSentence(counts, removal)
 
 function Axis({ written, moments, onMoments }: Pick<KeysHeadProps, 'moments' | 'onMoments'> & { readonly written: Histogram }) {
@@ -67,10 +67,10 @@ function Axis({ written, moments, onMoments }: Pick<KeysHeadProps, 'moments' | '
   const nowMs = useNow(refreshMs)
   const [{ since, at }, drag] = useDragged(moments, onMoments)
   const { fromMs, toMs, counts } = written
-  const shareOf = (moment: Moment | undefined, otherwise: number) =>
+  const toShare = (moment: Moment | undefined, otherwise: number) =>
     moment?.kind === 'time' ? (moment.timestampMs - fromMs) / Math.max(1, toMs - fromMs) : otherwise
-  const from = shareOf(since, 0)
-  const to = shareOf(at, 1)
+  const from = toShare(since, 0)
+  const to = toShare(at, 1)
   const momentAt = (share: number): Moment => ({ kind: 'time', timestampMs: Math.round(fromMs + share * (toMs - fromMs)) })
   const timeText = (ms: number) => formatTime(ms, timeZone).slice(nowMs - fromMs > dayMs ? 0 : 11, 19)
   const both = (earlier: Moment | undefined, later: Moment | undefined) =>

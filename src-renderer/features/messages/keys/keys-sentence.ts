@@ -6,10 +6,10 @@ const words = texts.sentence
 export type KeyCounts = Readonly<Record<KeyState, number>>
 
 /** What may have removed the values that keys had at an earlier moment. */
-export type Removal = 'compaction' | 'retention'
+export type RemovalCause = 'compaction' | 'retention'
 
 /** `cleanupPolicy` is null if it is not known. Transactions leave offsets without a record too, but only compaction removes values. */
-export function detectRemoval(progress: KeysProgress, cleanupPolicy: string | null): Removal | null {
+export function detectRemoval(progress: KeysProgress, cleanupPolicy: string | null): RemovalCause | null {
   const hasGaps = progress.isDone && progress.records < progress.offsetsTotal
   if (hasGaps && cleanupPolicy?.includes('compact') !== false) return 'compaction'
   return progress.offsetsDeleted > 0 ? 'retention' : null
@@ -26,7 +26,7 @@ export const stateSentence = ({ present, deleted }: KeyCounts, isNow: boolean): 
 })
 
 /** If older records were removed, a key without an earlier value counts as neither new nor changed. */
-export function changeSentence({ present, added, changed, removed }: KeyCounts, removal: Removal | null): Sentence {
+export function changeSentence({ present, added, changed, removed }: KeyCounts, removal: RemovalCause | null): Sentence {
   const keys = present + added + changed + removed
   const unknown = removal === null ? 0 : added
   const differing = added - unknown + changed + removed

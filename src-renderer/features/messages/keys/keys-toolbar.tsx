@@ -123,7 +123,7 @@ function MomentFields<None extends string>(props: MomentFieldsProps<None>) {
   }
   return (
     <div className={toolbar.labelled}>
-      <Select label={label} value={kindOf(moment, none)} options={options} onChange={choose} />
+      <Select label={label} value={classifyMoment(moment, none)} options={options} onChange={choose} />
       <div className={styles.moment}>
         {moment?.kind === 'time' && (
           <TimeField
@@ -140,7 +140,7 @@ function MomentFields<None extends string>(props: MomentFieldsProps<None>) {
 
 const isOffset = (moment: Moment | undefined): moment is OffsetChoice => moment?.kind === 'offset' || moment?.kind === 'offsets'
 
-function kindOf<None extends string>(moment: Moment | undefined, none: None): Kind<None> {
+function classifyMoment<None extends string>(moment: Moment | undefined, none: None): Kind<None> {
   if (moment === undefined || moment.kind === 'now') return none
   return moment.kind === 'time' ? 'time' : 'offset'
 }

@@ -62,8 +62,9 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
   const keys = useKeyList({ request, moments, progress, narrowing, lacksEarlier: removal !== null })
   const { list, find } = keys
   const records = useMemo(() => [...(list?.rows.values() ?? [])].map(({ record }) => record), [list])
-  // Typing a field's name matches no key, and must not take away the rows from which it is completed.
-  const sample = useLast(list?.isStale === false && find === '' && records.length > 0 ? records : undefined) ?? records
+  // The query box suggests fields from these rows. A half-typed field name matches no key, so the last unfiltered rows are kept.
+  const hasUnfilteredRows = list?.isStale === false && find === '' && records.length > 0
+  const sample = useLast(hasUnfilteredRows ? records : undefined) ?? records
   const isEmpty = progress !== null && hasNoKeys(progress) && !isPast(moments)
   const hasHead = !isEmpty && !reading.isCancelled && (reading.failure ?? null) === null
   return (
@@ -119,6 +120,7 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
   )
 }
 
+/** Returns why the counts in the heading do not cover all keys, if they don't. */
 function findLimit({ narrowing, filter }: NarrowingQuery, progress: ReadingKeys['progress']) {
   if (narrowing.text !== '') return 'narrowed'
   if (filter !== null) return 'partial'
@@ -164,7 +166,7 @@ function Rows({ request, moments, reading, keys, onInspect }: RowsProps) {
     return <EmptyState title={texts.empty.cancelled} actions={<Button onClick={readAgain}>{texts.toolbar.readAgain}</Button>} />
   const inspect = ({ record, before, isGone }: KeyRow) =>
     onInspect(isGone ? null : { partition: record.partition, offset: record.offset, beforeOffset: before?.offset ?? null })
-  const menuOf = ({ record, isGone }: KeyRow) => {
+  const buildRowMenu = ({ record, isGone }: KeyRow) => {
     const setFields = (next: readonly string[]) => keys.setFields([...next])
     const onScan = () => openPage({ kind: 'topic', connection, topic, view: 'messages' })
     const options = { context: toReadContext(request), row: record, part: null, readOnlyReason, fields, setFields, onScan }
@@ -180,7 +182,7 @@ function Rows({ request, moments, reading, keys, onInspect }: RowsProps) {
       isBusy={progress?.isDone !== true || list?.isStale !== false}
       onSelect={inspect}
       onScroll={keys.scrolledTo}
-      rowMenu={menuOf}
+      rowMenu={buildRowMenu}
       empty={
         <NoKeys
           connection={connection}

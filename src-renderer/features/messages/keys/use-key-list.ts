@@ -14,10 +14,10 @@ import { useColumnLayout, type ColumnChoice } from '../../../widgets/table/use-c
 import { fieldsKey } from '../grid/column-keys.ts'
 import { zoneOffsetMs } from '../../../widgets/display/time.ts'
 import { textPattern } from '../grid/highlight.tsx'
-import { formatsOf } from '../grid/row-formats.ts'
+import { detectFormats } from '../grid/row-formats.ts'
 import { isAllToday, isNumericField } from '../grid/shown-rows.ts'
 import type { ScanFilter } from '../../../common/query-box/query-draft.ts'
-import { highlightOf } from '../scan/filter-draft.ts'
+import { buildHighlight } from '../scan/filter-draft.ts'
 import type { QueryDraft } from '../../../../src-main/shared/query/query-text.ts'
 import { isIdentifier } from '../../../../src-main/shared/fields/field-path.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
@@ -51,13 +51,13 @@ export function useKeyList({ request, moments, progress, narrowing, lacksEarlier
   const [states, setStates] = useState(defaultStates)
   const [sorting, setSorting] = useState(defaultSorting)
   const [range, setRange] = useState(rangeAround(0, 30))
-  const { fields, setFields, ...others } = useFields(connection, topic)
-  const automatic = others.isAutomatic ? others.automatic : noFields
+  const { fields, setFields, isAutomatic, setAutomaticOn, detected, setDetected } = useFields(connection, topic)
+  const automatic = isAutomatic ? detected : noFields
   const chosen = { find, caseSensitive, states: states[mode], fields: fields.length > 0 ? fields : automatic }
   const query = { ...chosen, sort: sorting.column, descending: sorting.descending }
   const { list, failure } = useKeyRows(progress, query, range)
   const found = useValueFields(list)
-  if (found !== others.automatic) others.setAutomatic(found)
+  if (found !== detected) setDetected(found)
   const shownFields = list?.fields ?? noFields
   const hasAllFields = fields.length === 0 && shownFields.length > 0
   const columns = useKeyColumns({
@@ -84,12 +84,13 @@ export function useKeyList({ request, moments, progress, narrowing, lacksEarlier
     states: states[mode],
     setStates: (next: States) => setStates({ ...states, [mode]: next }),
     /** Whether the value is shown as columns of fields. Null if that choice is not offered. */
-    asFields: found.length === 0 || fields.length > 0 ? null : others.isAutomatic,
-    setAsFields: others.setAutomaticOn,
+    asFields: found.length === 0 || fields.length > 0 ? null : isAutomatic,
+    setAsFields: setAutomaticOn,
     sort(column: string): void {
       const known = sortedColumns.find(one => one === column)
-      if (known !== undefined)
-        setSorting(before => ({ column: known, descending: before.column === known ? !before.descending : known !== 'key' }))
+      if (known === undefined) return
+      const startsDescending = known !== 'key'
+      setSorting(before => ({ column: known, descending: before.column === known ? !before.descending : startsDescending }))
     },
     scrolledTo(firstRow: number, rowsVisible: number): void {
       const next = rangeAround(firstRow, rowsVisible)
@@ -102,8 +103,8 @@ export function useKeyList({ request, moments, progress, narrowing, lacksEarlier
 function useFields(connection: string, topic: string) {
   const [fields, setFields] = useRemembered(fieldsKey(connection, topic), noFields, isStringList)
   const [isAutomatic, setAutomaticOn] = useRemembered('keys.asFields', true, isBoolean)
-  const [automatic, setAutomatic] = useState<readonly string[]>(noFields)
-  return { fields, setFields, isAutomatic, setAutomaticOn, automatic, setAutomatic }
+  const [detected, setDetected] = useState<readonly string[]>(noFields)
+  return { fields, setFields, isAutomatic, setAutomaticOn, detected, setDetected }
 }
 
 interface KeyColumnsInput {
@@ -124,7 +125,7 @@ interface KeyColumns {
 }
 
 interface RowInfo {
-  readonly formats: ReturnType<typeof formatsOf>
+  readonly formats: ReturnType<typeof detectFormats>
   readonly numeric: readonly boolean[]
   readonly isShortTime: boolean
   readonly layout: StreamsLayout | null
@@ -145,19 +146,19 @@ function useKeyColumns({
   const timeZone = useTimeZone()
   const nowMs = useNow(60_000)
   // A string, so that `useMemo` only reacts if its content changes.
-  const facts = useMemo(() => {
+  const rowInfoJson = useMemo(() => {
     const rows = [...(list?.rows.values() ?? [])].map(({ record }) => record)
     const numeric = fields.map((_, index) => isNumericField(rows, index))
     return JSON.stringify({
-      formats: formatsOf(rows),
+      formats: detectFormats(rows),
       numeric,
       layout: rows.find(({ key }) => key?.streamsKey !== undefined)?.key?.streamsKey?.layout ?? null,
       isShortTime: isAllToday(rows, nowMs, zoneOffsetMs(nowMs, timeZone)),
     })
   }, [list, fields, nowMs, timeZone])
   const all = useMemo(() => {
-    const { formats, numeric, isShortTime, layout } = JSON.parse(facts) as RowInfo
-    const highlight = filter === null ? null : highlightOf(filter)
+    const { formats, numeric, isShortTime, layout } = JSON.parse(rowInfoJson) as RowInfo
+    const highlight = filter === null ? null : buildHighlight(filter)
     return keyColumns({
       timeZone,
       isShortTime,
@@ -172,9 +173,15 @@ function useKeyColumns({
       layout,
       onHistory: ({ partition, offset }) => showKeyHistory({ connection, topic, partition, offset }),
     })
-  }, [connection, topic, timeZone, facts, fields, isCompared, hasAllFields, lacksEarlier, find, filter])
-  const layout = isCompared ? (hasAllFields ? 'change-fields' : 'changes') : hasAllFields ? 'key-fields' : 'keys'
-  return { all, choice: useColumnLayout(`${layout}.${topic}`.slice(0, 180), all) }
+  }, [connection, topic, timeZone, rowInfoJson, fields, isCompared, hasAllFields, lacksEarlier, find, filter])
+  const layoutName = chooseLayoutName(isCompared, hasAllFields)
+  return { all, choice: useColumnLayout(`${layoutName}.${topic}`.slice(0, 180), all) }
+}
+
+/** Each set of columns has its own stored widths. */
+function chooseLayoutName(isCompared: boolean, hasAllFields: boolean): string {
+  if (isCompared) return hasAllFields ? 'change-fields' : 'changes'
+  return hasAllFields ? 'key-fields' : 'keys'
 }
 
 const sampleRows = 50
@@ -189,14 +196,15 @@ export function valueFields(rows: readonly RecordRow[]): readonly string[] {
   const values = rows.filter(({ value }) => value !== null).slice(0, sampleRows)
   const names = new Set<string>()
   for (const text of values.map(({ value }) => value?.text ?? '')) {
-    if (!/^\s*\{\s*["}]/.test(text)) return []
+    const startsLikeObject = /^\s*\{\s*["}]/.test(text)
+    if (!startsLikeObject) return []
     for (const { steps } of listFieldPaths(text)) names.add(String(steps[0]))
   }
   const isPlain = [...names].every(isIdentifier)
   return isPlain && names.size <= fieldsMax ? [...names] : []
 }
 
-/** Chosen from the first rows that have some, so that the columns do not change while more are loaded. */
+/** Detects the value's fields once, from the first rows that have any, so that the columns do not change while more are loaded. */
 function useValueFields(list: KeyList | null): readonly string[] {
   const [kept, keep] = useState(none)
   const found = useMemo(() => {

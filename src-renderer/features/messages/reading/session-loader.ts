@@ -75,7 +75,7 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
     lastDirection = direction
     const page = await pages.page(direction === 'forward' ? state.window.end : state.window.start, direction)
     const coverage = addCoverage(page.coverage, direction)
-    set({ ...withRead(state, page, direction), coverage, tookMs: monotonicMs() - startedAt, asOfMs: Date.now() })
+    set({ ...applyPage(state, page, direction), coverage, tookMs: monotonicMs() - startedAt, asOfMs: Date.now() })
   }
 
   async function openAndRead(): Promise<void> {
@@ -90,7 +90,8 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
     if (isShort && session.firstDirection === 'forward' && !state.window.atStart) await read('backward')
   }
 
-  async function guarded(work: () => Promise<void>, isQuiet = false): Promise<void> {
+  /** Runs one read at a time, and reports its failure. With `isQuiet`, the view does not show that it is loading. */
+  async function runExclusively(work: () => Promise<void>, isQuiet = false): Promise<void> {
     if (isReading) return
     isReading = true
     if (!isQuiet) set({ isLoading: true })
@@ -111,21 +112,24 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
     const isAtEnd = direction === 'forward' && window.atEnd
     if (isAtEnd && (context.untilMs !== null || monotonicMs() - lastPollAt < pollIntervalMs)) return
     if (isAtEnd) lastPollAt = monotonicMs()
-    await guarded(() => read(direction), isAtEnd)
+    await runExclusively(() => read(direction), isAtEnd)
   }
 
   async function countNew(): Promise<void> {
     if (state.session === null || monotonicMs() - lastPollAt < pollIntervalMs) return
     lastPollAt = monotonicMs()
-    await guarded(async () => set(endsOf(state.session, await pages.page(state.endOffsets, 'forward'))), true)
+    const loadEndOffsets = async () => set(readEndOffsets(state.session, await pages.page(state.endOffsets, 'forward')))
+    await runExclusively(loadEndOffsets, true)
   }
+
+  const repeatLastRead = () => (state.session === null || lastDirection === null ? openAndRead() : read(lastDirection))
 
   return {
     state: () => state,
-    open: () => guarded(openAndRead),
+    open: () => runExclusively(openAndRead),
     more,
     countNew,
-    retry: () => guarded(state.session === null || lastDirection === null ? openAndRead : () => read(lastDirection ?? 'forward')),
+    retry: () => runExclusively(repeatLastRead),
     close() {
       abort.abort()
       pages.close()
@@ -133,7 +137,7 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
   }
 }
 
-/** Each page reports these for its own rows, and all other gaps for the whole session. */
+/** A page reports schema and damage gaps only for its own rows, but all other gaps for the whole session. */
 const isAboutRows = ({ reason }: Gap): boolean => reason === 'schema' || reason === 'damaged'
 
 /** Returns a function that adds the coverage of a page to that of the earlier pages. */
@@ -149,7 +153,7 @@ function createSessionCoverage(): (page: Coverage, direction: 'forward' | 'backw
   }
 }
 
-function withRead(state: LoaderState, page: RecordPage, direction: 'forward' | 'backward'): Partial<LoaderState> {
+function applyPage(state: LoaderState, page: RecordPage, direction: 'forward' | 'backward'): Partial<LoaderState> {
   const { session } = state
   const partitions = (session?.partitions ?? []).map(({ partition }) => partition)
   const isFirstDirection = direction === session?.firstDirection
@@ -157,11 +161,14 @@ function withRead(state: LoaderState, page: RecordPage, direction: 'forward' | '
     window: withPage(state.window, page, direction, partitions),
     partitionsToCome: isFirstDirection ? (page.partitionsToCome ?? 0) : state.partitionsToCome,
     failure: null,
-    ...endsOf(session, page),
+    ...readEndOffsets(session, page),
   }
 }
 
-function endsOf(session: RecordSession | null, { endOffsets }: RecordPage): Pick<LoaderState, 'endOffsets' | 'recordsAtMost'> {
+function readEndOffsets(
+  session: RecordSession | null,
+  { endOffsets }: RecordPage,
+): Pick<LoaderState, 'endOffsets' | 'recordsAtMost'> {
   const known = session?.partitions ?? []
   const counts = known.map(({ startOffset }, index) => (endOffsets[index] ?? startOffset) - startOffset)
   return { endOffsets, recordsAtMost: counts.reduce((sum, count) => sum + count, 0) }

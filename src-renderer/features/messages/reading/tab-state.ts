@@ -2,7 +2,7 @@ import { routeId } from '../../../navigation/route.ts'
 import type { TopicStart } from '../../../navigation/topic-address.ts'
 import { tabsMax, useTabs } from '../../../navigation/tabs.ts'
 import type { Sorting } from '../../../widgets/table/sort-and-filter.ts'
-import type { FieldFilter } from '../scan/field-filters.ts'
+import type { FieldValueFilter } from '../scan/field-filters.ts'
 import type { Search } from '../scan/search.ts'
 import type { ReadContext } from './read-context.ts'
 import type { ReadingPosition } from './row-window.ts'
@@ -22,7 +22,7 @@ export interface TabState {
   readonly isolation: ReadContext['isolation']
   readonly showControl: boolean
   readonly search: Search
-  readonly fieldFilters?: readonly FieldFilter[]
+  readonly fieldFilters?: readonly FieldValueFilter[]
   readonly sorting?: Sorting | null | undefined
   readonly openView?: OpenView | undefined
   readonly selected: { readonly partition: number; readonly offset: number } | null
@@ -41,9 +41,9 @@ export interface ViewOwner {
 }
 
 const storageKey = 'brokerbench.messages'
-const idOf = ({ connection, topic }: Pick<ViewOwner, 'connection' | 'topic'>): string =>
+const toTabId = ({ connection, topic }: Pick<ViewOwner, 'connection' | 'topic'>): string =>
   routeId({ kind: 'topic', connection, topic, view: 'messages' })
-const startOf = ({ at }: Pick<ViewOwner, 'at'>): string => JSON.stringify(at ?? null)
+const serializeStart = ({ at }: Pick<ViewOwner, 'at'>): string => JSON.stringify(at ?? null)
 
 interface Entry {
   readonly start: string
@@ -51,24 +51,24 @@ interface Entry {
 }
 
 /** By tab, so there are at most `tabsMax`. */
-const tabStates = new Map<string, Entry>(read())
-/** Mounted views. They save their choices when the page is closed. */
-const open = new Set<() => void>()
+const tabStates = new Map<string, Entry>(readStoredEntries())
+/** The save function of each mounted view. They are called when the page is closed. */
+const mountedSavers = new Set<() => void>()
 
 export function findTabState(owner: ViewOwner): TabState | undefined {
-  const entry = owner.isRecreated ? undefined : tabStates.get(idOf(owner))
-  return entry?.start === startOf(owner) ? entry.view : undefined
+  const entry = owner.isRecreated ? undefined : tabStates.get(toTabId(owner))
+  return entry?.start === serializeStart(owner) ? entry.view : undefined
 }
 
 /** Saves the result of `snapshot` when the view is unmounted but its tab stays open, or when the page is reloaded. */
 export function autoSaveTabState(owner: Omit<ViewOwner, 'isRecreated'>, snapshot: () => TabState): () => void {
   const save = () => {
-    const id = idOf(owner)
-    if (useTabs.getState().tabs.some(tab => tab.id === id)) tabStates.set(id, { start: startOf(owner), view: snapshot() })
+    const id = toTabId(owner)
+    if (useTabs.getState().tabs.some(tab => tab.id === id)) tabStates.set(id, { start: serializeStart(owner), view: snapshot() })
   }
-  open.add(save)
+  mountedSavers.add(save)
   return () => {
-    open.delete(save)
+    mountedSavers.delete(save)
     save()
   }
 }
@@ -78,7 +78,7 @@ useTabs.subscribe(({ tabs }) => {
 })
 
 globalThis.addEventListener?.('pagehide', () => {
-  for (const save of open) save()
+  for (const save of mountedSavers) save()
   try {
     sessionStorage.setItem(storageKey, JSON.stringify([...tabStates]))
   } catch {
@@ -86,7 +86,7 @@ globalThis.addEventListener?.('pagehide', () => {
   }
 })
 
-function read(): [string, Entry][] {
+function readStoredEntries(): [string, Entry][] {
   try {
     const parsed = JSON.parse(sessionStorage.getItem(storageKey) ?? '[]') as [string, Entry][]
     return parsed.filter(([id, entry]) => typeof id === 'string' && isEntry(entry)).slice(-tabsMax)

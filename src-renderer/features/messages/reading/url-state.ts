@@ -2,10 +2,10 @@ import type { MessagesShown, TopicStart } from '../../../navigation/topic-addres
 import { omitUndefined } from '../../../navigation/timeline-route.ts'
 import { fieldFiltersFromUrl, fieldFiltersToUrl } from '../scan/field-filters.ts'
 import { filterToDraft, splitFilter } from '../../../common/query-box/query-draft.ts'
-import type { ScanRequest } from '../scan/scan-runs.ts'
+import type { ScanRequest } from '../scan/scan-state.ts'
 import { searchFor, searchToUrlState, searchFromUrlState } from '../scan/search.ts'
 import { offsetText, parseOffset } from '../../../../src-main/shared/text/offset-text.ts'
-import { initialChoice, isStartKind, rangeOf, type StartChoice } from '../toolbar/start-choice.ts'
+import { initialChoice, isStartKind, resolveRange, type StartChoice } from '../toolbar/start-choice.ts'
 import type { TabState } from './tab-state.ts'
 
 type Shown = Pick<TabState, 'choice' | 'partitions' | 'isolation' | 'showControl' | 'search' | 'fieldFilters' | 'openView'>
@@ -38,7 +38,7 @@ export function viewFromUrlState(shown: MessagesShown | undefined, at: TopicStar
   const choice = isStartKind(start) ? { ...first, kind: start, timestampMs, untilMs } : first
   const record = /^(\d{1,7}):(\d{1,15})$/.exec(selected)
   return {
-    choice: rangeOf(choice, 0) === null ? first : { ...choice, offset: 'choice' in typed ? typed.choice : first.offset },
+    choice: resolveRange(choice, 0) === null ? first : { ...choice, offset: 'choice' in typed ? typed.choice : first.offset },
     partitions: partitions ?? (shown === undefined && at?.kind === 'record' ? [at.partition] : null),
     isolation: isolation === 'read-uncommitted' ? isolation : 'read-committed',
     showControl: markers === 'shown',

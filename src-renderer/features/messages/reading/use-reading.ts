@@ -2,7 +2,7 @@ import { useCallback, useMemo, useState } from 'react'
 import { useDecoderChoices } from '../../../common/decoders/decoder-choice.ts'
 import type { Sorting } from '../../../widgets/table/sort-and-filter.ts'
 import { clearScan, scanKey } from '../scan/scan-runs.ts'
-import { rangeOf, type StartChoice } from '../toolbar/start-choice.ts'
+import { resolveRange, type StartChoice } from '../toolbar/start-choice.ts'
 import type { ReadContext } from './read-context.ts'
 import type { TabState } from './tab-state.ts'
 
@@ -17,7 +17,7 @@ export interface MessageReading extends ReadingChoices {
   readonly choose: (choice: StartChoice) => void
   /** The order that the user chose. Null for the default: by time, and descending only if reading starts at the newest record. */
   readonly sorting: Sorting | null
-  /** Reads nothing again. */
+  /** Unlike `change`, this does not restart reading. */
   readonly setSorting: (sorting: Sorting | null) => void
 }
 
@@ -44,7 +44,7 @@ export function useReading(
   const reading = useMemo(() => {
     const { atMs, ...chosen } = state
     const { partitions, isolation, choice } = chosen
-    const { start, untilMs } = rangeOf(choice, atMs) ?? { start: { kind: 'newest' as const }, untilMs: null }
+    const { start, untilMs } = resolveRange(choice, atMs) ?? { start: { kind: 'newest' as const }, untilMs: null }
     const keyDecoder = decoders.key
     const valueDecoder = decoders.value
     const context = { connection, topic, partitions, isolation, keyDecoder, valueDecoder, start, untilMs }

@@ -123,7 +123,7 @@ function damagedEntries(row: RecordRow, damage: DamagedRecords): readonly MenuEn
 }
 
 function copyEntries(context: ReadContext, row: RecordRow): MenuEntry[] {
-  const bootstrap = bootstrapOf(context.connection)
+  const bootstrap = findBootstrapServers(context.connection)
   const entry = (label: string, textOf: (record: RecordWithBytes) => string, disabledReason?: string): MenuEntry => ({
     label: words.copy(label),
     disabledReason,
@@ -147,7 +147,7 @@ function copyEntries(context: ReadContext, row: RecordRow): MenuEntry[] {
   ]
 }
 
-const bootstrapOf = (connection: string): string =>
+const findBootstrapServers = (connection: string): string =>
   useConnections
     .getState()
     .connections.find(one => one.id === connection)

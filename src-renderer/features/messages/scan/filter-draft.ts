@@ -40,10 +40,10 @@ export function filterText(filter: ScanFilter): string {
   }
 }
 
-const scopeText = (place: SearchScope | undefined): string => (place === undefined || place === 'any' ? '' : words.place(place))
+const scopeText = (scope: SearchScope | undefined): string => (scope === undefined || scope === 'any' ? '' : words.scope(scope))
 
 /** The text to highlight for the query in a filter, or null if there is none. The pattern is global. */
-export function highlightOf(filter: ScanFilter): RegExp | null {
+export function buildHighlight(filter: ScanFilter): RegExp | null {
   const { text, caseSensitive } = filterToDraft(filter)
   const patterns = listTerms(parseQuery(text).root).flatMap(({ term, isNegated }) => {
     if (isNegated || term.kind === 'poison') return []
@@ -64,8 +64,14 @@ const valueCharsMin = 3
 function listPatterns(test: ValueTest): string[] {
   if ('tests' in test) return test.tests.flatMap(listPatterns)
   if (test.kind === 'regex') return runsInLinearTime(test.pattern) ? [test.pattern] : []
-  const pieces = test.kind === 'match' ? test.pieces : test.kind === 'compare' && test.operator === '=' ? [test.operand] : []
-  return pieces.filter(piece => piece.length >= valueCharsMin).map(escapeRegExp)
+  return listSearchedTexts(test)
+    .filter(text => text.length >= valueCharsMin)
+    .map(escapeRegExp)
+}
+
+function listSearchedTexts(test: ValueTest): readonly string[] {
+  if (test.kind === 'match') return test.pieces
+  return test.kind === 'compare' && test.operator === '=' ? [test.operand] : []
 }
 
 /** Highlighting runs on the UI thread. Without groups and repetition, only each `?` doubles the work at a position. */

@@ -36,12 +36,15 @@ export function readReleasedDraft(draft: unknown): ScanFilter | null {
   }
 }
 
-const comparison = /^([^<>=!]+?)\s*(<=|>=|!=|={1,3}|<|>|\scontains\s)\s*(.+)$/
+const comparison = /^(?<name>[^<>=!]+?)\s*(?<sign><=|>=|!=|={1,3}|<|>|\scontains\s)\s*(?<value>.+)$/
 
 /** The path field also accepted a whole comparison, such as `total > 700`. */
 function readComparison(path: string, operator: string, operand: string): ScanFilter | null {
   if (path === '') return null
-  const [, name = path, sign = operator, value] = (operand === '' ? comparison.exec(path) : null) ?? []
+  const parts = operand === '' ? comparison.exec(path)?.groups : undefined
+  const name = parts?.['name'] ?? path
+  const sign = parts?.['sign'] ?? operator
+  const value = parts?.['value']
   return {
     kind: 'path',
     path: name.trim(),

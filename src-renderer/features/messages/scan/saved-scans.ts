@@ -1,5 +1,4 @@
-import type { ScanRequest, ScanRun } from './scan-runs.ts'
-import { totals, type ScanState } from './scan-state.ts'
+import { totals, type ScanState, type ScanRequest, type ScanRun } from './scan-state.ts'
 
 /** The most matches per scan that survive a reload. */
 export const rowsSavedMax = 500

@@ -1,21 +1,21 @@
 import { create } from 'zustand'
-import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { bridge } from '../../../bridge/bridge.ts'
 import { cancelTask, discardTask, runTask } from '../../../tasks/tasks.ts'
 import { formatRate } from '../../../../src-main/shared/text/numbers.ts'
-import type { ReadContext } from '../reading/read-context.ts'
 import { texts } from './texts.ts'
 import { scansFromText, scansToText } from './saved-scans.ts'
-import { canContinueScan, progressOf, rateOf, rowsKeptMax, scanReducer, startedScan, type ScanState } from './scan-state.ts'
+import {
+  canContinueScan,
+  computeProgress,
+  computeRate,
+  rowsKeptMax,
+  scanReducer,
+  startedScan,
+  type ScanRequest,
+  type ScanRun,
+  type ScanState,
+} from './scan-state.ts'
 import { onLocalReplaced } from '../../../common/cluster/local-cluster.ts'
-
-type ScanInput = InputOf<'records.scan'>
-export type ScanRequest = ReadContext & Pick<ScanInput, 'filter' | 'hitsMax' | 'fields'>
-
-export interface ScanRun {
-  readonly request: ScanRequest
-  readonly state: ScanState
-}
 
 /** How many scans are retained. The oldest are dropped first, but never a running one. */
 const runsMax = 4
@@ -79,8 +79,8 @@ function runScan(request: ScanRequest, initial: ScanState): void {
       put(key, { request, state })
     },
     status() {
-      const rate = rateOf(state)
-      return { fraction: progressOf(state), detail: rate === null ? '' : formatRate(rate) }
+      const rate = computeRate(state)
+      return { fraction: computeProgress(state), detail: rate === null ? '' : formatRate(rate) }
     },
   })
 }

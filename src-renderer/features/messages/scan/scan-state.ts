@@ -1,3 +1,4 @@
+import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import { compareByTime } from '../../../../src-main/shared/fields/view-order.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
@@ -10,6 +11,7 @@ import type {
   ScanProgress,
 } from '../../../../src-main/contract/views/search.ts'
 import { groupedBy } from '../../../common/grouped-by.ts'
+import type { ReadContext } from '../reading/read-context.ts'
 import { texts } from './texts.ts'
 import { type Coverage, findLastingGaps, type Gap, isFailedRead, toCoverage } from '../../../../src-main/contract/coverage.ts'
 
@@ -17,6 +19,13 @@ const words = texts.scanState
 
 /** The most matches of a scan, even if it is continued. After that, the filter has to be narrower. */
 export const rowsKeptMax = 100_000
+
+export type ScanRequest = ReadContext & Pick<InputOf<'records.scan'>, 'filter' | 'hitsMax' | 'fields'>
+
+export interface ScanRun {
+  readonly request: ScanRequest
+  readonly state: ScanState
+}
 
 export interface ScanCounts {
   readonly offsetsDone: number
@@ -90,7 +99,7 @@ export function scanReducer(state: ScanState, event: ScanEvent): ScanState {
         rows: withoutRowsIn(state.rows, state.remaining),
         before: totals(state),
         now: noCounts,
-        gaps: { before: state.remaining === null ? [] : findLastingGaps(coverageOf(state), state.remaining), now: [] },
+        gaps: { before: state.remaining === null ? [] : findLastingGaps(toScanCoverage(state), state.remaining), now: [] },
       }
   }
 }
@@ -124,7 +133,7 @@ function withProgress(state: ScanState, progress: Omit<ScanProgress, 'kind'>): S
   }
 }
 
-export const coverageOf = ({ gaps }: ScanState): Coverage => toCoverage(gaps.before, gaps.now)
+export const toScanCoverage = ({ gaps }: ScanState): Coverage => toCoverage(gaps.before, gaps.now)
 
 /** The number of matches. Damaged batches are in the list too, because they could contain some. */
 export const countMatches = ({ rows }: Pick<ScanState, 'rows'>): number =>
@@ -142,7 +151,7 @@ export function totals({ before, now, rows }: ScanState): ScanCounts {
 }
 
 /** From 0 to 1, or null until the range is known. */
-export function progressOf(state: ScanState): number | null {
+export function computeProgress(state: ScanState): number | null {
   if (state.remaining === null) return null
   // An empty range is complete, unless the scan ended before its range was known.
   if (state.offsetsTotal === 0) return state.phase.kind === 'ended' && state.phase.reason !== 'range-done' ? null : 1
@@ -150,7 +159,7 @@ export function progressOf(state: ScanState): number | null {
 }
 
 /** The rate of the current run, once it has run long enough. */
-export const rateOf = ({ now }: ScanState): number | null => (now.tookMs < 50 ? null : (now.scanned * 1_000) / now.tookMs)
+export const computeRate = ({ now }: ScanState): number | null => (now.tookMs < 50 ? null : (now.scanned * 1_000) / now.tookMs)
 
 /** Whether the scan can be continued. */
 export function canContinueScan(state: ScanState): boolean {
@@ -160,7 +169,7 @@ export function canContinueScan(state: ScanState): boolean {
 }
 
 /** Why an error ended the scan, or null if none did or if the coverage explains it. */
-export function failureText({ phase, gaps }: ScanState): string | null {
+export function describeScanFailure({ phase, gaps }: ScanState): string | null {
   if (phase.kind === 'failed') return words.failed([phase.failure.message, phase.failure.hint].filter(Boolean).join(' '))
   if (phase.kind === 'running') return null
   if (phase.reason === 'filter-failed') return words.failed(phase.message ?? words.filterFailed)

@@ -9,8 +9,8 @@ import type { Messages } from '../use-messages.ts'
 import { isSameDraft } from '../../../common/query-box/query-draft.ts'
 import { filterText } from './filter-draft.ts'
 import { cancelScan, scanKey } from './scan-runs.ts'
-import { countMatches, progressOf, totals } from './scan-state.ts'
-import { recentOf, shortenLabel } from './search-history.ts'
+import { countMatches, computeProgress, totals } from './scan-state.ts'
+import { listRecentSearches, shortenLabel } from './search-history.ts'
 import { useSearchHistory } from './search-storage.ts'
 import { canSearch, withTyped } from './search.ts'
 import { hitsChoices, useSearchOptions, type Searching } from './use-search.ts'
@@ -37,7 +37,7 @@ export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
   }, [opensWaiting])
   const limits = useHitsEntry()
   const [history] = useSearchHistory()
-  const recent = recentOf(history, scanKey(context.connection, context.topic)).map(one => ({
+  const recent = listRecentSearches(history, scanKey(context.connection, context.topic)).map(one => ({
     label: shortenLabel(one.text),
     run: () => submit(one),
   }))
@@ -92,12 +92,13 @@ function Action({ scan, search: { draft, submitted }, submit }: Searching) {
   )
 }
 
+/** Shows how many records match the query in the box. */
 function Count({ searching: { search, scan }, rows, loaded, filter, matching }: Messages) {
   const { draft, submitted } = search
   const isNarrowed = filter !== ''
-  const applied = isNarrowed || scan === null ? filter : (submitted?.text ?? '')
-  // A count would seem to be that of the whole query.
-  if (applied !== draft.text.trim() || matching.state === 'waiting' || matching.state === 'skipped') return null
+  const appliedText = isNarrowed || scan === null ? filter : (submitted?.text ?? '')
+  // Show no count while only a part of the typed query is applied, since it would seem to be the count for all of it.
+  if (appliedText !== draft.text.trim() || matching.state === 'waiting' || matching.state === 'skipped') return null
   if (scan === null) return isNarrowed && <Figure count={rows.length} unit={words.ofLoaded(loaded.length)} rest="" />
   const { state, request } = scan
   if (isNarrowed)
@@ -110,7 +111,7 @@ function Count({ searching: { search, scan }, rows, loaded, filter, matching }: 
     )
   // Before the first report, and after an error that came before it, nothing is known.
   if (state.remaining === null && state.rows.length === 0) return null
-  const rest = words.among(totals(state).scanned, progressOf(state) === 1)
+  const rest = words.among(totals(state).scanned, computeProgress(state) === 1)
   return <Figure count={countMatches(state)} unit={words.found(countMatches(state), state.lostRows)} rest={rest} />
 }
 

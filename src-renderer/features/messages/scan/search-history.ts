@@ -58,7 +58,7 @@ const isSaved = (value: unknown): value is SavedSearch & { readonly pinnedTo: st
 
 const isRecent = (value: unknown): value is RecentSearch => hasQuery(value) && typeof value.topic === 'string'
 
-/** Converts the searches of earlier releases, each of which has a `draft` in place of the query. */
+/** Converts the searches of earlier releases, each of which has a `draft` instead of the query. */
 export function migrateSearches(stored: unknown): { readonly saved: readonly SavedSearch[]; readonly history: SearchHistory } {
   const migrateList = (name: string) => (isObject(stored) && Array.isArray(stored[name]) ? stored[name].map(migrateEntry) : [])
   const saved = migrateList('saved').filter(isSaved)
@@ -72,8 +72,10 @@ export function migrateSearches(stored: unknown): { readonly saved: readonly Sav
 function migrateEntry(entry: unknown): unknown {
   const { draft, ...rest } = isObject(entry) ? entry : {}
   const filter = readReleasedDraft(draft)
+  if (filter === null) return null
   // Only a search with an invalid path has no query. It never ran, but its text is kept.
-  return filter && { ...rest, ...toStored(filterToQuery(filter) ?? { text: filterText(filter), caseSensitive: false }) }
+  const query = filterToQuery(filter) ?? { text: filterText(filter), caseSensitive: false }
+  return { ...rest, ...toStored(query) }
 }
 
 /** Drops the oldest recent searches, then the oldest pins, until everything fits. */
@@ -93,7 +95,7 @@ export function withRecentSearch(history: SearchHistory, topic: string, draft: Q
   return trimToLimits({ ...history, recent: [{ topic, ...toStored(draft) }, ...others] })
 }
 
-export const recentOf = (history: SearchHistory, topic: string): readonly QueryDraft[] =>
+export const listRecentSearches = (history: SearchHistory, topic: string): readonly QueryDraft[] =>
   history.recent
     .filter(one => one.topic === topic)
     .slice(0, recentShownMax)

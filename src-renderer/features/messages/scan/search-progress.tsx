@@ -4,16 +4,17 @@ import { Button } from '../../../widgets/controls/button.tsx'
 import { classes } from '../../../widgets/classes.ts'
 import { ProgressBar } from '../../../widgets/display/progress-bar.tsx'
 import { isWholeTopic, rangeText } from './scan-range.ts'
-import { resumeScan, type ScanRun } from './scan-runs.ts'
+import { resumeScan } from './scan-runs.ts'
 import {
   canContinueScan,
-  progressOf,
+  computeProgress,
   progressText,
   totals,
   partitionRanges,
-  rateOf,
+  computeRate,
   type ScannedRange,
   type ScanState,
+  type ScanRun,
 } from './scan-state.ts'
 import type { ScanResult } from './use-search.ts'
 import { texts } from './texts.ts'
@@ -32,7 +33,7 @@ export function SearchProgress({ scan, onWholeTopic }: { readonly scan: ScanResu
   const text = progressText(state)
   return (
     <div className={styles.line} role="group" aria-label={words.name}>
-      {scan.isRunning && <ProgressBar name={words.name} share={progressOf(state)} className={styles.progress} />}
+      {scan.isRunning && <ProgressBar name={words.name} share={computeProgress(state)} className={styles.progress} />}
       {canContinueScan(state) && (
         <Button onClick={() => resumeScan(scan.key)}>
           {isAtLimit ? (scan.isNewestFirst ? words.older : words.newer) : words.resume}
@@ -63,7 +64,7 @@ const SearchDetails = ({ scan, children }: { readonly scan: ScanRun; readonly ch
 
 function Figures({ request, state }: ScanRun) {
   const { scanned, bytes, tookMs } = totals(state)
-  const rate = rateOf(state)
+  const rate = computeRate(state)
   const figures = [words.scanned(scanned), rate !== null && formatRate(rate), formatBytes(bytes), formatDuration(tookMs)]
   return (
     <>

@@ -24,8 +24,8 @@ export const texts = {
   filterText: {
     exactKey: 'this key',
     asWholeKey: ' as the whole key',
-    text: (text: string, place: string, matchesCase: boolean) => `“${text}”${place}${matchesCase ? ', match case' : ''}`,
-    place: (place: string) => ` in ${place}`,
+    text: (text: string, scope: string, matchesCase: boolean) => `“${text}”${scope}${matchesCase ? ', match case' : ''}`,
+    scope: (scope: string) => ` in ${scope}`,
     header: (name: string) => `header ${name}`,
     headerWith: (name: string, text: string) => `header ${name} contains “${text}”`,
     exists: (path: string) => `${path} exists`,

@@ -8,12 +8,12 @@ import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { useRemembered } from '../../../preferences/use-remembered.ts'
 import type { ReadContext } from '../reading/read-context.ts'
 import { draftToFilter, type ScanFilter } from '../../../common/query-box/query-draft.ts'
-import { combineFilters, type FieldFilter } from './field-filters.ts'
+import { combineFilters, type FieldValueFilter } from './field-filters.ts'
 import { readReleasedLink } from './released-drafts.ts'
 import { withRecentSearch } from './search-history.ts'
 import { useSearchHistory } from './search-storage.ts'
-import { cancelScan, clearScan, scanKey, startScan, useScanRuns, type ScanRequest, type ScanRun } from './scan-runs.ts'
-import { coverageOf, failureText, startedScan } from './scan-state.ts'
+import { cancelScan, clearScan, scanKey, startScan, useScanRuns } from './scan-runs.ts'
+import { toScanCoverage, describeScanFailure, startedScan, type ScanRequest, type ScanRun } from './scan-state.ts'
 import { canSearch, activeSearch, listFields, searchFor, type Search } from './search.ts'
 import { isFailedRead } from '../../../../src-main/contract/coverage.ts'
 
@@ -37,8 +37,8 @@ export interface Searching {
   readonly submit: (draft: QueryDraft) => void
   /** The filter of the submitted search, while the field still contains it, and of a link's chip. */
   readonly submittedFilter: ScanFilter | null
-  readonly fieldFilters: readonly FieldFilter[]
-  readonly setFieldFilters: (filters: readonly FieldFilter[]) => void
+  readonly fieldFilters: readonly FieldValueFilter[]
+  readonly setFieldFilters: (filters: readonly FieldValueFilter[]) => void
   /** The submitted search and the field filters together. */
   readonly filter: ScanFilter | null
   /** The fields in the submitted query, which get columns. Typing adds none, because the rows would have to be read again. */
@@ -47,7 +47,7 @@ export interface Searching {
 }
 
 export interface SearchInput {
-  readonly opening: { readonly search: Search; readonly fieldFilters?: readonly FieldFilter[] }
+  readonly opening: { readonly search: Search; readonly fieldFilters?: readonly FieldValueFilter[] }
   readonly context: ReadContext
   /** The stored columns, which the hits need too. */
   readonly fields: readonly string[]
@@ -63,7 +63,7 @@ export const requestScan = (connection: string, topic: string, draft: QueryDraft
   useRequested.setState({ key: scanKey(connection, topic), draft })
 
 export const hitsChoices = [1_000, 10_000, 100_000] as const
-const noFilters: readonly FieldFilter[] = []
+const noFilters: readonly FieldValueFilter[] = []
 const defaultOptions = { hitsMax: 1_000 }
 const isOptions = (value: unknown): value is typeof defaultOptions =>
   hitsChoices.some(count => count === (value as Partial<typeof defaultOptions> | null)?.hitsMax)
@@ -133,7 +133,7 @@ function useScan(key: string, request: ScanRequest | null, keepsHits: boolean): 
   return useMemo(() => {
     if (request === null) return null
     const isRunning = state.phase.kind === 'running'
-    const hasFailed = failureText(state) !== null || coverageOf(state).gaps.some(isFailedRead)
+    const hasFailed = describeScanFailure(state) !== null || toScanCoverage(state).gaps.some(isFailedRead)
     const isNewestFirst = request.start.kind === 'newest'
     return { key, id, request, state, rows: state.rows, isRunning, hasFailed, isNewestFirst }
   }, [key, id, request, state])

@@ -29,16 +29,16 @@ export function OverTime({ stats: { overTime, numbers }, onChoose }: OverTimePro
   const [first] = buckets
   if (first === undefined) return null
   const measure = numbers === null ? 'count' : chosen
-  const amountOf = (bucket: TimeBucket) => Number(bucket[measure])
-  const figureOf = (bucket: TimeBucket) =>
+  const readAmount = (bucket: TimeBucket) => Number(bucket[measure])
+  const formatAmount = (bucket: TimeBucket) =>
     measure === 'count' ? texts.bucketCount(bucket.count) : groupDigits(bucket[measure] ?? '—')
-  const rangeOf = (fromMs: number, count = 1) => formatRange(fromMs, fromMs + count * bucketMs, zone, nowMs)
+  const formatBucketRange = (fromMs: number, count = 1) => formatRange(fromMs, fromMs + count * bucketMs, zone, nowMs)
   const filled = buckets.filter(({ count }) => count > 0)
-  const peak = filled.reduce((a, b) => (b[measure] !== null && (a[measure] === null || amountOf(b) > amountOf(a)) ? b : a))
+  const peak = filled.reduce((a, b) => (b[measure] !== null && (a[measure] === null || readAmount(b) > readAmount(a)) ? b : a))
   const pointed = buckets.find(({ fromMs }) => fromMs === pointedMs)
   // The axis always includes zero, and negative bars hang below it.
-  const low = Math.min(0, ...buckets.map(amountOf))
-  const percent = (amount: number) => `${(amount / (Math.max(0, amountOf(peak)) - low || 1)) * 100}%`
+  const low = Math.min(0, ...buckets.map(readAmount))
+  const percent = (amount: number) => `${(amount / (Math.max(0, readAmount(peak)) - low || 1)) * 100}%`
   return (
     <section className={styles.overTime} aria-label={texts.overTime}>
       <div className={styles.line}>
@@ -56,21 +56,23 @@ export function OverTime({ stats: { overTime, numbers }, onChoose }: OverTimePro
               left: `${((bucket.fromMs - first.fromMs) / bucketMs / buckets.length) * 100}%`,
               width: `${100 / buckets.length}%`,
             }}
-            aria-label={`${rangeOf(bucket.fromMs)}: ${figureOf(bucket)}`}
+            aria-label={`${formatBucketRange(bucket.fromMs)}: ${formatAmount(bucket)}`}
             onPointerEnter={() => setPointed(bucket.fromMs)}
             onFocus={() => setPointed(bucket.fromMs)}
             onBlur={() => setPointed(null)}
             onClick={() => onChoose(bucket.fromMs, bucket.fromMs + bucketMs)}
           >
             {bucket[measure] !== null && (
-              <i style={{ bottom: percent(Math.min(0, amountOf(bucket)) - low), height: percent(Math.abs(amountOf(bucket))) }} />
+              <i
+                style={{ bottom: percent(Math.min(0, readAmount(bucket)) - low), height: percent(Math.abs(readAmount(bucket))) }}
+              />
             )}
           </button>
         ))}
       </div>
       <div className={styles.caption}>
-        <span>{pointed === undefined ? rangeOf(first.fromMs, buckets.length) : rangeOf(pointed.fromMs)}</span>
-        <span>{pointed === undefined ? texts.peak(texts.measures[measure], figureOf(peak)) : figureOf(pointed)}</span>
+        <span>{pointed === undefined ? formatBucketRange(first.fromMs, buckets.length) : formatBucketRange(pointed.fromMs)}</span>
+        <span>{pointed === undefined ? texts.peak(texts.measures[measure], formatAmount(peak)) : formatAmount(pointed)}</span>
       </div>
     </section>
   )

@@ -180,8 +180,8 @@ function copyCsv(rows: CsvRows): void {
 }
 
 function listTopRows({ field, top, types }: FieldStats): CsvRows {
-  const countOf = ({ count, maxError }: TopValue) => (maxError > 0 ? `at least ${count}` : count)
-  return [[field, 'count'], ...top.map(one => [formatFieldValue(one, types), countOf(one)])]
+  const formatTopCount = ({ count, maxError }: TopValue) => (maxError > 0 ? `at least ${count}` : count)
+  return [[field, 'count'], ...top.map(one => [formatFieldValue(one, types), formatTopCount(one)])]
 }
 
 function listGroupRows(grouping: Grouping): CsvRows {

@@ -4,14 +4,14 @@ import type { FieldStats } from '../../../../src-main/contract/views/stats.ts'
 import { statsViews } from '../../../common/records/stats-target.ts'
 import { classes } from '../../../widgets/classes.ts'
 import { moveFocus } from '../../../widgets/input/move-focus.ts'
-import { type FieldFilter, withFieldFilter, withoutField } from '../scan/field-filters.ts'
+import { type FieldValueFilter, withFieldFilter, withoutField } from '../scan/field-filters.ts'
 import type { Searching } from '../scan/use-search.ts'
 import { texts } from './texts.ts'
 import styles from './stats.module.css'
 
 interface Bar {
   /** Null for the records without the field. */
-  readonly equals: FieldFilter['equals']
+  readonly equals: FieldValueFilter['equals']
   readonly text: string
   readonly size: number
   readonly figure: string

@@ -8,7 +8,7 @@ export interface Month {
   readonly month: number
 }
 
-export const monthOf = (ms: number, zone: string): Month => {
+export const findMonth = (ms: number, zone: string): Month => {
   const { year, month } = timeFields(ms, zone)
   return { year: Number(year), month: Number(month) }
 }
@@ -27,7 +27,7 @@ export function daysOfMonth({ year, month }: Month): string[] {
   )
 }
 
-export const dayOf = (ms: number, zone: string): string => formatTime(ms, zone).slice(0, 10)
+export const formatDay = (ms: number, zone: string): string => formatTime(ms, zone).slice(0, 10)
 
 /** A day and a time of day in the time zone. An invalid time counts as midnight. */
 export function momentOn(day: string, timeOfDay: string, zone: string): number {

@@ -5,7 +5,7 @@ const words = texts.view
 export type TypedPartitions = { readonly partitions: readonly number[] | null } | { readonly problem: string }
 
 /** Parses a list such as `0, 3, 10-20`. Null stands for all partitions, and so does an empty text. */
-export function parsePartitions(text: string, count: number): TypedPartitions {
+export function parsePartitionList(text: string, count: number): TypedPartitions {
   const chosen = new Set<number>()
   for (const part of text.replaceAll(/\s*[-–]\s*/g, '-').match(/[^\s,;]+/g) ?? []) {
     const [, first, last = first] = /^(\d+)(?:-(\d+))?$/.exec(part) ?? []

@@ -41,7 +41,7 @@ export const PositionMenu = memo(function PositionMenu({ choice, onChoose, sorti
     onChoose(next)
   }
   const choosePreset = (kind: (typeof presets)[number]) => {
-    if (namesOrder(kind)) onSort(null)
+    if (impliesOrder(kind)) onSort(null)
     choose({ ...choice, kind })
   }
   return (
@@ -78,24 +78,24 @@ export const PositionMenu = memo(function PositionMenu({ choice, onChoose, sorti
   )
 })
 
-const namesOrder = (kind: StartChoice['kind']) => kind === 'newest' || kind === 'oldest'
+const impliesOrder = (kind: StartChoice['kind']) => kind === 'newest' || kind === 'oldest'
 
 /** Replaces `Newest first` or `Oldest first` while the rows are in another order. */
 function findReorderedText({ kind }: StartChoice, sorting: Sorting | null): string | undefined {
-  if (sorting === null || !namesOrder(kind)) return undefined
+  if (sorting === null || !impliesOrder(kind)) return undefined
   return sorting.column === 'time' && sorting.descending === (kind === 'newest') ? undefined : words.reordered[kind]
 }
 
-/** A start, an end or both. They apply together. */
+/** The fields for a start time and an end time. Either may be empty, and both are applied together. */
 function Times({ choice, onChoose }: PositionProps) {
   const zone = useTimeZone()
   const chosenZone = usePreferences(state => state.preferences.timeZone)
   const [typed, setTyped] = useState<{ readonly from?: string; readonly until?: string }>({})
   const [problem, setProblem] = useState<string | null>(null)
-  const textOf = (ms: number | null, isUsed: boolean) => (isUsed && ms !== null ? formatTime(ms, zone) : '')
+  const formatIfUsed = (ms: number | null, isUsed: boolean) => (isUsed && ms !== null ? formatTime(ms, zone) : '')
   const times = {
-    from: textOf(choice.timestampMs, choice.kind === 'time' || choice.kind === 'between'),
-    until: textOf(choice.untilMs, choice.kind === 'between'),
+    from: formatIfUsed(choice.timestampMs, choice.kind === 'time' || choice.kind === 'between'),
+    until: formatIfUsed(choice.untilMs, choice.kind === 'between'),
     ...typed,
   }
   const apply = (next: typeof times) => {

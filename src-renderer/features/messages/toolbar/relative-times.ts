@@ -1,12 +1,13 @@
 import { parseTime } from '../../../../src-main/shared/time/parse-time.ts'
 import type { StartChoice } from './start-choice.ts'
 
+/** Whether the text can only be parsed with the current time. */
 const needsNow = (text: string): boolean => text.trim() !== '' && 'problem' in parseTime(text, { timeZone: 'UTC', nowMs: null })
 const isTimeOfDay = (text: string): boolean => /^\s*\d{1,2}:\d\d/.test(text)
 
 /**
- * Returns the valid times, such as `-6h` or `yesterday`, that a saved view keeps as typed. A bare `14:05` is one moment of today, unless it
- * ends a relative range.
+ * Returns the relative times, such as `-6h` or `yesterday`, by their timestamp, so that a saved view can keep them as typed. A bare `14:05`
+ * counts as a fixed time of today, unless it ends a relative range.
  */
 export function findRelativeTimes(
   typed: { readonly from: string; readonly until: string },

@@ -3,7 +3,7 @@ import type { TopicStart } from '../../../navigation/topic-address.ts'
 import { parseEndTime, parseTime } from '../../../../src-main/shared/time/parse-time.ts'
 import { type OffsetChoice, offsetText } from '../../../../src-main/shared/text/offset-text.ts'
 import { formatTime } from '../../../widgets/display/time.ts'
-import { dayOf } from './calendar-days.ts'
+import { formatDay } from './calendar-days.ts'
 import type { RecordStart } from '../reading/read-context.ts'
 import { texts } from '../texts.ts'
 
@@ -63,24 +63,30 @@ export function positionText({ kind, offset, timestampMs, untilMs, record }: Sta
 
 /** Omits the date if it is that of `besideMs`. */
 function formatMoment(ms: number, zone: string, besideMs: number, hasMilliseconds = false): string {
-  const text = formatTime(ms, zone, dayOf(ms, zone) === dayOf(besideMs, zone) ? 'time' : 'full')
+  const text = formatTime(ms, zone, formatDay(ms, zone) === formatDay(besideMs, zone) ? 'time' : 'full')
   return hasMilliseconds ? text : text.slice(0, -'.000'.length)
 }
 
 /** As short as the range allows: dates for whole days, minutes across days, and milliseconds only for a range of a few seconds. */
 export function formatRange(fromMs: number, untilMs: number, zone: string, nowMs: number): string {
-  const firstDay = dayOf(fromMs, zone)
-  const lastDay = dayOf(untilMs - 1, zone)
-  if ([fromMs, untilMs].every(ms => formatTime(ms, zone, 'time') === '00:00:00.000'))
-    return firstDay === lastDay ? firstDay : words.range(firstDay, lastDay)
+  const firstDay = formatDay(fromMs, zone)
+  const lastDay = formatDay(untilMs - 1, zone)
+  const isWholeDays = [fromMs, untilMs].every(ms => formatTime(ms, zone, 'time') === '00:00:00.000')
+  if (isWholeDays) return firstDay === lastDay ? firstDay : words.range(firstDay, lastDay)
   const minute = (ms: number) => formatTime(ms, zone).slice(0, -':00.000'.length)
   if (firstDay !== lastDay) return words.range(minute(fromMs), minute(untilMs))
-  const isFine = untilMs - fromMs < 10_000 && (fromMs % 1_000 !== 0 || untilMs % 1_000 !== 0)
-  return words.range(formatMoment(fromMs, zone, nowMs, isFine), formatMoment(untilMs, zone, untilMs, isFine))
+  const needsMilliseconds = untilMs - fromMs < 10_000 && (fromMs % 1_000 !== 0 || untilMs % 1_000 !== 0)
+  return words.range(
+    formatMoment(fromMs, zone, nowMs, needsMilliseconds),
+    formatMoment(untilMs, zone, untilMs, needsMilliseconds),
+  )
 }
 
 /** The time range to highlight in the histogram, or null. */
-export function chosenSpan(choice: StartChoice, range: { readonly start?: RecordStart; readonly untilMs?: number | null }) {
+export function chosenSpan(
+  choice: StartChoice,
+  range: { readonly start?: RecordStart; readonly untilMs?: number | null },
+): { readonly fromMs: number; readonly untilMs: number } | null {
   if (range.start?.kind !== 'time' || choice.kind === 'time') return null
   return { fromMs: range.start.timestampMs, untilMs: range.untilMs ?? Number.POSITIVE_INFINITY }
 }
@@ -88,7 +94,7 @@ export function chosenSpan(choice: StartChoice, range: { readonly start?: Record
 const lastMs = { 'last-15m': 15 * minuteMs, 'last-1h': hourMs, 'last-1d': dayMs }
 
 /** The range to read, or null while a value is missing. */
-export function rangeOf(
+export function resolveRange(
   choice: StartChoice,
   nowMs: number,
 ): { readonly start: RecordStart; readonly untilMs: number | null } | null {

@@ -11,7 +11,7 @@ import { formatTime } from '../../../widgets/display/time.ts'
 import { texts } from '../texts.ts'
 import styles from './toolbar.module.css'
 import { classes } from '../../../widgets/classes.ts'
-import { dayOf, daysOfMonth, momentOn, monthOf, monthsLater } from './calendar-days.ts'
+import { formatDay, daysOfMonth, momentOn, findMonth, monthsLater } from './calendar-days.ts'
 
 export interface TimeFieldProps {
   readonly label: string
@@ -148,10 +148,10 @@ const steps: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowRight: 1, 
 function Calendar({ timestampMs: given, zone, onChoose }: CalendarProps) {
   const nowMs = useNow(60_000)
   const timestampMs = given ?? nowMs
-  const [month, setMonth] = useState(() => monthOf(timestampMs, zone))
+  const [month, setMonth] = useState(() => findMonth(timestampMs, zone))
   const [time, setTime] = useState(() => formatTime(timestampMs, zone, 'time').slice(0, 8))
-  const chosen = dayOf(timestampMs, zone)
-  const today = dayOf(nowMs, zone)
+  const chosen = formatDay(timestampMs, zone)
+  const today = formatDay(nowMs, zone)
   const choose = (day: string) => onChoose(momentOn(day, time, zone))
   return (
     <div className={styles.calendar}>

@@ -12,7 +12,7 @@ import { ColumnsMenu } from '../../../widgets/table/table-menus.tsx'
 import type { RowFormats } from '../grid/row-formats.ts'
 import type { MessageColumns } from '../grid/use-message-columns.ts'
 import type { MessageReading } from '../reading/use-reading.ts'
-import { parsePartitions, partitionList, partitionsText } from './partition-list.ts'
+import { parsePartitionList, partitionList, partitionsText } from './partition-list.ts'
 import { texts } from '../texts.ts'
 import styles from './toolbar.module.css'
 
@@ -35,7 +35,7 @@ const isolations = [
 /** Which partitions, records and columns are shown, and how they are decoded. Memoized, because rows change often. */
 export const ViewMenu = memo(function ViewMenu({ reading, formats, columns }: ViewMenuProps) {
   const { context, change } = reading
-  const chips = chipsOf(reading)
+  const chips = listChips(reading)
   return (
     <Popover.Root>
       {chips.length > 0 && (
@@ -79,7 +79,7 @@ export const ViewMenu = memo(function ViewMenu({ reading, formats, columns }: Vi
 })
 
 /** Labels for the settings that differ from the defaults. */
-const chipsOf = ({ context, showControl }: MessageReading): string[] =>
+const listChips = ({ context, showControl }: MessageReading): string[] =>
   [
     context.partitions !== null && partitionsText(context.partitions),
     context.isolation === 'read-uncommitted' && words.uncommitted,
@@ -102,9 +102,9 @@ function Partitions({ reading: { context, change } }: Pick<ViewMenuProps, 'readi
   const { connection, topic, partitions } = context
   const count = useCall('topics.detail', { connection, topic }).data?.partitionCount
   const [text, setText] = useState<string | null>(null)
-  const typed = text === null || count === undefined ? null : parsePartitions(text, count)
+  const typed = text === null || count === undefined ? null : parsePartitionList(text, count)
   const choose = (list: string) => {
-    const parsed = parsePartitions(list, count ?? 0)
+    const parsed = parsePartitionList(list, count ?? 0)
     if ('problem' in parsed) return
     setText(null)
     change(parsed)

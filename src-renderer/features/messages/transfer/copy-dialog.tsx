@@ -44,24 +44,19 @@ const debounceMs = 400
 export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClose: () => void }) {
   const { connection, topic } = origin.context
   const targets = useConnections(state => state.connections).filter(it => !it.readOnly)
-  const [form, setForm] = useState(() =>
-    initialCopyForm(
-      origin,
-      targets.map(it => it.id),
-    ),
-  )
+  const targetIds = targets.map(target => target.id)
+  const [form, setForm] = useState(() => initialCopyForm(origin, targetIds))
   const [id, setId] = useState(() => unfinishedTransfer('copy', connection, topic)?.id ?? null)
   const run = useTransferRuns(state => state.runs.find(one => one.id === id))
-  const choice = buildCopyRequest(origin, form)
-  const preview = useCall(
-    'transfer.previewCopy',
-    useDebounced(run !== undefined || typeof choice === 'string' ? null : choice, debounceMs),
-  )
+  const built = buildCopyRequest(origin, form)
+  const request = typeof built === 'string' ? null : built
+  const formProblem = typeof built === 'string' ? built : undefined
+  const preview = useCall('transfer.previewCopy', useDebounced(run === undefined ? request : null, debounceMs))
   const ratePerSecond = parseRecordRate(form.rate).value ?? null
-  const reason = typeof choice === 'string' ? choice : (findRateProblem(form.rate) ?? copyDisabledReason(preview))
+  const reason = formProblem ?? findRateProblem(form.rate) ?? copyDisabledReason(preview)
   const start = () => {
-    if (run !== undefined || reason !== undefined || typeof choice === 'string') return
-    setId(startTransfer({ kind: 'copy', ...choice, ratePerSecond, createsTopic: preview.data?.target.exists === false }))
+    if (run !== undefined || reason !== undefined || request === null) return
+    setId(startTransfer({ kind: 'copy', ...request, ratePerSecond, createsTopic: preview.data?.target.exists === false }))
   }
   const fields = { form, onChange: (change: Partial<typeof form>) => setForm({ ...form, ...change }) }
   if (run !== undefined) return <RunningCopy run={run} onRun={setId} onClose={onClose} />
@@ -87,16 +82,17 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
         onChange={encode => fields.onChange({ encode })}
       />
       <CopyMasking sample={{ connection, topic }} {...fields} />
-      {typeof choice !== 'string' && <CopyPreviewView preview={preview} form={form} />}
-      {typeof choice === 'string' && form.topic !== '' && form.connection !== undefined && <p className="bad">{choice}</p>}
+      {request !== null && <CopyPreviewView preview={preview} form={form} />}
+      {formProblem !== undefined && form.topic !== '' && form.connection !== undefined && <p className="bad">{formProblem}</p>}
     </Dialog>
   )
 }
 
 function findRateProblem(text: string): string | undefined {
   if (text.trim() === '') return undefined
-  const { value = 0, ambiguity = words.badRate } = parseRecordRate(text)
-  return Number.isInteger(value) && value > 0 && value <= 100_000_000 ? undefined : ambiguity
+  const { value, ambiguity } = parseRecordRate(text)
+  const isValid = value !== undefined && Number.isInteger(value) && value > 0 && value <= 100_000_000
+  return isValid ? undefined : (ambiguity ?? words.badRate)
 }
 
 function copyDisabledReason({ data, failure }: CallState<CopyPreview>): string | undefined {

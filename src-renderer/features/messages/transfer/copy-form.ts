@@ -40,11 +40,18 @@ export interface CopyForm {
   readonly confirmedNames?: readonly string[]
 }
 
-export function initialCopyForm({ context, scanFilter, selected = [] }: CopyOrigin, writable: readonly string[]): CopyForm {
+/** Returns which records the list shows: the matches of a search, a range, or the whole topic. */
+export function findShownPart({ context, scanFilter }: CopyOrigin): 'scan' | 'view' | 'all' {
+  if (scanFilter !== null) return 'scan'
+  return isWholeTopic(context) ? 'all' : 'view'
+}
+
+export function initialCopyForm(origin: CopyOrigin, writable: readonly string[]): CopyForm {
+  const { context, selected = [] } = origin
   const [row] = selected
   const connection = writable.includes(context.connection) ? context.connection : writable[0]
   return {
-    part: row !== undefined ? 'selected' : scanFilter !== null ? 'scan' : isWholeTopic(context) ? 'all' : 'view',
+    part: row === undefined ? findShownPart(origin) : 'selected',
     partition: String(row?.partition ?? ''),
     firstOffset: String(row?.offset ?? ''),
     lastOffset: '',
@@ -80,7 +87,7 @@ export function buildCopyRequest(origin: CopyOrigin, form: CopyForm): CopyReques
   const to = { connection: form.connection, topic: form.topic.trim() }
   if (to.topic === '') return words.noTopic
   if (!/^[\w.-]{1,249}$/.test(to.topic)) return words.badTopic
-  const records = recordsOf(origin, form)
+  const records = selectRecords(origin, form)
   if (typeof records === 'string') return records
   const choices = {
     keepPartition,
@@ -94,7 +101,7 @@ export function buildCopyRequest(origin: CopyOrigin, form: CopyForm): CopyReques
   return { connection, topic, keyDecoder, valueDecoder, to, ...records, ...choices, ...masking }
 }
 
-function recordsOf({ context, scanFilter, selected = [] }: CopyOrigin, form: CopyForm): Partial<CopyRequest> | string {
+function selectRecords({ context, scanFilter, selected = [] }: CopyOrigin, form: CopyForm): Partial<CopyRequest> | string {
   const { partitions, start, untilMs } = context
   switch (form.part) {
     case 'all':
@@ -105,11 +112,11 @@ function recordsOf({ context, scanFilter, selected = [] }: CopyOrigin, form: Cop
     case 'view':
       return { partitions: partitions && [...partitions], start, untilMs, filter: form.part === 'scan' ? scanFilter : null }
     case 'offsets':
-      return offsetsOf(form)
+      return parseOffsetRange(form)
   }
 }
 
-function offsetsOf(form: CopyForm): Partial<CopyRequest> | string {
+function parseOffsetRange(form: CopyForm): Partial<CopyRequest> | string {
   const filledIn = [form.partition, form.firstOffset, form.lastOffset].filter(text => text.trim() !== '')
   const invalid = filledIn.map(parseWholeNumber).find(({ value }) => value === undefined)
   if (invalid !== undefined) return invalid.ambiguity ?? words.badOffsets

@@ -89,7 +89,8 @@ const ExistsNote = () => (
 /** Says which folder a bare file name is saved in. */
 export function FolderHint() {
   const { data } = useCall('app.info', undefined)
-  return words.folder(data?.dataDirectory === null || data === undefined ? words.ownFolder : exportsFolderOf(data.dataDirectory))
+  const dataDirectory = data === undefined ? null : data.dataDirectory
+  return words.folder(dataDirectory === null ? words.ownFolder : exportsFolderOf(dataDirectory))
 }
 
 interface FormActionsProps {

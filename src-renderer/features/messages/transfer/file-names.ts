@@ -5,11 +5,11 @@ export type FileFormat = InputOf<'transfer.export'>['format']
 /** Imported files can also be plain text, with one record per line. */
 export type ImportFormat = InputOf<'transfer.import'>['format']
 
-const optionsOf = <Format extends string>(words: Readonly<Record<Format, readonly [label: string, hint: string]>>) =>
+const toOptions = <Format extends string>(words: Readonly<Record<Format, readonly [label: string, hint: string]>>) =>
   (Object.keys(words) as Format[]).map(value => ({ value, label: words[value][0], hint: words[value][1] }))
 
-export const fileFormats = optionsOf<FileFormat>(texts.transfer.formats)
-export const importFormats = optionsOf<ImportFormat>(texts.transfer.importFormats)
+export const fileFormats = toOptions<FileFormat>(texts.transfer.formats)
+export const importFormats = toOptions<ImportFormat>(texts.transfer.importFormats)
 
 const extensions: Readonly<Record<FileFormat, string>> = { jsonl: '.jsonl', csv: '.csv', raw: '.raw.jsonl' }
 
@@ -21,7 +21,7 @@ export function fileName(topic: string, format: FileFormat, timeText: string): s
 }
 
 /** Guesses the format from the file extension. */
-export function importFormatOf(path: string): ImportFormat {
+export function guessImportFormat(path: string): ImportFormat {
   const name = path.toLowerCase()
   if (/\.(csv|tsv|tab)$/.test(name)) return 'csv'
   if (/\.(txt|log)$/.test(name)) return 'text'

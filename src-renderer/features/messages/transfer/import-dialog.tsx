@@ -11,7 +11,7 @@ import { useDebounced } from '../../../widgets/use-debounced.ts'
 import { SuggestField } from '../../../widgets/controls/suggest-field.tsx'
 import { FileChoice } from '../../../common/files/file-choice.tsx'
 import { FolderHint } from './file-export.tsx'
-import { importFormats, importFormatOf, type ImportFormat } from './file-names.ts'
+import { importFormats, guessImportFormat, type ImportFormat } from './file-names.ts'
 import { EncodingSelect, ImportChoices } from './import-choices.tsx'
 import { ImportPreviewView } from './import-preview.tsx'
 import { TransferActions, TransferState } from './transfer-progress.tsx'
@@ -189,7 +189,7 @@ interface ImportForm {
 
 const emptyImport: ImportForm = { path: '', format: null, keepPartition: true, keepTimestamp: true, encode: false, choices: {} }
 
-const chosenFormat = ({ path, format }: ImportForm): ImportFormat => format ?? importFormatOf(path.trim())
+const chosenFormat = ({ path, format }: ImportForm): ImportFormat => format ?? guessImportFormat(path.trim())
 
 /** A new file or format resets the choices, because they depend on it. */
 const withFile = (form: ImportForm, change: Partial<Pick<ImportForm, 'path' | 'format'>>): ImportForm => ({

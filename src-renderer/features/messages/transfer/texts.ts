@@ -98,10 +98,11 @@ export const texts = {
   copy: {
     ask: 'Copy to…',
     title: (topic: string) => `Copy records of ${topic}`,
-    selected: (rows: readonly { readonly partition: number; readonly offset: number }[]) =>
-      rows.length > 2
-        ? `The ${formatCount(rows.length)} selected records`
-        : `${rows.length === 1 ? 'This record' : 'These records'}: ${rows.map(it => `partition ${it.partition}, offset ${formatCount(it.offset)}`).join('; ')}`,
+    selected(rows: readonly { readonly partition: number; readonly offset: number }[]) {
+      if (rows.length > 2) return `The ${formatCount(rows.length)} selected records`
+      const positions = rows.map(({ partition, offset }) => `partition ${partition}, offset ${formatCount(offset)}`)
+      return `${rows.length === 1 ? 'This record' : 'These records'}: ${positions.join('; ')}`
+    },
     offsets: 'A range of offsets',
     offsetFields: {
       partition: { label: 'Partition', placeholder: 'all' },

@@ -5,7 +5,7 @@ import { Menu } from '../../../widgets/controls/menu.tsx'
 import type { ReadContext } from '../reading/read-context.ts'
 import { filterText } from '../scan/filter-draft.ts'
 import { CopyDialog } from './copy-dialog.tsx'
-import type { CopyOrigin } from './copy-form.ts'
+import { type CopyOrigin, findShownPart } from './copy-form.ts'
 import { ImportDialog } from './import-dialog.tsx'
 import { texts } from './texts.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
@@ -57,7 +57,7 @@ interface ExportDialogProps extends CopyOrigin {
 
 /** Asks which messages to export. */
 function ExportDialog({ context, scanFilter, table, onClose }: ExportDialogProps) {
-  const [part, setPart] = useState<Part>(scanFilter !== null ? 'scan' : isWholeTopic(context) ? 'all' : 'view')
+  const [part, setPart] = useState<Part>(findShownPart({ context, scanFilter }))
   const request = { ...exportRange(context, part), filter: part === 'scan' ? scanFilter : null }
   const zone = useTimeZone()
   const choice = (value: Part, text: string) => (

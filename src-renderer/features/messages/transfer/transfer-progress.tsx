@@ -4,7 +4,7 @@ import { copyText } from '../../../widgets/input/clipboard.ts'
 import { formatBytes, formatDuration } from '../../../../src-main/shared/text/numbers.ts'
 import { ProgressBar } from '../../../widgets/display/progress-bar.tsx'
 import { FailureState } from '../../../widgets/display/states.tsx'
-import { canContinue, fractionOf, describeOmissions, rateText, type TransferRun, dismissTransfer } from './transfer-runs.ts'
+import { canContinue, computeFraction, describeOmissions, rateText, type TransferRun, dismissTransfer } from './transfer-runs.ts'
 import { texts } from './texts.ts'
 import styles from './transfer.module.css'
 import { DownloadButton } from '../../../common/files/download-button.tsx'
@@ -22,7 +22,7 @@ export function TransferState({ run }: { readonly run: TransferRun }) {
         {canContinue(run) && <p className={styles.note}>{words.rest(run.request.kind)}</p>}
       </>
     )
-  const fraction = run.phase === 'done' ? 1 : fractionOf(run.progress)
+  const fraction = run.phase === 'done' ? 1 : computeFraction(run.progress)
   const coverage = run.progress?.coverage ?? fullCoverage
   const gaps = listGaps(coverage).map(toSentence)
   const otherNotes = run.progress?.notes?.filter(note => !gaps.includes(toSentence(note)))

@@ -47,7 +47,7 @@ export function startTransfer(request: TransferRequest): number {
     // A copy is stopped gracefully, so that its last report says where to resume.
     stop: isCopy ? () => void bridge.call('transfer.stopCopy', { run }).catch(() => undefined) : undefined,
     status: progress => ({
-      fraction: fractionOf(progress),
+      fraction: computeFraction(progress),
       detail: isCopy ? words.records(progress.records) : rateText(progress),
     }),
     onChange(task) {
@@ -139,7 +139,7 @@ function showFailure(request: TransferRequest, failure: Failure): void {
 }
 
 /** From 0 to 1, or null while the total is unknown. */
-export function fractionOf(progress: Progress | null): number | null {
+export function computeFraction(progress: Progress | null): number | null {
   if (progress === null || progress.recordsTotal === null) return null
   if (progress.done || progress.recordsTotal === 0) return 1
   if (progress.sorted !== undefined) return progress.sorted / Math.max(1, progress.records)

@@ -24,14 +24,14 @@ import { pageToView } from './view-state.ts'
 
 const words = texts.save
 
-interface SaveDialogProps {
+interface SaveViewDialogProps {
   readonly file: SavedFileState
   readonly messages: Messages
   readonly columns: ColumnsInView | null
   readonly onClose: () => void
 }
 
-export function SaveDialog({ file, messages, columns, onClose }: SaveDialogProps) {
+export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDialogProps) {
   const [openView, setOpenView] = useOpenView()
   const [isOnlyQuery, setOnlyQuery] = useState(false)
   const fullView = describePage(messages, columns)
@@ -47,7 +47,9 @@ export function SaveDialog({ file, messages, columns, onClose }: SaveDialogProps
     return replaced && { action: words.replace, hint: words.replaces(shortenLabel(summarizeView(replaced))) }
   }
   const { fieldFilters, search } = messages.searching
-  const leftOut = [readReleasedLink(search.linked) ?? [], fieldFilters].flat().map(filterText)
+  const linkedFilter = readReleasedLink(search.linked)
+  const unsavedFilters = linkedFilter === null ? fieldFilters : [linkedFilter, ...fieldFilters]
+  const leftOut = unsavedFilters.map(filterText)
   // Release 0.3.0 can read a shared file only while all of its views are plain searches.
   const needsNewFormat = file.isChosen && !isOnlyQuery && file.views.length === file.searches.length
   return (

@@ -19,6 +19,7 @@ const words = texts.opening
 /** Returns the state in which the page opens, or undefined while a view that the URL names is being looked up. */
 export function useOpening(props: MessagesViewProps): TabState | undefined {
   const [opening, setOpening] = useState(() => openWithoutFile(props))
+  // The saved file is only needed until the opening state is known. A null input closes the stream.
   const { data, failure } = useLatest('saved.watch', opening === undefined ? undefined : null)
   const timeZone = useTimeZone()
   useEffect(() => {
@@ -32,7 +33,10 @@ export function useOpening(props: MessagesViewProps): TabState | undefined {
 
 const isSame = (a: MessagesShown = {}, b: MessagesShown = {}): boolean => JSON.stringify(a) === JSON.stringify(b)
 
-/** The state that a link describes takes precedence over the tab's. If they agree, the tab's is used, since it has more detail. */
+/**
+ * Returns the opening state, or undefined if the URL names a saved view, which has to be loaded first. The state in the URL takes
+ * precedence over the tab's. If they agree, the tab's is used, since it has more detail.
+ */
 function openWithoutFile({ shown, ...owner }: MessagesViewProps): TabState | undefined {
   const { connection, topic, at, isRecreated } = owner
   const saved = findTabState(owner)
@@ -51,7 +55,8 @@ function openNamedView(props: MessagesViewProps, file: SavedFile, timeZone: stri
   const { shown, at, topic } = props
   const view = findView(file, shown)
   if (view === undefined) return viewFromUrlState(shown, at)
-  if (shown?.view === undefined) return applyLayout(viewFromUrlState(shown, at), view, props)
+  const namesOnlyLayout = shown?.view === undefined
+  if (namesOnlyLayout) return applyLayout(viewFromUrlState(shown, at), view, props)
   const fresh = viewFromUrlState(undefined, at)
   if (view.topic !== null && view.topic !== topic) {
     // The view has moved to another topic since the link was made.
@@ -65,6 +70,7 @@ function openNamedView(props: MessagesViewProps, file: SavedFile, timeZone: stri
   return applyLayout(applySelection(before, view, moment), view, props)
 }
 
+/** Finds the view that the URL names, and shows a toast if it is missing or has warnings. */
 function findView(file: SavedFile, shown: MessagesShown | undefined): SavedView | undefined {
   const name = shown?.view ?? shown?.layout ?? ''
   if (!('views' in file) || file.problem !== null) {

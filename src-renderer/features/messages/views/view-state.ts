@@ -56,7 +56,9 @@ function rangeToChoice(range: ViewRange, moment: Moment): StartChoice {
 
 export function isRangeEmpty(view: SavedView, moment: Moment): boolean {
   const range = resolveViewRange(view, moment)
-  return 'start' in range && range.start.kind === 'time' && range.untilMs !== null && range.untilMs <= range.start.timestampMs
+  if (!('start' in range)) return false
+  const { start, untilMs } = range
+  return start.kind === 'time' && untilMs !== null && untilMs <= start.timestampMs
 }
 
 /** Sets the order, and the columns and decoders that replace the user's own in this tab. */
@@ -111,7 +113,7 @@ export interface PageState extends Pick<TabState, 'choice' | 'partitions' | 'iso
 /** Converts the page's state to a view with an empty name. */
 export function pageToView(page: PageState): SavedView {
   const { topic, choice, partitions, isolation, search, sorting, decoders, columnIds } = page
-  const isSorted = sorting?.column === 'time' || columnIds?.includes(sorting?.column ?? '') === true
+  const hasSortColumn = sorting?.column === 'time' || columnIds?.includes(sorting?.column ?? '') === true
   return {
     name: '',
     topic,
@@ -121,7 +123,7 @@ export function pageToView(page: PageState): SavedView {
     query: search.draft.text.trim(),
     caseSensitive: search.draft.caseSensitive,
     columns: columnIds === null || columnIds.length === 0 ? null : [...new Set(columnIds.map(toViewColumn))],
-    order: sorting && isSorted ? { by: toViewColumn(sorting.column), descending: sorting.descending } : null,
+    order: sorting && hasSortColumn ? { by: toViewColumn(sorting.column), descending: sorting.descending } : null,
     keyDecoder: decoders.key,
     valueDecoder: decoders.value,
   }

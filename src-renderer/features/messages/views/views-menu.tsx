@@ -13,7 +13,7 @@ import type { ColumnsInView } from '../toolbar/view-menu.tsx'
 import type { Messages } from '../use-messages.ts'
 import { ManageDialog } from './manage-dialog.tsx'
 import { useOpenView } from './open-view.tsx'
-import { SaveDialog } from './save-dialog.tsx'
+import { SaveViewDialog } from './save-dialog.tsx'
 import { texts } from './texts.ts'
 import { type OpenTopic, summarizeView, toViewRoute } from './view-route.ts'
 import styles from './views.module.css'
@@ -61,7 +61,7 @@ export function ViewsMenu({ page, messages, columns }: ViewsMenuProps) {
           </Button>
         )}
       </Menu>
-      {file && dialog === 'save' && <SaveDialog file={file} messages={messages} columns={columns} onClose={close} />}
+      {file && dialog === 'save' && <SaveViewDialog file={file} messages={messages} columns={columns} onClose={close} />}
       {file && dialog === 'manage' && <ManageDialog file={file} page={page} onClose={close} />}
     </>
   )

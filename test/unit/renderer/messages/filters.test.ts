@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import { filter as filterParser } from '../../../../src-main/contract/calls/search.ts'
 import { draftToFilter, filterToDraft } from '../../../../src-renderer/common/query-box/query-draft.ts'
-import { highlightOf } from '../../../../src-renderer/features/messages/scan/filter-draft.ts'
+import { buildHighlight } from '../../../../src-renderer/features/messages/scan/filter-draft.ts'
 import {
   isPinnedTo,
   isSearchHistory,
   migrateSearches,
   noHistory,
-  recentOf,
+  listRecentSearches,
   withRecentSearch,
 } from '../../../../src-renderer/features/messages/scan/search-history.ts'
 import { mustWaitForEnter } from '../../../../src-renderer/features/messages/scan/search.ts'
@@ -39,7 +39,7 @@ describe('a query', () => {
     ['/\\\\*a/', 'aa', null],
     ['js: true', 'true', null],
   ])('%s highlights in %j: %j', (text, content, expected) => {
-    const pattern = highlightOf(filterParser.parse(draftToFilter(draft(text))))
+    const pattern = buildHighlight(filterParser.parse(draftToFilter(draft(text))))
     expect(pattern && content.match(pattern)).toEqual(expected)
   })
 })
@@ -95,8 +95,8 @@ describe('saved searches', () => {
 
   it('have recent ones per topic, each once, with the latest first', () => {
     const kept = [filled, other, filled].reduce((before, query) => withRecentSearch(before, 'local orders', query), noHistory)
-    expect(recentOf(kept, 'local orders')).toEqual([filled, other])
-    expect(recentOf(kept, 'local payments')).toEqual([])
+    expect(listRecentSearches(kept, 'local orders')).toEqual([filled, other])
+    expect(listRecentSearches(kept, 'local payments')).toEqual([])
   })
 
   it('stay below the size limit of the preferences', () => {

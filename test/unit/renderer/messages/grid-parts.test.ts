@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { formatOf } from '../../../../src-renderer/features/messages/grid/row-formats.ts'
+import { detectFormat } from '../../../../src-renderer/features/messages/grid/row-formats.ts'
 import { parseChain } from '../../../../src-renderer/common/decoders/decoder-options.ts'
 import { decoderTitle } from '../../../../src-renderer/common/decoders/decoder-choice.ts'
 import { emptyLive, liveRowsMax, withTailItem } from '../../../../src-renderer/features/messages/live/use-live.ts'
 import { markParts, textPattern } from '../../../../src-renderer/features/messages/grid/highlight.tsx'
 import { zonedNote } from '../../../../src-renderer/features/messages/grid/zoned-note.ts'
 import { offsetText, parseOffset } from '../../../../src-main/shared/text/offset-text.ts'
-import { chosenSpan, initialChoice, rangeOf } from '../../../../src-renderer/features/messages/toolbar/start-choice.ts'
+import { chosenSpan, initialChoice, resolveRange } from '../../../../src-renderer/features/messages/toolbar/start-choice.ts'
 import {
   openingRow,
   expectedTop,
@@ -63,11 +63,11 @@ describe('the choice of a start', () => {
   const nowMs = 10_000_000
   it('becomes a range, or null while a value is missing', () => {
     const choice = initialChoice(undefined)
-    expect(rangeOf(choice, nowMs)).toEqual({ start: { kind: 'newest' }, untilMs: null })
-    expect(rangeOf({ ...choice, kind: 'last-15m' }, nowMs)?.start).toEqual({ kind: 'time', timestampMs: nowMs - 900_000 })
-    expect(rangeOf({ ...choice, kind: 'between', timestampMs: 5, untilMs: 5 }, nowMs)).toBeNull()
-    expect(rangeOf({ ...choice, kind: 'between', timestampMs: 5, untilMs: 6 }, nowMs)).toMatchObject({ untilMs: 6 })
-    expect(rangeOf({ ...choice, kind: 'time' }, nowMs)).toBeNull()
+    expect(resolveRange(choice, nowMs)).toEqual({ start: { kind: 'newest' }, untilMs: null })
+    expect(resolveRange({ ...choice, kind: 'last-15m' }, nowMs)?.start).toEqual({ kind: 'time', timestampMs: nowMs - 900_000 })
+    expect(resolveRange({ ...choice, kind: 'between', timestampMs: 5, untilMs: 5 }, nowMs)).toBeNull()
+    expect(resolveRange({ ...choice, kind: 'between', timestampMs: 5, untilMs: 6 }, nowMs)).toMatchObject({ untilMs: 6 })
+    expect(resolveRange({ ...choice, kind: 'time' }, nowMs)).toBeNull()
   })
   it('marks a range that moves with the clock in the histogram', () => {
     expect(
@@ -233,11 +233,11 @@ describe('texts', () => {
   })
   it('name the format of the loaded rows', () => {
     const json = row(0, 1, { value: preview('{}', { decoder: 'json', reason: 'starts with {' }) })
-    expect(formatOf([json, json, row(0, 2)], 'value')).toEqual({
+    expect(detectFormat([json, json, row(0, 2)], 'value')).toEqual({
       title: 'JSON, Text',
       reason: 'Decoded as JSON, Text: starts with {',
     })
-    expect(formatOf([row(0, 1, { value: null })], 'value')).toBeNull()
+    expect(detectFormat([row(0, 1, { value: null })], 'value')).toBeNull()
   })
   it('show times of the main process in the chosen zone', () =>
     expect(zonedNote('no records at or after this time; the last record is from 2026-11-20T13:03:00.012Z', 'Europe/Berlin')).toBe(

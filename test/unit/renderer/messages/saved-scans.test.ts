@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { rowsSavedMax, scansFromText, scansToText } from '../../../../src-renderer/features/messages/scan/saved-scans.ts'
-import type { ScanRun } from '../../../../src-renderer/features/messages/scan/scan-runs.ts'
 import {
   canContinueScan,
-  progressOf,
+  computeProgress,
   scanReducer,
   startedScan,
   totals,
+  type ScanRun,
 } from '../../../../src-renderer/features/messages/scan/scan-state.ts'
 import type { ScanState } from '../../../../src-renderer/features/messages/scan/scan-state.ts'
 
@@ -37,7 +37,7 @@ describe('a scan after the page was reloaded', () => {
     const state = reloaded(run)
     expect(state).toMatchObject({ phase: { kind: 'ended', reason: 'reloaded' }, remaining: run.remaining, rows: run.rows })
     expect(totals(state)).toEqual(totals(run))
-    expect(progressOf(state)).toBe(0.4)
+    expect(computeProgress(state)).toBe(0.4)
     expect(canContinueScan(state)).toBe(true)
     const resumed = scanReducer(state, { kind: 'resumed' })
     expect(totals(resumed).scanned).toBe(40)

@@ -3,10 +3,10 @@ import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { OffsetRange, ScanProgress } from '../../../../src-main/contract/views/search.ts'
 import {
   canContinueScan,
-  coverageOf,
+  toScanCoverage,
   partitionRanges,
-  progressOf,
-  rateOf,
+  computeProgress,
+  computeRate,
   rowsKeptMax,
   scanReducer,
   startedScan,
@@ -68,8 +68,8 @@ describe('a running scan', () => {
       [0, 70],
     ])
     expect(totals(state)).toMatchObject({ scanned: 50, matched: 2, bytes: 9, offsetsDone: 50 })
-    expect(progressOf(state)).toBe(0.25)
-    expect(rateOf(state)).toBe(500)
+    expect(computeProgress(state)).toBe(0.25)
+    expect(computeRate(state)).toBe(500)
     expect(canContinueScan(state)).toBe(false)
   })
 
@@ -86,8 +86,8 @@ describe('a running scan', () => {
   })
 
   it('has no progress until the range is known, and is complete for an empty range', () => {
-    expect(progressOf(startedScan)).toBeNull()
-    expect(progressOf(after(reportProgress([], { partitions: [], offsetsTotal: 0, offsetsDone: 0 })))).toBe(1)
+    expect(computeProgress(startedScan)).toBeNull()
+    expect(computeProgress(after(reportProgress([], { partitions: [], offsetsTotal: 0, offsetsDone: 0 })))).toBe(1)
   })
 
   it('limits the number of matches', () => {
@@ -127,7 +127,7 @@ describe('a stopped scan', () => {
       [1, 3],
     ])
     expect(totals(done)).toMatchObject({ scanned: 200, offsetsDone: 200 })
-    expect(progressOf(done)).toBe(1)
+    expect(computeProgress(done)).toBe(1)
     expect(canContinueScan(done)).toBe(false)
   })
 
@@ -151,7 +151,7 @@ describe('a stopped scan', () => {
       { kind: 'resumed' },
       reportProgress([], { coverage: { gaps: [failed('b')] } }),
     )
-    expect(listGaps(coverageOf(state))).toEqual([
+    expect(listGaps(toScanCoverage(state))).toEqual([
       'the filter failed on 4 records: a',
       'partition 5 could not be read: it has no leader now',
     ])

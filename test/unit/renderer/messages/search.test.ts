@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { topicAddress } from '../../../../src-renderer/navigation/topic-address.ts'
 import { viewToUrlState, viewFromUrlState } from '../../../../src-renderer/features/messages/reading/url-state.ts'
 import {
-  failureText,
+  describeScanFailure,
   progressText,
   scanReducer,
   type ScanState,
@@ -19,7 +19,7 @@ import {
   findFinishedPart,
   withTyped,
 } from '../../../../src-renderer/features/messages/scan/search.ts'
-import { parsePartitions, partitionList } from '../../../../src-renderer/features/messages/toolbar/partition-list.ts'
+import { parsePartitionList, partitionList } from '../../../../src-renderer/features/messages/toolbar/partition-list.ts'
 import { choiceOfTimes, initialChoice, positionText } from '../../../../src-renderer/features/messages/toolbar/start-choice.ts'
 
 const draft = (text: string, caseSensitive = false) => ({ text, caseSensitive })
@@ -163,7 +163,7 @@ it.each([
   ['5-1000', 'The last partition of this topic is 999.'],
   ['7-2', '“7-2” is not a partition or a range. Enter numbers and ranges, such as 0, 3, 10-20.'],
 ])('of 1,000 partitions, %j chooses %j', (text, expected) => {
-  const typed = parsePartitions(text, 1_000)
+  const typed = parsePartitionList(text, 1_000)
   expect('problem' in typed ? typed.problem : typed.partitions === null ? 'all' : partitionList(typed.partitions)).toBe(expected)
 })
 
@@ -182,12 +182,12 @@ describe('the progress of a search', () => {
   it('is done if the connection is lost when nothing is left', () => {
     const failure = { code: 'DISCONNECTED', message: 'lost' } as const
     const lost = scanReducer({ ...state({ kind: 'running' }), remaining: [] }, { kind: 'failed', failure })
-    expect([progressText(lost), failureText(lost)]).toEqual(['Done: 100 records searched', null])
+    expect([progressText(lost), describeScanFailure(lost)]).toEqual(['Done: 100 records searched', null])
   })
   it('never reports a search as done if it lost its connection', () => {
     const lost = state({ kind: 'failed', failure: { code: 'DISCONNECTED', message: 'The connection was lost.' } })
     expect(progressText(lost)).toMatch(/^Stopped\. 2,000 left/)
-    expect(failureText(lost)).toBe('The search stopped early: The connection was lost.')
-    expect(failureText(state({ kind: 'ended', reason: 'cancelled', message: null }))).toBeNull()
+    expect(describeScanFailure(lost)).toBe('The search stopped early: The connection was lost.')
+    expect(describeScanFailure(state({ kind: 'ended', reason: 'cancelled', message: null }))).toBeNull()
   })
 })

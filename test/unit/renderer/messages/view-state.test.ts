@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { savedView } from '../../../../src-main/contract/calls/saved.ts'
 import { viewFromUrlState } from '../../../../src-renderer/features/messages/reading/url-state.ts'
 import { findRelativeTimes } from '../../../../src-renderer/features/messages/toolbar/relative-times.ts'
-import { rangeOf } from '../../../../src-renderer/features/messages/toolbar/start-choice.ts'
+import { resolveRange } from '../../../../src-renderer/features/messages/toolbar/start-choice.ts'
 import { applyLayout, applySelection, pageToView } from '../../../../src-renderer/features/messages/views/view-state.ts'
 
 const nowMs = Date.parse('2026-03-10T12:00:00Z')
@@ -25,7 +25,7 @@ it.each([
 ])('opens the range %j, and saves it again as it was written', (range, start, until) => {
   const view = savedView.parse({ name: 'v', topic: 'orders', query: 'a', partitions: [1], ...range })
   const state = applySelection(fresh, view, moment)
-  expect(rangeOf(state.choice, nowMs)).toEqual({ start, untilMs: until && Date.parse(until) })
+  expect(resolveRange(state.choice, nowMs)).toEqual({ start, untilMs: until && Date.parse(until) })
   expect(pageToView({ ...state, topic: 'orders', decoders, columnIds: null })).toEqual({ ...view, name: '' })
 })
 
