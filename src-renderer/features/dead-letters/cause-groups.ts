@@ -6,6 +6,7 @@ import type { DeadLetterCause, DeadLetterRow, ReplayedRecords } from '../../../s
 import type { Sentence } from '../../common/monitoring/sentence.ts'
 import { texts } from './texts.ts'
 
+/** The replay of each dead-letter record that has one, by the record's id. */
 export type SentById = ReadonlyMap<string, ReplayedRecords>
 
 export const sentById = (entries: readonly ReplayedRecords[]): SentById =>
@@ -14,7 +15,9 @@ export const sentById = (entries: readonly ReplayedRecords[]): SentById =>
 export interface CauseGroup extends DeadLetterCause {
   /** Newest first. */
   readonly letters: readonly DeadLetterRow[]
+  /** How many of the records were replayed. */
   readonly sent: number
+  /** How many replays were never acknowledged, and so may or may not have arrived. */
   readonly perhaps: number
 }
 
@@ -27,9 +30,9 @@ export function groupByCause(
   const byCause = new Map<string, DeadLetterRow[]>(causes.map(({ id }) => [id, []]))
   for (const letter of letters) byCause.get(letter.cause)?.push(letter)
   const groups = causes.map(cause => {
-    const own = (byCause.get(cause.id) ?? []).sort((a, b) => b.atMs - a.atMs || b.offset - a.offset)
-    const count = (state: string) => own.filter(({ id }) => sent.get(id)?.state === state).length
-    return { ...cause, letters: own, sent: count('sent'), perhaps: count('perhaps') }
+    const newestFirst = (byCause.get(cause.id) ?? []).sort((a, b) => b.atMs - a.atMs || b.offset - a.offset)
+    const count = (state: string) => newestFirst.filter(({ id }) => sent.get(id)?.state === state).length
+    return { ...cause, letters: newestFirst, sent: count('sent'), perhaps: count('perhaps') }
   })
   return groups.sort((a, b) => b.letters.length - a.letters.length)
 }
@@ -49,10 +52,11 @@ export function narrowGroups(groups: readonly CauseGroup[], search: QueryDraft, 
 
 export const countFailedAgain = (rows: readonly DeadLetterRow[]): number => rows.filter(row => row.replayOf !== undefined).length
 
-export const causeText = ({ id, exception, message }: DeadLetterCause): string =>
-  id === otherCauses
-    ? texts.causeList.others
-    : [simpleClassName(exception), message].filter(Boolean).join(': ') || texts.causeList.unnamed
+export function causeText({ id, exception, message }: DeadLetterCause): string {
+  if (id === otherCauses) return texts.causeList.others
+  const text = [simpleClassName(exception), message].filter(Boolean).join(': ')
+  return text === '' ? texts.causeList.unnamed : text
+}
 
 export function summarizeCauses(groups: readonly CauseGroup[]): Sentence {
   const sum = (count: (group: CauseGroup) => number) => groups.reduce((total, group) => total + count(group), 0)
@@ -60,10 +64,8 @@ export function summarizeCauses(groups: readonly CauseGroup[]): Sentence {
   const sent = sum(it => it.sent)
   const perhaps = sum(it => it.perhaps)
   const topics = groups.some(({ topic }) => topic === null) ? [] : [...new Set(groups.map(({ topic }) => topic ?? ''))]
-  const causes = texts.causes(
-    groups.length,
-    groups.some(({ id }) => id === otherCauses),
-  )
+  const hasOtherCauses = groups.some(({ id }) => id === otherCauses)
+  const causes = texts.causes(groups.length, hasOtherCauses)
   const again = sum(it => countFailedAgain(it.letters))
   const rest = [
     sent > 0 && texts.sentSoFar(sent, all),
@@ -72,7 +74,7 @@ export function summarizeCauses(groups: readonly CauseGroup[]): Sentence {
   ]
   return {
     tone: sent === all ? 'good' : 'warn',
-    main: texts.failed(all, texts.of(topics), causes),
+    main: texts.failed(all, texts.fromTopics(topics), causes),
     rest: rest.filter(Boolean).join(' '),
   }
 }
@@ -80,12 +82,18 @@ export function summarizeCauses(groups: readonly CauseGroup[]): Sentence {
 const libraryFrame =
   /^(\.\.\. |Suppressed: |at (\S*\/)?(java|javax|jakarta|jdk|sun|kotlin|scala|reactor|io\.(micrometer|confluent|netty)|com\.fasterxml|tools\.jackson|org\.(apache|springframework|hibernate))\.)/
 
+interface FrameRun {
+  readonly isLibrary: boolean
+  readonly lines: string[]
+}
+
 /** Splits a stack trace into runs of consecutive library frames and application frames. */
-export function groupFrames(frames: readonly string[]): { readonly isLibrary: boolean; readonly lines: string[] }[] {
-  const runs: ReturnType<typeof groupFrames> = []
+export function groupFrames(frames: readonly string[]): FrameRun[] {
+  const runs: FrameRun[] = []
   for (const line of frames) {
     const isLibrary = libraryFrame.test(line)
-    if (runs.at(-1)?.isLibrary === isLibrary) runs.at(-1)?.lines.push(line)
+    const current = runs.at(-1)
+    if (current?.isLibrary === isLibrary) current.lines.push(line)
     else runs.push({ isLibrary, lines: [line] })
   }
   return runs

@@ -82,17 +82,17 @@ function DeadLetterFacts({
   const timeZone = useTimeZone()
   const facts: (readonly [string, ReactNode])[] = [
     [words.position, positionName({ topic, partition: letter.partition, offset: letter.offset })],
-    [words.original, originalOf(connection, letter, detail)],
+    [words.original, renderOriginal(connection, letter, detail)],
   ]
   if (cause.id !== otherCauses) facts.push([words.writer, cause.writer])
-  if (cause.reader !== null) facts.push([words.readerOf(cause.writer), cause.reader])
+  if (cause.reader !== null) facts.push([words.consumerLabel(cause.writer), cause.reader])
   if (letter.replayOf !== undefined) facts.push([texts.letterList.states.again, words.afterReplay])
   if (sent !== undefined)
     facts.push([texts.letterList.states[sent.state], words.sentTo(sent.to, recordTime(sent.atMs, timeZone).text)])
   return <Facts facts={[...facts, ...detail.facts]} />
 }
 
-function originalOf(connection: string, { origin }: DeadLetterRow, { original }: DeadLetterDetail): ReactNode {
+function renderOriginal(connection: string, { origin }: DeadLetterRow, { original }: DeadLetterDetail): ReactNode {
   const { topic, partition, offset } = origin
   if (topic === null || partition === null || offset === null) return words.noOrigin
   const record = { topic, partition, offset }

@@ -50,29 +50,29 @@ export interface DeadLettersViewProps {
 /** Lists a topic's dead-letter records by cause, and lets the user replay them. */
 export function DeadLettersView(props: DeadLettersViewProps) {
   const { connection, topic } = props
-  const letters = useDeadLetters(connection, topic)
-  const { found, groups, failure, history } = letters
+  const listing = useDeadLetters(connection, topic)
+  const { found, groups, failure, history } = listing
   const [causeId, setCauseId] = useState<string | null>(null)
   const [selection, setSelection] = useState<ReplaySelection | null>(null)
   // Kept here, so that marks outlive a search that hides their cause.
   const [marked, setMarked] = useState<ReadonlySet<string>>(new Set())
   const timeZone = useTimeZone()
-  const knowsSent = history.data !== undefined && history.failure === undefined && letters.run === undefined
-  const columns = useMemo(() => causeColumns(timeZone, knowsSent), [timeZone, knowsSent])
+  const isHistoryKnown = history.data !== undefined && history.failure === undefined && listing.run === undefined
+  const columns = useMemo(() => causeColumns(timeZone, isHistoryKnown), [timeZone, isHistoryKnown])
   const group = groups.find(({ id }) => id === causeId) ?? groups[0]
   if (failure !== undefined)
     return (
       <div className={styles.view}>
-        <DeadLettersQuery connection={connection} topic={topic} letters={letters} />
-        <FailureState failure={failure} onRetry={() => letters.read(letters.before)} />
+        <DeadLettersQuery connection={connection} topic={topic} listing={listing} />
+        <FailureState failure={failure} onRetry={() => listing.read(listing.before)} />
       </div>
     )
   return (
     <div className={styles.view}>
-      <DeadLettersHead letters={letters} />
-      <DeadLettersQuery connection={connection} topic={topic} letters={letters} />
-      <Notices connection={connection} letters={letters} />
-      {found.end !== undefined && group === undefined && <NoDeadLetters letters={letters} />}
+      <DeadLettersHead listing={listing} />
+      <DeadLettersQuery connection={connection} topic={topic} listing={listing} />
+      <Notices connection={connection} listing={listing} />
+      {found.end !== undefined && group === undefined && <NoDeadLetters listing={listing} />}
       {group !== undefined && (
         <>
           <div className={styles.causes}>
@@ -93,7 +93,7 @@ export function DeadLettersView(props: DeadLettersViewProps) {
             key={group.id}
             {...props}
             group={group}
-            letters={letters}
+            listing={listing}
             marks={{ keys: marked, onChange: setMarked }}
             onReplay={setSelection}
           />
@@ -113,7 +113,10 @@ export function DeadLettersView(props: DeadLettersViewProps) {
   )
 }
 
-const DeadLettersQuery = ({ letters: { query, found, groups }, ...source }: SchemaSource & { readonly letters: DeadLetters }) => (
+const DeadLettersQuery = ({
+  listing: { query, found, groups },
+  ...source
+}: SchemaSource & { readonly listing: DeadLetterListing }) => (
   <>
     <div className={styles.run}>
       <NarrowingQueryBox label={texts.query} placeholder={texts.queryPlaceholder} query={query} source={source} />
@@ -121,7 +124,7 @@ const DeadLettersQuery = ({ letters: { query, found, groups }, ...source }: Sche
     {query.narrowing.text !== '' && groups.length > 0 && (
       <p className={classes(styles.run, 'muted')} role="status">
         {texts.narrowed(
-          groups.reduce((sum, it) => sum + it.letters.length, 0),
+          groups.reduce((sum, group) => sum + group.letters.length, 0),
           found.letters.length,
         )}{' '}
         {texts.pressEnter}.
@@ -131,13 +134,17 @@ const DeadLettersQuery = ({ letters: { query, found, groups }, ...source }: Sche
   </>
 )
 
-function NoDeadLetters({ letters: { query } }: { readonly letters: DeadLetters }) {
+function NoDeadLetters({ listing: { query } }: { readonly listing: DeadLetterListing }) {
   if (query.narrowing.text !== '') return <EmptyState title={texts.pressEnter}>{texts.noneWith(query.narrowing.text)}</EmptyState>
   if (query.filter === null) return <EmptyState title={texts.none}>{texts.noneDetail}</EmptyState>
   return <EmptyState title={texts.noMatch} />
 }
 
-function DeadLettersHead({ letters: { found, loadedGroups: groups, before, read, query } }: { readonly letters: DeadLetters }) {
+function DeadLettersHead({
+  listing: { found, loadedGroups: groups, before, read, query },
+}: {
+  readonly listing: DeadLetterListing
+}) {
   const { filter } = query
   const { end, offsetsDone, offsetsTotal } = found
   if (end === undefined)
@@ -167,17 +174,17 @@ function DeadLettersHead({ letters: { found, loadedGroups: groups, before, read,
 
 function Notices({
   connection,
-  letters: { found, history, run },
+  listing: { found, history, run },
 }: {
   readonly connection: string
-  readonly letters: DeadLetters
+  readonly listing: DeadLetterListing
 }) {
   return (
     <>
       {found.end && <CoverageNotice connection={connection} coverage={found.end.coverage} />}
       {history.failure !== undefined && (
         <Banner tone="warn">
-          {texts.memoryUnknown}
+          {texts.historyFailed}
           <FailureText failure={history.failure} />
         </Banner>
       )}
@@ -194,15 +201,20 @@ function Notices({
 
 interface CauseProps extends DeadLettersViewProps {
   readonly group: CauseGroup
-  readonly letters: DeadLetters
+  readonly listing: DeadLetterListing
   readonly marks: RowMarks
   readonly onReplay: (selection: ReplaySelection) => void
 }
 
 const words = texts.letterList
 
-function RecordsOfCause({ connection, topic, group, letters, marks, isInspecting, onInspect, onReplay }: CauseProps) {
-  const { sent, run, found } = letters
+function findBusyReason({ found, run }: DeadLetterListing): string | undefined {
+  if (found.end === undefined) return texts.waiting
+  return run === undefined ? undefined : texts.run.isRunning
+}
+
+function RecordsOfCause({ connection, topic, group, listing, marks, isInspecting, onInspect, onReplay }: CauseProps) {
+  const { sent } = listing
   const [showsSent, setShowsSent] = useState(false)
   const [deadLetterKey, setDeadLetterKey] = useState<string | null>(null)
   const timeZone = useTimeZone()
@@ -214,8 +226,7 @@ function RecordsOfCause({ connection, topic, group, letters, marks, isInspecting
   const checked = rows.filter(({ id }) => marks.keys.has(id))
   const chosen = checked.length > 0 ? checked : rows
   const letter = rows.find(({ id }) => id === deadLetterKey) ?? rows[0]
-  const busyReason = found.end === undefined ? texts.waiting : run === undefined ? undefined : texts.run.isRunning
-  const reason = useReadOnlyReason(connection) ?? busyReason
+  const reason = useReadOnlyReason(connection) ?? findBusyReason(listing)
   const select = (row: DeadLetterRow) => {
     setDeadLetterKey(row.id)
     if (isInspecting) onInspect(row)
@@ -307,9 +318,9 @@ function useDeadLetters(connection: string, topic: string) {
   return { found, loadedGroups, groups, failure, sent, history, run, read, before: request.before, query }
 }
 
-type DeadLetters = ReturnType<typeof useDeadLetters>
+type DeadLetterListing = ReturnType<typeof useDeadLetters>
 
-const time = <Row,>(id: string, title: string, timeZone: string, atMs: (row: Row) => number): Column<Row> => ({
+const timeColumn = <Row,>(id: string, title: string, timeZone: string, atMs: (row: Row) => number): Column<Row> => ({
   id,
   title,
   widthPx: 164,
@@ -318,7 +329,7 @@ const time = <Row,>(id: string, title: string, timeZone: string, atMs: (row: Row
   render: row => recordTime(atMs(row), timeZone).text.replace(/\.\d{3}$/, ''),
 })
 
-const count = (id: string, title: string, value: (group: CauseGroup) => number | null): Column<CauseGroup> => ({
+const countColumn = (id: string, title: string, value: (group: CauseGroup) => number | null): Column<CauseGroup> => ({
   id,
   title,
   widthPx: 84,
@@ -327,16 +338,18 @@ const count = (id: string, title: string, value: (group: CauseGroup) => number |
   render: group => formatCount(value(group)),
 })
 
-function causeColumns(timeZone: string, knowsSent: boolean): Column<CauseGroup>[] {
+function causeColumns(timeZone: string, isHistoryKnown: boolean): Column<CauseGroup>[] {
   const words = texts.causeList
   return [
     { id: 'cause', title: words.cause, widthPx: 320, grows: true, value: causeText },
-    count('letters', words.letters, ({ letters }) => letters.length),
-    count('unsent', words.unsent, ({ letters, sent, perhaps }) => (knowsSent ? letters.length - sent - perhaps : null)),
+    countColumn('letters', words.letters, ({ letters }) => letters.length),
+    countColumn('unsent', words.unsent, ({ letters, sent, perhaps }) =>
+      isHistoryKnown ? letters.length - sent - perhaps : null,
+    ),
     { id: 'from', title: words.from, widthPx: 120, spare: 4, value: ({ topic }) => topic ?? unknownText },
     { id: 'reader', title: words.reader, widthPx: 120, spare: 3, value: ({ reader }) => reader ?? unknownText },
-    { ...time<CauseGroup>('first', words.first, timeZone, ({ letters }) => letters.at(-1)?.atMs ?? -1), spare: 1 },
-    { ...time<CauseGroup>('last', words.last, timeZone, ({ letters }) => letters[0]?.atMs ?? -1), spare: 2 },
+    { ...timeColumn<CauseGroup>('first', words.first, timeZone, ({ letters }) => letters.at(-1)?.atMs ?? -1), spare: 1 },
+    { ...timeColumn<CauseGroup>('last', words.last, timeZone, ({ letters }) => letters[0]?.atMs ?? -1), spare: 2 },
   ]
 }
 
@@ -344,22 +357,23 @@ const stateTones = { sent: 'good', perhaps: 'warn', again: 'bad' } as const
 
 function recordColumns(timeZone: string, sent: SentById, hasFailedAgain: boolean): Column<DeadLetterRow>[] {
   const words = texts.letterList
-  const stateOf = ({ id, replayOf }: DeadLetterRow) => sent.get(id)?.state ?? (replayOf === undefined ? undefined : 'again')
+  const findReplayState = ({ id, replayOf }: DeadLetterRow) =>
+    sent.get(id)?.state ?? (replayOf === undefined ? undefined : 'again')
   const state: Column<DeadLetterRow> = {
     id: 'state',
     title: words.state,
     widthPx: 116,
     value(row) {
-      const known = stateOf(row)
+      const known = findReplayState(row)
       return known === undefined ? '' : words.states[known]
     },
     render(row) {
-      const known = stateOf(row)
+      const known = findReplayState(row)
       return known && <Status tone={stateTones[known]}>{words.states[known]}</Status>
     },
   }
   return [
-    { ...time<DeadLetterRow>('time', words.time, timeZone, ({ atMs }) => atMs), spare: 1 },
+    { ...timeColumn<DeadLetterRow>('time', words.time, timeZone, ({ atMs }) => atMs), spare: 1 },
     { id: 'key', title: words.key, widthPx: 96, mono: true, spare: 2, value: ({ key }) => key },
     { id: 'value', title: words.value, widthPx: 140, mono: true, grows: true, value: ({ value }) => value },
     ...(sent.size === 0 && !hasFailedAgain ? [] : [state]),

@@ -60,6 +60,7 @@ interface ReplayDialogProps {
 export function ReplayDialog({ connection, topic, selection, Editor, onClose }: ReplayDialogProps) {
   const { letters, edit, failedAgain = 0 } = selection
   const [to, setTo] = useState<string | null>(null)
+  // Records that were replayed before are skipped, unless their state is listed here.
   const [again, setAgain] = useState<readonly ReplayState[]>([])
   const [rate, setRate] = useState('0')
   const [edited, setEdited] = useState<Edited | null>(null)
@@ -168,17 +169,22 @@ interface ResendOptionsProps {
   readonly onChange: (again: readonly ReplayState[]) => void
 }
 
-const ResendOptions = ({ leftOut, again, onChange }: ResendOptionsProps) =>
-  (['perhaps', 'sent'] as const)
-    .filter(state => again.includes(state) || state in leftOut || (state === 'sent' && 'elsewhere' in leftOut))
-    .map(state => (
-      <Checkbox
-        key={state}
-        label={words.again[state]}
-        checked={again.includes(state)}
-        onChange={isOn => onChange(isOn ? [...again, state] : again.filter(other => other !== state))}
-      />
-    ))
+/** Offers to include records that would be skipped because they were, or may have been, replayed before. */
+function ResendOptions({ leftOut, again, onChange }: ResendOptionsProps) {
+  const hasSkipped = {
+    perhaps: 'perhaps' in leftOut,
+    sent: 'sent' in leftOut || 'elsewhere' in leftOut,
+  }
+  const offered = (['perhaps', 'sent'] as const).filter(state => again.includes(state) || hasSkipped[state])
+  return offered.map(state => (
+    <Checkbox
+      key={state}
+      label={words.again[state]}
+      checked={again.includes(state)}
+      onChange={isOn => onChange(isOn ? [...again, state] : again.filter(other => other !== state))}
+    />
+  ))
+}
 
 interface DeadLetterToEdit {
   readonly letter: DeadLetterRow
@@ -195,22 +201,21 @@ function recordToEdit(connection: string, topic: string, { letter, detail }: Dea
 /** Loads a dead-letter record as a draft for the editor, without the error headers. */
 function useReplayDraft(connection: string, topic: string, edit: DeadLetterToEdit | undefined) {
   const [state, setState] = useState<{ readonly draft?: ProduceDraft; readonly failure?: Failure }>({})
-  const [{ key, value }] = useDecoderChoices(connection, edit === undefined ? topic : recordToEdit(connection, topic, edit).topic)
+  const decodedTopic = edit === undefined ? topic : recordToEdit(connection, topic, edit).topic
+  const [{ key, value }] = useDecoderChoices(connection, decodedTopic)
   useEffect(() => {
     if (edit === undefined) return
-    const draftOf = async (record: RecordId) =>
-      await loadDraft(record, await bridge.call('records.detail', { ...record, keyDecoder: key, valueDecoder: value }), {
-        key,
-        value,
-      })
+    const fetchDraft = async (record: RecordId) => {
+      const detail = await bridge.call('records.detail', { ...record, keyDecoder: key, valueDecoder: value })
+      return await loadDraft(record, detail, { key, value })
+    }
     const load = async () => {
       const { letter, detail } = edit
-      const draft = await draftOf(recordToEdit(connection, topic, edit))
+      const draft = await fetchDraft(recordToEdit(connection, topic, edit))
       // The application may have added headers before it dead-lettered the record.
-      const { headers } =
-        detail.sends === 'letter' && detail.original === 'same'
-          ? await draftOf({ connection, topic, partition: letter.partition, offset: letter.offset })
-          : draft
+      const needsDeadLetterHeaders = detail.sends === 'letter' && detail.original === 'same'
+      const deadLetter = { connection, topic, partition: letter.partition, offset: letter.offset }
+      const { headers } = needsDeadLetterHeaders ? await fetchDraft(deadLetter) : draft
       return { ...draft, headers: headers.filter(({ name }) => !detail.errorHeaders.includes(name)) }
     }
     load().then(

@@ -23,8 +23,10 @@ export const texts = {
   noneDetail: 'None of the loaded records has error headers from Spring, Kafka Connect, Kafka Streams or a share group.',
 
   failed: (count: number, origin: string, causes: string) => `${records(count)}${origin} failed, ${causes}.`,
-  of: (topics: readonly string[]) =>
-    topics.length === 0 ? '' : ` from ${topics.length === 1 ? topics[0] : `${topics.length} topics`}`,
+  fromTopics(topics: readonly string[]) {
+    if (topics.length === 0) return ''
+    return topics.length === 1 ? ` from ${topics[0]}` : ` from ${topics.length} topics`
+  },
   causes: (count: number, hasMore: boolean) =>
     count === 1 ? 'with one cause' : `with ${hasMore ? `more than ${count - 1}` : count} causes`,
   sentSoFar: (sent: number, all: number) =>
@@ -36,7 +38,7 @@ export const texts = {
   olderLeft: (count: number) => `Up to ${plural(count, 'older record')} ${verb(count, 'is', 'are')} not included.`,
   newerLeft: 'Newer records are not included.',
   others: (count: number) => `${plural(count, 'other record')} ${verb(count, 'has', 'have')} no error headers.`,
-  memoryUnknown: 'Could not load the replay history: ',
+  historyFailed: 'Could not load the replay history: ',
 
   causeList: {
     name: 'Causes',
@@ -77,7 +79,7 @@ export const texts = {
     wrapped: 'wrapped in',
     nothingToSend: 'This record has no payload, and the original cannot be read.',
     writer: 'Source',
-    readerOf: (writer: DeadLetterFormat) => (writer === 'Kafka Connect' ? 'Connector' : 'Group'),
+    consumerLabel: (format: DeadLetterFormat) => (format === 'Kafka Connect' ? 'Connector' : 'Group'),
     sentTo: (topic: string, time: string) => `to ${topic}, ${time}`,
     afterReplay: 'after an earlier replay',
     trace: 'Stack trace',

@@ -5,7 +5,7 @@ import type { DecodedPart, RecordDetail } from '../../../src-main/contract/views
 
 /** The model of the inspector's tree. It scans JSON text one level at a time, so numbers keep their digits and large values stay cheap. */
 
-export interface FieldNode {
+export interface FieldTreeNode {
   /** The same for the same field of every record. */
   readonly id: string
   readonly label: string
@@ -22,7 +22,7 @@ export interface FieldNode {
 interface Children {
   readonly kind: 'object' | 'array' | 'range'
   readonly count: number
-  readonly list: () => readonly FieldNode[]
+  readonly list: () => readonly FieldTreeNode[]
 }
 
 /** More children are grouped into ranges, which bounds the rows that one click can add. */
@@ -33,7 +33,7 @@ function once<T>(create: () => T): () => T {
   return () => (value ??= create())
 }
 
-function createNode(node: Omit<FieldNode, 'children'>): FieldNode {
+function createNode(node: Omit<FieldTreeNode, 'children'>): FieldTreeNode {
   const embedded = /^"(?:\s|\\[nrt])*[{[]/.test(node.json.slice(0, 200)) && !node.isCut ? parseString(node.json) : undefined
   const text = embedded !== undefined && isJson(embedded) ? embedded : node.json
   const from = skipWhitespace(text, 0)
@@ -52,7 +52,7 @@ function createNode(node: Omit<FieldNode, 'children'>): FieldNode {
     return to
   })
   const names = [...indexes.keys()]
-  function createChild(index: number): FieldNode {
+  function createChild(index: number): FieldTreeNode {
     const step = names[index] ?? index
     const start = starts[index] ?? 0
     const end = valueEnd(text, start)
@@ -69,7 +69,7 @@ function createNode(node: Omit<FieldNode, 'children'>): FieldNode {
   return { ...node, children: count === 0 ? null : { kind, count, list: once(() => listRange(node.id, 0, count, createChild)) } }
 }
 
-function listRange(parentId: string, from: number, to: number, createChild: (index: number) => FieldNode): FieldNode[] {
+function listRange(parentId: string, from: number, to: number, createChild: (index: number) => FieldTreeNode): FieldTreeNode[] {
   let size = 1
   while (size * childrenMax < to - from) size *= childrenMax
   return Array.from({ length: Math.ceil((to - from) / size) }, (_, index) => {
@@ -85,7 +85,7 @@ function listRange(parentId: string, from: number, to: number, createChild: (ind
 type PartText = Pick<DecodedPart, 'text' | 'language' | 'truncated'>
 
 /** Of text other than JSON, only the first line is used: the line breaks of some formats exist only in the inspector. */
-function readPartJson(part: PartText | null): Pick<FieldNode, 'json' | 'isCut'> {
+function readPartJson(part: PartText | null): Pick<FieldTreeNode, 'json' | 'isCut'> {
   if (part === null) return { json: 'null', isCut: false }
   const text = part.text ?? ''
   if (part.language === 'json') return { json: text, isCut: part.truncated }
@@ -101,14 +101,14 @@ export const hasTree = (part: DecodedPart | null): boolean =>
   (part.language === 'json' || /^(?:"|.{1,200}$)/.test(part.text)) &&
   part.language !== 'xml'
 
-export function listPartNodes(root: 'key' | 'value', part: PartText): readonly FieldNode[] {
+export function listPartNodes(root: 'key' | 'value', part: PartText): readonly FieldTreeNode[] {
   // Kafka Connect writes a string in quotes, and some producers serialize their JSON twice.
   const language = /^".*"$/s.test(part.text ?? '') && isJson(part.text ?? '') ? 'json' : part.language
   const node = createNode({ id: root, label: root, field: { root, steps: [] }, ...readPartJson({ ...part, language }) })
   return node.children?.list() ?? [node]
 }
 
-export function listHeaderNodes(headers: RecordDetail['headers']): readonly FieldNode[] {
+export function listHeaderNodes(headers: RecordDetail['headers']): readonly FieldTreeNode[] {
   return listRange('headers', 0, headers.length, index => {
     const { name, value } = headers[index] as RecordDetail['headers'][number]
     const id = `headers/${JSON.stringify(name)}${headers.slice(0, index).filter(it => it.name === name).length}`
@@ -117,7 +117,7 @@ export function listHeaderNodes(headers: RecordDetail['headers']): readonly Fiel
 }
 
 export interface TreeRow {
-  readonly node: FieldNode
+  readonly node: FieldTreeNode
   /** From 1, as in ARIA. */
   readonly level: number
   readonly position: number
@@ -129,10 +129,10 @@ export interface TreeRow {
 const automatic = { charsMax: 20_000, levelMax: 8, rowsMax: 200 }
 
 /** `expanded` has the user's choices, by node id. */
-export function listTreeRows(roots: readonly FieldNode[], expanded: ReadonlyMap<string, boolean>): TreeRow[] {
+export function listTreeRows(roots: readonly FieldTreeNode[], expanded: ReadonlyMap<string, boolean>): TreeRow[] {
   const rows: TreeRow[] = []
   let automaticRows = 0
-  function visit(nodes: readonly FieldNode[], level: number): void {
+  function visit(nodes: readonly FieldTreeNode[], level: number): void {
     for (const [index, node] of nodes.entries()) {
       const { children, json, id } = node
       const isSmall = json !== '' && json.length <= automatic.charsMax && level <= automatic.levelMax
@@ -148,7 +148,7 @@ export function listTreeRows(roots: readonly FieldNode[], expanded: ReadonlyMap<
 }
 
 /** Returns a string without its quotes, and any other value as it was written. */
-export function readNodeText({ json, isCut }: FieldNode): string {
+export function readNodeText({ json, isCut }: FieldTreeNode): string {
   if (!json.startsWith('"')) return json
   // The cut may be inside an escape, which has at most six characters.
   const candidates = isCut ? [0, 1, 2, 3, 4, 5].map(count => `${json.slice(0, json.length - count)}"`) : [json]

@@ -1,6 +1,6 @@
 import { formatEquals, formatOperand } from '../../../src-main/shared/query/query-text.ts'
 import { formatField } from '../../../src-main/shared/fields/record-field.ts'
-import { type FieldNode, readNodeText, withAnyElement } from './field-nodes.ts'
+import { type FieldTreeNode, readNodeText, withAnyElement } from './field-nodes.ts'
 
 /** Leaves room for other terms within the limit of a query. */
 const termCharsMax = 2_000
@@ -10,7 +10,7 @@ const prefixChars = 200
  * Returns a condition that the node's record meets: a value equals this one, a long text starts like this one, and an object or array
  * exists. Undefined if no query can name the field.
  */
-export function formatNodeTerm(node: FieldNode): string | undefined {
+export function formatNodeTerm(node: FieldTreeNode): string | undefined {
   if (node.field === null) return undefined
   const field = withAnyElement(node.field)
   const path = formatField(field)

@@ -11,7 +11,7 @@ import { ContextMenu, type MenuEntry } from '../../widgets/controls/menu.tsx'
 import { keyTarget } from '../../widgets/table/table-rows.tsx'
 import { formatTime } from '../../widgets/display/time.ts'
 import { detectEpochMs } from './epoch-time.ts'
-import { type FieldNode, listTreeRows, readNodeText, type TreeRow, withAnyElement } from './field-nodes.ts'
+import { type FieldTreeNode, listTreeRows, readNodeText, type TreeRow, withAnyElement } from './field-nodes.ts'
 import { formatNodeTerm } from './field-term.ts'
 import { texts } from './texts.ts'
 import styles from './field-tree.module.css'
@@ -27,13 +27,13 @@ export interface TreeOptions {
 
 interface FieldTreeProps extends TreeOptions {
   readonly label: string
-  readonly roots: readonly FieldNode[]
+  readonly roots: readonly FieldTreeNode[]
 }
 
 const pageRows = 10
 
 /** The fields of a key, a value or the headers. The tree itself keeps the focus, because its rows change with the record. */
-export function FieldTree({ label, roots, expanded, onExpand, onStats }: FieldTreeProps) {
+export function FieldTreeView({ label, roots, expanded, onExpand, onStats }: FieldTreeProps) {
   const actions = useContext(FieldActionsContext)
   const rows = useMemo(() => listTreeRows(roots, expanded), [roots, expanded])
   const [activeId, setActiveId] = useState('')
@@ -110,7 +110,7 @@ function openMenu(element: Element | undefined): void {
 
 const shownCharsMax = 300
 
-function NodeText({ node }: { readonly node: FieldNode }) {
+function NodeText({ node }: { readonly node: FieldTreeNode }) {
   const timeZone = useTimeZone()
   const { json, children, field, isCut } = node
   const isString = json.startsWith('"')
@@ -132,7 +132,7 @@ function NodeText({ node }: { readonly node: FieldNode }) {
 }
 
 /** Shortcuts for the pointer. Keyboards and screen readers have the same actions in the menu. */
-function NodeButtons({ node, addTerm }: { readonly node: FieldNode; readonly addTerm: FieldActions['addTerm'] }) {
+function NodeButtons({ node, addTerm }: { readonly node: FieldTreeNode; readonly addTerm: FieldActions['addTerm'] }) {
   const filter = (prefix: string) => {
     const term = formatNodeTerm(node)
     if (term !== undefined) addTerm?.(prefix + term)
@@ -161,7 +161,7 @@ function NodeButtons({ node, addTerm }: { readonly node: FieldNode; readonly add
   )
 }
 
-function listMenuEntries(node: FieldNode, { addTerm, addColumn }: FieldActions, onStats: ShowStats | undefined): MenuEntry[] {
+function listMenuEntries(node: FieldTreeNode, { addTerm, addColumn }: FieldActions, onStats: ShowStats | undefined): MenuEntry[] {
   const { field } = node
   const copyValue = {
     label: texts.headers.copyValue,

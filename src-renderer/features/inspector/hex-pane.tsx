@@ -96,7 +96,7 @@ export function HexPane({ label, record, part, totalBytes, link }: HexPaneProps)
             {Array.from({ length: shown.rowCount }, (_, row) => {
               const start = firstByte + row * bytesPerRow
               const span = { from: start, to: Math.min(totalBytes, start + bytesPerRow) }
-              const marks = { ...marksOf(selection, span), field: fieldIn(field, span) }
+              const marks = { ...findMarks(selection, span), field: fieldIn(field, span) }
               return <HexRow key={start} index={shown.firstRow + row} start={start} bytes={rowBytes(span, bytes.at)} {...marks} />
             })}
           </div>
@@ -131,7 +131,7 @@ function rowBytes(row: Span, at: (offset: number) => number | undefined): string
 }
 
 /** The selected bytes of a row, or -1 if there are none. */
-function marksOf({ from, to }: ByteSelection, row: Span) {
+function findMarks({ from, to }: ByteSelection, row: Span) {
   const [low, high] = from < to ? [from, to] : [to, from]
   const first = Math.max(low, row.from) - row.from
   const last = Math.min(high, row.to - 1) - row.from
@@ -152,7 +152,7 @@ interface HexRowProps {
 const HexRow = memo(function HexRow({ index: rowIndex, start, bytes, first, last, caret, field }: HexRowProps) {
   const pairs = bytes.match(/../g) ?? []
   const [fieldFirst = 1, fieldLast = 0] = field === '' ? [] : field.split(' ').map(Number)
-  const classOf = (index: number) =>
+  const chooseClasses = (index: number) =>
     classes(
       index >= fieldFirst && index <= fieldLast && styles.field,
       index >= first && index <= last && styles.selected,
@@ -166,14 +166,14 @@ const HexRow = memo(function HexRow({ index: rowIndex, start, bytes, first, last
       </span>
       <span role="gridcell" className={styles.bytes}>
         {pairs.map((pair, index) => (
-          <span key={`${start + index}`} data-at={start + index} className={classOf(index)}>
+          <span key={`${start + index}`} data-at={start + index} className={chooseClasses(index)}>
             {pair}
           </span>
         ))}
       </span>
       <span role="gridcell" className={styles.characters}>
         {pairs.map((pair, index) => (
-          <span key={`${start + index}`} data-at={start + index} className={classOf(index)}>
+          <span key={`${start + index}`} data-at={start + index} className={chooseClasses(index)}>
             {pair === '--' ? ' ' : byteCharacter(Number.parseInt(pair, 16))}
           </span>
         ))}
@@ -185,20 +185,20 @@ const HexRow = memo(function HexRow({ index: rowIndex, start, bytes, first, last
 type Select = (element: HTMLElement, to: number, isExtending: boolean) => void
 
 function pointerSelection(select: Select) {
-  const byteOf = ({ clientX, clientY }: PointerEvent) => {
+  const findByte = ({ clientX, clientY }: PointerEvent) => {
     const at = document.elementFromPoint(clientX, clientY)?.closest('[data-at]')?.getAttribute('data-at')
     return at === null || at === undefined ? undefined : Number(at)
   }
   return {
     onPointerDown(event: PointerEvent<HTMLDivElement>) {
-      const at = byteOf(event)
+      const at = findByte(event)
       if (at === undefined || event.button !== 0) return
       event.currentTarget.setPointerCapture(event.pointerId)
       select(event.currentTarget, at, event.shiftKey)
     },
     onPointerMove(event: PointerEvent<HTMLDivElement>) {
       if (!event.currentTarget.hasPointerCapture(event.pointerId)) return
-      const at = byteOf(event)
+      const at = findByte(event)
       if (at !== undefined) select(event.currentTarget, at, true)
     },
   }

@@ -12,7 +12,8 @@ export interface ByteSelection {
 
 /** How many selected bytes are shown as text. */
 const textBytesMax = 480
-const numberBytes = 10
+/** The longest number is a varint of ten bytes. */
+const numberBytesMax = 10
 
 export interface HexSelectionProps {
   readonly selection: ByteSelection
@@ -26,7 +27,8 @@ export function HexSelection({ selection, totalBytes, at, link }: HexSelectionPr
   const [isLittleEndian, setLittleEndian] = useState(false)
   const start = Math.min(selection.from, selection.to)
   const count = Math.abs(selection.to - selection.from) + 1
-  const length = Math.min(count === 1 ? numberBytes : Math.min(count, textBytesMax), totalBytes - start)
+  const wantedBytes = count === 1 ? numberBytesMax : Math.min(count, textBytesMax)
+  const length = Math.min(wantedBytes, totalBytes - start)
   const bytes: number[] = []
   for (let offset = start; offset < start + length; offset += 1) {
     const byte = at(offset)
@@ -78,7 +80,7 @@ export function selectionValues(bytes: Uint8Array, textBytes: number, isLittleEn
   for (const [name, size, read] of readers) if (bytes.length >= size) values.push({ name, value: read(view, isLittleEndian) })
   const varint = decodeZigzag(bytes)
   if (varint !== undefined) values.push({ name: 'varint', value: varint })
-  values.push({ name: 'UTF-8', value: textOf(bytes.subarray(0, textBytes)) })
+  values.push({ name: 'UTF-8', value: formatUtf8(bytes.subarray(0, textBytes)) })
   return values
 }
 
@@ -102,7 +104,7 @@ const floatText = (value: number): string => (Object.is(value, -0) ? '-0' : Stri
 /** Decodes a zigzag varint, as used by Kafka and by Protobuf's sint. Undefined if it does not end within ten bytes. */
 export function decodeZigzag(bytes: Uint8Array): string | undefined {
   let value = 0n
-  for (let at = 0; at < Math.min(10, bytes.length); at += 1) {
+  for (let at = 0; at < Math.min(numberBytesMax, bytes.length); at += 1) {
     const byte = bytes[at] as number
     value |= BigInt(byte & 0x7f) << BigInt(7 * at)
     if (byte < 0x80) return String(BigInt.asIntN(64, (value >> 1n) ^ -(value & 1n)))
@@ -110,7 +112,7 @@ export function decodeZigzag(bytes: Uint8Array): string | undefined {
   return undefined
 }
 
-function textOf(bytes: Uint8Array): string {
+function formatUtf8(bytes: Uint8Array): string {
   try {
     const text = utf8.decode(bytes)
     return JSON.stringify(text.length > textCharsMax ? `${text.slice(0, textCharsMax)}…` : text)

@@ -16,7 +16,7 @@ const words = texts.bar
 
 export type InspectorTab = 'value' | 'key' | 'headers' | 'batch' | 'location'
 
-/** These are chosen from a menu, and have a tab only while they are shown. */
+/** Rarely used views are opened from a menu, and have a tab only while they are shown. */
 const rareTabs = ['batch', 'location'] as const
 
 interface InspectorBarProps {
@@ -88,7 +88,7 @@ const views = [
   { value: 'tree', label: words.tree },
 ] as const
 
-/** Broken JSON is shown as text, which must not read as if text were its format. */
+/** Invalid JSON is decoded as text, but labelled as invalid JSON, so that users don't take it for plain text. */
 const describeDetection = ({ decoder, reason, poison }: DecodedPart) =>
   poison?.charIndex === undefined ? { title: decoderTitle(decoder), reason } : { title: words.invalidJson, reason: poison.basis }
 

@@ -13,7 +13,7 @@ import type { RecordId } from '../../common/records/compare-pair.ts'
 import { RecordResetButton } from '../../common/records/record-reset.tsx'
 import { headerField, type ShowStats, statsEntries } from '../../common/records/stats-target.ts'
 import { listHeaderNodes } from './field-nodes.ts'
-import { FieldTree, type TreeOptions } from './field-tree.tsx'
+import { FieldTreeView, type TreeOptions } from './field-tree.tsx'
 import { InspectorBar, TextTools, type InspectorTab } from './inspector-bar.tsx'
 import { LocationView } from './location-view.tsx'
 import { clientFacts, batchFactList, recordFacts, type Fact } from './record-facts.ts'
@@ -56,7 +56,7 @@ export function Inspector(props: InspectorProps) {
   const toggleMaximized = () => {
     // In a menu, a letter selects an entry.
     if (document.activeElement?.closest('[role=menu], [role=listbox], [role=dialog]')) return
-    // The list is about to be hidden, and would lose the focus.
+    // Maximizing hides the list, so move the focus into the inspector first.
     if (section.current?.contains(document.activeElement) === false) section.current.focus()
     setMaximized(!isMaximized)
   }
@@ -166,7 +166,7 @@ function Content({ connection, detail, tab, choices, options, onStats }: Content
   )
 }
 
-/** Both tabs report both parts, because the inspector opens on the value even if the key is at fault. */
+/** Reports a poison key on the Value tab too, and vice versa, because the inspector always opens on the value. */
 const PoisonBanners = ({ detail }: { readonly detail: RecordDetail }) =>
   (['key', 'value'] as const).map(part => {
     const poison = detail[part]?.poison
@@ -223,6 +223,8 @@ const FactsList = ({ facts }: { readonly facts: readonly Fact[] }) => (
 )
 
 const words = texts.headers
+/** How much of a header's value its table cell shows. */
+const headerCharsMax = 400
 
 interface HeaderLine {
   readonly index: number
@@ -238,7 +240,7 @@ const columns: readonly Column<HeaderLine>[] = [
     widthPx: 140,
     grows: true,
     mono: true,
-    value: ({ value }) => (value === null ? 'null' : (value.text ?? value.failure ?? '').slice(0, 400)),
+    value: ({ value }) => (value === null ? 'null' : (value.text ?? value.failure ?? '').slice(0, headerCharsMax)),
     render: ({ value }) => (value === null ? <span className="faint">null</span> : headerText(value.text ?? '')),
   },
   {
@@ -259,7 +261,7 @@ const columns: readonly Column<HeaderLine>[] = [
   },
 ]
 
-const headerText = (text: string): string => text.slice(0, 400).replace(/\s+/g, ' ')
+const headerText = (text: string): string => text.slice(0, headerCharsMax).replace(/\s+/g, ' ')
 
 interface HeadersViewProps {
   readonly record: RecordId
@@ -274,7 +276,7 @@ function HeadersView({ record, headers, options, onStats }: HeadersViewProps) {
   const lines = useMemo(() => headers.map(({ name, value }, index) => ({ index, name, value })), [headers])
   const roots = useMemo(() => listHeaderNodes(headers), [headers])
   if (headers.length === 0) return <EmptyState title={words.none}>{words.noneHint}</EmptyState>
-  if (options.tree !== null) return <FieldTree {...options.tree} label={texts.bar.headers} roots={roots} />
+  if (options.tree !== null) return <FieldTreeView {...options.tree} label={texts.bar.headers} roots={roots} />
   const shown = lines[chosen] ?? (lines[0] as HeaderLine)
   return (
     <div className={styles.headers}>

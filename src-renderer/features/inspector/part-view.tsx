@@ -7,7 +7,7 @@ import { Button } from '../../widgets/controls/button.tsx'
 import { Banner, EmptyState, FailureText } from '../../widgets/display/states.tsx'
 import type { RecordId } from '../../common/records/compare-pair.ts'
 import { hasTree, listPartNodes } from './field-nodes.ts'
-import { FieldTree, type TreeOptions } from './field-tree.tsx'
+import { FieldTreeView, type TreeOptions } from './field-tree.tsx'
 import { indentXml } from './indent-xml.ts'
 import { HexPane } from './hex-pane.tsx'
 import type { PartName } from '../../common/records/read-part.ts'
@@ -102,8 +102,8 @@ interface TextPaneProps extends PartViewProps {
 function TextPane({ record, name, title, part, decoder, wordWrap, highlight, tree, link, onEditor }: TextPaneProps) {
   const first = part.text ?? ''
   const long = useLongText({ record, part: name, decoder, first, isWhole: !part.truncated })
-  // The tree and the indentation need the text in one piece, so they don't follow each chunk.
-  const settled = long.isLoading ? none : long.more
+  // The tree and the indentation need the text in one piece, so they are only updated once loading has stopped.
+  const settled = long.isLoading ? noChunks : long.more
   const truncated = part.truncated && (long.isLoading || !long.isWhole)
   const root = tree !== null && typeof name === 'string' && hasTree(part) ? name : null
   const roots = useMemo(
@@ -113,13 +113,13 @@ function TextPane({ record, name, title, part, decoder, wordWrap, highlight, tre
   // Beside its bytes, XML is shown as it was written.
   const isIndented = part.language === 'xml' && link === undefined
   const text = useMemo(() => (isIndented ? indentXml(first + settled.join('')) : first), [isIndented, first, settled])
-  const more = isIndented ? none : long.more
+  const more = isIndented ? noChunks : long.more
   const matches = useMemo(() => (highlight === null ? [] : textMatches([text, ...more], highlight)), [text, more, highlight])
   const marked = useMarkedPart(link, findErrorIndex(part, long))
   return (
     <div className={styles.text}>
       {tree !== null && roots !== null ? (
-        <FieldTree {...tree} label={texts.tree.name(title.toLowerCase())} roots={roots} />
+        <FieldTreeView {...tree} label={texts.tree.name(title.toLowerCase())} roots={roots} />
       ) : (
         <CodeView
           label={title}
@@ -140,10 +140,14 @@ function TextPane({ record, name, title, part, decoder, wordWrap, highlight, tre
   )
 }
 
-/** Only plain text is shown as it was written. If it ends too early, its last character stands for the error. */
+/** Returns the index of the character to mark as a syntax error. Only plain text has one, since other languages are reformatted. */
 function findErrorIndex({ poison, language }: DecodedPart, { chars, isWhole }: LongText): number | undefined {
-  const index = language === 'plaintext' ? poison?.charIndex : undefined
-  return index === undefined || (index >= chars && !isWhole) ? undefined : Math.min(index, chars - 1)
+  const index = poison?.charIndex
+  if (language !== 'plaintext' || index === undefined) return undefined
+  const isNotLoadedYet = index >= chars && !isWhole
+  if (isNotLoadedYet) return undefined
+  // If the text ends too early, its last character is marked.
+  return Math.min(index, chars - 1)
 }
 
 function useMarkedPart(link: FieldLink | undefined, errorIndex: number | undefined) {
@@ -187,6 +191,7 @@ function MoreText({ long, sizeBytes, lacksMatch }: MoreTextProps) {
 
 /** The characters per request: few enough to append to the editor without a noticeable pause. */
 const chunkChars = 262_144
+/** The characters that one click on Load more adds. */
 const stepChars = 1_048_576
 /** The UI shows at most this much of a text. Longer texts can be exported. */
 const textCharsMax = 33_554_432
@@ -229,7 +234,15 @@ interface Loaded {
 function useLongText(source: LongTextSource): LongText {
   const key = JSON.stringify([source.record, source.part, source.decoder])
   const { first } = source
-  const fresh: Loaded = { key, first, more: none, chars: first.length, totalChars: null, isLoading: false, failure: undefined }
+  const fresh: Loaded = {
+    key,
+    first,
+    more: noChunks,
+    chars: first.length,
+    totalChars: null,
+    isLoading: false,
+    failure: undefined,
+  }
   const [stored, setStored] = useState<Loaded>(fresh)
   const loaded = stored.key === key && stored.first === first ? stored : fresh
   const latest = useLatestValue({ source, loaded })
@@ -243,7 +256,8 @@ function useLongText(source: LongTextSource): LongText {
       const abort = new AbortController()
       running.current = abort
       const start = latest.current.loaded
-      await loadUntil(latest.current.source, start, Math.min(textCharsMax, start.chars + chars), abort.signal, next => {
+      const until = Math.min(textCharsMax, start.chars + chars)
+      await loadUntil(latest.current.source, start, until, abort.signal, next => {
         if (latest.current.loaded.key === start.key) setStored(next)
       })
     },
@@ -258,7 +272,7 @@ function useLongText(source: LongTextSource): LongText {
   }
 }
 
-const none: readonly string[] = []
+const noChunks: readonly string[] = []
 
 async function loadUntil(
   { record, part, decoder }: LongTextSource,
@@ -267,18 +281,18 @@ async function loadUntil(
   signal: AbortSignal,
   report: (loaded: Loaded) => void,
 ): Promise<void> {
-  let now: Loaded = { ...start, isLoading: true, failure: undefined }
-  report(now)
+  let loaded: Loaded = { ...start, isLoading: true, failure: undefined }
+  report(loaded)
   try {
-    while (now.chars < until && now.chars < (now.totalChars ?? until)) {
-      const input = { ...record, part, decoder, from: now.chars, length: Math.min(chunkChars, until - now.chars) }
-      const chunk = await bridge.call('records.text', input, signal)
-      now = { ...now, more: [...now.more, chunk.text], chars: now.chars + chunk.text.length, totalChars: chunk.totalChars }
-      report(now)
-      if (chunk.text === '') break
+    while (loaded.chars < until && loaded.chars < (loaded.totalChars ?? until)) {
+      const input = { ...record, part, decoder, from: loaded.chars, length: Math.min(chunkChars, until - loaded.chars) }
+      const { text, totalChars } = await bridge.call('records.text', input, signal)
+      loaded = { ...loaded, more: [...loaded.more, text], chars: loaded.chars + text.length, totalChars }
+      report(loaded)
+      if (text === '') break
     }
-    report({ ...now, isLoading: false })
+    report({ ...loaded, isLoading: false })
   } catch (error) {
-    report({ ...now, isLoading: false, failure: signal.aborted ? undefined : failureOf(error) })
+    report({ ...loaded, isLoading: false, failure: signal.aborted ? undefined : failureOf(error) })
   }
 }

@@ -49,16 +49,16 @@ export function RecordDiff({ left, right, actions }: RecordDiffProps) {
         {actions}
       </div>
       <div className={styles.compareHeads}>
-        <span className="mono cut">{titleOf(left)}</span>
-        <span className="mono cut">{titleOf(right)}</span>
+        <span className="mono cut">{formatTitle(left)}</span>
+        <span className="mono cut">{formatTitle(right)}</span>
       </div>
       <div className={styles.compare}>
         <DiffView
-          leftLabel={titleOf(left)}
-          rightLabel={titleOf(right)}
+          leftLabel={formatTitle(left)}
+          rightLabel={formatTitle(right)}
           left={comparedText(first.data, part)}
           right={comparedText(second.data, part)}
-          language={languageOf(first.data, part)}
+          language={findLanguage(first.data, part)}
         />
       </div>
       {(isCut(first.data, part) || isCut(second.data, part)) && <p className="muted">{words.cut}</p>}
@@ -71,14 +71,14 @@ function useDetail({ connection, topic, partition, offset }: RecordId) {
   return useCall('records.detail', { connection, topic, partition, offset, keyDecoder: key, valueDecoder: value })
 }
 
-const titleOf = ({ topic, partition, offset }: RecordId): string => words.place(topic, partition, offset)
+const formatTitle = ({ topic, partition, offset }: RecordId): string => words.position(topic, partition, offset)
 
 function comparedText(detail: RecordDetail, part: ComparedPart): string {
   if (part === 'headers') return detail.headers.map(({ name, value }) => `${name}: ${value?.text ?? 'null'}`).join('\n')
   return detail[part]?.text ?? detail[part]?.failure ?? 'null'
 }
 
-const languageOf = (detail: RecordDetail, part: ComparedPart): string =>
+const findLanguage = (detail: RecordDetail, part: ComparedPart): string =>
   part === 'headers' ? 'plaintext' : (detail[part]?.language ?? 'plaintext')
 
 const isCut = (detail: RecordDetail, part: ComparedPart): boolean => part !== 'headers' && detail[part]?.truncated === true

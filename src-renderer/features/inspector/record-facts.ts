@@ -26,7 +26,7 @@ export interface Fact {
 /** The summary that is always visible. It omits normal values; the Batch tab shows everything. */
 export function recordFacts(detail: RecordDetail, timeZone: string, connection: string): Fact[] {
   const { batch } = detail
-  const size = [formatBytes(sizeOf(detail)), ...(batch.compression === 'none' ? [] : [compressionText(batch)])]
+  const size = [formatBytes(measureRecord(detail)), ...(batch.compression === 'none' ? [] : [compressionText(batch)])]
   return [
     { name: words.record, value: words.position(detail.topic, detail.partition, detail.offset) },
     timestampFact(words.written, detail.timestampMs, timeZone),
@@ -106,7 +106,7 @@ function outcomeFacts({ transaction, control, batch }: RecordDetail): Fact[] {
   return batch.isTransactional ? [{ name, value: words.committed, tone: 'good' }] : []
 }
 
-function sizeOf({ key, value, headers }: RecordDetail): number {
+function measureRecord({ key, value, headers }: RecordDetail): number {
   const size = (part: DecodedPart | null) => part?.sizeBytes ?? 0
   const names = headers.reduce((sum, header) => sum + new TextEncoder().encode(header.name).length + size(header.value), 0)
   return size(key) + size(value) + names

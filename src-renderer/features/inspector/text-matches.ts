@@ -5,12 +5,12 @@ const matchesMax = 1_000
 /** Finds the first `matchesMax` matches in a text that is given in chunks. The pattern must not backtrack, as this runs on the UI thread. */
 export function textMatches(pieces: readonly string[], pattern: RegExp): Span[] {
   const text = pieces.join('')
-  const found = matchesOf(text, pattern.source, pattern.flags)
+  const found = findMatches(text, pattern.source, pattern.flags)
   // The search ran on the raw JSON, but the inspector pretty-prints it with a space after each colon.
-  return found.length > 0 ? found : matchesOf(text, pattern.source.replaceAll(/":(?![?*+{-])/g, '": ?'), pattern.flags)
+  return found.length > 0 ? found : findMatches(text, pattern.source.replaceAll(/":(?![?*+{-])/g, '": ?'), pattern.flags)
 }
 
-function matchesOf(text: string, source: string, flags: string): Span[] {
+function findMatches(text: string, source: string, flags: string): Span[] {
   const spans: Span[] = []
   for (const { index, 0: match } of text.matchAll(new RegExp(source, `${flags.replace('g', '')}g`))) {
     if (match !== '') spans.push({ from: index, to: index + match.length })

@@ -1,8 +1,10 @@
 import { formatBytes, formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 
+const ordinalEndings: Readonly<Record<number, string>> = { 1: 'st', 2: 'nd', 3: 'rd' }
+
 const ordinal = (number: number): string => {
   const isTeen = number % 100 >= 11 && number % 100 <= 13
-  const ending = isTeen ? 'th' : (({ 1: 'st', 2: 'nd', 3: 'rd' } as Record<number, string>)[number % 10] ?? 'th')
+  const ending = isTeen ? 'th' : (ordinalEndings[number % 10] ?? 'th')
   return `${formatCount(number)}${ending}`
 }
 
@@ -67,8 +69,8 @@ export const texts = {
     null: (part: string) => `${part} is null`,
     nullHint: (part: string) => `This record has no ${part.toLowerCase()}.`,
     unreadable: (decoder: string, reason: string) => `${decoder} cannot decode this: ${reason}`,
-    damaged: (offsets: string, reason: string, place: string | undefined) =>
-      `${offsets} cannot be read: ${reason}. The bytes found there${place === undefined ? '' : ` (${place})`} are shown below.`,
+    damaged: (offsets: string, reason: string, position: string | undefined) =>
+      `${offsets} cannot be read: ${reason}. The bytes found there${position === undefined ? '' : ` (${position})`} are shown below.`,
     poison: 'Poison record.',
     itsSchema: 'its schema',
     misfit: (schema: string, problem: string) => `This does not match ${schema}: ${problem}`,
@@ -220,7 +222,7 @@ export const texts = {
   compare: {
     title: 'Compare two records',
     parts: 'Parts to compare',
-    place: (topic: string, partition: number, offset: number) =>
+    position: (topic: string, partition: number, offset: number) =>
       `${topic} · partition ${partition} · offset ${formatCount(offset)}`,
     cut: 'Only the first 262,144 characters are compared.',
   },

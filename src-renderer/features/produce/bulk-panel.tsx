@@ -11,7 +11,7 @@ import {
   listSchemaParts,
   manyInput,
   optionProblems,
-  type PartName,
+  type KeyOrValue,
   type RunFields,
   type TransactionChoice,
 } from './many-options.ts'
@@ -25,7 +25,7 @@ import { FailureText } from '../../widgets/display/states.tsx'
 
 const words = texts.run
 
-export interface ManyPanelProps {
+export interface BulkPanelProps {
   readonly connection: string
   readonly topic: string
   /** The record that serves as a template. */
@@ -43,13 +43,13 @@ const transactionOptions: readonly { readonly value: TransactionChoice; readonly
 ]
 
 /** Produces many records from the template. The options are their number, rate, transaction and a file with values. */
-export function ManyPanel({ connection, topic, form, onForm, run, readOnlyReason }: ManyPanelProps) {
+export function BulkPanel({ connection, topic, form, onForm, run, readOnlyReason }: BulkPanelProps) {
   const [options, setOptions] = useState<RunFields>(defaultRunFields)
   const change = (next: RunFields) => {
     const isNewFile = options.file === '' && next.file !== ''
-    // Clear the default count for a new file, which it would cut short. The form must use the file's lines, or every record would
-    // be the same.
+    // The default count would cut a new file short.
     setOptions(isNewFile && next.count === defaultRunFields.count ? { ...next, count: '' } : next)
+    // The template must use the file's lines, or every record would be the same.
     if (isNewFile) onForm(withLinePlaceholder(form))
   }
   const reason = readOnlyReason ?? Object.values(optionProblems(options))[0]
@@ -77,7 +77,7 @@ export function ManyPanel({ connection, topic, form, onForm, run, readOnlyReason
         }
       >
         <GenerateChoice parts={schemaParts} chosen={generate} onChange={chosen => change({ ...options, generate: chosen })} />
-        <ManyFields options={options} onChange={change} />
+        <RunOptionFields options={options} onChange={change} />
       </Section>
       <RecordsPreview
         connection={connection}
@@ -93,12 +93,12 @@ export function ManyPanel({ connection, topic, form, onForm, run, readOnlyReason
   )
 }
 
-interface ManyFieldsProps {
+interface RunOptionFieldsProps {
   readonly options: RunFields
   readonly onChange: (options: RunFields) => void
 }
 
-function ManyFields({ options, onChange }: ManyFieldsProps) {
+function RunOptionFields({ options, onChange }: RunOptionFieldsProps) {
   const problems = optionProblems(options)
   const set = (change: Partial<RunFields>) => onChange({ ...options, ...change })
   return (
@@ -150,9 +150,9 @@ function ManyFields({ options, onChange }: ManyFieldsProps) {
 }
 
 interface GenerateChoiceProps {
-  readonly parts: readonly PartName[]
-  readonly chosen: readonly PartName[]
-  readonly onChange: (chosen: readonly PartName[]) => void
+  readonly parts: readonly KeyOrValue[]
+  readonly chosen: readonly KeyOrValue[]
+  readonly onChange: (chosen: readonly KeyOrValue[]) => void
 }
 
 function GenerateChoice({ parts, chosen, onChange }: GenerateChoiceProps) {
@@ -175,13 +175,13 @@ function GenerateChoice({ parts, chosen, onChange }: GenerateChoiceProps) {
 const samples = 3
 const sampleCharsMax = 400
 
-interface RecordsPreviewProps extends Pick<ManyPanelProps, 'connection' | 'topic' | 'form'> {
-  readonly generate: readonly PartName[]
+interface RecordsPreviewProps extends Pick<BulkPanelProps, 'connection' | 'topic' | 'form'> {
+  readonly generate: readonly KeyOrValue[]
   readonly seed: number | null
 }
 
 /** The first keys or values. Undefined if the part is null or empty. */
-function usePartPreview(name: PartName, { connection, topic, form, generate, seed }: RecordsPreviewProps) {
+function usePartPreview(name: KeyOrValue, { connection, topic, form, generate, seed }: RecordsPreviewProps) {
   const part = form[name]
   const isGenerated = generate.includes(name)
   const text = useDeferredValue(part.isNull ? '' : part.text)

@@ -101,6 +101,7 @@ export function useKeyPartition(connection: string, topic: string, key: PartFiel
   const { data, failure } = useCall('records.partitionOfKey', canLookUp ? { connection, topic, key: partInput(key) } : null, {
     refreshMs,
   })
+  // Null clears the last result, while undefined, during loading, retains it.
   return useLast(canLookUp && failure === undefined ? data : null) ?? undefined
 }
 
@@ -128,7 +129,7 @@ export function PartitionChoice({ connection, topic, form, keyPartition, isMany,
         ) : (
           <Tiles partitions={partitions} target={target} onChange={onChange} />
         )}
-        <p className="muted">{reasonFor(form, keyPartition)}</p>
+        <p className="muted">{explainPartition(form, keyPartition)}</p>
         {chosen !== undefined && <Button onClick={() => onChange('auto')}>{words.reset}</Button>}
       </div>
     </Section>
@@ -143,11 +144,14 @@ function listPartitions(count: number, chosen: number | undefined) {
   return { partitions, options: [{ value: 'auto', label: words.automatic, hint: words.automaticHint }, ...options] }
 }
 
-function reasonFor(form: ProduceForm, keyPartition: number | undefined): string {
+function explainPartition(form: ProduceForm, keyPartition: number | undefined): string {
   const { partition, key } = form
-  if (partition !== resolvePartition(form)) return words.original
-  if (partition !== 'auto')
-    return keyPartition === undefined || keyPartition === Number(partition) ? words.chosen : words.chosenOver(keyPartition)
+  const keepsOriginalPartition = partition !== resolvePartition(form)
+  if (keepsOriginalPartition) return words.original
+  if (partition !== 'auto') {
+    const overridesKey = keyPartition !== undefined && keyPartition !== Number(partition)
+    return overridesKey ? words.chosenOver(keyPartition) : words.chosen
+  }
   if (key.isNull) return words.withoutKey
   return keyPartition === undefined ? words.byUnknownKey : words.byKey
 }

@@ -4,7 +4,7 @@ import { Select } from '../../widgets/controls/select.tsx'
 import type { PartField } from './produce-form.ts'
 import { texts } from './texts.ts'
 
-interface VersionSelectProps {
+interface PartVersionSelectProps {
   readonly connection: string
   readonly label: string
   readonly part: PartField
@@ -12,7 +12,7 @@ interface VersionSelectProps {
 }
 
 /** Chooses a version of a subject that has several. */
-export function VersionSelect({ connection, label, part, onChange }: VersionSelectProps) {
+export function PartVersionSelect({ connection, label, part, onChange }: PartVersionSelectProps) {
   const { data } = useCall('registry.subject', { connection, subject: part.subject })
   const present = data?.versions.filter(entry => !entry.isDeleted).map(entry => entry.version) ?? []
   const chosen = part.version ?? part.envelope?.version ?? present.at(-1)

@@ -1,7 +1,7 @@
 import { tokenize } from '../../../src-main/shared/json/json-scanner.ts'
 import type { TypedField } from '../../../src-main/shared/fields/value-types.ts'
 
-/** A field with the place of its value in the text. Of a list or an object, that is the opening bracket. */
+/** A field with the position of its value in the text. Of a list or an object, that is the opening bracket. */
 export interface FieldSpan extends TypedField {
   readonly from: number
   readonly to: number

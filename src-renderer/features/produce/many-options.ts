@@ -5,9 +5,9 @@ import { texts } from './texts.ts'
 
 export type TransactionChoice = 'none' | 'commit' | 'abort' | 'ask'
 
-export type PartName = 'key' | 'value'
+export type KeyOrValue = 'key' | 'value'
 
-/** The fields as typed. */
+/** The options for producing many records, as typed. */
 export interface RunFields {
   readonly count: string
   readonly rate: string
@@ -15,7 +15,7 @@ export interface RunFields {
   readonly file: string
   readonly seed: string
   /** The parts to generate from their schema, if they have one. */
-  readonly generate: readonly PartName[]
+  readonly generate: readonly KeyOrValue[]
 }
 
 export const defaultRunFields: RunFields = { count: '1000', rate: '100', transaction: 'none', file: '', seed: '', generate: [] }
@@ -31,10 +31,13 @@ export function optionProblems({ count, rate, seed, file }: RunFields): OptionPr
   const parsedRate = parseRecordRate(rate)
   const parsedSeed = parseWholeNumber(seed)
   const isAllLines = count.trim() === '' && file.trim() !== ''
+  const isCountValid = isAllLines || isBetween(parsedCount, 1, 1_000_000_000)
+  const isRateValid = rate.trim() === '' || isBetween(parsedRate, 0.01, 1_000_000)
+  const isSeedValid = seed.trim() === '' || isBetween(parsedSeed, 0, 4_294_967_295)
   return {
-    ...(isAllLines || isBetween(parsedCount, 1, 1_000_000_000) ? {} : { count: parsedCount.ambiguity ?? texts.run.badCount }),
-    ...(rate.trim() === '' || isBetween(parsedRate, 0.01, 1_000_000) ? {} : { rate: parsedRate.ambiguity ?? texts.run.badRate }),
-    ...(seed.trim() === '' || isBetween(parsedSeed, 0, 4_294_967_295) ? {} : { seed: parsedSeed.ambiguity ?? texts.run.badSeed }),
+    ...(isCountValid ? {} : { count: parsedCount.ambiguity ?? texts.run.badCount }),
+    ...(isRateValid ? {} : { rate: parsedRate.ambiguity ?? texts.run.badRate }),
+    ...(isSeedValid ? {} : { seed: parsedSeed.ambiguity ?? texts.run.badSeed }),
   }
 }
 
@@ -49,7 +52,7 @@ export const manyInput = ({ count, rate, transaction, file, seed }: RunFields): 
 })
 
 /** The parts that have a subject of the registry, and so can be generated. */
-export const listSchemaParts = (form: ProduceForm): PartName[] =>
+export const listSchemaParts = (form: ProduceForm): KeyOrValue[] =>
   (['key', 'value'] as const).filter(
     name => !form[name].isNull && form[name].encoding === 'registry' && form[name].subject !== '',
   )

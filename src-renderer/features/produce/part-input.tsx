@@ -13,14 +13,14 @@ import { Select, type SelectOption } from '../../widgets/controls/select.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
 import { toast } from '../../widgets/dialogs/toasts.ts'
 import { toOption } from '../../widgets/controls/search-options.ts'
-import { type Encoding, type PartField, withSchemaChoice, withText } from './produce-form.ts'
+import { type Encoding, type PartField, takesJson, withSchemaChoice, withText } from './produce-form.ts'
 import { texts } from './texts.ts'
 import type { TypeMismatch } from './value-warning.ts'
 import styles from './produce.module.css'
 import type { CodeEditor } from '../../editor/monaco.ts'
 import { otherEncodings } from '../../../src-main/shared/text/decode-text.ts'
 import { decoderTitle } from '../../common/decoders/decoder-choice.ts'
-import { EnvelopeNote, VersionSelect } from './envelope-fields.tsx'
+import { EnvelopeNote, PartVersionSelect } from './envelope-fields.tsx'
 
 const words = texts.record
 
@@ -81,8 +81,10 @@ export function ValueInput(props: PartInputProps & { readonly mismatch: TypeMism
   const [editor, setEditor] = useValueEditor(part.text, props.mismatch)
   const isJson = takesJson(part.encoding)
   const [isCode, setCode] = useRemembered('produce.code-editor', true, isBoolean)
-  const language = isJson || (part.encoding === 'text' && /^\s*[{[]/.test(part.text)) ? 'json' : 'plaintext'
-  const placeholder = part.isNull ? words.noValue : isJson ? '{ }' : ''
+  const startsLikeJson = part.encoding === 'text' && /^\s*[{[]/.test(part.text)
+  const language = isJson || startsLikeJson ? 'json' : 'plaintext'
+  const emptyText = isJson ? '{ }' : ''
+  const placeholder = part.isNull ? words.noValue : emptyText
   return (
     <PartFrame
       {...props}
@@ -194,7 +196,7 @@ function RegistryFields({ connection, topic, name, part, onChange }: PartInputPr
       />
       {subject !== '' && (
         <>
-          <VersionSelect label={words.version(name)} connection={connection} part={part} onChange={onChange} />
+          <PartVersionSelect label={words.version(name)} connection={connection} part={part} onChange={onChange} />
           <MessageSelect
             label={words.message(name)}
             connection={connection}
@@ -231,10 +233,11 @@ function SampleButton({ connection, part, label, onChange }: SampleButtonProps) 
       try {
         const chosen = message === undefined ? {} : { message: { name: message } }
         const text = await bridge.call('records.sample', { connection, subject, version, ...chosen })
-        const { part: now, onChange: change } = latest.current
-        if (now.subject !== subject || now.message?.name !== message || !canReplace()) return
+        const { part: current, onChange: change } = latest.current
+        const hasSchemaChanged = current.subject !== subject || current.message?.name !== message
+        if (hasSchemaChanged || !canReplace()) return
         filled.current = text
-        change(withText(now, text), !isClicked)
+        change(withText(current, text), !isClicked)
       } catch (error) {
         if (isClicked) toast({ level: 'error', title: words.sampleFailed, detail: failureOf(error).message })
       }
@@ -272,12 +275,12 @@ interface SubjectSelectProps extends SchemaSelectProps {
 /** Chooses a subject of the schema registry. */
 function SubjectSelect({ connection, label, value, defaultSubject, onChange }: SubjectSelectProps) {
   const { data, failure } = useCall('registry.subjects', { connection })
-  const take = useLatestValue(onChange)
+  const latestOnChange = useLatestValue(onChange)
   const options = useMemo(() => data?.map(toOption) ?? [], [data])
   const hasDefault = data?.includes(defaultSubject) === true
   useEffect(() => {
-    if (hasDefault && value === '') take.current(defaultSubject, true)
-  }, [hasDefault, value, defaultSubject, take])
+    if (hasDefault && value === '') latestOnChange.current(defaultSubject, true)
+  }, [hasDefault, value, defaultSubject, latestOnChange])
   if (data === undefined)
     return failure === undefined ? <span className="muted">{texts.schemas.loading}</span> : <FailureText failure={failure} />
   if (data === null) return <span className="warn">{texts.schemas.noRegistry}</span>
@@ -347,5 +350,3 @@ function useValueEditor(text: string, mismatch: TypeMismatch | undefined) {
 export function preventLineBreak(event: KeyboardEvent): void {
   if (event.key === 'Enter' && !event.shiftKey) event.preventDefault()
 }
-
-const takesJson = (encoding: Encoding): boolean => ['json', 'msgpack', 'cbor', 'schema', 'registry', 'custom'].includes(encoding)

@@ -41,7 +41,9 @@ export interface PartField {
 }
 
 interface OriginalPart {
+  /** What the form showed at first. */
   readonly shown: EditedText
+  /** The record's exact content. */
   readonly sent: DraftText
 }
 
@@ -155,14 +157,14 @@ export function withSubjects(form: ProduceForm, subjects: Pick<TopicSchemas, 'ke
   return { ...form, key, value, headers: form.headers.filter(header => !isOutdated(header)) }
 }
 
-/** Accepts the offer to encode a part like the topic's records. A word becomes a JSON string. */
+/** Switches a part to the encoding of the topic's records. For the registry, plain text is quoted as a JSON string. */
 export function withEncoding(
   part: PartField,
   { encoding, subject = '', schema, message, version, envelope }: PartEncoding,
 ): PartField {
   const looksLikeJson = () => isJson(part.text) || /^\s*[{[]/.test(part.text)
-  const isWord = encoding === 'registry' && !looksLikeJson() && !hasPlaceholder(part.text)
-  const text = isWord ? JSON.stringify(part.text) : part.text
+  const isPlainText = encoding === 'registry' && !looksLikeJson() && !hasPlaceholder(part.text)
+  const text = isPlainText ? JSON.stringify(part.text) : part.text
   return {
     ...emptyPart,
     encoding,
@@ -201,14 +203,15 @@ function draftToPart(draft: DraftText | null): PartField {
   return { ...emptyPart, ...edited, ...layout, original: { shown: edited, sent: { encoding, text } } }
 }
 
-const isUnchanged = ({ original, encoding, text, schema, subject, message, version }: PartField): boolean =>
-  original !== undefined &&
-  (version ?? original.shown.envelope?.version) === original.shown.envelope?.version &&
-  original.shown.text === text &&
-  original.shown.encoding === encoding &&
-  (original.shown.schema ?? '') === schema &&
-  (original.shown.subject ?? '') === subject &&
-  original.shown.message?.name === message?.name
+/** Whether the part comes from an existing record, and the user has changed neither its text nor how it is encoded. */
+function isUnchanged({ original, encoding, text, schema, subject, message, version }: PartField): boolean {
+  if (original === undefined) return false
+  const { shown } = original
+  const isSameVersion = version === undefined || version === shown.envelope?.version
+  const isSameSchema =
+    (shown.schema ?? '') === schema && (shown.subject ?? '') === subject && shown.message?.name === message?.name
+  return isSameVersion && isSameSchema && shown.encoding === encoding && shown.text === text
+}
 
 /** If the original JSON was on one line, the edited one is sent on one line too. */
 const sentText = ({ oneLineIn, encoding, text }: PartField): string =>
@@ -218,6 +221,10 @@ const isOneLine = ({ encoding, text }: DraftText): boolean => !(encoding === 'ba
 
 /** In these encodings, the text is sent as it is, with its line ends. */
 const keepsLayout = (encoding: Encoding): boolean => encoding === 'json' || otherEncodings.some(name => name === encoding)
+
+/** Whether the user enters JSON for this encoding. */
+export const takesJson = (encoding: Encoding): boolean =>
+  ['json', 'msgpack', 'cbor', 'schema', 'registry', 'custom'].includes(encoding)
 
 /** Validation errors, by field. */
 export interface FormProblems {
@@ -244,10 +251,14 @@ export function partProblem(part: PartField, isFilledLater = false): string | un
   if (encoding === 'schema' && schema === '') return texts.problems.noSchema
   if (encoding === 'registry' && subject === '' && part.envelope === undefined) return texts.problems.noSubject
   if (isFilledLater) return undefined
-  if (['json', 'msgpack', 'cbor', 'schema', 'registry', 'custom'].includes(encoding)) return jsonProblem(text)
+  if (takesJson(encoding)) return jsonProblem(text)
+  return encoding === 'hex' && !isHex(text) ? texts.problems.notHex : undefined
+}
+
+/** Accepts pairs of hex digits, with any `0x` prefixes and separators. */
+function isHex(text: string): boolean {
   const digits = text.replace(/0x|[\s:,-]/gi, '')
-  if (encoding === 'hex' && (digits.length % 2 !== 0 || /[^0-9a-f]/i.test(digits))) return texts.problems.notHex
-  return undefined
+  return digits.length % 2 === 0 && !/[^0-9a-f]/i.test(digits)
 }
 
 export function jsonProblem(text: string): string | undefined {

@@ -10,7 +10,7 @@ import { Bar, Page, Title } from '../../widgets/layout/layout.tsx'
 import { Banner, Skeleton } from '../../widgets/display/states.tsx'
 import { SubTabs } from '../../widgets/controls/tabs.tsx'
 import { DeliveryFields, PartitionChoice, useKeyPartition } from './delivery-fields.tsx'
-import { ManyPanel } from './bulk-panel.tsx'
+import { BulkPanel } from './bulk-panel.tsx'
 import { KeyInput, ValueInput } from './part-input.tsx'
 import { isTemplate, validateForm, produceInput, type ProduceForm } from './produce-form.ts'
 import { PlaceholderLine } from './placeholder-help.tsx'
@@ -75,17 +75,15 @@ function useSending({ connection, topic, mode, form }: Pick<ComposerProps, 'conn
   const reason = invalid ?? verdict?.problem ?? undefined
   const usual = useCall('records.usualTypes', { connection, topic, records: usualRecords }).data
   const keyPartition = useKeyPartition(connection, topic, mode === 'one' && !isTemplate(form, form.key) ? form.key : undefined)
-  const description = describeRecord(
-    mode === 'one' || reason !== undefined ? recordSentence(form, reason, usual) : manySentence,
-    form,
-    verdict?.warnings ?? [],
-  )
+  const sentence = mode === 'many' && reason === undefined ? manySentence : recordSentence(form, reason, usual)
+  const description = describeRecord(sentence, form, verdict?.warnings ?? [])
   const submit = () => {
-    if (mode === 'one' && reason === undefined) void confirm(input).then(isSeen => (isSeen ? send(input, form) : undefined))
+    if (mode === 'one' && reason === undefined)
+      void confirm(input).then(isConfirmed => (isConfirmed ? send(input, form) : undefined))
   }
   const start: typeof run.start = async many => {
-    const isSeen = await confirm({ ...many, fillPlaceholders: true })
-    return isSeen ? run.start(many) : undefined
+    const isConfirmed = await confirm({ ...many, fillPlaceholders: true })
+    return isConfirmed ? run.start(many) : undefined
   }
   return { readOnlyReason, problems, reason, keyPartition, description, sends, run: { ...run, start }, submit, forget }
 }
@@ -138,7 +136,7 @@ function Composer({ connection, topic, mode, form, setForm, clear, isRestored, i
             onLoad={setForm}
           />
           {mode === 'one' && <SendList connection={connection} topic={topic} sends={sends} onReuse={setForm} />}
-          {mode === 'many' && <ManyPanel {...shared} run={run} readOnlyReason={reason} onForm={setForm} />}
+          {mode === 'many' && <BulkPanel {...shared} run={run} readOnlyReason={reason} onForm={setForm} />}
         </div>
       </div>
     </>

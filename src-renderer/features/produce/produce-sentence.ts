@@ -25,17 +25,18 @@ export function recordSentence(form: ProduceForm, problem: string | undefined, u
 
 type RecordDescription = ProduceSentence & {
   readonly fix: { readonly label: string; readonly form: ProduceForm } | undefined
-  /** Whether sending the record means sending it anyway. */
+  /** Whether there is a warning, so that the button says Send anyway. */
   readonly isWarned: boolean
 }
 
-/** Adds what the check has found. The form's own warning is more specific, so it stays unless encoding would help. */
+/** Adds the warnings of the write check. The form's own warning is more specific, so it stays unless the check offers an encoding. */
 export function describeRecord(
   sentence: ProduceSentence,
   form: ProduceForm,
   warnings: readonly WriteWarning[],
 ): RecordDescription {
-  const warning = warnings.find(it => it.offer !== undefined) ?? (sentence.tone === 'good' ? warnings[0] : undefined)
+  const withOffer = warnings.find(({ offer }) => offer !== undefined)
+  const warning = withOffer ?? (sentence.tone === 'good' ? warnings[0] : undefined)
   if (warning === undefined) {
     const converted = sentence.mismatch?.fix
     const fix = converted && { label: converted.label, form: { ...form, value: withText(form.value, converted.text) } }

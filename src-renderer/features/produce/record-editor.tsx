@@ -23,7 +23,7 @@ export function RecordEditor({ connection, topic, draft, onChange }: RecordEdito
     const { key, value, headers } = recordInput(form)
     onChange((partProblem(form.key) ?? partProblem(form.value)) === undefined ? { key, value, headers } : null)
   }, [form, onChange])
-  const fieldOf = (name: 'key' | 'value') => ({
+  const buildPartProps = (name: 'key' | 'value') => ({
     connection,
     topic,
     label: words[name],
@@ -35,10 +35,10 @@ export function RecordEditor({ connection, topic, draft, onChange }: RecordEdito
   return (
     <div className={styles.inDialog}>
       <div className={styles.top}>
-        <KeyInput {...fieldOf('key')} nullLabel={words.nullKey} />
+        <KeyInput {...buildPartProps('key')} nullLabel={words.nullKey} />
         <HeaderFields form={form} onChange={setForm} />
       </div>
-      <ValueInput {...fieldOf('value')} nullLabel={words.tombstone} mismatch={undefined} />
+      <ValueInput {...buildPartProps('value')} nullLabel={words.tombstone} mismatch={undefined} />
     </div>
   )
 }

@@ -40,7 +40,7 @@ export function RunProgress({ connection, topic, run }: RunProgressProps) {
               <progress aria-label={words.title} value={progress.acked} max={Math.max(1, progress.total)} />
             )}
             <div className={styles.measured}>
-              <Facts facts={factsOf(progress)} />
+              <Facts facts={listProgressFacts(progress)} />
               <LatencyChart samples={run.latencies} />
             </div>
           </>
@@ -107,7 +107,7 @@ function StateMark({ progress, isRunning }: { readonly progress: ProduceProgress
   return isRunning ? <Status tone="info">{words.sending}</Status> : <Status tone="warn">{words.stopped}</Status>
 }
 
-function factsOf(progress: ProduceProgress): [string, string][] {
+function listProgressFacts(progress: ProduceProgress): [string, string][] {
   const { latencyMs, last } = progress
   return [
     [words.acknowledged, words.ofTotal(progress.acked, progress.total)],

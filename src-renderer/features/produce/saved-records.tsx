@@ -19,7 +19,12 @@ async function withoutLatestVersion(connection: string, part: SavedRecord['key']
   if (part?.version === undefined || part.subject === undefined) return part
   const { version, ...rest } = part
   const found = await bridge.call('registry.subject', { connection, subject: part.subject }).catch(() => undefined)
-  return found?.versions.some(it => !it.isDeleted && it.version > version) === true ? part : rest
+  const hasNewerVersion = found?.versions.some(other => !other.isDeleted && other.version > version) === true
+  return hasNewerVersion ? part : rest
+}
+
+async function changeRecord(before: SavedRecord | null, after: SavedRecord | null): Promise<void> {
+  await bridge.call('saved.changeRecord', { before, after })
 }
 
 interface SavedRecordsProps {
@@ -45,18 +50,17 @@ export function SavedRecords({ connection, topic, form, onLoad }: SavedRecordsPr
     const replaced = find(name)
     return replaced && { action: words.replace, hint: words.replaces(replaced.topic) }
   }
-  const change = async (before: SavedRecord | null, after: SavedRecord | null) => {
-    await bridge.call('saved.changeRecord', { before, after })
-  }
   const save = async (name: string) => {
     const shown = formToSaved(form, name, topic)
     const key = await withoutLatestVersion(connection, shown.key)
     const record = { ...shown, key, value: await withoutLatestVersion(connection, shown.value) }
-    await change(find(name) !== undefined && loaded?.name === name ? loaded : (find(name) ?? null), record)
+    const existing = find(name) ?? null
+    const replacesLoaded = existing !== null && loaded?.name === name
+    await changeRecord(replacesLoaded ? loaded : existing, record)
     setLoaded(record)
   }
   const rename = async (record: SavedRecord, name: string) => {
-    await change(record, { ...record, name })
+    await changeRecord(record, { ...record, name })
     if (loaded?.name === record.name) setLoaded({ ...loaded, name })
   }
   const load = (record: SavedRecord) => {
@@ -94,7 +98,7 @@ export function SavedRecords({ connection, topic, form, onLoad }: SavedRecordsPr
           action={words.delete}
           isOpen
           onClose={close}
-          run={() => change(dialog.record, null)}
+          run={() => changeRecord(dialog.record, null)}
         >
           {words.deleteNote(data?.path ?? '')}
         </ConfirmDialog>

@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState, type SetStateAction } from 'react'
+import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { takeProduceDraft, useProduceDraft } from '../../common/records/produce-draft.ts'
@@ -20,9 +21,11 @@ export function useProduceForm(connection: string, topic: string) {
     if (draft !== undefined) setForm(before => applyDraft(before, draft))
   }, [pending, connection, topic])
 
+  // The form as it was prefilled, before any edit.
   const [start, setStart] = useState<ProduceForm | undefined>()
   const [isShown, setShown] = useState(false)
   const [restored, setRestored] = useState<ProduceForm | undefined>()
+  // False once the user has cleared the form, so that a record that is still loading does not fill it.
   const wantsNewest = useRef(true)
   const hasUsualFormat = useRef(false)
   useEffect(() => {
@@ -32,9 +35,10 @@ export function useProduceForm(connection: string, topic: string) {
       if (abort.signal.aborted || !wantsNewest.current) return
       if (stored !== undefined) {
         setRestored(stored)
-        return setForm(before => (before === emptyProduceForm ? stored : before))
+        setForm(before => (before === emptyProduceForm ? stored : before))
+        return
       }
-      const newest = await newestRecord(connection, topic, abort.signal).catch(() => undefined)
+      const newest = await loadNewestRecord(connection, topic, abort.signal).catch(() => undefined)
       if (abort.signal.aborted || !wantsNewest.current) return
       const first = newest === undefined ? emptyProduceForm : formFromRecord(newest.draft)
       hasUsualFormat.current = newest?.isUsual === true
@@ -68,8 +72,8 @@ export function useProduceForm(connection: string, topic: string) {
     setStart(emptyProduceForm)
     setForm(emptyProduceForm)
   }
-  const isKnown = start !== undefined && (subjects !== undefined || failure !== undefined)
-  if (!isShown && (isKnown || !isUntouched)) setShown(true)
+  const isPrefillLoaded = start !== undefined && (subjects !== undefined || failure !== undefined)
+  if (!isShown && (isPrefillLoaded || !isUntouched)) setShown(true)
   return { form, setForm: edit, clear, isRestored: form === restored, isTooLarge, isLoading: !isShown }
 }
 
@@ -79,8 +83,18 @@ const bytesMax = 65_536
 /** Fewer records do not establish a format. */
 const usualRecordsMin = 3
 
+/** Returns the rows whose value has the most frequent format. In a tie, the format that comes first wins. */
+function keepUsualFormat(rows: readonly RecordRow[]): RecordRow[] {
+  let usual: RecordRow[] = []
+  for (const { value } of rows) {
+    const sameFormat = rows.filter(other => other.value?.decoder === value?.decoder)
+    if (sameFormat.length > usual.length) usual = sameFormat
+  }
+  return usual
+}
+
 /** The draft of the topic's newest record in its most frequent format, or undefined if there is none to read. */
-async function newestRecord(connection: string, topic: string, signal: AbortSignal) {
+async function loadNewestRecord(connection: string, topic: string, signal: AbortSignal) {
   const request = {
     connection,
     topic,
@@ -92,9 +106,7 @@ async function newestRecord(connection: string, topic: string, signal: AbortSign
   const { firstPage, session } = await bridge.call('records.open', { ...request, inBackground: true }, signal)
   void bridge.call('records.close', { session }).catch(() => undefined)
   const rows = firstPage?.rows.filter(one => one.damage === undefined && one.value !== null && one.sizeBytes <= bytesMax) ?? []
-  const newestFirst = rows.toReversed()
-  const alike = newestFirst.map(one => newestFirst.filter(other => other.value?.decoder === one.value?.decoder))
-  const [usual = []] = alike.sort((a, b) => b.length - a.length)
+  const usual = keepUsualFormat(rows.toReversed())
   const [row] = usual
   if (row === undefined) return undefined
   const record = { connection, topic, partition: row.partition, offset: row.offset }

@@ -67,7 +67,7 @@ export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
               {group.outcome === 'pending' ? words.notCommitted : words.kinds.stuck}
             </span>
           ) : (
-            group.deliveries.atMost !== 0 && group.events.every(({ time }) => time === null) && <em>{words.noTimes}</em>
+            lacksDeliveryTimes(group) && <em>{words.noTimes}</em>
           )}
           {drawEvents(group.events.filter(({ kind }) => kind !== 'stuck'))}
         </Lane>
@@ -87,6 +87,10 @@ export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
     </div>
   )
 }
+
+/** Whether the group may have consumed the record, but none of its events has a time. */
+const lacksDeliveryTimes = ({ deliveries, events }: GroupHistory): boolean =>
+  deliveries.atMost !== 0 && events.every(({ time }) => time === null)
 
 const Lane = ({
   name,

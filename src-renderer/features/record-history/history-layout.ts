@@ -8,7 +8,7 @@ export const isWaiting = ({ outcome }: GroupHistory): boolean => outcome === 'pe
 export function isUnsettled({ outcome, groups, position }: RecordHistory): boolean {
   if (['open-transaction', 'behind-transaction', 'not-found', 'unknown'].includes(outcome)) return true
   const offset = position?.offset ?? 0
-  return outcome === 'visible' && groups.some(it => isWaiting(it) || isAhead(offset, it))
+  return outcome === 'visible' && groups.some(group => isWaiting(group) || isAhead(offset, group))
 }
 
 /** Whether the record is still ahead of the group, which can then skip it. Otherwise the group can replay it. */
@@ -30,23 +30,37 @@ interface HistoryLayout {
 
 /** Returns null if no time is known. The axis ends at the last event, unless something is still waiting. */
 export function layOutHistory(history: RecordHistory): HistoryLayout | null {
-  const { events, groups, consumers = [], row, asOfMs } = history
-  const producedMs = events.find(it => it.kind === 'produced')?.time?.toMs
-  const timestampMs = row !== null && row.timestampMs > 0 && row.timestampMs <= asOfMs ? row.timestampMs : undefined
-  const atMs = producedMs ?? timestampMs
-  const consumerEvents = [...groups, ...consumers].flatMap(it => it.events)
+  const start = findStart(history)
+  const range = findAxisRange(history, start?.atMs)
+  if (range === null) return null
+  const untilMs = findLastTimeInLog(history, range)
+  if (start === null || untilMs === undefined || untilMs < start.atMs) return { range, start, inLog: null }
+  return { range, start, inLog: { fromMs: start.atMs, toMs: untilMs } }
+}
+
+function findStart({ events, row, asOfMs }: RecordHistory): HistoryLayout['start'] {
+  const producedMs = events.find(({ kind }) => kind === 'produced')?.time?.toMs
+  if (producedMs !== undefined) return { atMs: producedMs, isObserved: true }
+  const hasPlausibleTimestamp = row !== null && row.timestampMs > 0 && row.timestampMs <= asOfMs
+  return hasPlausibleTimestamp ? { atMs: row.timestampMs, isObserved: false } : null
+}
+
+/** Returns the range of all known times, with a margin. */
+function findAxisRange(history: RecordHistory, startMs: number | undefined): TimeRange | null {
+  const { events, groups, consumers = [], outcome, asOfMs } = history
+  const consumerEvents = [...groups, ...consumers].flatMap(consumer => consumer.events)
   const times = [...events, ...consumerEvents].flatMap(({ time }) => (time ? [time.fromMs, time.toMs] : []))
-  if (atMs !== undefined) times.push(atMs)
+  if (startMs !== undefined) times.push(startMs)
   if (times.length === 0) return null
-  if (history.outcome.endsWith('transaction') || groups.some(isWaiting)) times.push(asOfMs)
+  if (outcome.endsWith('transaction') || groups.some(isWaiting)) times.push(asOfMs)
   const firstMs = Math.min(...times)
   const lastMs = Math.max(...times)
   const marginMs = Math.max(5, (lastMs - firstMs) / 20)
-  const range = { fromMs: firstMs - marginMs, toMs: lastMs + marginMs }
-  const untilMs = row === null ? events.find(it => isRemoval(it, history))?.time?.fromMs : Math.min(asOfMs, range.toMs)
-  return {
-    range,
-    start: atMs === undefined ? null : { atMs, isObserved: producedMs !== undefined },
-    inLog: atMs === undefined || untilMs === undefined || untilMs < atMs ? null : { fromMs: atMs, toMs: untilMs },
-  }
+  return { fromMs: firstMs - marginMs, toMs: lastMs + marginMs }
+}
+
+/** Returns undefined if the record was removed at an unknown time. */
+function findLastTimeInLog(history: RecordHistory, range: TimeRange): number | undefined {
+  if (history.row !== null) return Math.min(history.asOfMs, range.toMs)
+  return history.events.find(event => isRemoval(event, history))?.time?.fromMs
 }

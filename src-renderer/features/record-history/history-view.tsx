@@ -34,6 +34,11 @@ const refreshMsPerGroup = 10
 /** A longer explanation goes below the headline. */
 const headlineCharsMax = 80
 
+function chooseRefreshMs(history: RecordHistory, isResetting: boolean): number {
+  const usualMs = isResetting || isUnsettled(history) ? 2_000 : 15_000
+  return Math.max(usualMs, history.groups.length * refreshMsPerGroup)
+}
+
 /** Loads the history of an offset, and keeps it current. */
 export function RecordHistoryLoader({ connection, target }: { readonly connection: string; readonly target: HistoryTarget }) {
   const { topic, ...position } = target
@@ -45,8 +50,7 @@ export function RecordHistoryLoader({ connection, target }: { readonly connectio
   )
   // A change of the interval also refreshes at once, so the history shows a reset as soon as its dialog closes.
   const isResetting = useRecordReset(({ request }) => request !== null)
-  const usualMs = state.data && (isResetting || isUnsettled(state.data) ? 2_000 : 15_000)
-  const wantedMs = usualMs && Math.max(usualMs, (state.data?.groups.length ?? 0) * refreshMsPerGroup)
+  const wantedMs = state.data && chooseRefreshMs(state.data, isResetting)
   if (wantedMs !== refreshMs) setRefreshMs(wantedMs)
   return (
     <Loaded state={state} hasChart>

@@ -83,6 +83,7 @@ export function SearchAllTopicsPage(route: SearchRoute) {
   const input = useMemo(() => toSearchInput(connection, request, timeZone), [connection, request, timeZone])
   const run = useSearchRun(record === undefined ? input : null)
   const isPosition = parsePosition(draft.text) !== undefined
+  const offeredRanges = request.aroundMs === null ? ranges : (['around', ...ranges] as const)
   return (
     <Page label={texts.title}>
       <Bar>
@@ -113,10 +114,7 @@ export function SearchAllTopicsPage(route: SearchRoute) {
             <Select
               label={texts.range}
               value={request.range}
-              options={(request.aroundMs === null ? ranges : (['around', ...ranges] as const)).map(value => ({
-                value,
-                label: texts.ranges[value],
-              }))}
+              options={offeredRanges.map(value => ({ value, label: texts.ranges[value] }))}
               onChange={range => submit({ range })}
             />
           </>
@@ -155,7 +153,9 @@ function Outcome(props: OutcomeProps) {
   if (phase === 'idle') return <EmptyState title={texts.what}>{texts.how}</EmptyState>
   if (failure !== undefined) return <FailureState failure={failure} />
   const unlisted = state.gaps.length - gapsShownMax
-  const limits = [...(unlisted > 0 ? [texts.moreGaps(unlisted)] : []), ...(state.isFull ? [texts.full(state.found.length)] : [])]
+  const limits: string[] = []
+  if (unlisted > 0) limits.push(texts.moreGaps(unlisted))
+  if (state.isFull) limits.push(texts.full(state.found.length))
   const gaps = [...state.gaps.slice(0, gapsShownMax), ...limits.map(detail => createGap('limit', { detail }))]
   return (
     <>
@@ -282,7 +282,9 @@ interface StepProps {
   readonly onSelect: () => void
 }
 
-const scrollIntoView = (element: HTMLElement | null): void => void element?.scrollIntoView({ block: 'nearest' })
+function scrollIntoView(element: HTMLElement | null): void {
+  element?.scrollIntoView({ block: 'nearest' })
+}
 
 function Step({ step, cause, startMs, totalMs, colour, isSlowest, isSelected, onSelect }: StepProps) {
   const { topic, row } = step.record

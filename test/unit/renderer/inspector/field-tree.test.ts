@@ -8,7 +8,7 @@ import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
 import { wholeFields } from '../../../../src-main/records/messages/row-columns.ts'
 import { recordFilter } from '../../../../src-main/records/search/record-filter.ts'
 import {
-  type FieldNode,
+  type FieldTreeNode,
   hasTree,
   listHeaderNodes,
   listPartNodes,
@@ -26,13 +26,13 @@ function createRecord(value: string, key = 'k', headers: readonly (readonly [str
   return { ...about, key: utf8(key), value: utf8(value), headers: encoded }
 }
 
-const flatten = (nodes: readonly FieldNode[]): FieldNode[] =>
+const flatten = (nodes: readonly FieldTreeNode[]): FieldTreeNode[] =>
   nodes.flatMap(node => [node, ...flatten(node.children?.list() ?? [])])
 const listValue = (text: string, truncated = false) => listPartNodes('value', { text, language: 'json', truncated })
 const matches = (text: string, record: LogRecord) => recordFilter({ kind: 'query', text }, decoding).matches(0, record)
 
 /** Every node that the inspector can show for a record. */
-function listNodes(record: LogRecord): FieldNode[] {
+function listNodes(record: LogRecord): FieldTreeNode[] {
   const parts = (['key', 'value'] as const).flatMap(root => {
     const part = decoding.whole(root, record[root] as Uint8Array, record)
     return hasTree(part) ? listPartNodes(root, part) : []
@@ -116,7 +116,7 @@ const part = fc.oneof(
   json.map(text => JSON.stringify(text)),
 )
 
-function expectTermsToMatch(nodes: readonly FieldNode[], record: LogRecord): void {
+function expectTermsToMatch(nodes: readonly FieldTreeNode[], record: LogRecord): void {
   for (const node of nodes.filter(it => it.field !== null)) {
     const term = formatNodeTerm(node) ?? ''
     expect(term.length).toBeLessThanOrEqual(2_000)
@@ -149,7 +149,7 @@ describe('the term of a field', () => {
     [String.raw`{"body":"{\"城市\":1}"}`, 'body.城市=1', String.raw`{"body":"{\"城市\":2}"}`],
     [`{"js":"${'x'.repeat(20_000)}"}`, `value.js:${'x'.repeat(199)}*`, '{"js":"x"}'],
   ])('is specific in case %#', (value, term, other) => {
-    expect(formatNodeTerm(flatten(listValue(value)).at(-1) as FieldNode)).toBe(term)
+    expect(formatNodeTerm(flatten(listValue(value)).at(-1) as FieldTreeNode)).toBe(term)
     expect(matches(term, createRecord(other))).toBe(false)
   })
 })
@@ -184,7 +184,7 @@ describe('the column of a field', () => {
 })
 
 describe('the rows of the tree', () => {
-  const labels = (roots: readonly FieldNode[], expanded = new Map<string, boolean>()) =>
+  const labels = (roots: readonly FieldTreeNode[], expanded = new Map<string, boolean>()) =>
     listTreeRows(roots, expanded).map(({ node, level }) => `${level} ${node.label}`)
 
   it('keep the choices of the user for another record', () => {
