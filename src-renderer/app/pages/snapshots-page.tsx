@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import { useConnection } from '../../common/cluster/connections.ts'
 import { Page, Stack } from '../../widgets/layout/layout.tsx'
-import { SnapshotList } from '../../features/snapshots/snapshot-list.tsx'
+import { SnapshotListView } from '../../features/snapshots/snapshot-list.tsx'
 import { SaveBundleDialog } from '../../features/slices/bundle-dialogs.tsx'
 import { SliceHead } from '../../features/slices/slice-head.tsx'
 import { routeOfRun, useSliceRun } from '../../features/slices/slice-run.ts'
@@ -17,7 +17,7 @@ export function SnapshotsPage({ connection }: { readonly connection: string }) {
     <Page label={texts.title}>
       <Stack>
         {run !== null && routeOfRun(run).kind === 'snapshots' && <SliceHead run={run} />}
-        <SnapshotList local={local} onExport={setExported} />
+        <SnapshotListView local={local} onExport={setExported} />
       </Stack>
       {exported !== null && <SaveBundleDialog connection={connection} name={exported} onClose={() => setExported(null)} />}
     </Page>

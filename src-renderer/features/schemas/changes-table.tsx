@@ -25,8 +25,8 @@ export const problemAppliesTo = ({ before, after }: ComparedField, { field }: Lo
 
 /** Shows the fields of two versions side by side. Fields that break compatibility are red. */
 export function ChangesTable({ changes, before, after, problems = [], isComplete = false, onOpen }: ChangesTableProps) {
-  const problemOf = (change: ComparedField) => problems.find(problem => problemAppliesTo(change, problem))
-  const isRelevant = (change: ComparedField) => change.difference !== '' || problemOf(change) !== undefined
+  const findProblem = (change: ComparedField) => problems.find(problem => problemAppliesTo(change, problem))
+  const isRelevant = (change: ComparedField) => change.difference !== '' || findProblem(change) !== undefined
   const rows = (changes.length > rowsMax ? changes.filter(isRelevant) : changes).slice(0, rowsMax)
   const isFine = ({ field }: ComparedField) => isComplete && !problems.some(it => field.path.startsWith(`${it.field}.`))
   return (
@@ -45,11 +45,13 @@ export function ChangesTable({ changes, before, after, problems = [], isComplete
       <tbody>
         {rows.map((change, index) => (
           // oxlint-disable-next-line react/no-array-index-key -- a draft may contain duplicate fields
-          <tr key={index} data-blamed={problemOf(change) !== undefined}>
+          <tr key={index} data-blamed={findProblem(change) !== undefined}>
             <Name change={change} onOpen={onOpen} />
             {before !== undefined && <td className="mono muted">{formatFieldType(change.before)}</td>}
             <td className="mono">{formatFieldType(change.after)}</td>
-            <td>{before !== undefined && <Difference change={change} problem={problemOf(change)} isFine={isFine(change)} />}</td>
+            <td>
+              {before !== undefined && <Difference change={change} problem={findProblem(change)} isFine={isFine(change)} />}
+            </td>
           </tr>
         ))}
       </tbody>

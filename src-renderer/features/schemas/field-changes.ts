@@ -25,7 +25,7 @@ export function diffFields(before: readonly SchemaField[], after: readonly Schem
 }
 
 /** Protobuf identifies a field by its number, regardless of its name. */
-const identityOf = ({ number, path, name }: SchemaField): string | number => number ?? (path === '' ? '' : name)
+const identifyField = ({ number, path, name }: SchemaField): string | number => number ?? (path === '' ? '' : name)
 
 function pairFields(
   before: readonly SchemaField[],
@@ -33,15 +33,15 @@ function pairFields(
   level: number,
   isInBoth: boolean,
 ): ComparedField[] {
-  const earlier = new Map(before.map(field => [identityOf(field), field]))
-  const kept = new Set(after.map(identityOf))
+  const earlier = new Map(before.map(field => [identifyField(field), field]))
+  const kept = new Set(after.map(identifyField))
   const rows = (field: SchemaField, left: SchemaField | undefined, right: SchemaField | undefined): ComparedField[] => [
     { field, before: left, after: right, level, difference: isInBoth ? describeDifference(left, right) : '' },
     ...pairFields(left?.fields ?? [], right?.fields ?? [], level + 1, left !== undefined && right !== undefined),
   ]
   return [
-    ...after.flatMap(field => rows(field, earlier.get(identityOf(field)), field)),
-    ...before.flatMap(field => (kept.has(identityOf(field)) ? [] : rows(field, field, undefined))),
+    ...after.flatMap(field => rows(field, earlier.get(identifyField(field)), field)),
+    ...before.flatMap(field => (kept.has(identifyField(field)) ? [] : rows(field, field, undefined))),
   ]
 }
 

@@ -93,10 +93,12 @@ function Subjects({ connection, list, reload, withDeleted, onWithDeleted }: Subj
         {...words.table}
         rows={rows}
         columns={columns}
-        rowKey={subjectOf}
+        rowKey={toRowKey}
         storageKey="schemas"
         initialSorting={bySubject}
-        onSort={column => isSummaryColumn(column) && setNeedsAll(true)}
+        onSort={column => {
+          if (isSummaryColumn(column)) setNeedsAll(true)
+        }}
         onOpen={({ subject }) => openPage({ kind: 'subject', connection, subject })}
         rowMenu={({ subject }) => buildMenu(connection, subject)}
         tools={
@@ -144,7 +146,7 @@ function NewSchema({ connection }: { readonly connection: string }) {
   )
 }
 
-const subjectOf = ({ subject }: SubjectRow): string => subject
+const toRowKey = ({ subject }: SubjectRow): string => subject
 const bySubject = { column: 'subject', descending: false } as const
 const typeOptions = [
   { value: 'any', label: words.anyType },

@@ -17,11 +17,13 @@ interface VersionSelectProps {
 /** Selects one of a subject's versions, listed newest first. */
 export function VersionSelect({ label, versions, value, onChange }: VersionSelectProps) {
   const latest = versions.findLast(it => !it.isDeleted)?.version
-  const hintOf = ({ version, isDeleted }: VersionName) =>
-    isDeleted ? { hint: subjectTexts.deleted } : version === latest ? { hint: subjectTexts.latest } : {}
+  const findHint = ({ version, isDeleted }: VersionName) => {
+    if (isDeleted) return { hint: subjectTexts.deleted }
+    return version === latest ? { hint: subjectTexts.latest } : {}
+  }
   const options = versions
     .toReversed()
-    .map(it => ({ value: String(it.version), label: subjectTexts.version(it.version), ...hintOf(it) }))
+    .map(it => ({ value: String(it.version), label: subjectTexts.version(it.version), ...findHint(it) }))
   return <Select label={label} value={String(value)} options={options} onChange={next => onChange(Number(next))} />
 }
 
@@ -51,7 +53,7 @@ export function VersionStrip({ connection, subject, versions, shown, uses, onSho
   const from = Math.max(0, Math.min(at - 2, versions.length - stepsMax))
   const read = versions.slice(Math.max(0, from - 1), from + stepsMax).map(it => it.version)
   const { data } = useCall('registry.outlines', read.length > 1 ? { connection, subject, versions: read } : null)
-  const notesOf = ({ version, isDeleted }: VersionName): string => {
+  const describeVersion = ({ version, isDeleted }: VersionName): string => {
     const index = read.indexOf(version)
     const before = data?.[index - 1]
     const own = data?.[index]
@@ -66,7 +68,7 @@ export function VersionStrip({ connection, subject, versions, shown, uses, onSho
         {versions.slice(from, from + stepsMax).map(it => (
           <li key={it.version}>
             <button type="button" aria-current={it.version === shown} onClick={() => onShow(it.version)}>
-              <Step version={it.version} notes={notesOf(it)} />
+              <Step version={it.version} notes={describeVersion(it)} />
             </button>
           </li>
         ))}

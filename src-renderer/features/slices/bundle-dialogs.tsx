@@ -32,7 +32,10 @@ export function OpenBundleDialog({ page, onClose }: { readonly page: string; rea
     onClose()
   }
   // Uploading another file with the same name yields the same path, so the preview must be reloaded.
-  const onUploaded = (uploaded: string) => (uploaded === path ? void reload() : setTyped(uploaded))
+  const onUploaded = (uploaded: string) => {
+    if (uploaded === path) void reload()
+    else setTyped(uploaded)
+  }
   return (
     <FormDialog
       title={words.title}

@@ -8,9 +8,9 @@ import { Select } from '../../widgets/controls/select.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
 import { useLast } from '../../widgets/use-debounced.ts'
 import { Line } from './form-fields.tsx'
-import { RecordCards, type Side } from './record-cards.tsx'
+import { RecordCards, type SliceSide } from './record-cards.tsx'
 import { selectFields } from './preview-fields.ts'
-import { maskingOf, type SliceForm, type Span } from './slice-form.ts'
+import { buildMasking, type SliceForm, type SliceSpan } from './slice-form.ts'
 import styles from './slices.module.css'
 import { texts } from './texts.ts'
 
@@ -21,15 +21,15 @@ interface MaskingSectionProps {
   readonly form: SliceForm
   readonly onChange: (changed: Partial<SliceForm>) => void
   /** Null while the record selection is invalid. */
-  readonly span: Span | null
-  readonly source: Side
-  readonly targetOf: (topic: string) => Side
+  readonly span: SliceSpan | null
+  readonly source: SliceSide
+  readonly targetOf: (topic: string) => SliceSide
 }
 
 /** Selects the fields to keep in each topic, and previews a record before and after masking. */
 export function MaskingSection({ form, onChange, span, source, targetOf }: MaskingSectionProps) {
   const { connection, topics, isMasked, keptFields, confirmedNames } = form
-  const masking = maskingOf(form)
+  const masking = buildMasking(form)
   const [previewed, setPreviewed] = useState('')
   const shown = topics.includes(previewed) ? previewed : topics[0]
   if (shown === undefined) return null
@@ -79,11 +79,11 @@ function Preview({
 }: {
   readonly form: SliceForm
   readonly topic: string
-  readonly source: Side
-  readonly target: Side
+  readonly source: SliceSide
+  readonly target: SliceSide
 }) {
   const otherTopics = form.topics.filter(it => it !== topic)
-  const input = { connection: form.connection, topic, otherTopics, masking: maskingOf(form), records: 1 }
+  const input = { connection: form.connection, topic, otherTopics, masking: buildMasking(form), records: 1 }
   const { data, failure } = useCall('masking.preview', input)
   const preview = useLast(data)
   if (failure !== undefined) return <FailureText failure={failure} />

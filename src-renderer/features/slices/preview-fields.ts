@@ -22,13 +22,13 @@ function leaves(path: string, value: unknown, depth = 0): [string, string][] {
   )
 }
 
-const partsOf = (record: ShownRecord): [string, string][] =>
+const listFields = (record: ShownRecord): [string, string][] =>
   (['key', 'value'] as const).flatMap(part => (record[part] === null ? [] : leaves(part, parseKeepingDigits(record[part]))))
 
 /** Compares a record with its copy, field by field. A field counts as unchanged only if the copy has exactly the same text. */
-export function compareFields({ before, after }: Pick<RecentRecord, 'before' | 'after'>): PreviewedField[] {
-  const copied = new Map(partsOf(after ?? before))
-  return partsOf(before).map(([field, text]) => ({
+export function compareWithCopy({ before, after }: Pick<RecentRecord, 'before' | 'after'>): PreviewedField[] {
+  const copied = new Map(listFields(after ?? before))
+  return listFields(before).map(([field, text]) => ({
     field,
     before: text,
     after: copied.get(field) === text ? null : (copied.get(field) ?? '…'),

@@ -5,15 +5,15 @@ import { shortField } from '../../common/masking/anonymize.ts'
 import styles from './slices.module.css'
 import { texts } from './texts.ts'
 
-export interface Side {
+export interface SliceSide {
   readonly name: string
   readonly note: string
   readonly colour?: string | undefined
 }
 
 interface RecordCardsProps {
-  readonly source: Side
-  readonly target: Side
+  readonly source: SliceSide
+  readonly target: SliceSide
   readonly fields: readonly PreviewedField[]
   /** Shown between the two cards. */
   readonly children?: ReactNode
@@ -34,7 +34,7 @@ function Card({
   colour,
   fields,
   isSource,
-}: Side & Pick<RecordCardsProps, 'fields'> & { readonly isSource: boolean }) {
+}: SliceSide & Pick<RecordCardsProps, 'fields'> & { readonly isSource: boolean }) {
   return (
     <div className={styles.card} role="group" aria-label={`${name} ${note}`}>
       <p>

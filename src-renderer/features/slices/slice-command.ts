@@ -1,6 +1,6 @@
 import { shellText } from '../../../src-main/shared/text/shell-text.ts'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
-import type { SliceRequest, Span } from './slice-form.ts'
+import type { SliceRequest, SliceSpan } from './slice-form.ts'
 import type { QueryDraft } from '../../../src-main/shared/query/query-text.ts'
 import { rulesFileName } from '../../common/masking/anonymize.ts'
 import { filterToDraft } from '../../common/query-box/query-draft.ts'
@@ -40,7 +40,7 @@ function sourceOptions({ kind, name, bootstrap, security, route, registry }: Sou
   return isPlain ? [['-b', bootstrap.join(',')], ...optional('--registry', registry?.url ?? null)] : [['-c', name]]
 }
 
-function spanOptions(span: Span): Option[] {
+function spanOptions(span: SliceSpan): Option[] {
   const time = (ms: number | null) => (ms === null ? null : new Date(ms).toISOString())
   switch (span.kind) {
     case 'all':

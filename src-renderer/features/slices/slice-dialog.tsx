@@ -17,15 +17,7 @@ import { useLast, useDebounced } from '../../widgets/use-debounced.ts'
 import { FileFields, Line, LocalNames, Tags } from './form-fields.tsx'
 import { MaskingSection } from './masking-section.tsx'
 import { sliceCommand } from './slice-command.ts'
-import {
-  localNames,
-  buildSliceRequest,
-  type SliceForm,
-  type SliceRequest,
-  type Span,
-  spanFields,
-  parseSpan,
-} from './slice-form.ts'
+import { localNames, buildSliceRequest, type SliceForm, type SliceSpan, spanFields, parseSpan } from './slice-form.ts'
 import { startSlice, useBusyReason, targetSide, useLocalConnection } from './slice-run.ts'
 import { texts } from './texts.ts'
 import { QueryBox } from '../../common/query-box/query-box.tsx'
@@ -48,14 +40,17 @@ export function SliceDialog({ page, start, onClose }: SliceDialogProps) {
   const from = useConnection(form.connection)
   const local = useLocalConnection()
   const source = { name: from?.name ?? '', note: texts.run.readOnly, colour: from && connectionColour(from) }
-  const { span, settledSpan, plan, known, reading } = usePlan(form)
-  const names = localNames(known?.takenNames.filter(it => form.topics.includes(it)) ?? [], form.names, source.name)
-  const request = buildSliceRequest(form, span, names, reading)
-  const problem = 'problem' in request ? request.problem : plan.data === undefined ? texts.problems.unplanned : undefined
+  const { span, settledSpan, plan, known, timeOptions } = usePlan(form)
+  const takenNames = known?.takenNames.filter(topic => form.topics.includes(topic)) ?? []
+  const names = localNames(takenNames, form.names, source.name)
+  const request = buildSliceRequest(form, span, names, timeOptions)
+  const planProblem = plan.data === undefined ? texts.problems.unplanned : undefined
+  const problem = 'problem' in request ? request.problem : planProblem
   const reason = useBusyReason() ?? problem
   const file = form.target === 'bundle' ? form.file.path : null
-  const submit = (sliceRequest: SliceRequest) => {
-    startSlice({ page, source, file, names, form }, signal => bridge.stream('slices.take', sliceRequest, signal))
+  const submit = () => {
+    if ('problem' in request) return
+    startSlice({ page, source, file, names, form }, signal => bridge.stream('slices.take', request, signal))
     onClose()
   }
   return (
@@ -64,7 +59,7 @@ export function SliceDialog({ page, start, onClose }: SliceDialogProps) {
       isOpen
       widthPx={860}
       onClose={onClose}
-      onSubmit={() => !('problem' in request) && submit(request)}
+      onSubmit={submit}
       failure={plan.failure}
       note={<span className="muted">{reason ?? sizeText(plan.data, form)}</span>}
       action={words.action}
@@ -104,14 +99,14 @@ function usePlan(form: SliceForm) {
   const timeZone = useTimeZone()
   // A time such as `-15m` keeps its meaning while the dialog is open.
   const [nowMs] = useState(Date.now)
-  const reading = { timeZone, nowMs }
-  const span = parseSpan(form, reading)
+  const timeOptions = { timeZone, nowMs }
+  const span = parseSpan(form, timeOptions)
   const input =
     'problem' in span || form.topics.length === 0 ? null : { connection: form.connection, topics: [...form.topics], span }
   const settled = useDebounced(input, debounceMs)
   const plan = useCall('slices.preview', settled)
   const known = useLast(plan.data)
-  return { span, reading, settledSpan: settled?.span ?? null, plan, known: form.topics.length === 0 ? undefined : known }
+  return { span, timeOptions, settledSpan: settled?.span ?? null, plan, known: form.topics.length === 0 ? undefined : known }
 }
 
 const PlanNotes = ({ plan }: { readonly plan: SlicePreview | undefined }) =>
@@ -123,10 +118,8 @@ const PlanNotes = ({ plan }: { readonly plan: SlicePreview | undefined }) =>
 
 function sizeText(plan: SlicePreview | undefined, form: SliceForm): string {
   const topics = plan?.topics ?? []
-  const bytes = topics.reduce<number | null>(
-    (sum, it) => (sum === null || it.bytesAbout === null ? null : sum + it.bytesAbout),
-    0,
-  )
+  const isSizeKnown = topics.every(topic => topic.bytesAbout !== null)
+  const bytes = isSizeKnown ? topics.reduce((sum, topic) => sum + (topic.bytesAbout ?? 0), 0) : null
   const records = topics.reduce((sum, it) => sum + it.recordsAbout, 0)
   return words.about(records, bytes, form.span === 'key' || form.query.text.trim() !== '')
 }
@@ -184,7 +177,7 @@ const SpanLine = ({ form, onChange }: PartProps) => (
     <Segmented
       label={words.span}
       value={form.span}
-      options={(Object.keys(spanFields) as Span['kind'][]).map(value => ({ value, label: words.spans[value] }))}
+      options={(Object.keys(spanFields) as SliceSpan['kind'][]).map(value => ({ value, label: words.spans[value] }))}
       onChange={span => onChange({ span })}
     />
     {spanFields[form.span].map(field => (

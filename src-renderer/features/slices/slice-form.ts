@@ -11,7 +11,7 @@ import { draftToFilter, emptyDraft } from '../../common/query-box/query-draft.ts
 const words = texts.problems
 
 export type SliceRequest = InputOf<'slices.take'>
-export type Span = NonNullable<SliceRequest['span']>
+export type SliceSpan = NonNullable<SliceRequest['span']>
 export type SpanField = keyof typeof texts.slice.fields
 type Problem = { readonly problem: string }
 
@@ -24,7 +24,7 @@ export interface FileTarget {
 export interface SliceForm {
   readonly connection: string
   readonly topics: readonly string[]
-  readonly span: Span['kind']
+  readonly span: SliceSpan['kind']
   readonly typed: Readonly<Record<SpanField, string>>
   readonly query: QueryDraft
   readonly groups: readonly string[]
@@ -60,7 +60,7 @@ export const newForm = (connection: string, topics: readonly string[], target: S
   file: { path: 'slice.bundle', overwrite: false },
 })
 
-export const spanFields: Readonly<Record<Span['kind'], readonly SpanField[]>> = {
+export const spanFields: Readonly<Record<SliceSpan['kind'], readonly SpanField[]>> = {
   newest: ['records'],
   times: ['from', 'until'],
   offsets: ['first', 'last'],
@@ -82,13 +82,18 @@ function parseTimeField(text: string, parse: (text: string) => ParsedTime): numb
 
 const isProblem = (value: number | null | Problem): value is Problem => typeof value === 'object' && value !== null
 
-function between(start: number | null | Problem, end: typeof start, span: (start: number | null, end: number | null) => Span) {
+/** Builds a span from its parsed start and end, or returns the first problem. */
+function buildSpan(
+  start: number | null | Problem,
+  end: typeof start,
+  span: (start: number | null, end: number | null) => SliceSpan,
+) {
   if (isProblem(start)) return start
   if (isProblem(end)) return end
   return start !== null && end !== null && end < start ? { problem: words.order } : span(start, end)
 }
 
-export function parseSpan({ span: kind, typed }: SliceForm, reading: TimeParseOptions): Span | Problem {
+export function parseSpan({ span: kind, typed }: SliceForm, timeOptions: TimeParseOptions): SliceSpan | Problem {
   switch (kind) {
     case 'all':
       return { kind }
@@ -99,16 +104,16 @@ export function parseSpan({ span: kind, typed }: SliceForm, reading: TimeParseOp
       return records > 0 ? { kind, records } : { problem: ambiguity ?? words.records }
     }
     case 'times': {
-      const from = parseTimeField(typed.from, text => parseTime(text, reading))
-      const until = parseTimeField(typed.until, text => parseEndTime(text, reading, typed.from))
-      return between(from, until, (fromMs, untilMs) => ({ kind, fromMs, untilMs }))
+      const from = parseTimeField(typed.from, text => parseTime(text, timeOptions))
+      const until = parseTimeField(typed.until, text => parseEndTime(text, timeOptions, typed.from))
+      return buildSpan(from, until, (fromMs, untilMs) => ({ kind, fromMs, untilMs }))
     }
     case 'offsets':
-      return between(parseOffsetField(typed.first), parseOffsetField(typed.last), (first, last) => ({ kind, first, last }))
+      return buildSpan(parseOffsetField(typed.first), parseOffsetField(typed.last), (first, last) => ({ kind, first, last }))
   }
 }
 
-export function maskingOf({ isMasked, keepSafe, treatment, topics, keptFields, confirmedNames }: SliceForm): Masking | null {
+export function buildMasking({ isMasked, keepSafe, treatment, topics, keptFields, confirmedNames }: SliceForm): Masking | null {
   if (!isMasked) return null
   const isSelected = ([topic]: readonly [string, unknown]) => topics.includes(topic)
   return {
@@ -125,25 +130,28 @@ export const localNames = (
 ): Record<string, string> =>
   Object.fromEntries(taken.map(topic => [topic, typed.get(topic) ?? `${topic.slice(0, 180)}-from-${slugify(source)}`]))
 
+const isValidTopicName = (name: string): boolean => name !== '.' && name !== '..' && /^[\w.-]{1,249}$/.test(name)
+
 export function namesProblem(names: Readonly<Record<string, string>>): string | undefined {
-  const [topic] = Object.entries(names).find(([, name]) => !/^(?!\.{1,2}$)[\w.-]{1,249}$/.test(name)) ?? []
-  return topic === undefined ? undefined : words.localName(topic)
+  for (const [topic, name] of Object.entries(names)) if (!isValidTopicName(name)) return words.localName(topic)
+  return undefined
 }
 
 export function buildSliceRequest(
   form: SliceForm,
-  span: Span | Problem,
+  span: SliceSpan | Problem,
   names: Record<string, string>,
-  reading: QueryOptions = {},
+  timeOptions: QueryOptions = {},
 ): SliceRequest | Problem {
   const { connection, topics, bytesPerSecond, file } = form
   if (topics.length === 0) return { problem: words.noTopic }
   if ('problem' in span) return span
   const { error } = parseQuery(form.query.text)
   if (error !== null) return { problem: words.query(error.message) }
-  const filter = draftToFilter(form.query, reading)
+  const filter = draftToFilter(form.query, timeOptions)
   const path = file.path.trim()
-  const problem = form.target === 'local' ? namesProblem(names) : path === '' ? texts.file.missing : undefined
+  const pathProblem = path === '' ? texts.file.missing : undefined
+  const problem = form.target === 'local' ? namesProblem(names) : pathProblem
   if (problem !== undefined) return { problem }
   const target = form.target === 'local' ? { kind: form.target, names } : { kind: form.target, path, overwrite: file.overwrite }
   return {
@@ -152,7 +160,7 @@ export function buildSliceRequest(
     span,
     ...(filter && { filter }),
     groups: [...form.groups],
-    masking: maskingOf(form),
+    masking: buildMasking(form),
     bytesPerSecond,
     target,
   }

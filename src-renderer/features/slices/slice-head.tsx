@@ -6,7 +6,7 @@ import { ProgressBar } from '../../widgets/display/progress-bar.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
 import { Contents } from './slice-contents.tsx'
 import { RecordCards } from './record-cards.tsx'
-import { selectFields, compareFields } from './preview-fields.ts'
+import { selectFields, compareWithCopy } from './preview-fields.ts'
 import type { SliceForm } from './slice-form.ts'
 import { closeSliceRun, estimateRemainingMs, summarizeRun, type SliceRun, targetSide, useLocalConnection } from './slice-run.ts'
 import styles from './slices.module.css'
@@ -64,7 +64,7 @@ function SliceProgressView({ run }: { readonly run: SliceRun }) {
       <RecordCards
         source={run.source}
         target={target}
-        fields={recent === null ? [] : selectFields(compareFields(recent), fieldsMax)}
+        fields={recent === null ? [] : selectFields(compareWithCopy(recent), fieldsMax)}
       >
         <b>{formatCount(progress?.records ?? 0)}</b>
         <ProgressBar name={words.progress} share={progress?.fraction ?? null} className={styles.pipe} />

@@ -6,7 +6,7 @@ import { routeId } from '../../navigation/route.ts'
 import { openPage, useTabs } from '../../navigation/tabs.ts'
 import { runTask, type TaskState } from '../../tasks/tasks.ts'
 import { toast } from '../../widgets/dialogs/toasts.ts'
-import type { Side } from './record-cards.tsx'
+import type { SliceSide } from './record-cards.tsx'
 import type { SliceForm } from './slice-form.ts'
 import { texts } from './texts.ts'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
@@ -19,7 +19,7 @@ const words = texts.run
 export interface SliceDescription {
   /** The connection whose page shows the progress. */
   readonly page: string
-  readonly source: Side
+  readonly source: SliceSide
   /** The target bundle, or null if the target is the local cluster. */
   readonly file: string | null
   readonly names: Readonly<Record<string, string>>
@@ -120,7 +120,7 @@ export function targetSide(
   { file, names }: Pick<SliceDescription, 'file' | 'names'>,
   local: ConnectionView | undefined,
   topic: string,
-): Side {
+): SliceSide {
   if (file !== null || local === undefined) return { name: texts.file.label, note: file ?? '' }
   return { name: local.name, note: new Map(Object.entries(names)).get(topic) ?? topic, colour: connectionColour(local) }
 }

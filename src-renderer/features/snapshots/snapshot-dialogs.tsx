@@ -54,7 +54,13 @@ function NameDialog({ title, action, hint, start, run, onClose }: NameDialogProp
   )
 }
 
-export function SaveDialog({
+function proposeName(snapshots: readonly ListedSnapshot[]): string {
+  let number = 1
+  while (snapshots.some(({ name }) => name === texts.name.proposed(number))) number++
+  return texts.name.proposed(number)
+}
+
+export function SaveSnapshotDialog({
   snapshots,
   onClose,
 }: {
@@ -62,15 +68,13 @@ export function SaveDialog({
   readonly onClose: () => void
 }) {
   const words = texts.name
-  let number = 1
-  while (snapshots.some(it => it.name === words.proposed(number))) number++
   const save = (name: string) => bridge.call('snapshots.save', { name })
   return (
     <NameDialog
       title={words.saveTitle}
       action={words.save}
       hint={words.saveText}
-      start={words.proposed(number)}
+      start={proposeName(snapshots)}
       run={save}
       onClose={onClose}
     />

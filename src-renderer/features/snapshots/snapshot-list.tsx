@@ -12,7 +12,7 @@ import { Menu, type MenuEntry } from '../../widgets/controls/menu.tsx'
 import { EmptyState, FailureText, Skeleton, useNow } from '../../widgets/display/states.tsx'
 import { CopyableCode } from '../../widgets/display/code-block.tsx'
 import styles from './snapshots.module.css'
-import { RemoveDialog, RenameDialog, RestoreDialog, SaveDialog } from './snapshot-dialogs.tsx'
+import { RemoveDialog, RenameDialog, RestoreDialog, SaveSnapshotDialog } from './snapshot-dialogs.tsx'
 import { savedText, sinceText } from './snapshot-text.ts'
 import { texts } from './texts.ts'
 
@@ -21,13 +21,13 @@ const words = texts.saved
 type SnapshotAction = 'restore' | 'export' | 'rename' | 'remove'
 type OnAction = (action: SnapshotAction, snapshot: ListedSnapshot) => void
 
-interface SnapshotListProps {
+interface SnapshotListViewProps {
   readonly local: ConnectionView
   readonly onExport: (name: string) => void
 }
 
 /** Lists the local cluster's snapshots, with a button to save one. */
-export function SnapshotList({ local, onExport }: SnapshotListProps) {
+export function SnapshotListView({ local, onExport }: SnapshotListViewProps) {
   const { data: snapshots, failure } = useLatest('snapshots.watch', undefined)
   const [dialog, setDialog] = useState<'save' | { action: SnapshotAction; snapshot: ListedSnapshot } | null>(null)
   const onAction: OnAction = (action, snapshot) =>
@@ -54,7 +54,7 @@ export function SnapshotList({ local, onExport }: SnapshotListProps) {
       {failure === undefined ? snapshots === undefined && <Skeleton lines={3} /> : <FailureText failure={failure} />}
       {snapshots !== undefined &&
         (snapshots.length === 0 ? <NoSnapshots /> : <SnapshotTable snapshots={snapshots} onAction={onAction} />)}
-      {dialog === 'save' && <SaveDialog snapshots={snapshots ?? []} onClose={close} />}
+      {dialog === 'save' && <SaveSnapshotDialog snapshots={snapshots ?? []} onClose={close} />}
       {selected?.action === 'restore' && <RestoreDialog snapshot={selected.snapshot} onClose={close} />}
       {selected?.action === 'rename' && <RenameDialog snapshot={selected.snapshot} onClose={close} />}
       {selected?.action === 'remove' && <RemoveDialog snapshot={selected.snapshot} onClose={close} />}

@@ -19,7 +19,7 @@ import { batchTexts } from './batch/batch-texts.ts'
 import { BatchPanel } from './batch/batch-view.tsx'
 import { ForecastView } from './forecast/forecast-view.tsx'
 import { OtherFiles } from './other-files.tsx'
-import { partitionOf } from './map/map-selection.ts'
+import { toPartitionPart } from './map/map-selection.ts'
 import { PartitionMap, type PartitionMapProps } from './map/partition-map.tsx'
 import type { Replica } from './use-batches.ts'
 import { SeekLadder } from './seek/seek-ladder.tsx'
@@ -72,7 +72,7 @@ function Files(props: FilesProps) {
   const shown = useSegment(replica, segment, part.batch ?? 0)
   const isDamaged = shown.data?.window.batches.find(({ position }) => position === part.batch)?.header === null
   const openBatch = (position: number) => {
-    onPart({ ...partitionOf(part), segment, batch: position })
+    onPart({ ...toPartitionPart(part), segment, batch: position })
     onTab('map')
   }
   if (tab === 'retention') return <ForecastView replica={replica} partitionCount={partitionCount} />
@@ -113,7 +113,7 @@ function useSeek({ replica, part, tab, to, onPart }: FilesProps): CallState<Seek
   const latest = useLatestValue({ part, onPart })
   const found = tab === 'seek' ? state.data : undefined
   useEffect(() => {
-    if (found !== undefined && found.batch !== null) latest.current.onPart(partOf(latest.current.part, found))
+    if (found !== undefined && found.batch !== null) latest.current.onPart(toFoundPart(latest.current.part, found))
   }, [found, latest])
   return state
 }
@@ -154,9 +154,9 @@ function SelectedBatch({ replica, part, isDamaged, onPart }: FilesProps & { read
 }
 
 /** Returns the record that was found, or else its batch. */
-function partOf(part: StoragePart, { segment, batch, record }: SeekExplanation): StoragePart {
+function toFoundPart(part: StoragePart, { segment, batch, record }: SeekExplanation): StoragePart {
   return {
-    ...partitionOf(part),
+    ...toPartitionPart(part),
     ...(segment === null ? {} : { segment }),
     ...(batch === null ? {} : { batch: batch.position }),
     ...(batch === null || record === null ? {} : { record: record.index }),

@@ -13,7 +13,7 @@ import { Page, Stack } from '../../widgets/layout/layout.tsx'
 import { EmptyState, FailureState, Skeleton } from '../../widgets/display/states.tsx'
 import { pathToPart } from './map/map-selection.ts'
 import { PartitionFilesView } from './partition-files.tsx'
-import { formatPart } from './map/partition-map.tsx'
+import { formatStoragePart } from './map/partition-map.tsx'
 import { StateLegend } from './state-legend.tsx'
 import { StorageBar, type StorageTab } from './storage-bar.tsx'
 import styles from './storage.module.css'
@@ -132,7 +132,7 @@ interface TopicFilesProps {
 /** Shows all of the topic's partitions. Shrinks to a minimap while a partition is open. */
 function TopicFilesView({ files, part, storage, view, onOpen, onPart, onAll }: TopicFilesProps) {
   const { rows, isComplete } = files
-  const { isRead, segments, bytes, replicas } = totalsOf(files)
+  const { isRead, segments, bytes, replicas } = sumLeaders(files)
   const facts = texts.topic.facts(rows.length, segments, sizeText(bytes, replicas))
   return (
     <>
@@ -164,7 +164,7 @@ function TopicFilesView({ files, part, storage, view, onOpen, onPart, onAll }: T
 }
 
 /** Sums over the leader replicas only. */
-function totalsOf({ rows, isComplete }: TopicFiles) {
+function sumLeaders({ rows, isComplete }: TopicFiles) {
   const leaders = rows.flatMap(({ replicas }) => replicas.slice(0, 1))
   return {
     isRead: isComplete || leaders.length > 0,
@@ -175,7 +175,7 @@ function totalsOf({ rows, isComplete }: TopicFiles) {
 }
 
 function describeTopicStorage(files: TopicFiles): Sentence {
-  const { isRead, segments, bytes, replicas } = totalsOf(files)
+  const { isRead, segments, bytes, replicas } = sumLeaders(files)
   if (!isRead) return { tone: 'muted', main: '', rest: texts.topic.readingFiles }
   const isEven = files.rows.every(row => row.replicas.length === replicas)
   const rest = files.isComplete ? (isEven ? texts.topic.copies(replicas) : '') : texts.topic.someRead
@@ -208,14 +208,14 @@ function Breadcrumbs({ part, onPart, onAll }: Pick<TopicFilesProps, 'part' | 'on
         {texts.topic.whole}
       </button>
       {steps.map((step, index) => (
-        <span key={formatPart(step)}>
+        <span key={formatStoragePart(step)}>
           <ChevronRight size={12} aria-hidden />
           <button
             type="button"
             onClick={() => onPart(step)}
             {...(index === steps.length - 1 ? { 'aria-current': 'location' as const } : {})}
           >
-            {formatPart(step)}
+            {formatStoragePart(step)}
           </button>
         </span>
       ))}

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ChangesSince } from '../../../src-main/contract/views/snapshots.ts'
-import { selectFields, compareFields } from '../../../src-renderer/features/slices/preview-fields.ts'
+import { selectFields, compareWithCopy } from '../../../src-renderer/features/slices/preview-fields.ts'
 import { sliceCommand } from '../../../src-renderer/features/slices/slice-command.ts'
 import {
   localNames,
@@ -80,14 +80,14 @@ describe('the command of a slice', () => {
 describe('the preview of a copied record', () => {
   it('keeps all digits of numbers, and prefers masked fields when space is limited', () => {
     const record = (name: string) => ({ key: null, value: `{"id":9007199254740993,"total":447.90,"who":[{"name":"${name}"}]}` })
-    expect(selectFields(compareFields({ before: record('Ada 1'), after: record('Eve') }), 2)).toEqual([
+    expect(selectFields(compareWithCopy({ before: record('Ada 1'), after: record('Eve') }), 2)).toEqual([
       { field: 'value.id', before: '9007199254740993', after: null },
       { field: 'value.who[0].name', before: 'Ada 1', after: 'Eve' },
     ])
   })
 
   it("does not show a field as unmasked if the copy's preview was truncated", () => {
-    const fields = compareFields({ before: { key: null, value: '{"name":"Ada"}' }, after: { key: null, value: '{"name":"Ev' } })
+    const fields = compareWithCopy({ before: { key: null, value: '{"name":"Ada"}' }, after: { key: null, value: '{"name":"Ev' } })
     expect(fields).toEqual([{ field: 'value.name', before: 'Ada', after: '…' }])
   })
 })

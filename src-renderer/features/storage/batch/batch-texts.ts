@@ -5,7 +5,7 @@ export const batchTexts = {
   bytes: {
     fields: 'Fields',
     pointAtOne: 'Hover over a field or its bytes to see what it means.',
-    place: (at: number, length: number) => `${plural(length, 'byte')} starting at byte ${at}`,
+    position: (at: number, length: number) => `${plural(length, 'byte')} starting at byte ${at}`,
     header: 'Batch header',
     record: 'Record',
     text: (length: number) => plural(length, 'byte'),

@@ -40,19 +40,19 @@ interface ByteRow {
 
 /** Splits a hex string into rows, and each row at field boundaries. */
 export function splitIntoByteRows(hex: string, fields: readonly BytesField[]): ByteRow[] {
-  const fieldOf = new Int32Array(hex.length / 2).fill(-1)
-  fields.forEach(({ at, length }, index) => fieldOf.fill(index, at, at + length))
+  const fieldByByte = new Int32Array(hex.length / 2).fill(-1)
+  fields.forEach(({ at, length }, index) => fieldByByte.fill(index, at, at + length))
   const rows: ByteRow[] = []
-  for (let at = 0; at * 2 < hex.length; at += bytesPerRow) rows.push(rowAt(hex, fieldOf, at))
+  for (let at = 0; at * 2 < hex.length; at += bytesPerRow) rows.push(rowAt(hex, fieldByByte, at))
   return rows
 }
 
-function rowAt(hex: string, fieldOf: Int32Array, at: number): ByteRow {
+function rowAt(hex: string, fieldByByte: Int32Array, at: number): ByteRow {
   const runs: { field: number; text: string }[] = []
   let characters = ''
-  for (let byte = at; byte < Math.min(at + bytesPerRow, fieldOf.length); byte += 1) {
+  for (let byte = at; byte < Math.min(at + bytesPerRow, fieldByByte.length); byte += 1) {
     const digits = hex.slice(byte * 2, byte * 2 + 2)
-    const field = fieldOf[byte] ?? -1
+    const field = fieldByByte[byte] ?? -1
     const last = runs.at(-1)
     if (last?.field === field) last.text += ` ${digits}`
     else runs.push({ field, text: digits })
@@ -105,15 +105,15 @@ const CrcState = ({ crc: { stored, computed } }: Pick<BatchDetail, 'crc'>) =>
   )
 
 function BatchSummary({ batch }: { readonly batch: BatchDetail }) {
-  const valueOf = (name: string) => batch.fields.find(field => field.name === name)?.value ?? -1
-  const producerId = valueOf('producerId')
-  const firstSequence = valueOf('baseSequence')
+  const readField = (name: string) => batch.fields.find(field => field.name === name)?.value ?? -1
+  const producerId = readField('producerId')
+  const firstSequence = readField('baseSequence')
   return (
     <p className={styles.facts}>
       <span>{plural(batch.recordCount, 'record')}</span>
       <span>{formatBytes(batch.sizeBytes)}</span>
       <span>{formatCompressionRatio(batch, batch.header.length / 2)}</span>
-      <span>{producerId < 0 ? words.noProducer : words.producer(producerId, valueOf('producerEpoch'))}</span>
+      <span>{producerId < 0 ? words.noProducer : words.producer(producerId, readField('producerEpoch'))}</span>
       {firstSequence >= 0 && <span>{words.sequences(firstSequence, batch.lastSequence)}</span>}
       <CrcState crc={batch.crc} />
     </p>
@@ -129,7 +129,7 @@ function Header({ batch }: { readonly batch: BatchDetail }) {
       fields={batch.fields}
       startAt={batch.position}
       meanings={headerMeanings}
-      valueOf={field => formatHeaderField(batch, field, ms => formatTime(ms, timeZone))}
+      formatValue={field => formatHeaderField(batch, field, ms => formatTime(ms, timeZone))}
     />
   )
 }
@@ -253,7 +253,7 @@ function RecordBytes({ replica, segment, position, record }: RecordBytesProps) {
             hex={bytes}
             fields={fields}
             startAt={0}
-            valueOf={recordValue}
+            formatValue={recordValue}
             meanings={recordMeanings}
             hasText
           />
@@ -275,21 +275,21 @@ interface BytesViewProps {
   /** The address of the first byte. */
   readonly startAt: number
   readonly meanings: FieldMeanings
-  readonly valueOf: (field: BytesField) => string
+  readonly formatValue: (field: BytesField) => string
   /** Whether to also show the bytes as characters. */
   readonly hasText?: boolean
 }
 
-const colourOf = (field: number): CSSProperties => ({ color: field < 0 ? undefined : `var(--p${field % colours})` })
+const toColourStyle = (field: number): CSSProperties => ({ color: field < 0 ? undefined : `var(--p${field % colours})` })
 
 /** Describes a field, for example `crc, 4 bytes from byte 17 on: the checksum of everything after it`. */
 function describeField({ name, at, length }: BytesField, meanings: FieldMeanings): string {
   const meaning = meanings[name]
-  return `${name}, ${batchTexts.bytes.place(at, length)}${meaning === undefined ? '' : `: ${meaning}`}`
+  return `${name}, ${batchTexts.bytes.position(at, length)}${meaning === undefined ? '' : `: ${meaning}`}`
 }
 
 /** A hex dump next to the list of its fields. Hovering over either, or focusing a field, highlights both. */
-function BytesView({ name, hex, fields, startAt, meanings, valueOf, hasText = false }: BytesViewProps) {
+function BytesView({ name, hex, fields, startAt, meanings, formatValue, hasText = false }: BytesViewProps) {
   const [marked, mark] = useState(-1)
   const rows = useMemo(() => splitIntoByteRows(hex, fields), [hex, fields])
   const field = fields[marked]
@@ -304,7 +304,7 @@ function BytesView({ name, hex, fields, startAt, meanings, valueOf, hasText = fa
                 <span
                   key={`${index}`}
                   className={classes(field === marked && field >= 0 && byteStyles.marked)}
-                  style={colourOf(field)}
+                  style={toColourStyle(field)}
                   onPointerEnter={() => mark(field)}
                 >
                   {text}
@@ -329,8 +329,8 @@ function BytesView({ name, hex, fields, startAt, meanings, valueOf, hasText = fa
               onFocus={() => mark(index)}
               onBlur={() => mark(-1)}
             >
-              <span style={colourOf(index)}>{field.name}</span>
-              <span className="mono">{valueOf(field)}</span>
+              <span style={toColourStyle(index)}>{field.name}</span>
+              <span className="mono">{formatValue(field)}</span>
             </button>
           </li>
         ))}

@@ -15,8 +15,8 @@ const colours: Readonly<Record<IndexRow, string>> = { offsets: 'info', times: 'n
 /** Draws each index entry as a pin, with its head in the index's row and its tip on the batch that the entry points to. */
 export function drawIndexes(paint: Paint, { loaded, estimate }: VisibleBatches, toX: ToX): void {
   const ticks = getIndexTicks(loaded)
-  const offsets = pinsOf(paint, ticks.offsets, toX)
-  const times = pinsOf(paint, ticks.times, toX)
+  const offsets = listPins(paint, ticks.offsets, toX)
+  const times = listPins(paint, ticks.times, toX)
   if (estimate !== null && loaded.length === 0) drawHint(paint, texts.map.zoomForEntries)
   else if (loaded.length > 0 && ticks.offsets.length + ticks.times.length === 0) drawHint(paint, texts.map.noEntries)
   drawPins(paint, offsets, 'offsets')
@@ -42,7 +42,7 @@ interface Pin {
 const pinGapPx = 3
 
 /** Returns the visible entries, skipping those that are too close to the previous one to distinguish. */
-function pinsOf({ widthPx }: Paint, ticks: readonly IndexTick[], toX: ToX): Pin[] {
+function listPins({ widthPx }: Paint, ticks: readonly IndexTick[], toX: ToX): Pin[] {
   const pins: Pin[] = []
   let behind = Number.NEGATIVE_INFINITY
   for (const { batch, label } of ticks) {

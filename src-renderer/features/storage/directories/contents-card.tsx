@@ -7,7 +7,7 @@ import type { Column } from '../../../widgets/table/column.ts'
 import { DataTable } from '../../../widgets/table/data-table.tsx'
 import { SubTabs } from '../../../widgets/controls/tabs.tsx'
 import { computeSkew } from './space-summary.ts'
-import { buildProblemRows, type ProblemRow, type TopicUsage } from './directory-content.ts'
+import { buildProblemRows, type ProblemRow, type TopicDiskUsage } from './directory-content.ts'
 import { texts } from './texts.ts'
 import styles from './directories.module.css'
 
@@ -16,7 +16,7 @@ export type ContentsTab = keyof typeof words.tabs
 
 export interface ContentsCardProps {
   readonly connection: string
-  readonly topics: readonly TopicUsage[]
+  readonly topics: readonly TopicDiskUsage[]
   readonly entries: readonly DirectoryEntry[]
   readonly directories: readonly LogDirectoryView[]
   readonly tab: ContentsTab
@@ -95,12 +95,12 @@ const count = <Row,>(id: string, title: string, value: (row: Row) => number, hin
 })
 
 /** Formats the size per replica, to match the topic's own pages. */
-function formatTopicSize({ sizeBytes, replicaCount, partitions }: TopicUsage): string {
+function formatTopicSize({ sizeBytes, replicaCount, partitions }: TopicDiskUsage): string {
   const replicas = Math.max(1, Math.round(replicaCount / Math.max(1, partitions.length)))
   return sizeText(sizeBytes / replicas, replicas)
 }
 
-function buildTopicColumns(connection: string, topics: readonly TopicUsage[]): readonly Column<TopicUsage>[] {
+function buildTopicColumns(connection: string, topics: readonly TopicDiskUsage[]): readonly Column<TopicDiskUsage>[] {
   const largest = Math.max(1, topics[0]?.sizeBytes ?? 1)
   return [
     {
@@ -112,7 +112,7 @@ function buildTopicColumns(connection: string, topics: readonly TopicUsage[]): r
       render: ({ topic }) => <PageLink route={{ kind: 'topic', connection, topic, view: 'storage' }}>{topic}</PageLink>,
     },
     {
-      ...bytes('size', words.size, ({ sizeBytes }: TopicUsage) => sizeBytes, words.sizeHint),
+      ...bytes('size', words.size, ({ sizeBytes }: TopicDiskUsage) => sizeBytes, words.sizeHint),
       widthPx: 160,
       render: formatTopicSize,
     },

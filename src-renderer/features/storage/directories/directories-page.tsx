@@ -12,7 +12,7 @@ import { EmptyState, FailureState, Skeleton } from '../../../widgets/display/sta
 import { summarizeSpace, describeSpace, type SpaceSummary } from './space-summary.ts'
 import { ContentsCard, type ContentsTab } from './contents-card.tsx'
 import styles from './directories.module.css'
-import { sumOf, computeTopicUsage } from './directory-content.ts'
+import { sumEntries, computeTopicUsage } from './directory-content.ts'
 import { SpaceMap } from './space-map.tsx'
 import { texts } from './texts.ts'
 
@@ -57,7 +57,7 @@ function Directories({ connection, state }: { readonly connection: string; reado
     shown.reduce((all, { sizeBytes }) => all + sizeBytes, 0),
   )
   const summary = useMemo(() => summarizeSpace(directories, shown, topics), [directories, shown, topics])
-  const nameOf = (directory: number) => texts.directories.broker(directories[directory]?.brokerId ?? null)
+  const formatBroker = (directory: number) => texts.directories.broker(directories[directory]?.brokerId ?? null)
   const open = (topic: string, partition?: number) =>
     openPage({ kind: 'topic', connection, topic, view: 'storage', ...(partition === undefined ? {} : { part: { partition } }) })
   return (
@@ -77,7 +77,7 @@ function Directories({ connection, state }: { readonly connection: string; reado
       />
       <div className={styles.page}>
         <DirectoryList directories={directories} entries={entries} chosen={chosen} onChoose={choose} />
-        <SpaceMap topics={topics} others={others} nameOf={nameOf} onOpen={open} />
+        <SpaceMap topics={topics} others={others} nameOf={formatBroker} onOpen={open} />
         <ContentsCard
           connection={connection}
           topics={topics}
@@ -205,7 +205,7 @@ function Directory({
       <span className={styles.line}>
         <b>{texts.directories.broker(brokerId)}</b>
         <span className="grow" />
-        <b>{formatBytes(sumOf(entries, 'sizeBytes'))}</b>
+        <b>{formatBytes(sumEntries(entries, 'sizeBytes'))}</b>
       </span>
       <span className="mono faint cut cut-start" title={path}>
         <bdi>{path}</bdi>

@@ -2,7 +2,7 @@ import type { DirectoryEntry, LogDirectoryView } from '../../../../src-main/cont
 import { groupedBy } from '../../../common/grouped-by.ts'
 import { texts } from './texts.ts'
 
-export interface TopicUsage {
+export interface TopicDiskUsage {
   readonly topic: string
   readonly sizeBytes: number
   readonly leftoverBytes: number
@@ -20,7 +20,7 @@ export interface PartitionUsage {
 }
 
 /** Sums the disk usage per topic, largest first. */
-export function computeTopicUsage(entries: readonly DirectoryEntry[]): TopicUsage[] {
+export function computeTopicUsage(entries: readonly DirectoryEntry[]): TopicDiskUsage[] {
   const byTopic = groupedBy(
     entries.filter(({ kind }) => kind === 'partition'),
     ({ topic }) => topic ?? '',
@@ -28,12 +28,12 @@ export function computeTopicUsage(entries: readonly DirectoryEntry[]): TopicUsag
   return [...byTopic].map(([topic, replicas]) => sumTopicUsage(topic, replicas)).sort((a, b) => b.sizeBytes - a.sizeBytes)
 }
 
-function sumTopicUsage(topic: string, replicas: readonly DirectoryEntry[]): TopicUsage {
+function sumTopicUsage(topic: string, replicas: readonly DirectoryEntry[]): TopicDiskUsage {
   const partitions = [...groupedBy(replicas, ({ partition }) => partition ?? 0)]
     .map(([partition, some]) => ({
       partition,
-      sizeBytes: sumOf(some, 'sizeBytes'),
-      leftoverBytes: sumOf(some, 'leftoverBytes'),
+      sizeBytes: sumEntries(some, 'sizeBytes'),
+      leftoverBytes: sumEntries(some, 'leftoverBytes'),
       replicas: some,
     }))
     .sort((a, b) => a.partition - b.partition)
@@ -41,13 +41,13 @@ function sumTopicUsage(topic: string, replicas: readonly DirectoryEntry[]): Topi
     topic,
     partitions,
     replicaCount: replicas.length,
-    sizeBytes: sumOf(replicas, 'sizeBytes'),
-    leftoverBytes: sumOf(replicas, 'leftoverBytes'),
-    segmentCount: sumOf(replicas, 'segmentCount'),
+    sizeBytes: sumEntries(replicas, 'sizeBytes'),
+    leftoverBytes: sumEntries(replicas, 'leftoverBytes'),
+    segmentCount: sumEntries(replicas, 'segmentCount'),
   }
 }
 
-export const sumOf = (entries: readonly DirectoryEntry[], name: 'sizeBytes' | 'leftoverBytes' | 'segmentCount'): number =>
+export const sumEntries = (entries: readonly DirectoryEntry[], name: 'sizeBytes' | 'leftoverBytes' | 'segmentCount'): number =>
   entries.reduce((sum, entry) => sum + entry[name], 0)
 
 export interface ProblemRow {

@@ -1,6 +1,6 @@
 import { hierarchy, treemap } from 'd3-hierarchy'
 import type { DirectoryEntry } from '../../../../src-main/contract/views/directories.ts'
-import type { PartitionUsage, TopicUsage } from './directory-content.ts'
+import type { PartitionUsage, TopicDiskUsage } from './directory-content.ts'
 import { texts } from './texts.ts'
 
 const directions = {
@@ -21,9 +21,9 @@ export function findAdjacentArea(
   const parts = areas.filter(area => !area.isGroup)
   if (from === undefined) return parts[0]
   const { x, y } = directions[key]
-  const start = middleOf(from)
+  const start = findMiddle(from)
   const distances = parts.flatMap(area => {
-    const to = middleOf(area)
+    const to = findMiddle(area)
     const ahead = (to.x - start.x) * x + (to.y - start.y) * y
     const aside = (to.x - start.x) * y + (to.y - start.y) * x
     // Sideways distance counts double, so that the selection stays in its row or column.
@@ -32,7 +32,7 @@ export function findAdjacentArea(
   return distances.toSorted((a, b) => a.distance - b.distance)[0]?.area ?? from
 }
 
-const middleOf = ({ x, y, width, height }: SpaceArea) => ({ x: x + width / 2, y: y + height / 2 })
+const findMiddle = ({ x, y, width, height }: SpaceArea) => ({ x: x + width / 2, y: y + height / 2 })
 
 /** Whether `area` starts beyond the edge of `from` in this direction. */
 function isAhead(area: SpaceArea, from: SpaceArea, { x, y }: { readonly x: number; readonly y: number }): boolean {
@@ -74,7 +74,7 @@ const gapPx = 2
 
 /** Lays out a treemap of the disk usage of topics, partitions and other files. Groups come before their parts. */
 export function layoutTreemap(
-  topics: readonly TopicUsage[],
+  topics: readonly TopicDiskUsage[],
   others: readonly DirectoryEntry[],
   { widthPx, heightPx }: { readonly widthPx: number; readonly heightPx: number },
 ): SpaceArea[] {
@@ -110,7 +110,7 @@ export const isInternalTopicName = (topic: string): boolean => internalTopic.tes
 /** This many of the largest topics get their own color. */
 const colouredMax = 6
 
-const topicPart = ({ topic, partitions }: TopicUsage, index: number): Part => {
+const topicPart = ({ topic, partitions }: TopicDiskUsage, index: number): Part => {
   const tone = isInternalTopicName(topic) ? 'internal' : index < colouredMax ? `topic-${index}` : 'topic'
   return {
     name: topic,

@@ -5,7 +5,7 @@ import { useTheme } from '../../../preferences/use-appearance.ts'
 import { formatBytes } from '../../../../src-main/shared/text/numbers.ts'
 import { MapTip } from '../map/map-tip.tsx'
 import { drawBox, drawOutline, drawText, prepareCanvas, type Paint } from '../map/paint.ts'
-import type { TopicUsage } from './directory-content.ts'
+import type { TopicDiskUsage } from './directory-content.ts'
 import { areaAt, hasTitle, layoutTreemap, type SpaceArea, findAdjacentArea, isArrow } from './space-layout.ts'
 import { texts } from './texts.ts'
 import styles from './directories.module.css'
@@ -15,7 +15,7 @@ const words = texts.map
 const heightPx = 270
 
 export interface SpaceMapProps {
-  readonly topics: readonly TopicUsage[]
+  readonly topics: readonly TopicDiskUsage[]
   readonly others: readonly DirectoryEntry[]
   /** Returns the display name of a replica's directory. */
   readonly nameOf: (directory: number) => string
@@ -83,7 +83,7 @@ export function SpaceMap({ topics, others, nameOf, onOpen }: SpaceMapProps) {
         }}
       />
       <MapTip
-        tip={pointed === null ? tipOf(selected, description) : { ...pointed, ...describe(pointed.area, nameOf) }}
+        tip={pointed === null ? buildTooltip(selected, description) : { ...pointed, ...describe(pointed.area, nameOf) }}
         widthPx={widthPx}
       />
       <p className={styles.hint}>
@@ -100,7 +100,7 @@ interface Description {
   readonly lines: readonly string[]
 }
 
-const tipOf = (area: SpaceArea | undefined, description: Description | undefined) =>
+const buildTooltip = (area: SpaceArea | undefined, description: Description | undefined) =>
   area === undefined || description === undefined
     ? null
     : { ...description, x: area.x + area.width / 2, y: area.y + area.height / 2 }

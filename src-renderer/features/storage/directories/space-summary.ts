@@ -1,6 +1,6 @@
 import type { DirectoryEntry, LogDirectoryView } from '../../../../src-main/contract/views/directories.ts'
 import type { Sentence } from '../../../common/monitoring/sentence.ts'
-import { sumOf, type TopicUsage } from './directory-content.ts'
+import { sumEntries, type TopicDiskUsage } from './directory-content.ts'
 import { isInternalTopicName } from './space-layout.ts'
 import { texts } from './texts.ts'
 
@@ -25,9 +25,9 @@ export interface Skew {
 export function summarizeSpace(
   directories: readonly LogDirectoryView[],
   entries: readonly DirectoryEntry[],
-  topics: readonly TopicUsage[],
+  topics: readonly TopicDiskUsage[],
 ): SpaceSummary {
-  const allBytes = sumOf(entries, 'sizeBytes')
+  const allBytes = sumEntries(entries, 'sizeBytes')
   const [first] = topics
   return {
     largest: first && { topic: first.topic, sizeBytes: first.sizeBytes, share: first.sizeBytes / Math.max(1, allBytes) },
@@ -55,14 +55,18 @@ export function describeSpace({ largest, fullest }: Pick<SpaceSummary, 'largest'
 }
 
 function sumRemovable(entries: readonly DirectoryEntry[]): SpaceSummary['removable'] {
-  const bytesOf = (kind: DirectoryEntry['kind']) =>
-    sumOf(
+  const sumBytes = (kind: DirectoryEntry['kind']) =>
+    sumEntries(
       entries.filter(entry => entry.kind === kind),
       'sizeBytes',
     )
   // Leftover files in deleted and stray replicas are already counted in the sizes of those replicas.
   const leftovers = entries.filter(({ kind }) => kind !== 'deleted' && kind !== 'stray')
-  return { leftoverBytes: sumOf(leftovers, 'leftoverBytes'), deletedBytes: bytesOf('deleted'), strayBytes: bytesOf('stray') }
+  return {
+    leftoverBytes: sumEntries(leftovers, 'leftoverBytes'),
+    deletedBytes: sumBytes('deleted'),
+    strayBytes: sumBytes('stray'),
+  }
 }
 
 /** Skew is ignored in topics below this share of the total size, because it doesn't affect the disk. */
@@ -80,7 +84,7 @@ function findFullestDisk(directories: readonly LogDirectoryView[]): SpaceSummary
  * Returns undefined for a single partition. Compares individual replicas, because partitions can have different numbers of replicas in
  * these directories.
  */
-export function computeSkew({ topic, partitions }: TopicUsage): Skew | undefined {
+export function computeSkew({ topic, partitions }: TopicDiskUsage): Skew | undefined {
   // Internal topics are skewed by design, because each group or transactional id maps to one partition.
   if (isInternalTopicName(topic)) return undefined
   const sizes = partitions.map(({ partition, replicas }) => ({

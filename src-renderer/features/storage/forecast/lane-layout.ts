@@ -33,7 +33,7 @@ const shortestMs = 60_000
 
 export function computeLaneScale(forecasts: readonly Forecast[], asOfMs: number, widthPx: number): LaneScale {
   const deletedBytes = Math.max(...forecasts.map(({ deletion }) => deletion.bytes))
-  const allBytes = Math.max(1, ...forecasts.map(({ segments }) => bytesOf(segments)))
+  const allBytes = Math.max(1, ...forecasts.map(({ segments }) => sumBytes(segments)))
   const share = Math.min(deletedShare.most, Math.max(deletedShare.least, deletedBytes / allBytes))
   const nowX = deletedBytes === 0 ? 0 : Math.round(widthPx * share)
   const times = forecasts.flatMap(forecast => forecastDeletionTimes(forecast, asOfMs).map(({ atMs }) => atMs ?? asOfMs))
@@ -64,7 +64,7 @@ export function layoutLanePieces(forecast: Forecast, scale: LaneScale): LanePiec
 function segmentEnds(forecast: Forecast, scale: LaneScale): { readonly end: number; readonly kind: PieceKind }[] {
   const { segments, deletion } = forecast
   const times = forecastDeletionTimes(forecast, scale.asOfMs)
-  const keptBytes = Math.max(1, bytesOf(segments.filter((_, index) => times[index]?.atMs === null)))
+  const keptBytes = Math.max(1, sumBytes(segments.filter((_, index) => times[index]?.atMs === null)))
   let end = scale.nowX - deletion.bytes * scale.pxPerDeletedByte
   let keptFrom: number | undefined
   return segments.map(({ sizeBytes, isDeleted }, index) => {
@@ -76,15 +76,15 @@ function segmentEnds(forecast: Forecast, scale: LaneScale): { readonly end: numb
       keptFrom ??= Math.max(scale.nowX, end)
       end = Math.max(end, keptFrom) + (sizeBytes / keptBytes) * (scale.widthPx - keptFrom)
     }
-    return { end, kind: kindOf(isDeleted, atMs, index === segments.length - 1) }
+    return { end, kind: classifyPiece(isDeleted, atMs, index === segments.length - 1) }
   })
 }
 
-function kindOf(isDeleted: boolean, atMs: number | null, isLast: boolean): PieceKind {
+function classifyPiece(isDeleted: boolean, atMs: number | null, isLast: boolean): PieceKind {
   if (isDeleted) return 'deleted'
   if (atMs === null) return 'kept'
   return isLast ? 'active' : 'later'
 }
 
-const bytesOf = (segments: readonly { readonly sizeBytes: number }[]): number =>
+const sumBytes = (segments: readonly { readonly sizeBytes: number }[]): number =>
   segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)

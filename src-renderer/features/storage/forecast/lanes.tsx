@@ -79,7 +79,7 @@ interface LaneProps {
 function Lane({ name, forecast, scale }: LaneProps) {
   const { segments } = forecast
   const times = forecastDeletionTimes(forecast, scale.asOfMs)
-  const whenOf = ({ last, kind }: LanePiece): string => {
+  const describeDeletionTime = ({ last, kind }: LanePiece): string => {
     if (kind === 'deleted') return words.soon
     const { atMs, isEstimate } = times[last] as DeletionTime
     return atMs === null ? words.kept : words.in(formatDuration(atMs - scale.asOfMs), isEstimate)
@@ -90,7 +90,7 @@ function Lane({ name, forecast, scale }: LaneProps) {
         const { first, last, x, width, kind } = piece
         const bytes = segments.slice(first, last + 1).reduce((sum, it) => sum + it.sizeBytes, 0)
         const offset = segments[first]?.baseOffset ?? 0
-        const text = words.piece(offset, last - first + 1, bytes, whenOf(piece))
+        const text = words.piece(offset, last - first + 1, bytes, describeDeletionTime(piece))
         const { atMs } = times[last] as DeletionTime
         return (
           <li key={offset} className={styles.lanePiece} data-kind={kind} style={{ left: x, width }} title={text}>
@@ -115,14 +115,14 @@ const fitting = (text: string, widthPx: number): string => (text.length * charac
 function TimeAxis({ scale }: { readonly scale: LaneScale }) {
   const timeZone = useTimeZone()
   const range = { fromMs: scale.asOfMs, toMs: scale.endMs }
-  const textOf = (atMs: number) => tickText(atMs, range, timeZone)
+  const formatTick = (atMs: number) => tickText(atMs, range, timeZone)
   const xOf = (atMs: number) => laneX(scale, atMs)
-  const ticks = ticksThatFit(timeTicks(range, timeZone, ticksMax), textOf, { xOf, widthPx: scale.widthPx })
+  const ticks = ticksThatFit(timeTicks(range, timeZone, ticksMax), formatTick, { xOf, widthPx: scale.widthPx })
   return (
     <div className={styles.laneAxis} aria-hidden>
       {ticks.map(atMs => (
         <span key={atMs} style={{ left: xOf(atMs) }}>
-          {textOf(atMs)}
+          {formatTick(atMs)}
         </span>
       ))}
     </div>

@@ -46,13 +46,13 @@ export function layoutSegmentTimes({ segments, oldestMs }: ReplicaForecast, nowM
   return segments.map((segment, index) => {
     // Producers set the timestamps, so they may be out of order or in the future.
     const end = segment.sizeBytes === 0 ? start : Math.max(start, Math.min(nowMs, segment.newestMs ?? nowMs))
-    const item = { start, size: end - start, tone: toneOf(segment, index === segments.length - 1) }
+    const item = { start, size: end - start, tone: chooseTone(segment, index === segments.length - 1) }
     start = end
     return item
   })
 }
 
-function toneOf({ isDeleted, compaction }: SegmentForecast, isLast: boolean): string {
+function chooseTone({ isDeleted, compaction }: SegmentForecast, isLast: boolean): string {
   if (isDeleted) return 'deleted'
   if (isLast) return 'active'
   return compaction === 'clean' ? 'compacted' : 'later'

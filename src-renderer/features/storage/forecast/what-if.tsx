@@ -27,15 +27,15 @@ export interface WhatIfProps {
 
 /** A form for trying out settings. Nothing changes until they are reviewed and applied. */
 export function WhatIf({ current, typed, read, readOnly, onType, onClear, onReview }: WhatIfProps) {
-  const valueOf = (name: string) => current.find(it => it.name === name)?.value ?? null
-  const policy = typed['cleanup.policy'] ?? valueOf('cleanup.policy') ?? 'delete'
+  const findCurrentValue = (name: string) => current.find(it => it.name === name)?.value ?? null
+  const policy = typed['cleanup.policy'] ?? findCurrentValue('cleanup.policy') ?? 'delete'
   const names = [
     ...(policy.includes('delete') ? deletionNames : []),
     ...segmentNames,
     ...(policy.includes('compact') ? compactionNames : []),
   ]
   const count = Object.keys(read.set).length
-  const options = [...new Set([...policies, valueOf('cleanup.policy') ?? 'delete'])].filter(it => it !== '')
+  const options = [...new Set([...policies, findCurrentValue('cleanup.policy') ?? 'delete'])].filter(it => it !== '')
   return (
     <form
       className={styles.whatIf}
@@ -59,7 +59,7 @@ export function WhatIf({ current, typed, read, readOnly, onType, onClear, onRevi
           <SettingField
             key={name}
             name={name}
-            text={typed[name] ?? editableValue(name, valueOf(name))}
+            text={typed[name] ?? editableValue(name, findCurrentValue(name))}
             read={read}
             onType={onType}
           />

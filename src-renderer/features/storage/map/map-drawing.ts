@@ -33,16 +33,16 @@ export function drawMap(paint: Paint, picture: MapPicture): void {
   drawIndexes(paint, picture.batches, toX)
   drawSeek(paint, picture.seek, toX)
   if (picture.bytes !== undefined) drawBytes(paint, picture.bytes, toX)
-  const boxOf = ({ start, size }: StripItem, row: MapRow): Box => {
+  const toBox = ({ start, size }: StripItem, row: MapRow): Box => {
     const from = Math.max(-4, toX(start))
     const to = Math.min(paint.widthPx + 4, toX(start + size))
     return { ...mapRows[row], x: from, width: Math.max(3, to - from - 1) }
   }
-  if (hovered !== null) drawOutline(paint, boxOf(hovered.item, hovered.name), 'text', 1)
-  if (hovered?.name === 'fields') drawOutline(paint, boxOf(hovered.item, 'bytes'), 'text', 1)
+  if (hovered !== null) drawOutline(paint, toBox(hovered.item, hovered.name), 'text', 1)
+  if (hovered?.name === 'fields') drawOutline(paint, toBox(hovered.item, 'bytes'), 'text', 1)
   for (const [index, item] of selected.entries())
     if (item !== undefined && toX(item.start + item.size) >= 0 && toX(item.start) <= paint.widthPx)
-      drawOutline(paint, boxOf(item, rowNames[index] ?? 'records'), 'accent', 2)
+      drawOutline(paint, toBox(item, rowNames[index] ?? 'records'), 'accent', 2)
 }
 
 const rowNames = ['segments', 'batches', 'records'] as const
@@ -156,10 +156,10 @@ function drawBytes(paint: Paint, { start, scale, hex, fields }: OpenBytes, toX: 
   const sizePx = Math.min(hexSizePx, bytePx * 0.66)
   const first = Math.max(0, Math.floor(-toX(start) / bytePx))
   const last = Math.min(hex.length / 2, first + Math.ceil(paint.widthPx / bytePx) + 1)
-  const fieldOf = (at: number) => fields.findIndex(field => at >= field.at && at < field.at + field.length)
+  const findFieldIndex = (at: number) => fields.findIndex(field => at >= field.at && at < field.at + field.length)
   for (let at = first; at < last; at += 1) {
     const room = { x: toX(start + at * scale), width: bytePx }
-    const field = fieldOf(at)
+    const field = findFieldIndex(at)
     const digits = hex.slice(at * 2, at * 2 + 2)
     const code = Number.parseInt(digits, 16)
     const colour = field === -1 ? 'muted' : `p${field % 6}`

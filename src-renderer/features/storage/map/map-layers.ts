@@ -127,18 +127,18 @@ export interface OpenBatch {
   readonly detail: BatchDetail
 }
 
-const scaleOf = ({ detail: { codec, sizeBytes, uncompressedBytes, header } }: OpenBatch): number =>
+const computeScale = ({ detail: { codec, sizeBytes, uncompressedBytes, header } }: OpenBatch): number =>
   codec === 'none' || uncompressedBytes === null ? 1 : (sizeBytes - header.length / 2) / Math.max(1, uncompressedBytes)
 
 /** Record positions are relative to the start of the batch or, in a compressed batch, to the end of the header. */
 const recordStart = (batch: OpenBatch, at: number): number =>
-  batch.start + (batch.detail.codec === 'none' ? at : batch.detail.header.length / 2 + at * scaleOf(batch))
+  batch.start + (batch.detail.codec === 'none' ? at : batch.detail.header.length / 2 + at * computeScale(batch))
 
 export function buildRecordLayer(batch: OpenBatch, partition: StoragePart): Layer {
   const { segment, detail, start } = batch
   const part = { ...partition, segment, batch: detail.position }
   const headerBytes = detail.header.length / 2
-  const scale = scaleOf(batch)
+  const scale = computeScale(batch)
   const items = detail.records.map(({ at, sizeBytes }) => ({
     start: recordStart(batch, at),
     size: sizeBytes * scale,
@@ -184,7 +184,7 @@ export const headerBytes = ({ segment, start, detail }: OpenBatch, partition: St
   part: { ...partition, segment, batch: detail.position },
 })
 
-export function recordBytesOf(
+export function layOutRecordBytes(
   batch: OpenBatch,
   index: number,
   bytes: RecordBytes,
@@ -194,7 +194,7 @@ export function recordBytesOf(
   if (record === undefined) return undefined
   return {
     start: recordStart(batch, record.at),
-    scale: scaleOf(batch),
+    scale: computeScale(batch),
     hex: bytes.bytes,
     fields: bytes.fields,
     part: { ...partition, segment: batch.segment, batch: batch.detail.position, record: index },
@@ -218,7 +218,7 @@ export function buildFieldLayer({ start, scale, hex, fields, part }: OpenBytes):
       return {
         labels: [name],
         title: name,
-        lines: [...(value === null ? [] : [formatCount(value)]), batchTexts.bytes.place(at, length)],
+        lines: [...(value === null ? [] : [formatCount(value)]), batchTexts.bytes.position(at, length)],
       }
     },
   }

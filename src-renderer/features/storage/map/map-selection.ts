@@ -40,7 +40,7 @@ export function viewOfSeek(path: SeekPath | undefined, part: StoragePart, whole:
 }
 
 /** Returns the partition, and its broker if one is selected, that a part belongs to. */
-export const partitionOf = ({
+export const toPartitionPart = ({
   partition,
   broker,
 }: {
@@ -64,15 +64,17 @@ export function pathToPart(part: StoragePart): StoragePart[] {
   return outer === undefined ? [part] : [...pathToPart(outer), part]
 }
 
-const layerOf = ({ batch, record }: StoragePart): LayerName =>
-  record !== undefined ? 'records' : batch !== undefined ? 'batches' : 'segments'
+function findLayerName({ batch, record }: StoragePart): LayerName {
+  if (record !== undefined) return 'records'
+  return batch === undefined ? 'segments' : 'batches'
+}
 
 const partsIn = (layers: readonly Layer[], name: LayerName): StoragePart[] =>
   layers.filter(layer => layer.name === name).flatMap(({ items, partOf }) => items.map((_, index) => partOf(index)))
 
 /** Returns the loaded part that is `step` positions away on the same level. */
 export function adjacentPart(layers: readonly Layer[], part: StoragePart, step: number): StoragePart | undefined {
-  const all = partsIn(layers, layerOf(part))
+  const all = partsIn(layers, findLayerName(part))
   const at = all.findIndex(one => isSamePart(one, part))
   if (at === -1) return step > 0 ? all[0] : all.at(-1)
   return all[Math.max(0, Math.min(all.length - 1, at + step))]
@@ -114,14 +116,14 @@ export function selectAfterZoom(layers: readonly Layer[], part: StoragePart, vie
   const inside = partAround(layers, part, view)
   const isVisible =
     item !== undefined && item.start < view.to && item.start + item.size > view.from && item.size >= length * visibleShareMin
-  return isVisible && depthOf(part) >= depthOf(inside) ? part : inside
+  return isVisible && countLevels(part) >= countLevels(inside) ? part : inside
 }
 
-const depthOf = ({ segment, batch, record }: StoragePart): number =>
+const countLevels = ({ segment, batch, record }: StoragePart): number =>
   [segment, batch, record].filter(it => it !== undefined).length
 
 function partAround(layers: readonly Layer[], part: StoragePart, view: StripView): StoragePart {
-  let found = partitionOf(part)
+  let found = toPartitionPart(part)
   for (const { name, items, partOf } of layers) {
     if (name === 'fields') continue
     const index = items.findIndex(({ start, size }) => start <= view.from && start + size >= view.to)
@@ -152,7 +154,7 @@ export function viewOfPart(layers: readonly Layer[], part: StoragePart, whole: S
   const share = record !== undefined ? shares.record : batch !== undefined ? shares.batch : shares.segment
   if (item !== undefined) return { view: fitView(item, whole, share), isFinal: true, part }
   const inSegment = findItemOfPart(layers, segment)
-  if (inSegment === undefined || batch === undefined) return { view: whole, isFinal: true, part: partitionOf(part) }
+  if (inSegment === undefined || batch === undefined) return { view: whole, isFinal: true, part: toPartitionPart(part) }
   const inBatch = record === undefined ? undefined : findItemOfPart(layers, { ...segment, batch })
   if (inBatch !== undefined) return { view: fitView(inBatch, whole, shares.openBatch), isFinal: false, part }
   return { view: fitView({ start: inSegment.start + batch, size: surroundingBytes }, whole, 1), isFinal: false, part }

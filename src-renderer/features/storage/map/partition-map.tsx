@@ -24,7 +24,7 @@ import {
   parentPart,
   pathToPart,
   computeSeekPath,
-  partitionOf,
+  toPartitionPart,
 } from './map-selection.ts'
 import { drawMap, type MapPicture } from './map-drawing.ts'
 import { hitTest, type RenderedMap, type MapHit } from './map-hit.ts'
@@ -67,7 +67,10 @@ export function PartitionMap(props: PartitionMapProps) {
   const { view, whole } = strip
   const { layers, batches, bytes } = useMapLayers({ replica, storage, items, part }, view, widthPx)
   const { partition, broker } = part
-  const path = useMemo(() => computeSeekPath(layers, partitionOf({ partition, broker }), seek), [layers, partition, broker, seek])
+  const path = useMemo(
+    () => computeSeekPath(layers, toPartitionPart({ partition, broker }), seek),
+    [layers, partition, broker, seek],
+  )
   const map = useMapView(strip, { layers, path, ...props })
   const timeZone = useTimeZone()
   const rendered = {
@@ -75,7 +78,7 @@ export function PartitionMap(props: PartitionMapProps) {
     loaded: batches.loaded,
     view,
     widthPx,
-    partition: partitionOf(part),
+    partition: toPartitionPart(part),
     timeText: (ms: number) => formatTime(ms, timeZone),
   }
   const pointer = usePointer(box, { rendered, whole, map, onOut: props.onOut })
@@ -93,7 +96,7 @@ export function PartitionMap(props: PartitionMapProps) {
           aria-valuemin={0}
           aria-valuemax={storage.segments.length}
           aria-valuenow={storage.segments.findIndex(({ baseOffset }) => baseOffset === part.segment) + 1}
-          aria-valuetext={pathToPart(part).map(formatPart).join(', ')}
+          aria-valuetext={pathToPart(part).map(formatStoragePart).join(', ')}
           onKeyDown={event => onKey(event, { ...props, layers, view, whole, map })}
           {...pointer.handlers}
         >
@@ -188,7 +191,7 @@ function onKey(event: KeyboardEvent, { layers, part, view, whole, map, onPart, o
 }
 
 /** Returns a part's display name, for example `Segment 88,000`. */
-export function formatPart({ partition, segment, batch, record }: StoragePart): string {
+export function formatStoragePart({ partition, segment, batch, record }: StoragePart): string {
   if (record !== undefined) return words.recordIndex(record)
   if (batch !== undefined) return batchTexts.batch.title(batch)
   return segment === undefined ? texts.view.partitionShown(partition) : texts.segment.title(segment)

@@ -95,23 +95,24 @@ export const wholeView = (items: readonly StripItem[]): StripView => {
   return { from: items[0]?.start ?? 0, to: Math.max((last?.start ?? 0) + (last?.size ?? 0), (items[0]?.start ?? 0) + 1) }
 }
 
-const limitsOf = (whole: StripView): AxisLimits => ({ ...whole, shortest: viewBytesMin })
+const toAxisLimits = (whole: StripView): AxisLimits => ({ ...whole, shortest: viewBytesMin })
 
 /** A `factor` below 1 zooms in. The byte at `around` keeps its screen position. */
 export const zoomView = (view: StripView, whole: StripView, factor: number, around?: number): StripView =>
-  zoomedRange(view, limitsOf(whole), factor, around)
+  zoomedRange(view, toAxisLimits(whole), factor, around)
 
-export const panView = (view: StripView, whole: StripView, bytes: number): StripView => pannedRange(view, limitsOf(whole), bytes)
+export const panView = (view: StripView, whole: StripView, bytes: number): StripView =>
+  pannedRange(view, toAxisLimits(whole), bytes)
 
 /** Returns the view in which the item fills this fraction of the width. */
 export function fitView({ start, size }: Omit<StripItem, 'tone'>, whole: StripView, share: number): StripView {
   const length = Math.max(viewBytesMin, size / share)
-  return rangeWithin({ from: start + size / 2 - length / 2, to: start + size / 2 + length / 2 }, limitsOf(whole))
+  return rangeWithin({ from: start + size / 2 - length / 2, to: start + size / 2 + length / 2 }, toAxisLimits(whole))
 }
 
 /** Moves the view just enough to contain the item. */
 export function revealItem(view: StripView, whole: StripView, { start, size }: StripItem): StripView {
   if (start >= view.from && start + size <= view.to) return view
-  if (size >= view.to - view.from) return rangeWithin({ from: start, to: start + size }, limitsOf(whole))
+  if (size >= view.to - view.from) return rangeWithin({ from: start, to: start + size }, toAxisLimits(whole))
   return panView(view, whole, start < view.from ? start - view.from : start + size - view.to)
 }

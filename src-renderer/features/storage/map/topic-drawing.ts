@@ -162,7 +162,7 @@ interface Strip {
 function drawReplica(paint: Paint, replica: ReplicaStorage, { geometry: { stripPx, largest }, y, height }: Strip): void {
   const view = { from: 0, to: largest }
   if (replica.runs.length === 0) return
-  for (const { x, width, tone, main } of layoutStripPieces(itemsOf(replica), view, stripPx)) {
+  for (const { x, width, tone, main } of layoutStripPieces(getCachedItems(replica), view, stripPx)) {
     const box = { x: leftPx + x, y, width: Math.max(1.5, width - (width > 4 ? 1 : 0.5)), height }
     drawBox(paint, box, tone)
     const run = replica.runs[main ?? -1]
@@ -186,7 +186,7 @@ function drawView(paint: Paint, view: StripView | null, { geometry: { stripPx, l
 const cache = new WeakMap<ReplicaStorage, readonly StripItem[]>()
 
 /** Cached per replica, because every frame needs the items. */
-function itemsOf(replica: ReplicaStorage): readonly StripItem[] {
+function getCachedItems(replica: ReplicaStorage): readonly StripItem[] {
   const items = cache.get(replica) ?? runItems(replica)
   cache.set(replica, items)
   return items

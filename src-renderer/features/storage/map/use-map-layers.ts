@@ -7,7 +7,7 @@ import {
   buildBatchLayer,
   buildFieldLayer,
   headerBytes,
-  recordBytesOf,
+  layOutRecordBytes,
   buildRecordLayer,
   buildSegmentLayer,
   type Layer,
@@ -15,7 +15,7 @@ import {
   type OpenBytes,
 } from './map-layers.ts'
 import { type Replica, useBatches, type LoadedBatches, type VisibleBatches } from '../use-batches.ts'
-import { partitionOf } from './map-selection.ts'
+import { toPartitionPart } from './map-selection.ts'
 import type { StripItem, StripView } from './strip-layout.ts'
 
 const debounceMs = 90
@@ -40,7 +40,7 @@ export interface MapSubject {
 export function useMapLayers({ replica, storage, items, part }: MapSubject, view: StripView, widthPx: number): MapLayers {
   const settled = useLast(useDebounced(view, debounceMs) ?? undefined) ?? view
   const { partition, broker } = part
-  const whole = useMemo(() => partitionOf({ partition, broker }), [partition, broker])
+  const whole = useMemo(() => toPartitionPart({ partition, broker }), [partition, broker])
   const batches = useBatches(replica, { segments: storage.segments, items }, settled)
   const open = useOpenBatch(replica, batches.loaded, part, { view: settled, widthPx })
   const bytes = useOpenBytes(replica, open, part, { view: settled, widthPx })
@@ -69,11 +69,14 @@ interface Candidate {
 
 /** Returns the selected item if it is wide enough, or else the one in the center. */
 export function itemToOpen<Item extends Candidate>(items: readonly Item[], { view, widthPx }: Screen): Item | undefined {
-  const widthOf = ({ start, size }: Item) =>
+  const measureVisiblePx = ({ start, size }: Item) =>
     ((Math.min(start + size, view.to) - Math.max(start, view.from)) * widthPx) / Math.max(1, view.to - view.from)
   const middle = (view.from + view.to) / 2
-  const chosen = items.find(item => item.isSelected && widthOf(item) >= openedPx.selected)
-  return chosen ?? items.find(item => item.start <= middle && item.start + item.size > middle && widthOf(item) >= openedPx.other)
+  const chosen = items.find(item => item.isSelected && measureVisiblePx(item) >= openedPx.selected)
+  return (
+    chosen ??
+    items.find(item => item.start <= middle && item.start + item.size > middle && measureVisiblePx(item) >= openedPx.other)
+  )
 }
 
 function useOpenBatch(
@@ -125,7 +128,7 @@ export function firstRecordToLoad(
 
 function useOpenBytes(replica: Replica, batch: OpenBatch | undefined, part: StoragePart, screen: Screen): OpenBytes | undefined {
   const { partition, broker } = part
-  const whole = useMemo(() => partitionOf({ partition, broker }), [partition, broker])
+  const whole = useMemo(() => toPartitionPart({ partition, broker }), [partition, broker])
   const isPart = batch !== undefined && part.segment === batch.segment && part.batch === batch.detail.position
   const candidates = useMemo(() => {
     if (batch === undefined) return []
@@ -147,6 +150,6 @@ function useOpenBytes(replica: Replica, batch: OpenBatch | undefined, part: Stor
   return useMemo(() => {
     if (batch === undefined || !isFound) return undefined
     if (record === undefined) return headerBytes(batch, whole)
-    return data === undefined ? undefined : recordBytesOf(batch, record, data, whole)
+    return data === undefined ? undefined : layOutRecordBytes(batch, record, data, whole)
   }, [batch, isFound, record, data, whole])
 }

@@ -44,30 +44,30 @@ export function SeekLadder({ replica, storage, to, found, onMap }: SeekLadderPro
 
 function useSurroundings(replica: Replica, found: SeekExplanation): Omit<SeekSurroundings, 'segments'> {
   const { segment, batch, record, offsetIndex, scannedBatches } = found
-  const place = segment === null || batch === null ? null : { ...replica, segment, position: batch.position }
+  const location = segment === null || batch === null ? null : { ...replica, segment, position: batch.position }
   const scanned = { at: offsetIndex?.position ?? 0, count: Math.min(batchesMax, scannedBatches + 1) }
   const fromRecord = Math.max(
     0,
     Math.min((record?.index ?? 0) - recordsShown / 2, (batch?.header?.recordCount ?? 0) - recordsShown),
   )
   return {
-    batches: useCall('storage.batches', place && { ...replica, segment: place.segment, ...scanned }).data?.batches ?? [],
-    records: useCall('storage.batch', record && place && { ...place, fromRecord }).data?.records ?? [],
-    bytes: useCall('storage.record', record && place && { ...place, record: record.index }).data,
+    batches: useCall('storage.batches', location && { ...replica, segment: location.segment, ...scanned }).data?.batches ?? [],
+    records: useCall('storage.batch', record && location && { ...location, fromRecord }).data?.records ?? [],
+    bytes: useCall('storage.record', record && location && { ...location, record: record.index }).data,
   }
 }
 
-const weightOf = (cells: readonly RungCell[]): number => cells.reduce((sum, { weight }) => sum + weight, 0)
+const sumWeights = (cells: readonly RungCell[]): number => cells.reduce((sum, { weight }) => sum + weight, 0)
 
 /** One level, with a funnel from the matching cell to the next level. Decorative, because the adjacent text says the same. */
 function Rung({ cells }: { readonly cells: readonly RungCell[] }) {
   const at = cells.findIndex(({ kind }) => kind === 'found')
-  const share = (count: number) => `${(weightOf(cells.slice(0, count)) / weightOf(cells)) * 100}%`
+  const share = (count: number) => `${(sumWeights(cells.slice(0, count)) / sumWeights(cells)) * 100}%`
   return (
     <div className={styles.rung} aria-hidden>
       <div className={styles.cells}>
         {cells.map(({ kind, label, note, weight }, index) => (
-          <span key={`${index}`} data-kind={kind} style={{ width: `${(weight / weightOf(cells)) * 100}%` }}>
+          <span key={`${index}`} data-kind={kind} style={{ width: `${(weight / sumWeights(cells)) * 100}%` }}>
             <span className="cut">{label}</span>
             {note !== undefined && <small className="cut">{note}</small>}
           </span>

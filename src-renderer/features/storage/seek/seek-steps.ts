@@ -74,7 +74,7 @@ function indexCells(search: { readonly entry: number; readonly count: number } |
 
 function batchCells(batches: readonly BatchView[], { batch, scannedBatches }: SeekExplanation): RungCell[] {
   if (batch === null) return []
-  const cellOf = (kind: RungCell['kind'], { baseOffset, lastOffset, sizeBytes }: BatchView): RungCell => ({
+  const toCell = (kind: RungCell['kind'], { baseOffset, lastOffset, sizeBytes }: BatchView): RungCell => ({
     kind,
     note: formatBytes(sizeBytes),
     weight: 1,
@@ -82,13 +82,13 @@ function batchCells(batches: readonly BatchView[], { batch, scannedBatches }: Se
   })
   const skipped = batches.filter(it => it.position < batch.position).slice(0, skippedShown)
   return [
-    ...skipped.map(it => cellOf('skipped', it)),
+    ...skipped.map(it => toCell('skipped', it)),
     ...more(scannedBatches - 1 - skipped.length),
-    cellOf('found', batch),
+    toCell('found', batch),
     ...batches
       .filter(it => it.position > batch.position)
       .slice(0, 1)
-      .map(it => cellOf('plain', it)),
+      .map(it => toCell('plain', it)),
   ]
 }
 
