@@ -1,5 +1,11 @@
-import type { AnyHandler, WriteOperation } from '../base/calls/dispatcher.ts'
-import { type Dispatcher, type Handlers, type HandlersOf, lazyDispatcher } from '../base/calls/handlers.ts'
+import {
+  type Dispatcher,
+  type Handlers,
+  type HandlersOf,
+  lazyDispatcher,
+  type AnyHandler,
+  type WriteOperation,
+} from '../base/calls/handlers.ts'
 import { refused } from '../base/failures.ts'
 import { once, oncePer } from '../base/once.ts'
 import type { Transport } from '../contract/calls/common.ts'

@@ -4,7 +4,7 @@ import { plural } from '../shared/text/numbers.ts'
 import type { AuditEntry } from '../contract/views/app.ts'
 import { toFailure } from '../base/failures.ts'
 import type { AuditLog } from '../connections/audit-log.ts'
-import type { AnyHandler, WriteOperation } from '../base/calls/dispatcher.ts'
+import type { AnyHandler, WriteOperation } from '../base/calls/handlers.ts'
 import { formatList } from '../shared/text/lists.ts'
 
 interface AuditOptions {

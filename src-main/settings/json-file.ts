@@ -13,7 +13,7 @@ export function readJsonFile<S extends z.ZodType>(
   fallback: z.output<S>,
   onProblem: (problem: string) => void,
   newestFormat = firstFormat,
-) {
+): z.output<S> {
   const text = readIfExists(path)
   if (text === undefined) return fallback
   try {

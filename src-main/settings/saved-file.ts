@@ -14,7 +14,7 @@ import { withSettingsLock } from './shared-value.ts'
 
 const bytesMax = 1_048_576
 const defaultName = 'saved.yaml'
-/** The choice is kept with the UI's state, whose unknown keys older releases preserve. */
+/** The path of the chosen file is kept with the UI's state, whose unknown keys older releases preserve. */
 const pathKey = 'saved.file'
 
 /** The file of saved records and views. It is the only copy: every change starts by reading it. */
@@ -100,7 +100,7 @@ export class SavedFile {
   }
 }
 
-/** Reads the file that the app uses. `window` is that of its preferences. */
+/** Reads the file that the app uses. `window` is the UI's state in the preferences, which may name a chosen file. */
 export function loadSavedFile(dataDirectory: string, window: Preferences['window']): SavedFileState {
   const defaultPath = join(dataDirectory, defaultName)
   const path = window[pathKey] ?? defaultPath

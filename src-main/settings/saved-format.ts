@@ -1,3 +1,4 @@
+// Reads and edits the YAML file of saved records and views. An edit keeps the comments and the other entries as they were written.
 import { isDeepStrictEqual } from 'node:util'
 import { type Document, isMap, isScalar, isSeq, type Node, visit, type YAMLMap, YAMLSeq } from 'yaml'
 import { badInput, refused } from '../base/failures.ts'
@@ -87,10 +88,12 @@ function listWarnings({ document, warnings, findLine }: ParsedFile, lists: Lists
   )
 }
 
-/** Plain words need no quotes in YAML, so these were probably meant to make a phrase. */
+/** Warns of a query in double quotes. Plain words need no quotes in YAML, so they were probably meant to make a phrase. */
 function checkPhrase(query: unknown): string | undefined {
   if (!isScalar<string>(query) || query.type !== 'QUOTE_DOUBLE') return undefined
-  if (!/^[\p{L}\p{N}]+( [\p{L}\p{N}]+)+$/u.test(query.value) || /\b(?:AND|OR|NOT)\b/.test(query.value)) return undefined
+  const isSeveralWords = /^[\p{L}\p{N}]+( [\p{L}\p{N}]+)+$/u.test(query.value)
+  const hasOperator = /\b(?:AND|OR|NOT)\b/.test(query.value)
+  if (!isSeveralWords || hasOperator) return undefined
   return `YAML drops these quotes, so the words may occur anywhere. For a phrase, write '"${query.value}"'. Otherwise, remove the quotes.`
 }
 
@@ -158,10 +161,10 @@ function readSearch(entry: Fields, name: string): SavedView {
   return searchToView({ name, query, caseSensitive: entry.flag('caseSensitive') })
 }
 
-const unless = <T>(value: T, defaultValue: T): T | undefined => (value === defaultValue ? undefined : value)
+const omitDefault = <T>(value: T, defaultValue: T): T | undefined => (value === defaultValue ? undefined : value)
 
 const formatPart = (name: 'key' | 'value', part: Part): Written => ({
-  [`${name}Encoding`]: unless(part?.encoding, 'text'),
+  [`${name}Encoding`]: omitDefault(part?.encoding, 'text'),
   [`${name}Schema`]: part?.subject ?? part?.decoder ?? part?.schema?.slice('schema:'.length),
   [`${name}Version`]: part?.version?.toString(),
   [`${name}Message`]: part?.message?.name,
@@ -174,8 +177,8 @@ function formatRecord(entry: SavedRecord): Written {
     name: entry.name,
     topic: entry.topic,
     partition: entry.partition?.toString(),
-    acks: unless(String(entry.acks), 'all'),
-    compression: unless(entry.compression, 'none'),
+    acks: omitDefault(String(entry.acks), 'all'),
+    compression: omitDefault(entry.compression, 'none'),
     placeholders: entry.fillPlaceholders ? undefined : 'false',
     ...formatPart('key', entry.key),
     headers: headers.length === 0 ? undefined : headers,
@@ -205,8 +208,11 @@ function changeView(text: string, before: SavedView | null, after: SavedView | n
   const from = isSearch ? 'searches' : 'views'
   const to = after !== null && isOnlyQuery(after) ? 'searches' : 'views'
   if (before === null) return changeEntry(text, to, null, after && formatView(after))
-  if (after === null || !isSearch || to === from) return changeEntry(text, from, formatView(before), after && formatView(after))
-  return changeEntry(changeEntry(text, from, formatView(before), null), to, null, formatView(after))
+  // A search that has become more than a query moves to the views. Any other entry stays in its list.
+  const moves = after !== null && isSearch && to !== from
+  if (!moves) return changeEntry(text, from, formatView(before), after && formatView(after))
+  const withoutSearch = changeEntry(text, from, formatView(before), null)
+  return changeEntry(withoutSearch, to, null, formatView(after))
 }
 
 function assertReadable(view: SavedView): void {
@@ -223,14 +229,17 @@ function changeEntry(text: string, list: keyof Lists, before: Written | null, af
   const parsed = parseAsText(text)
   const lists = formatAll(readLists(parsed))
   const entries = lists[list]
-  if (before === null && (after === null || entries.some(entry => isDeepStrictEqual(entry, after)))) return text
+  const addsNothing = after === null || entries.some(entry => isDeepStrictEqual(entry, after))
+  if (before === null && addsNothing) return text
   const index = before === null ? entries.length : entries.findIndex(entry => isDeepStrictEqual(entry, before))
   if (index < 0)
     throw refused(
       `"${String(before?.['name'])}" has changed in the file since it was loaded.`,
       'Load it again, or use another name.',
     )
-  const others = (list === 'records' ? entries : [...lists.searches, ...lists.views]).filter(entry => entry !== entries[index])
+  // Searches and views share their names.
+  const namedEntries = list === 'records' ? entries : [...lists.searches, ...lists.views]
+  const others = namedEntries.filter(entry => entry !== entries[index])
   if (others.some(entry => entry['name'] === after?.['name']))
     throw refused(`The name "${String(after?.['name'])}" is already in use.`)
   if (index >= entriesMax) throw refused(`The file already has ${entriesMax} ${list}, which is the limit.`, 'Delete one first.')

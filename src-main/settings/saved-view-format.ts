@@ -10,7 +10,7 @@ import { columnsMax } from '../shared/fields/column-path.ts'
 import { builtInColumnNames, findColumnSource } from '../shared/fields/view-columns.ts'
 
 const viewFields = Object.keys(savedView.shape)
-/** Whether a time can be read doesn't depend on the moment, as long as `-30d` is after 1970. */
+/** Relative times such as `-30d` are only validated here, so any present time will do that keeps them after 1970. */
 const anyMoment = { timeZone: 'UTC', nowMs: Date.UTC(2030, 0) }
 
 export function readView(entry: Fields, name: string): SavedView {
@@ -43,9 +43,9 @@ export function readView(entry: Fields, name: string): SavedView {
   }
   // A view beyond the contract's limits could be opened, but not renamed or deleted.
   const [issue] = savedView.safeParse(view).error?.issues ?? []
-  return issue === undefined
-    ? view
-    : entry.refuse(String(issue.path[0]), `"${String(issue.path[0])}" is invalid: ${issue.message}`)
+  if (issue === undefined) return view
+  const field = String(issue.path[0])
+  return entry.refuse(field, `"${field}" is invalid: ${issue.message}`)
 }
 
 /** Also accepts Kafka's own spelling with an underscore, as in `read_committed`. */

@@ -69,9 +69,9 @@ export function openSettings(
   const preferences = (): Preferences => {
     const { theme, density, timeZone, window, schemaFolder, registryPort } = settings.value
     // Older releases keep the tabs of the local cluster among the settings.
-    const { tabs: before, ...others } = window
-    const first = program === localProgram && before !== undefined ? { tabs: before } : {}
-    return { theme, density, timeZone, window: { ...others, ...first, ...tabs.read() }, schemaFolder, registryPort }
+    const { tabs: oldTabs, ...others } = window
+    const inherited = program === localProgram && oldTabs !== undefined ? { tabs: oldTabs } : {}
+    return { theme, density, timeZone, window: { ...others, ...inherited, ...tabs.read() }, schemaFolder, registryPort }
   }
   return {
     preferences,
@@ -148,6 +148,7 @@ function applyPatch(current: SettingsContent, patch: PreferencesPatch): Settings
   if (typeof patch.schemaFolder === 'string' && !isAbsolute(patch.schemaFolder))
     throw new RangeError('schemaFolder must be an absolute path')
   const timeZone = patch.timeZone ?? current.timeZone
+  // The constructor throws RangeError for an unknown time zone.
   if (timeZone !== 'system') new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions()
   return {
     ...current,
@@ -162,7 +163,7 @@ function applyPatch(current: SettingsContent, patch: PreferencesPatch): Settings
 
 const programsMax = 50
 
-const file = z.object({
+const tabsFile = z.object({
   version: z.literal(1),
   /** By instance, then by window. */
   programs: z.record(z.string().max(5_000), z.record(z.string().max(200), z.string().max(65_536))),
@@ -183,15 +184,17 @@ const isTabsKey = (key: string): boolean => /^tabs(:\d{1,3})?$/.test(key)
 function openTabs(path: string, program: string, onProblem: (problem: string) => void): OpenTabs {
   const shared = sharedValue({
     folder: dirname(path),
-    read: () => readJsonFile(path, file, { version: 1, programs: {} }, onProblem),
+    read: () => readJsonFile(path, tabsFile, { version: 1, programs: {} }, onProblem),
     write: value => writeJsonFile(path, value),
     onUnsaved: error => onProblem(`open tabs could not be saved: ${error.message}`),
   })
   return {
     read: () => shared.value.programs[program] ?? {},
     write(tabs) {
-      shared.change(({ programs: { [program]: own, ...others } }) => {
-        const next = Object.entries({ ...own, ...tabs }).filter((entry): entry is [string, string] => entry[1] !== null)
+      shared.change(before => {
+        const { [program]: ownTabs, ...others } = before.programs
+        const next = Object.entries({ ...ownTabs, ...tabs }).filter((entry): entry is [string, string] => entry[1] !== null)
+        // This instance moves to the end, so that the least recently used ones are dropped.
         const programs = [...Object.entries(others), [program, Object.fromEntries(next)] as const].slice(-programsMax)
         return { version: 1, programs: Object.fromEntries(programs) }
       })

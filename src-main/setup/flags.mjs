@@ -187,11 +187,13 @@ export function formatSections(sections, columns = defaultColumns) {
     .join('\n')
 }
 
-export const flagRows = flags =>
-  Object.entries(flags).map(([name, { letter, value, help }]) => [
-    `${letter === undefined ? '' : `-${letter}, `}--${name}${value === undefined ? '' : ` ${value}`}`,
-    help,
-  ])
+function formatFlagName(name, { letter, value }) {
+  const shortName = letter === undefined ? '' : `-${letter}, `
+  const placeholder = value === undefined ? '' : ` ${value}`
+  return `${shortName}--${name}${placeholder}`
+}
+
+export const flagRows = flags => Object.entries(flags).map(([name, flag]) => [formatFlagName(name, flag), flag.help])
 
 /** The help of every command: its purpose, its examples, and its flags by group. Flags without a group come first. */
 export function commandHelp(

@@ -63,7 +63,8 @@ export function ensureDependencies(say) {
   updateStamp(dependencyStamp, expected, say, () => {
     say('Installing dependencies (npm ci; this can take a minute or two the first time) …')
     const npm = process.env.npm_execpath
-    const [command, args] = npm ? [process.execPath, [npm]] : [process.platform === 'win32' ? 'npm.cmd' : 'npm', []]
+    const npmOnPath = process.platform === 'win32' ? 'npm.cmd' : 'npm'
+    const [command, args] = npm ? [process.execPath, [npm]] : [npmOnPath, []]
     run(
       command,
       [...args, 'ci', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error'],

@@ -2,30 +2,9 @@ import type { Operation, Transport } from '../../contract/calls/common.ts'
 import { testClusterCalls } from '../../contract/calls/test-cluster.ts'
 import { cancelled, notFound, refused } from '../failures.ts'
 import { once } from '../once.ts'
-import type { CallContext, Dispatcher, Handlers } from './handlers.ts'
+import type { AnyHandler, CallContext, Dispatcher, DispatcherOptions, Handlers } from './handlers.ts'
 import { parseInput } from './parse-input.ts'
 import { isObject } from '../../shared/json/is-object.ts'
-
-/** Returns a promise for a call, and an async iterable for a stream. */
-export type AnyHandler = (input: unknown, context: CallContext) => unknown
-
-/** An operation that is about to change a cluster. */
-export interface WriteOperation {
-  readonly name: keyof Handlers
-  readonly kind: Operation['kind']
-  readonly input: unknown
-  readonly connection: string
-}
-
-export interface DispatcherOptions {
-  readonly transport: Transport
-  /** Returns handlers that include the one for `name`. An operation without a handler is rejected with REFUSED. */
-  loadHandlers(name: keyof Handlers): Partial<Handlers> | Promise<Partial<Handlers>>
-  /** Called before every operation that writes. Throws to reject it, or returns a function that wraps its handler. */
-  guardWrite?(write: WriteOperation): Promise<(handler: AnyHandler) => AnyHandler>
-  /** Called when an operation on a connection starts. The returned function is called when it has ended. */
-  holdConnection?(connection: string): () => void
-}
 
 /** Checks each request against the contract (name, transport, input, permission to write), and then runs its handler. */
 export function createDispatcher(options: DispatcherOptions): Dispatcher {

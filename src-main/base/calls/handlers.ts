@@ -2,8 +2,7 @@ import { setMaxListeners } from 'node:events'
 import type { Bridge, CallName, ItemOf, OutputOf, ParsedOf, StreamName } from '../../contract/contract.ts'
 import { type EncodedJson, valueOf } from '../../contract/encoded-json.ts'
 import { once } from '../once.ts'
-import type { Transport } from '../../contract/calls/common.ts'
-import type { DispatcherOptions } from './dispatcher.ts'
+import type { Operation, Transport } from '../../contract/calls/common.ts'
 
 /** The client that sent a call, such as one window of the UI. There is one for each open port. */
 export interface Caller {
@@ -29,6 +28,27 @@ export type Handlers = CallHandlers & StreamHandlers
 
 /** The handlers of all operations with this prefix, such as `HandlersOf<'topics'>`. */
 export type HandlersOf<Prefix extends string> = Pick<Handlers, Extract<keyof Handlers, `${Prefix}.${string}`>>
+
+/** Returns a promise for a call, and an async iterable for a stream. */
+export type AnyHandler = (input: unknown, context: CallContext) => unknown
+
+/** An operation that is about to change a cluster. */
+export interface WriteOperation {
+  readonly name: keyof Handlers
+  readonly kind: Operation['kind']
+  readonly input: unknown
+  readonly connection: string
+}
+
+export interface DispatcherOptions {
+  readonly transport: Transport
+  /** Returns handlers that include the one for `name`. An operation without a handler is rejected with REFUSED. */
+  loadHandlers(name: keyof Handlers): Partial<Handlers> | Promise<Partial<Handlers>>
+  /** Called before every operation that writes. Throws to reject it, or returns a function that wraps its handler. */
+  guardWrite?(write: WriteOperation): Promise<(handler: AnyHandler) => AnyHandler>
+  /** Called when an operation on a connection starts. The returned function is called when it has ended. */
+  holdConnection?(connection: string): () => void
+}
 
 /** What every transport calls. The name and the input have not been validated yet. */
 export interface Dispatcher {

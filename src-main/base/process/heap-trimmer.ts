@@ -2,7 +2,7 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
 const checkIntervalMs = 30_000
-const growthMax = 1.1
+const growthFactorMax = 1.1
 /** A larger heap would pause its thread for too long, and V8 collects it often enough. */
 const trimmedBytesMax = 128 * 1024 * 1024
 const largeHeapBytes = 100 * 1024 * 1024
@@ -14,7 +14,7 @@ export function createHeapTrimmer(readBytes: () => number, collect: () => Promis
   return async () => {
     const bytes = readBytes()
     lowestBytes = Math.min(lowestBytes, bytes)
-    if (bytes <= lowestBytes * growthMax || bytes > trimmedBytesMax) return
+    if (bytes <= lowestBytes * growthFactorMax || bytes > trimmedBytesMax) return
     await collect()
     lowestBytes = readBytes()
   }
@@ -43,7 +43,7 @@ function readHeapBytes(): number {
   return heap.total_heap_size + heap.external_memory
 }
 
-/** The flavor also compacts the heap. Node 20 ignores it. */
+/** The flavor `last-resort` also compacts the heap. Node 20 ignores that option. */
 async function collectGarbage(): Promise<void> {
   globalThis.gc ??= exposeGc()
   await globalThis.gc?.({ type: 'major', execution: 'async', flavor: 'last-resort' })

@@ -86,7 +86,10 @@ export function serveRpc<Methods extends object>(
     if (method === undefined) return
     const name = method as keyof Methods
     const invoke = () => (methods[name] as (...list: readonly unknown[]) => unknown)(...args)
-    if (id === undefined) return void invoke()
+    if (id === undefined) {
+      invoke()
+      return
+    }
     const respond = (result: unknown) => port.postMessage({ id, result } satisfies Response)
     const fail = (error: unknown) => {
       if (mayFail?.includes(name) === false) throw error

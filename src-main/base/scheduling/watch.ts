@@ -13,7 +13,7 @@ export interface Watched<T> {
 export function watched<T>(initial: T): Watched<T> {
   let value = initial
   let version = 0
-  const changes = newSignal()
+  const changes = createNotifier()
   return {
     get value() {
       return value
@@ -69,7 +69,7 @@ export interface Feed<T> {
 export function feed<T>(kept: number): Feed<T> {
   let items: T[] = []
   let pushed = 0
-  const changes = newSignal()
+  const changes = createNotifier()
   return {
     push(item) {
       items.push(item)
@@ -108,7 +108,7 @@ export async function* snapshotThenUpdates<T>(
   for await (const item of source.read(signal, from)) if (matches(item)) yield [item]
 }
 
-function newSignal(): { notify(): void; next(signal: AbortSignal): Promise<void> } {
+function createNotifier(): { notify(): void; next(signal: AbortSignal): Promise<void> } {
   const waiting = new Set<() => void>()
   return {
     notify() {

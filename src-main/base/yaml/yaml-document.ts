@@ -31,7 +31,7 @@ export function parseYaml(text: string, content: string, options: SchemaOptions 
     warnings: misreadings.flatMap(({ isCertain, position, path, message }) =>
       isCertain ? [] : [{ line: lineAt(position), path, message }],
     ),
-    findLine: path => lineAt(positionOf(document, path)),
+    findLine: path => lineAt(findPosition(document, path)),
   }
 }
 
@@ -61,25 +61,31 @@ function findSyntaxError(document: Document, text: string, content: string): { p
   return { position: fix?.position ?? position, message: `This is not YAML: ${error.message}.${advice}` }
 }
 
+/** A line such as `name: value` or `- name: value`. The group `name` has everything before the value. */
+const entryLine = /^(?<name> *(?:- +)?[\w.-]+: +)(?<value>\S.*)/gm
+
 /** Finds the value whose quoting removes the error. An unclosed bracket is reported only on the next line. */
 function suggestQuotes(text: string, errorPosition: number): { readonly position: number; readonly quoted: string } | undefined {
   const lineEnd = text.includes('\n', errorPosition) ? text.indexOf('\n', errorPosition) : text.length
-  const values = [...text.slice(0, lineEnd).matchAll(/^( *(?:- +)?[\w.-]+: +)(\S.*)/gm)].slice(-2).reverse()
-  for (const { index, 0: line, 1: name = '', 2: value = '' } of values) {
+  const entries = [...text.slice(0, lineEnd).matchAll(entryLine)]
+  for (const entry of entries.slice(-2).reverse()) {
+    const { name, value } = entry.groups as Record<'name' | 'value', string>
     const quoted = quoteYaml(value.trimEnd())
-    const fixed = `${text.slice(0, index)}${name}${quoted}${text.slice(index + line.length)}`
-    const [next] = parseDocument(fixed, { prettyErrors: false, logLevel: 'error' }).errors
-    if (next === undefined || next.pos[0] > lineEnd + fixed.length - text.length + 1) return { position: index, quoted }
+    const fixed = `${text.slice(0, entry.index)}${name}${quoted}${text.slice(entry.index + entry[0].length)}`
+    const fixedLineEnd = lineEnd + fixed.length - text.length
+    const [nextError] = parseDocument(fixed, { prettyErrors: false, logLevel: 'error' }).errors
+    if (nextError === undefined || nextError.pos[0] > fixedLineEnd + 1) return { position: entry.index, quoted }
   }
   return undefined
 }
 
 /** The text position of the key at the end of the path, or of its closest existing ancestor. */
-function positionOf(document: Document, path: Path): number {
+function findPosition(document: Document, path: Path): number {
   const parent = document.getIn(path.slice(0, -1), true)
   const last = path.at(-1)
   if (last === undefined) return 0
   const pair = isMap(parent) ? parent.items.find(({ key }) => isScalar(key) && String(key.value) === last) : undefined
   const node = isSeq(parent) ? parent.items[Number(last)] : pair?.key
-  return (isNode(node) ? node.range?.[0] : undefined) ?? positionOf(document, path.slice(0, -1))
+  const position = isNode(node) ? node.range?.[0] : undefined
+  return position ?? findPosition(document, path.slice(0, -1))
 }

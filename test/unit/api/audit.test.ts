@@ -6,9 +6,9 @@ import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { auditMax } from '../../../src-main/contract/limits.ts'
 import type { AuditEntry } from '../../../src-main/contract/views/app.ts'
 import { openAuditLog } from '../../../src-main/connections/audit-log.ts'
-import { bridgeTo } from '../../../src-main/base/calls/handlers.ts'
+import { bridgeTo, type AnyHandler, type WriteOperation } from '../../../src-main/base/calls/handlers.ts'
 import { auditHandler, isAudited } from '../../../src-main/api/audit-handler.ts'
-import { type AnyHandler, createDispatcher, type WriteOperation } from '../../../src-main/base/calls/dispatcher.ts'
+import { createDispatcher } from '../../../src-main/base/calls/dispatcher.ts'
 
 let folder = ''
 beforeEach(() => {
