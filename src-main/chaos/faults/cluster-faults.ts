@@ -71,14 +71,20 @@ class ClusterFaultInjector implements FaultInjector {
     return (properties, ...callbacks) => {
       const brokerId = Number(properties.get('node.id'))
       const handle = run(properties, ...callbacks)
-      const remove = () => this.#running.get(brokerId) === handle && this.#running.delete(brokerId)
+      // A restarted broker has a new handle, which the end of this one must not remove.
+      const isCurrent = () => this.#running.get(brokerId) === handle
       const stop: BrokerHandle['stop'] = (...how) => {
         const active = this.#list.active()
-        if (remove() && active.length > 0) void this.#update(brokerId, handle, active.filter(letsBrokerRun))
+        if (isCurrent()) {
+          this.#running.delete(brokerId)
+          if (active.length > 0) void this.#update(brokerId, handle, active.filter(letsBrokerRun))
+        }
         return handle.stop(...how)
       }
       this.#running.set(brokerId, handle)
-      void handle.ended.then(remove)
+      void handle.ended.then(() => {
+        if (isCurrent()) this.#running.delete(brokerId)
+      })
       this.#onBrokerStart(brokerId)
       return { ...handle, stop }
     }
@@ -137,28 +143,31 @@ class ClusterFaultInjector implements FaultInjector {
     if (isSecurityFault(active.fault)) {
       const injected = this.#security.injectFault(active.fault)
       // A paused broker applies it when it resumes.
-      return void (await Promise.race([injected, resultWithin(nodeTimers, updateTimeoutMs, injected)]))
+      await Promise.race([injected, resultWithin(nodeTimers, updateTimeoutMs, injected)])
+      return undefined
     }
     const { broker: brokerId, coordinator, disk, kill, stop } = active.fault
     const broker = this.#members()
       .all()
       .find(({ view }) => view.brokerId === brokerId)
-    const start = async () => {
+    const restart: Undo = async () => {
       const shouldRestart = !signal.aborted && broker !== undefined && this.#members().all().includes(broker)
       if (shouldRestart && hasEnded(broker)) await broker.start()
     }
-    if (kill === true) return await broker?.kill().then(() => start)
-    if (stop === true) return await broker?.stop(handOverTimeoutMs).then(() => start)
+    if (kill === true) return await broker?.kill().then(() => restart)
+    if (stop === true) return await broker?.stop(handOverTimeoutMs).then(() => restart)
     if (disk === 'full')
       return async () => {
         if (countHits(active) === 0 || broker?.view.state === 'stopped') return
         await broker?.stop(stopTimeoutMs)
-        await start()
+        await restart()
       }
     if (coordinator === undefined) return undefined
     const { moveCoordinator } = await import('./move-coordinator.ts')
     const before = await moveCoordinator(this.#members().shape, coordinator, signal)
-    return async () => void (signal.aborted || (await moveCoordinator(this.#members().shape, coordinator, signal, before)))
+    return async () => {
+      if (!signal.aborted) await moveCoordinator(this.#members().shape, coordinator, signal, before)
+    }
   }
 
   async #updateAll(): Promise<void> {
@@ -167,7 +176,7 @@ class ClusterFaultInjector implements FaultInjector {
   }
 
   async #update(brokerId: number, handle: BrokerHandle, faults: readonly ActiveFault[]): Promise<void> {
-    const ports = portsByBroker(this.#members().shape)
+    const ports = listPortsByBroker(this.#members().shape)
     await resultWithin(nodeTimers, updateTimeoutMs, handle.setFaults({ brokerId, faults, ports, journal: this.#journal }))
   }
 }
@@ -187,7 +196,7 @@ export const toFaultEvent = ({ id, sentence, fault, hits, ended }: FaultStatus):
 
 const letsBrokerRun = ({ fault }: ActiveFault): boolean => fault.pause === undefined && fault.disk !== 'slow'
 
-const portsByBroker = (shape: ClusterShape): Map<number, number[]> =>
+const listPortsByBroker = (shape: ClusterShape): Map<number, number[]> =>
   new Map(
     membersOf(shape).map(({ brokerId, port }) => [
       brokerId,
@@ -199,23 +208,22 @@ const portsByBroker = (shape: ClusterShape): Map<number, number[]> =>
 function validateForCluster(fault: Fault, others: readonly Fault[], members: Members, hasRegistry: boolean): void {
   if (isSecurityFault(fault)) validateSecurityFault(fault, members.shape.security)
   const brokers = new Map(members.all().map(broker => [broker.view.brokerId, broker]))
-  const unknown = [fault.broker ?? [], fault.cut === 'all' ? [] : (fault.cut ?? [])].flat().find(id => !brokers.has(id))
+  const cutIds = fault.cut === 'all' ? [] : (fault.cut ?? [])
+  const unknown = [fault.broker ?? [], cutIds].flat().find(id => !brokers.has(id))
   const kind = kindOf(fault)
   const broker = brokers.get(fault.broker ?? -1)
-  const refusals: readonly (readonly [boolean, string])[] = [
-    [unknown !== undefined, `the cluster has no broker ${unknown}, only ${[...brokers.keys()].join(', ')}`],
-    [['cut', 'follower', 'coordinator'].includes(kind) && brokers.size === 1, `"${kind}" needs a cluster with several brokers`],
-    [kind === 'registry' && !hasRegistry, 'this cluster has no schema registry'],
-    [kind === 'kill' && broker?.view.state !== 'running', `broker ${fault.broker} is not running, so it cannot be killed`],
-    [kind === 'stop' && broker?.view.state !== 'running', `broker ${fault.broker} is not running, so it cannot be stopped`],
-    [
-      kind === 'coordinator' && others.some(other => other.coordinator === fault.coordinator),
-      `another fault has already moved the coordinator of ${fault.coordinator}: remove it first`,
-    ],
-    [isSecurityFault(fault) && others.some(isSecurityFault), 'a security fault is already active: remove it first'],
-  ]
-  const [, reason] = refusals.find(([applies]) => applies) ?? []
-  if (reason !== undefined) throw new FaultRefused(reason)
+  if (unknown !== undefined)
+    throw new FaultRefused(`the cluster has no broker ${unknown}, only ${[...brokers.keys()].join(', ')}`)
+  if (['cut', 'follower', 'coordinator'].includes(kind) && brokers.size === 1)
+    throw new FaultRefused(`"${kind}" needs a cluster with several brokers`)
+  if (kind === 'registry' && !hasRegistry) throw new FaultRefused('this cluster has no schema registry')
+  const isRunning = broker?.view.state === 'running'
+  if (kind === 'kill' && !isRunning) throw new FaultRefused(`broker ${fault.broker} is not running, so it cannot be killed`)
+  if (kind === 'stop' && !isRunning) throw new FaultRefused(`broker ${fault.broker} is not running, so it cannot be stopped`)
+  if (kind === 'coordinator' && others.some(other => other.coordinator === fault.coordinator))
+    throw new FaultRefused(`another fault has already moved the coordinator of ${fault.coordinator}: remove it first`)
+  if (isSecurityFault(fault) && others.some(isSecurityFault))
+    throw new FaultRefused('a security fault is already active: remove it first')
 }
 
 /** Throws FaultRefused unless a cluster with this security supports the fault. */

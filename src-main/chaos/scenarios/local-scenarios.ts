@@ -1,3 +1,4 @@
+// Offers, plans and runs scenarios on the local cluster, for the Scenarios page.
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { listTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -14,7 +15,7 @@ import { nodeProperties } from '../../local-cluster/cluster-shape.ts'
 import { readScenario } from './read-scenario.ts'
 import { markdownOf, reportedFinding } from './report.ts'
 import { ScenarioRun } from './scenario-run.ts'
-import { groupsOf, type Scenario, inWords, type ScenarioTopic, titleOf } from './scenario.ts'
+import { listExpectedGroups, type Scenario, formatFullList, type ScenarioTopic, describeExpectation } from './scenario.ts'
 import { shippedScenarios } from './shipped.ts'
 import { planFaults } from './timeline.ts'
 import { durationText } from '../../shared/text/amounts.ts'
@@ -31,7 +32,7 @@ const rateMin = 10
 const rateMax = 500
 
 /** Why the shop cannot be evaluated in its current state. */
-export function shopObstacle({ state, isReading, ordersPerSecond }: Shop): string | undefined {
+export function findShopObstacle({ state, isReading, ordersPerSecond }: Shop): string | undefined {
   if (state !== 'running') return 'This scenario is about the sample shop. Start it on the Overview.'
   if (!isReading) return 'The consumers of the sample shop have left their groups. Resume them first.'
   if (ordersPerSecond >= rateMin && ordersPerSecond <= rateMax) return undefined
@@ -42,12 +43,13 @@ export function shopObstacle({ state, isReading, ordersPerSecond }: Shop): strin
  * Builds the shop's scenario, with the shop's names in this cluster and limits that suit its rate. It assumes Kafka's default broker
  * properties.
  */
-export function shopScenario({ topics, groups, ordersPerSecond }: Shop): string {
-  const among = (names: readonly string[]) => (name: string) => names.find(it => it.replace(/^(shop-)+/, '') === name) ?? name
-  const judged = ['orders', 'payments', 'shipments'].map(among(topics))
+export function createShopScenario({ topics, groups, ordersPerSecond }: Shop): string {
+  // The shop prefixes a name that is already taken.
+  const findShopName = (names: readonly string[], name: string) => names.find(it => it.replace(/^(shop-)+/, '') === name) ?? name
+  const judged = ['orders', 'payments', 'shipments'].map(name => findShopName(topics, name))
   const under = Math.ceil(10 * ordersPerSecond)
   const catchUp = ['billing', 'shipping-mail', 'dashboards']
-    .map(among(groups))
+    .map(name => findShopName(groups, name))
     .map(group => `  - { group: ${group}, under: ${under}, within: 20s }`)
   return `title: A broker disappears
 about: >
@@ -79,64 +81,72 @@ interface ExistingTopic {
 }
 
 /** The shop uses the same names as the shipped scenarios, but is a different application. */
-export function takenByShop({ topics, expectations }: Scenario, shop: Shop): string | undefined {
+export function findShopNameClash({ topics, expectations }: Scenario, shop: Shop): string | undefined {
   const taken = [
     ...topics.map(it => it.name).filter(name => shop.topics.includes(name)),
-    ...groupsOf({ expectations }).filter(group => shop.groups.includes(group)),
+    ...listExpectedGroups({ expectations }).filter(group => shop.groups.includes(group)),
   ]
   if (taken.length === 0) return undefined
-  return `This scenario is about an application of your own, but the sample shop has ${inWords(taken)}. Stop and delete the shop first, or choose "A broker disappears".`
+  return `This scenario is about an application of your own, but the sample shop has ${formatFullList(taken)}. Stop and delete the shop first, or choose "A broker disappears".`
 }
 
 /** Why the faults may have less effect on this cluster than intended. Such a run can fail, but cannot pass. */
-export function doubtsAbout({ properties, topics }: Scenario, present: ScenarioClusterState): string[] {
-  const others = Object.entries(properties).filter(([name, value]) => present.properties.get(name) !== value)
-  const settings = inWords(others.map(([name, value]) => `${name}=${value}`))
-  return [
-    ...(others.length === 0 ? [] : [`The brokers may not react in time without the server properties ${settings}.`]),
-    ...topics.flatMap(topic => {
-      const lacking = lackedBy(present.topics.get(topic.name), topic)
-      return lacking.length === 0 ? [] : [`The faults may miss ${topic.name}, which exists without ${inWords(lacking)}.`]
-    }),
-  ]
+export function listDoubts({ properties, topics }: Scenario, present: ScenarioClusterState): string[] {
+  const doubts: string[] = []
+  const otherProperties = Object.entries(properties).filter(([name, value]) => present.properties.get(name) !== value)
+  if (otherProperties.length > 0)
+    doubts.push(
+      `The brokers may not react in time without the server properties ${formatFullList(otherProperties.map(formatSetting))}.`,
+    )
+  for (const topic of topics) {
+    const lacking = listMissingSettings(present.topics.get(topic.name), topic)
+    if (lacking.length > 0) doubts.push(`The faults may miss ${topic.name}, which exists without ${formatFullList(lacking)}.`)
+  }
+  return doubts
 }
 
-function lackedBy(found: ExistingTopic | undefined, { replicas, configs }: ScenarioTopic): string[] {
+const formatSetting = ([name, value]: readonly [string, string]): string => `${name}=${value}`
+
+/** Lists the replicas and configs that the scenario declares for a topic, but that the existing topic doesn't have. */
+function listMissingSettings(found: ExistingTopic | undefined, { replicas, configs }: ScenarioTopic): string[] {
   if (found === undefined) return []
-  const isElsewhere = typeof replicas !== 'number' && found.replicas.some(ids => ids.join() !== replicas.join())
-  const others = Object.entries(configs).filter(([name, value]) => found.configs.get(name) !== describedValue(name, value))
-  return [...(isElsewhere ? [`the replicas [${replicas.join(', ')}]`] : []), ...others.map(it => it.join('='))]
+  const hasOtherReplicas = typeof replicas !== 'number' && found.replicas.some(ids => ids.join() !== replicas.join())
+  const otherConfigs = Object.entries(configs).filter(
+    ([name, value]) => found.configs.get(name) !== normalizeConfigValue(name, value),
+  )
+  const settings = otherConfigs.map(formatSetting)
+  return hasOtherReplicas ? [`the replicas [${replicas.join(', ')}]`, ...settings] : settings
 }
 
 /** The form in which a broker reports this value of a topic config. */
-function describedValue(name: string, value: string): string {
+function normalizeConfigValue(name: string, value: string): string {
   const definition = topicConfig(name)
   return definition === undefined || definition.isHidden === true ? value : normalizeValue(definition, value)
 }
 
-const withoutBaseline =
+const noBaselineNote =
   'Here every input record needs an output with the same key. To test a filter, an aggregator or a database sink, run "brokerbench scenario" in a terminal.'
 
 /** What a run needs, and what it leaves in the cluster. */
-export function planOf(
+export function describeSteps(
   { topics, feeds, expectations, lengthMs, hasBaseline }: Scenario,
   present: ScenarioClusterState,
 ): string[] {
   const missing = topics.map(it => it.name).filter(name => !present.topics.has(name))
-  const groups = groupsOf({ expectations })
+  const groups = listExpectedGroups({ expectations })
   const writes = [...new Set(feeds.map(it => it.topic))].map(topic => {
-    const own = feeds.filter(it => it.topic === topic)
-    const count = own.reduce((sum, it) => sum + ('rate' in it ? Math.ceil((it.rate * it.forMs) / 1_000) : 1), 0)
-    const poison = own.some(it => 'poison' in it) ? ', with poison,' : ''
+    const topicFeeds = feeds.filter(it => it.topic === topic)
+    const count = topicFeeds.reduce((sum, it) => sum + ('rate' in it ? Math.ceil((it.rate * it.forMs) / 1_000) : 1), 0)
+    const poison = topicFeeds.some(it => 'poison' in it) ? ', with poison,' : ''
     const known = present.topics.has(topic) ? ', which already exists, so its consumers will get them' : ''
     return `It produces at least ${plural(count, 'record')}${poison} to ${topic}${known}. They stay there.`
   })
   return [
     `It takes at least ${durationText(lengthMs)}, and your applications must be running.`,
-    ...(groups.length === 0 ? [] : [`It evaluates the group${groups.length === 1 ? '' : 's'} ${inWords(groups)}.`]),
-    ...(missing.length === 0 ? [] : [`It creates ${inWords(missing)}.`]),
+    ...(groups.length === 0 ? [] : [`It evaluates the group${groups.length === 1 ? '' : 's'} ${formatFullList(groups)}.`]),
+    ...(missing.length === 0 ? [] : [`It creates ${formatFullList(missing)}.`]),
     ...(writes.length === 0 ? ['It produces no records.'] : writes),
-    ...(hasBaseline ? [withoutBaseline] : []),
+    ...(hasBaseline ? [noBaselineNote] : []),
   ]
 }
 
@@ -157,63 +167,65 @@ export interface ScenarioParts {
 type ScenarioRequest = { readonly name: string } | { readonly text: string }
 
 const showEveryMs = 500
-const doubted = 'No failure was found, but this cluster lacks settings that the faults need.'
+const doubtfulPassNote = 'No failure was found, but this cluster lacks settings that the faults need.'
 
-function viewOf([name, text]: readonly [string, string]): ShippedScenarioView {
-  const { title, about, guarantee, catches } = scenarioIn(text)
+function toShippedView([name, text]: readonly [string, string]): ShippedScenarioView {
+  const { title, about, guarantee, catches } = parseScenario(text)
   return { name, title, about, guarantee, catches, text }
 }
 
-export const shippedViews = (): ShippedScenarioView[] => [...shippedScenarios].map(viewOf)
+export const shippedViews = (): ShippedScenarioView[] => [...shippedScenarios].map(toShippedView)
 
-function offered(shop: Shop): ShippedScenarioView[] {
-  const ofShop = viewOf([shopScenarioName, shopScenario(shop)])
+function listOfferedScenarios(shop: Shop): ShippedScenarioView[] {
+  const ofShop = toShippedView([shopScenarioName, createShopScenario(shop)])
   return shop.state === 'running' ? [ofShop, ...shippedViews()] : [...shippedViews(), ofShop]
 }
 
 /** Runs scenarios on the local cluster, one at a time, and publishes the state of the run in `view`. */
 export function localScenarios(parts: ScenarioParts, view: Watched<ScenarioRunView | null>): LocalScenarios {
-  let present: { readonly run: ScenarioRun; readonly shown: Promise<void> } | undefined
-  parts.host?.onReplaced(({ summary }) => present?.run.stop(summary))
+  let current: { readonly run: ScenarioRun; readonly shown: Promise<void> } | undefined
+  parts.host?.onReplaced(({ summary }) => current?.run.stop(summary))
   const close = async () => {
-    present?.run.stop('it was stopped')
-    await present?.shown
+    current?.run.stop('it was stopped')
+    await current?.shown
   }
   async function start(request: ScenarioRequest): Promise<void> {
-    const { name, scenario, brokers, plan } = await planned(request, parts)
-    if (present !== undefined) throw refused('A scenario is already running.', 'Stop it first.')
+    const { name, scenario, brokers, plan } = await planRun(request, parts)
+    if (current !== undefined) throw refused('A scenario is already running.', 'Stop it first.')
     if (plan.obstacle !== null) throw refused(plan.obstacle)
-    const doubt = plan.doubts.length === 0 ? undefined : doubted
+    const doubt = plan.doubts.length === 0 ? undefined : doubtfulPassNote
     const run = new ScenarioRun({ name, scenario, brokers, doubt, registry: parts.registry() })
     run.notes.push(...plan.doubts)
-    const timer = setInterval(() => run.view().phase === 'ended' || view.set(run.view()), showEveryMs)
+    const timer = setInterval(() => {
+      if (run.view().phase !== 'ended') view.set(run.view())
+    }, showEveryMs)
     view.set(run.view())
-    const shown = lastView(run, scenario, parts).then(last => {
+    const shown = awaitFinalView(run, scenario, parts).then(last => {
       clearInterval(timer)
-      present = undefined
+      current = undefined
       view.set(last)
     })
-    present = { run, shown }
+    current = { run, shown }
   }
   return {
     close,
     handlers: {
-      'scenarios.list': async () => offered(parts.shop()),
+      'scenarios.list': async () => listOfferedScenarios(parts.shop()),
       'scenarios.check': async ({ text }) => readScenario(text).problems,
-      'scenarios.plan': async request => (await planned(request, parts)).plan,
+      'scenarios.plan': async request => (await planRun(request, parts)).plan,
       'scenarios.run': request => start(request).then(() => null),
       'scenarios.stop': () => close().then(() => null),
     },
   }
 }
 
-function scenarioIn(text: string): Scenario {
+function parseScenario(text: string): Scenario {
   const { scenario, problems } = readScenario(text)
   if (scenario !== undefined) return scenario
   throw badInput(problems.map(({ line, message }) => `Line ${line}: ${message}`).join(' '))
 }
 
-function clusterObstacle(host: ClusterHost, { brokers, faults }: Scenario): string | undefined {
+function findClusterObstacle(host: ClusterHost, { brokers, faults }: Scenario): string | undefined {
   if (faults.some(it => it.application !== undefined))
     return 'This scenario has to start your application itself. Run it in a terminal with "brokerbench scenario".'
   const present = host.view.value.brokers
@@ -233,28 +245,40 @@ async function describeExistingTopics(client: KafkaClient, { topics }: Scenario)
   return new Map(await Promise.all(described))
 }
 
-/** Plans a run without changing anything. A user's own file may target the shop, so only shipped scenarios are checked for name clashes. */
-async function planned(request: ScenarioRequest, { host, client, shop: shopNow }: ScenarioParts) {
+/** A user's own file, which has no name, may target the shop. So only shipped scenarios are checked for name clashes. */
+function findShopConflict(name: string | null, scenario: Scenario, shop: Shop): string | undefined {
+  if (name === null) return undefined
+  return name === shopScenarioName ? findShopObstacle(shop) : findShopNameClash(scenario, shop)
+}
+
+/** Plans a run without changing anything. */
+async function planRun(request: ScenarioRequest, { host, client, shop: shopNow }: ScenarioParts) {
   if (host === undefined) throw refused('Scenarios need the local cluster, and this window has none.')
   const shop = shopNow()
   const name = 'name' in request ? request.name : null
-  const text = 'text' in request ? request.text : offered(shop).find(it => it.name === name)?.text
+  const text = 'text' in request ? request.text : listOfferedScenarios(shop).find(it => it.name === name)?.text
   if (text === undefined) throw notFound(`There is no scenario "${name}".`)
-  const scenario = scenarioIn(text)
-  const ofShop = name === shopScenarioName ? shopObstacle(shop) : takenByShop(scenario, shop)
-  const obstacle = (name === null ? undefined : ofShop) ?? clusterObstacle(host, scenario) ?? null
-  const outline = { faults: planFaults(scenario).map(it => it.sentence), expectations: scenario.expectations.map(titleOf) }
+  const scenario = parseScenario(text)
+  const obstacle = findShopConflict(name, scenario, shop) ?? findClusterObstacle(host, scenario) ?? null
+  const outline = {
+    faults: planFaults(scenario).map(it => it.sentence),
+    expectations: scenario.expectations.map(describeExpectation),
+  }
   if (obstacle !== null) return { name, scenario, brokers: host, plan: { ...outline, obstacle, steps: [], doubts: [] } }
   const present = { properties: nodeProperties(host.shape, 1), topics: await describeExistingTopics(client(), scenario) }
   return {
     name,
     scenario,
     brokers: host,
-    plan: { ...outline, obstacle, steps: planOf(scenario, present), doubts: doubtsAbout(scenario, present) },
+    plan: { ...outline, obstacle, steps: describeSteps(scenario, present), doubts: listDoubts(scenario, present) },
   }
 }
 
-async function lastView(run: ScenarioRun, { about }: Scenario, { version, findings }: ScenarioParts): Promise<ScenarioRunView> {
+async function awaitFinalView(
+  run: ScenarioRun,
+  { about }: Scenario,
+  { version, findings }: ScenarioParts,
+): Promise<ScenarioRunView> {
   await run.ended
   const found = await findings().then(
     all => all.map(reportedFinding),

@@ -6,7 +6,8 @@ import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import type { Journal } from '../../../broker-core/traffic/journal/journal.ts'
 import type { ScenarioSample } from '../../contract/views/scenarios.ts'
 import type { RunTools } from '../../local-cluster/run-tools.ts'
-import { endsOf, type Offsets } from './read-logs.ts'
+import { readEndOffsets } from './read-logs.ts'
+import type { Offsets } from './verdicts/run-evidence.ts'
 import type { ScenarioLag } from './verdicts/verdict.ts'
 
 const samplesMax = 600
@@ -93,7 +94,7 @@ export class Measures {
     if (commits.length === 0) return undefined
     const topics = await Promise.all([...new Set(commits.map(it => it.topic))].map(topic => client.topic(topic, limit)))
     const partitions = topics.flatMap(it => it.partitions.map(({ partition }) => ({ topic: it.name, partition })))
-    const ends = await endsOf(client, partitions, requestTimeoutMs)
+    const ends = await readEndOffsets(client, partitions, requestTimeoutMs)
     if (ends.size < partitions.length) throw new Error('a leader does not respond')
     const committed = new Map(commits.map(it => [partitionName(it.topic, it.partition), it.offset]))
     const lag = [...ends].reduce((sum, [name, end]) => sum + Math.max(0, end - (committed.get(name) ?? starts.get(name) ?? 0)), 0)

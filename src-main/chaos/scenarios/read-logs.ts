@@ -7,29 +7,17 @@ import { partitionName, type TopicPartition } from '../../../broker-core/kafka/m
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import { openRecords, recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
 import { checksumOf, recordChecksum } from '../../../broker-core/traffic/journal/journal.ts'
-import type { ScenarioFieldReader, ScenarioFields } from './record-fields.ts'
+import type { ScenarioFieldReader } from './record-fields.ts'
+import type { LoggedRecord, Offsets, TopicLog } from './verdicts/run-evidence.ts'
 import { recordsMax } from './scenario.ts'
 import { lookUpOffsets } from '../../records/reading/offset-lookups.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
 import { readRange } from '../../records/search/record-selection.ts'
 
-export interface LoggedRecord {
-  readonly offset: number
-  readonly checksum: number
-  /** The checksum of its key alone; null without one. */
-  readonly key: number | null
-  /** `visible` to read_committed consumers. A `marker` ends a transaction. */
-  readonly state: 'visible' | 'open' | 'aborted' | 'marker'
-  /** Decoded only if outputs are linked to inputs by something other than a unique key. */
-  readonly fields?: ScenarioFields | undefined
-}
-
-/** The records that a partition has received since the run began. */
-export interface TopicLog extends TopicPartition {
+interface ListedPartition extends TopicPartition {
+  readonly leaderId: number
   readonly replicas: readonly number[]
-  readonly from: number
-  readonly end: number
-  readonly records: readonly LoggedRecord[]
+  readonly isr: readonly number[]
 }
 
 interface LogSource {
@@ -37,25 +25,26 @@ interface LogSource {
   readonly signal: AbortSignal
 }
 
-/** By `partitionName`. */
-export type Offsets = ReadonlyMap<string, number>
-
 /** Excludes the internal topics of Kafka and the schema registry. */
-export async function allPartitions(client: KafkaClient) {
+export async function listUserPartitions(client: KafkaClient): Promise<ListedPartition[]> {
   const topics = (await listTopics(client)).filter(({ name }) => !name.startsWith('_'))
   return topics.flatMap(({ name, partitions }) => partitions.map(it => ({ ...it, topic: name })))
 }
 
 /** Omits partitions whose leader does not respond. */
-export async function endsOf(client: KafkaClient, partitions: readonly TopicPartition[], timeoutMs: number): Promise<Offsets> {
+export async function readEndOffsets(
+  client: KafkaClient,
+  partitions: readonly TopicPartition[],
+  timeoutMs: number,
+): Promise<Offsets> {
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, at: 'latest' as const }))
   const results = (await listOffsets(client, queries, { timeoutMs })).filter(it => it.error === 'NONE')
   return new Map(results.map(it => [partitionName(it.topic, it.partition), it.offset]))
 }
 
-export async function allEnds(client: KafkaClient): Promise<Offsets> {
-  const partitions = await allPartitions(client)
-  const ends = await endsOf(client, partitions, 30_000)
+export async function readAllEndOffsets(client: KafkaClient): Promise<Offsets> {
+  const partitions = await listUserPartitions(client)
+  const ends = await readEndOffsets(client, partitions, 30_000)
   const silent = partitions.map(it => partitionName(it.topic, it.partition)).find(name => !ends.has(name))
   if (silent !== undefined) throw new Error(`${silent} has no leader that responds`)
   return ends
@@ -73,19 +62,19 @@ export async function readLogs(
   const { client, signal } = source
   const logs: TopicLog[] = []
   let room = 2 * recordsMax
-  for (const [topic, partitions] of groupedBy(await allPartitions(client), it => it.topic)) {
+  for (const [topic, partitions] of groupedBy(await listUserPartitions(client), it => it.topic)) {
     const view = { topic, isolation: 'read-uncommitted' } as const
     const numbers = partitions.map(it => it.partition)
     const ends = await lookUpOffsets(source, view, numbers, 'latest')
-    const own = partitions.map(({ partition, replicas }, index) => {
+    const topicLogs = partitions.map(({ partition, replicas }, index) => {
       const from = starts.get(partitionName(topic, partition)) ?? 0
       return { topic, partition, replicas, from, end: ends[index] ?? 0, records: [] as LoggedRecord[] }
     })
     await new TopicReader(client, view).readRanges({
-      ranges: own.map(({ partition, from, end }) => readRange({ partition, fromOffset: from, toOffset: end })),
+      ranges: topicLogs.map(({ partition, from, end }) => readRange({ partition, fromOffset: from, toOffset: end })),
       signal,
       async onChunk({ partition, from, to, batches }) {
-        const records = own[numbers.indexOf(partition)]?.records ?? []
+        const records = topicLogs[numbers.indexOf(partition)]?.records ?? []
         for (const batch of batches) {
           if (isDamaged(batch)) throw new Error(`${partitionName(topic, partition)} is damaged at ${batch.firstOffset}`)
           const inRange = (await readBatch(batch, client, findReader(topic))).filter(it => it.offset >= from && it.offset < to)
@@ -96,7 +85,7 @@ export async function readLogs(
         return true
       },
     })
-    logs.push(...own)
+    logs.push(...topicLogs)
   }
   return logs
 }

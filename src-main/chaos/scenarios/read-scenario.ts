@@ -40,7 +40,7 @@ export function readScenario(text: string, name = 'Scenario', guarantee?: Guaran
   if (problem !== undefined) return { scenario: undefined, problems: [problem] }
   const errors: FieldError[] = []
   try {
-    const scenario = scenarioOf(new Fields(document.toJS(), [], 'A scenario'), name, guarantee, errors)
+    const scenario = readScenarioFields(new Fields(document.toJS(), [], 'A scenario'), name, guarantee, errors)
     if (errors.length === 0) return { scenario, problems: [], warnings }
   } catch (thrown) {
     errors.push(thrown instanceof FieldError ? thrown : new FieldError([], messageOf(thrown)))
@@ -49,6 +49,7 @@ export function readScenario(text: string, name = 'Scenario', guarantee?: Guaran
   return { scenario: undefined, problems: problems.toSorted((a, b) => a.line - b.line) }
 }
 
+/** What the top of the file declares, against which its feeds, faults and expectations are checked. */
 interface Declared {
   readonly format: number
   readonly guarantee: Guarantee
@@ -81,7 +82,7 @@ function requireFormat2(entry: Fields, format: number, features: readonly string
   if (used !== undefined && format < 2) entry.refuse(used, `"${used}" needs "format: 2" at the top of the file.`)
 }
 
-function formatOf(file: Fields): number {
+function readFormat(file: Fields): number {
   const format = file.whole('format', 1, 1_000, 1)
   if (format > newestFormat) file.refuse('format', `This scenario has format ${format}, which needs a newer Brokerbench.`)
   for (const name of ['reset', 'result'])
@@ -92,13 +93,13 @@ function formatOf(file: Fields): number {
 }
 
 /** Errors in list entries are collected in `errors`; all others are thrown. */
-function scenarioOf(file: Fields, name: string, requested: Guarantee | undefined, errors: FieldError[]): Scenario {
-  const format = formatOf(file)
+function readScenarioFields(file: Fields, name: string, requested: Guarantee | undefined, errors: FieldError[]): Scenario {
+  const format = readFormat(file)
   const guarantee = file.word('guarantee', guarantees, 'at-least-once')
   const brokers = file.whole('brokers', 1, brokersMax, defaultBrokers)
-  const topics = topicsOf(file.fields('topics', '"topics"'), brokers)
+  const topics = readTopics(file.fields('topics', '"topics"'), brokers)
   const declared = { format, guarantee: requested ?? guarantee, brokers, topics: topics.map(topic => topic.name) }
-  const each = <T>(list: string, what: string, read: (entry: Fields, declared: Declared) => T): T[] =>
+  const readEach = <T>(list: string, what: string, read: (entry: Fields, declared: Declared) => T): T[] =>
     file.list(list).flatMap((entry, index) => {
       try {
         return [read(new Fields(entry, [list, index], what), declared)]
@@ -108,13 +109,14 @@ function scenarioOf(file: Fields, name: string, requested: Guarantee | undefined
         return []
       }
     })
-  const feeds = each('feed', 'A feed', feedOf)
-  const faults = each('faults', 'A fault', faultOf)
-  const expectations = each('expect', 'An expectation', expectationOf)
+  const feeds = readEach('feed', 'A feed', readFeed)
+  const faults = readEach('faults', 'A fault', readFault)
+  const expectations = readEach('expect', 'An expectation', readExpectation)
   if (file.list('expect').length === 0) file.refuse('expect', 'A scenario needs "expect", with an entry such as "- never: lost".')
-  if (feeds.reduce((sum, it) => sum + ('rate' in it ? (it.rate * it.forMs) / 1_000 : 1), 0) > recordsMax)
+  const fedRecords = feeds.reduce((sum, it) => sum + ('rate' in it ? (it.rate * it.forMs) / 1_000 : 1), 0)
+  if (fedRecords > recordsMax)
     file.refuse('feed', `A scenario can compare at most ${formatCount(recordsMax)} records, and this feeds more.`)
-  const lengthMs = lengthOf(file, feeds, faults)
+  const lengthMs = readLength(file, feeds, faults)
   // Surplus output is harmless if an exactly-once scenario is run for at-least-once.
   const allowsSurplus = format >= 3 && guarantee === 'exactly-once' && requested === 'at-least-once'
   const required = expectations.filter(it => !allowsSurplus || (it.kind !== 'duplicated' && it.kind !== 'read-aborted'))
@@ -126,13 +128,11 @@ function scenarioOf(file: Fields, name: string, requested: Guarantee | undefined
     title: file.text('title', name),
     about: file.text('about', '').trim(),
     correct: file.text('correct', file.text('careful', '')).trim(),
-    catches: Array.isArray(file.values['catches'])
-      ? file.list('catches').map(String)
-      : [file.text('catches', '').trim()].filter(it => it !== ''),
+    catches: readCatches(file),
     restarts: file.flag('restart'),
-    link: file.has('link') ? (parseLink(file.text('link')) ?? file.refuse('link', `"link" must be ${linkSyntax}.`)) : undefined,
+    link: readLink(file),
     brokers,
-    properties: settingsOf(file.fields('properties', '"properties"'), serverProperties, (key, value) =>
+    properties: readSettings(file.fields('properties', '"properties"'), serverProperties, (key, value) =>
       serverPropertiesProblem({ [key]: value }),
     ),
     topics,
@@ -146,9 +146,22 @@ function scenarioOf(file: Fields, name: string, requested: Guarantee | undefined
   }
 }
 
+/** `catches` may be a list or a single text. */
+function readCatches(file: Fields): string[] {
+  if (Array.isArray(file.values['catches'])) return file.list('catches').map(String)
+  const text = file.text('catches', '').trim()
+  return text === '' ? [] : [text]
+}
+
+function readLink(file: Fields): Scenario['link'] {
+  if (!file.has('link')) return undefined
+  return parseLink(file.text('link')) ?? file.refuse('link', `"link" must be ${linkSyntax}.`)
+}
+
+/** By default, a scenario ends this long after its last feed or fault. */
 const afterLastMs = 3_000
 
-function lengthOf(file: Fields, feeds: readonly ScenarioFeed[], faults: readonly PlannedFault[]): number {
+function readLength(file: Fields, feeds: readonly ScenarioFeed[], faults: readonly PlannedFault[]): number {
   const lastMs = Math.max(0, ...feeds.map(it => it.atMs + ('forMs' in it ? it.forMs : 0)), ...faults.map(it => it.untilMs))
   const lengthMs = file.timeMs('length', lastMs + afterLastMs)
   if (lengthMs > faultMaxMs) file.refuse('faults', 'A scenario may last at most one hour.')
@@ -158,17 +171,18 @@ function lengthOf(file: Fields, feeds: readonly ScenarioFeed[], faults: readonly
 
 type Check = (name: string, value: string) => string | undefined
 
-function settingsOf(settings: Fields, known: readonly { readonly name: string }[], problemOf: Check): Record<string, string> {
+function readSettings(settings: Fields, known: readonly { readonly name: string }[], findProblem: Check): Record<string, string> {
   const knownNames = known.map(it => it.name)
   const checked = (name: string) => {
-    const problem = problemOf(name, settings.text(name))
+    const problem = findProblem(name, settings.text(name))
     if (problem === undefined) return [name, settings.text(name)] as const
-    return settings.refuse(name, `${problem.replace(/\.$/, '')}.${knownNames.includes(name) ? '' : didYouMean(name, knownNames)}`)
+    const suggestion = knownNames.includes(name) ? '' : didYouMean(name, knownNames)
+    return settings.refuse(name, `${problem.replace(/\.$/, '')}.${suggestion}`)
   }
   return Object.fromEntries(Object.keys(settings.values).map(checked))
 }
 
-function topicsOf(all: Fields, brokers: number): ScenarioTopic[] {
+function readTopics(all: Fields, brokers: number): ScenarioTopic[] {
   return Object.keys(all.values).map(name => {
     if (!topicName.safeParse(name).success || name.startsWith('_'))
       all.refuse(name, 'The name of a topic has letters, digits, dots, hyphens and underscores, and no underscore first.')
@@ -176,13 +190,13 @@ function topicsOf(all: Fields, brokers: number): ScenarioTopic[] {
     return {
       name,
       partitions: topic.whole('partitions', 1, 1_000, 3),
-      replicas: replicasOf(topic, brokers),
-      configs: settingsOf(topic.fields('configs', '"configs"'), topicConfigs, topicConfigProblem),
+      replicas: readReplicas(topic, brokers),
+      configs: readSettings(topic.fields('configs', '"configs"'), topicConfigs, topicConfigProblem),
     }
   })
 }
 
-function replicasOf(topic: Fields, brokers: number): ScenarioTopic['replicas'] {
+function readReplicas(topic: Fields, brokers: number): ScenarioTopic['replicas'] {
   if (!Array.isArray(topic.values['replicas'])) return topic.whole('replicas', 1, brokers, Math.min(3, brokers))
   const given = topic.list('replicas')
   const ids = new Set(given.filter((id): id is number => Number.isInteger(id) && Number(id) >= 1 && Number(id) <= brokers))
@@ -190,24 +204,24 @@ function replicasOf(topic: Fields, brokers: number): ScenarioTopic['replicas'] {
   return topic.refuse('replicas', `"replicas" must name different brokers from 1 to ${brokers}.`)
 }
 
-function topicAt(entry: Fields, name: string, { topics }: Declared, topic = entry.text(name)): string {
+function readTopicName(entry: Fields, name: string, { topics }: Declared, topic = entry.text(name)): string {
   return topics.includes(topic) ? topic : entry.refuse(name, `"${topic}" is not among the "topics".${didYouMean(topic, topics)}`)
 }
 
-function topicsAt(entry: Fields, name: string, declared: Declared): string[] {
+function readTopicNames(entry: Fields, name: string, declared: Declared): string[] {
   const given = Array.isArray(entry.values[name]) ? entry.list(name).map(String) : [entry.text(name)]
   if (given.length === 0) entry.refuse(name, `"${name}" must name a topic.`)
-  return given.map(topic => topicAt(entry, name, declared, topic))
+  return given.map(topic => readTopicName(entry, name, declared, topic))
 }
 
-function feedOf(entry: Fields, declared: Declared): ScenarioFeed {
+function readFeed(entry: Fields, declared: Declared): ScenarioFeed {
   entry.only(
     entry.has('poison')
       ? ['topic', 'at', 'poison']
       : ['topic', 'at', 'rate', 'for', 'value', 'keys', 'aborted', 'backlog', 'poison'],
   )
   requireFormat2(entry, declared.format, ['keys', 'aborted', 'backlog'])
-  const common = { topic: topicAt(entry, 'topic', declared), atMs: entry.timeMs('at', 0) }
+  const common = { topic: readTopicName(entry, 'topic', declared), atMs: entry.timeMs('at', 0) }
   if (entry.has('poison')) return { ...common, poison: entry.text('poison') }
   return {
     ...common,
@@ -220,10 +234,10 @@ function feedOf(entry: Fields, declared: Declared): ScenarioFeed {
   }
 }
 
-function faultOf(entry: Fields, declared: Declared): PlannedFault {
+function readFault(entry: Fields, declared: Declared): PlannedFault {
   const atMs = entry.timeMs('at')
   requireFormat2(entry, declared.format, ['application', 'when'])
-  const trigger = triggerOf(entry, declared)
+  const trigger = readTrigger(entry, declared)
   if (entry.has('application')) {
     const application = entry.word('application', applicationFaults)
     if (application === 'replace' && declared.format < 3)
@@ -232,8 +246,8 @@ function faultOf(entry: Fields, declared: Declared): PlannedFault {
     entry.only(['at', 'application', 'when', ...(trigger ? ['topic'] : []), ...(hasDuration ? ['for'] : [])])
     return { atMs, untilMs: atMs + entry.timeMs('for', 0), trigger, application }
   }
-  const { fault, warning } = checkedAt(entry)
-  if (fault.topic !== undefined) topicAt(entry, 'topic', declared)
+  const { fault, warning } = readClusterFault(entry)
+  if (fault.topic !== undefined) readTopicName(entry, 'topic', declared)
   if (fault.broker !== undefined) entry.whole('broker', 1, declared.brokers)
   if (fault.cut !== 'all' && fault.cut?.some(id => id < 1 || id > declared.brokers) === true)
     entry.refuse('cut', `"cut" must name brokers from 1 to ${declared.brokers}.`)
@@ -243,17 +257,17 @@ function faultOf(entry: Fields, declared: Declared): PlannedFault {
   return { atMs, untilMs: atMs + (fault.for === undefined ? 0 : faultDurationMs(fault)), trigger, fault, warning }
 }
 
-function triggerOf(entry: Fields, declared: Declared): Trigger | undefined {
+function readTrigger(entry: Fields, declared: Declared): Trigger | undefined {
   if (!entry.has('when')) return undefined
   const event = entry.word('when', protocolEvents)
   // In a fault on the cluster, `topic` belongs to the fault.
   const isSelective = entry.has('topic') && entry.has('application')
   if (isSelective && event.endsWith('transaction-end')) entry.refuse('topic', `"${event}" cannot be limited to a topic.`)
   const isFirst = declared.format >= 3 && entry.timeMs('at') === 0
-  return { event, topic: isSelective ? topicAt(entry, 'topic', declared) : undefined, isFirst }
+  return { event, topic: isSelective ? readTopicName(entry, 'topic', declared) : undefined, isFirst }
 }
 
-function checkedAt(entry: Fields): NormalizedFault {
+function readClusterFault(entry: Fields): NormalizedFault {
   const { at: _, when: __, ...given } = entry.values
   try {
     return validateFault(given)
@@ -271,37 +285,40 @@ const expectationNames = {
   writable: ['writable', 'within'],
 }
 
-function expectationOf(entry: Fields, declared: Declared): Expectation {
+function readExpectation(entry: Fields, declared: Declared): Expectation {
   entry.only([...new Set(Object.values(expectationNames).flat())])
-  const [kind, itsNames = []] = Object.entries(expectationNames).find(([name]) => entry.has(name)) ?? []
-  if (kind === undefined) entry.refuse('', `An expectation needs one of ${Object.keys(expectationNames).join(', ')}.`)
-  entry.only(itsNames)
-  if (kind === 'never') return harmOf(entry, declared)
+  const kinds = Object.keys(expectationNames) as (keyof typeof expectationNames)[]
+  const kind = kinds.find(name => entry.has(name))
+  if (kind === undefined) entry.refuse('', `An expectation needs one of ${kinds.join(', ')}.`)
+  entry.only(expectationNames[kind])
+  if (kind === 'never') return readNeverExpectation(entry, declared)
   if (kind === 'group')
     return { kind, group: entry.text('group'), under: entry.whole('under', 1, 1e9), withinMs: entry.timeMs('within') }
   if (kind === 'writable')
     return {
       kind,
-      topics: entry.values[kind] === 'all' ? undefined : topicsAt(entry, kind, declared),
+      topics: entry.values[kind] === 'all' ? undefined : readTopicNames(entry, kind, declared),
       withinMs: entry.timeMs('within'),
     }
   const usual = declared.format === 1 || declared.guarantee === 'exactly-once' ? 'once' : 'at-least-once'
   const isOnce = entry.word('times', ['once', 'at-least-once'], usual) === 'once'
-  return { kind: 'keys', ...flowOf(entry, 'keys', 'reach', declared), isOnce }
+  return { kind: 'keys', ...readFlow(entry, 'keys', 'reach', declared), isOnce }
 }
 
-function harmOf(entry: Fields, declared: Declared): Expectation {
+function readNeverExpectation(entry: Fields, declared: Declared): Expectation {
   const kind = entry.word('never', [...recordHarms, ...flowHarms])
-  if (kind === 'lost' || kind === 'dropped' || kind === 'duplicated')
-    return { kind, topics: entry.only(['never', 'topic']).has('topic') ? topicsAt(entry, 'topic', declared) : undefined }
+  if (kind === 'lost' || kind === 'dropped' || kind === 'duplicated') {
+    entry.only(['never', 'topic'])
+    return { kind, topics: entry.has('topic') ? readTopicNames(entry, 'topic', declared) : undefined }
+  }
   if (declared.format < 2) entry.refuse('never', `"${kind}" needs "format: 2" at the top of the file.`)
   entry.only(['never', 'from', 'to', ...(kind === 'committed-early' ? ['group'] : [])])
-  const flow = flowOf(entry, 'from', 'to', declared)
+  const flow = readFlow(entry, 'from', 'to', declared)
   return kind === 'committed-early' ? { kind, ...flow, group: entry.text('group') } : { kind, ...flow }
 }
 
-function flowOf(entry: Fields, input: string, output: string, declared: Declared): { from: string; to: string } {
-  const from = topicAt(entry, input, declared)
-  const to = topicAt(entry, output, declared)
+function readFlow(entry: Fields, input: string, output: string, declared: Declared): { from: string; to: string } {
+  const from = readTopicName(entry, input, declared)
+  const to = readTopicName(entry, output, declared)
   return from === to ? entry.refuse(output, `"${output}" must name a different topic than "${input}".`) : { from, to }
 }

@@ -39,7 +39,7 @@ function decodePart(decoding: Decoding, part: 'key' | 'value' | 'header', bytes:
   }
 }
 
-/** `strings` collects the paths of JSON strings. */
+/** Adds the text of a key, value or header, and its scalar fields if it is JSON. `strings` collects the paths of JSON strings. */
 export function addPart(fields: Map<string, string>, path: string, text: string | undefined, strings?: Set<string>): void {
   if (text === undefined) return
   fields.set(path, text)

@@ -20,7 +20,7 @@ export interface Attempt {
   readonly observed?: BaselineRun | undefined
 }
 
-export const nameOf = ({ name, scenario }: NamedScenario): string => name ?? scenario.title
+export const getScenarioName = ({ name, scenario }: NamedScenario): string => name ?? scenario.title
 
 /** Runs the scenarios in order. A cluster that starts badly is replaced once, and never keeps the other scenarios from running. */
 export async function runSuite(
@@ -41,7 +41,7 @@ export async function runSuite(
     if (signal.aborted || (attempt?.wasStarted && attempt.report.startedAtMs === null && reports.size === 1)) break
   }
   if (reports.size === 0) throw errors[0] ?? new Error('the run was interrupted')
-  const notRun = scenarios.filter(it => !reports.has(it) && !reasons.has(it)).map(nameOf)
-  const skipped = [...reasons].map(([named, reason]) => ({ name: nameOf(named), reason }))
+  const notRun = scenarios.filter(it => !reports.has(it) && !reasons.has(it)).map(getScenarioName)
+  const skipped = [...reasons].map(([named, reason]) => ({ name: getScenarioName(named), reason }))
   return { ...summarizeSuite([...reports.values()], notRun), skipped }
 }

@@ -19,12 +19,19 @@ import { type ApplicationControl, expireSessions } from './application-faults.ts
 import { collectOutputs, type ObservedResult, trackChanges } from './baseline/run-result.ts'
 import type { InputSource } from './feed.ts'
 import { Measures } from './measures.ts'
-import { allEnds, allPartitions, type TopicLog, type Offsets, readLogs } from './read-logs.ts'
+import { readAllEndOffsets, listUserPartitions, readLogs } from './read-logs.ts'
 import { createScenarioFieldReader, type ScenarioFieldReader } from './record-fields.ts'
 import { withOutcome } from './report.ts'
-import { type Expectation, groupsOf, recordsMax, type Scenario, type ScenarioTopic, titleOf } from './scenario.ts'
+import {
+  type Expectation,
+  listExpectedGroups,
+  recordsMax,
+  type Scenario,
+  type ScenarioTopic,
+  describeExpectation,
+} from './scenario.ts'
 import { planFaults, ScenarioTimeline } from './timeline.ts'
-import { type RunEvidence, partitionKey, readRunEvidence } from './verdicts/run-evidence.ts'
+import { type RunEvidence, partitionKey, readRunEvidence, type TopicLog, type Offsets } from './verdicts/run-evidence.ts'
 import { applyTimeout, judge } from './verdicts/judge.ts'
 import { loadSampleEveryMs, OverloadDetector, sampleLoad } from './verdicts/overload.ts'
 import { type Evidence, inconclusive, type ScenarioVerdict, waiting } from './verdicts/verdict.ts'
@@ -81,7 +88,7 @@ export class ScenarioRun {
   constructor(options: RunOptions) {
     this.#options = options
     this.#tools = openRunTools(options.brokers, this.#abort.signal)
-    this.#client = clientOf(this.#tools)
+    this.#client = createExemptClient(this.#tools)
     const loadTimer = setInterval(() => this.overload.add(sampleLoad()), loadSampleEveryMs)
     this.#tools.atEnd(async () => clearInterval(loadTimer))
     this.ended = this.#run()
@@ -106,12 +113,12 @@ export class ScenarioRun {
     const clock = this.#timeline?.clock
     const elapsedMs = this.#tookMs ?? clock?.elapsedMs ?? 0
     const waitedMs = clock === undefined || this.#phase !== 'running' ? 0 : elapsedMs - clock.positionMs
-    const faults = (this.#timeline?.faults ?? planFaults(scenario)).map(it =>
-      it.state === 'planned' ? { ...it, fromMs: it.fromMs + waitedMs, untilMs: it.untilMs + waitedMs } : it,
+    const faults = (this.#timeline?.faults ?? planFaults(scenario)).map(fault =>
+      fault.state === 'planned' ? { ...fault, fromMs: fault.fromMs + waitedMs, untilMs: fault.untilMs + waitedMs } : fault,
     )
-    const expectations = scenario.expectations.map((it, index) => {
-      const { awaited: _, ...verdict } = this.overload.review(this.#verdicts?.[index] ?? this.#describeProgress(it))
-      return { title: titleOf(it), ...verdict }
+    const expectations = scenario.expectations.map((expectation, index) => {
+      const { awaited: _, ...verdict } = this.overload.review(this.#verdicts?.[index] ?? this.#describeProgress(expectation))
+      return { title: describeExpectation(expectation), ...verdict }
     })
     const run = {
       name,
@@ -141,11 +148,11 @@ export class ScenarioRun {
     const { scenario, brokers, application, prepared, loadSource, startTimeoutMs = 0, say = () => undefined } = this.#options
     const tools = this.#tools
     const client = this.#client
-    const existing = await createMissing(client, scenario.topics)
+    const existing = await createMissingTopics(client, scenario.topics)
     if (existing.length > 0) this.notes.push(`These topics already existed, and kept their settings: ${existing.join(', ')}.`)
-    await untilInSync(tools, client, scenario.topics)
-    const starts = await allEnds(client)
-    const history = this.#historyReader(await allPartitions(client), starts)
+    await waitUntilInSync(tools, client, scenario.topics)
+    const starts = await readAllEndOffsets(client)
+    const history = this.#createHistoryReader(await listUserPartitions(client), starts)
     await brokers.faults.keepJournal(this.#memory)
     await prepared?.(tools, client)
     const source = await loadSource?.()
@@ -165,17 +172,17 @@ export class ScenarioRun {
     })
     this.#timeline = timeline
     this.#phase = 'running'
-    const groups = groupsOf(scenario)
+    const groups = listExpectedGroups(scenario)
     this.#measures = new Measures({ tools, client, journal, starts, groups }, timeline.clock.startMs)
     await timeline.play(error => this.stop(messageOf(error)))
     if (timeline.feeder.ranOut) this.notes.push('The input records ran out before the timeline ended. Supply more of them.')
     this.#phase = 'judging'
     say('The timeline has ended. Comparing the logs with what was sent.')
-    await untilInSync(tools, client, scenario.topics)
+    await waitUntilInSync(tools, client, scenario.topics)
     await this.#judge(client, timeline, starts, history)
   }
 
-  #historyReader(partitions: readonly TopicPartition[], starts: Offsets): () => RunEvidence {
+  #createHistoryReader(partitions: readonly TopicPartition[], starts: Offsets): () => RunEvidence {
     const byKey = new Map(partitions.map(it => [partitionKey(it), starts.get(partitionName(it.topic, it.partition)) ?? 0]))
     return () => {
       if (this.#journal.hasOverflowed)
@@ -188,13 +195,15 @@ export class ScenarioRun {
   #createFieldReaders(): (topic: string) => ScenarioFieldReader | undefined {
     const { scenario, registry, loadSource } = this.#options
     const readers = new Map<string, ScenarioFieldReader>()
-    const findReader = (topic: string) =>
-      readers.get(topic) ?? readers.set(topic, createScenarioFieldReader(topic, registry)).get(topic)
+    const findReader = (topic: string) => {
+      if (!readers.has(topic)) readers.set(topic, createScenarioFieldReader(topic, registry))
+      return readers.get(topic)
+    }
     if (scenario.inputSize !== undefined) return findReader
-    const hasUniqueKeys =
-      loadSource === undefined && scenario.feeds.length > 0 && scenario.feeds.every(it => 'poison' in it || it.keys === undefined)
-    if (scenario.link === undefined && (hasUniqueKeys || (scenario.format === 1 && loadSource === undefined)))
-      return () => undefined
+    const hasUniqueKeys = scenario.feeds.length > 0 && scenario.feeds.every(it => 'poison' in it || it.keys === undefined)
+    const hasGeneratedInput = loadSource === undefined
+    const areKeysEnough = hasGeneratedInput && (hasUniqueKeys || scenario.format === 1)
+    if (scenario.link === undefined && areKeysEnough) return () => undefined
     const topics = scenario.expectations.flatMap(it => ('from' in it ? [it.from, it.to] : []))
     return topic => (topics.includes(topic) ? findReader(topic) : undefined)
   }
@@ -222,10 +231,15 @@ export class ScenarioRun {
     const { expectations, timeoutMs } = scenario
     const readers = this.#createFieldReaders()
     const endMs = Date.now()
-    const fixed = { endMs, ends: await allEnds(client), startMs: timeline.clock.startMs, disruptions: timeline.disruptions }
+    const fixed = {
+      endMs,
+      ends: await readAllEndOffsets(client),
+      startMs: timeline.clock.startMs,
+      disruptions: timeline.disruptions,
+    }
     let fewestAwaited = Number.POSITIVE_INFINITY
     let progressMs = endMs
-    for (; ; await pause(judgeEveryMs, undefined, { signal: this.#abort.signal })) {
+    for (;;) {
       const observed = {
         ...fixed,
         nowMs: Date.now(),
@@ -237,6 +251,7 @@ export class ScenarioRun {
       }
       const evidence: Evidence = { ...observed, result: await this.#observeResult(observed.logs) }
       this.evidence = evidence
+      // The inputs are read again, so that they include the input of every output in the evidence.
       const logs = expectations.some(it => 'from' in it)
         ? await readLogs({ client, signal: this.#abort.signal }, starts, readers)
         : evidence.logs
@@ -250,6 +265,7 @@ export class ScenarioRun {
         .map(it => applyTimeout(it, wait))
         .map(it => (it.state === 'met' && doubt !== undefined ? { ...it, ...inconclusive(doubt) } : it))
       if (this.#verdicts.every(it => it.state !== 'waiting')) return
+      await pause(judgeEveryMs, undefined, { signal: this.#abort.signal })
     }
   }
 
@@ -267,7 +283,7 @@ export class ScenarioRun {
 }
 
 /** Creates a client whose client id is exempt from faults. */
-function clientOf({ brokers, bootstrap, atEnd }: RunTools): KafkaClient {
+function createExemptClient({ brokers, bootstrap, atEnd }: RunTools): KafkaClient {
   const sasl = localSaslCredentials(brokers.shape.security)
   const options = { bootstrap, clientId: 'brokerbench', requestTimeoutMs: 5_000, ...(sasl && { sasl }) }
   const client = createClient(options, nodeEnv({ logger: { write: () => undefined } }))
@@ -276,7 +292,7 @@ function clientOf({ brokers, bootstrap, atEnd }: RunTools): KafkaClient {
 }
 
 /** Returns the names of the topics that already exist. */
-async function createMissing(client: KafkaClient, topics: readonly ScenarioTopic[]): Promise<string[]> {
+async function createMissingTopics(client: KafkaClient, topics: readonly ScenarioTopic[]): Promise<string[]> {
   const wanted = topics.map(({ name, partitions, replicas, configs }) =>
     typeof replicas === 'number'
       ? { name, configs, partitions, replicationFactor: replicas }
@@ -289,10 +305,11 @@ async function createMissing(client: KafkaClient, topics: readonly ScenarioTopic
 }
 
 /** A log that is compared before its replicas are in sync may still be truncated. */
-function untilInSync(tools: RunTools, client: KafkaClient, topics: readonly ScenarioTopic[]): Promise<true> {
+function waitUntilInSync(tools: RunTools, client: KafkaClient, topics: readonly ScenarioTopic[]): Promise<true> {
   return waitFor(tools, 'a cluster with all replicas in sync', async () => {
-    const partitions = await allPartitions(client).catch(() => undefined)
+    const partitions = await listUserPartitions(client).catch(() => undefined)
     const hasAll = topics.every(({ name }) => partitions?.some(it => it.topic === name))
-    return (hasAll && partitions?.every(it => it.leaderId >= 0 && it.isr.length === it.replicas.length)) || undefined
+    const areInSync = partitions?.every(it => it.leaderId >= 0 && it.isr.length === it.replicas.length)
+    return hasAll && areInSync ? true : undefined
   })
 }

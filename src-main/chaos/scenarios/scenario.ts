@@ -1,6 +1,7 @@
 import type { NormalizedFault } from '../../../broker-core/traffic/faults/error-rules.ts'
 import type { ProtocolEvent } from '../../../broker-core/traffic/journal/request-hold.ts'
 import { durationText } from '../../shared/text/amounts.ts'
+import { formatList } from '../../shared/text/lists.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { ExpectedPart } from './baseline/expected-result.ts'
 import type { ScenarioLink } from './link-field.ts'
@@ -121,14 +122,13 @@ export type Expectation =
 
 export type ExpectationOf<Kind> = Expectation & { readonly kind: Kind }
 
-export const groupsOf = ({ expectations }: Pick<Scenario, 'expectations'>): string[] => [
+export const listExpectedGroups = ({ expectations }: Pick<Scenario, 'expectations'>): string[] => [
   ...new Set(expectations.flatMap(it => ('group' in it ? [it.group] : []))),
 ]
 
-export const inWords = (names: readonly string[]): string =>
-  names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
+export const formatFullList = (names: readonly string[]): string => formatList(names, Infinity)
 
-export function titleOf(it: Expectation): string {
+export function describeExpectation(it: Expectation): string {
   switch (it.kind) {
     case 'baseline':
       return 'The application has a stable result without faults'
@@ -145,9 +145,9 @@ export function titleOf(it: Expectation): string {
     case 'group':
       return `The lag of ${it.group} is below ${formatCount(it.under)} within ${durationText(it.withinMs)}`
     case 'writable':
-      return `${inWords(it.topics ?? ['All topics'])} accept${it.topics?.length === 1 ? 's' : ''} records again within ${durationText(it.withinMs)}`
+      return `${formatFullList(it.topics ?? ['All topics'])} accept${it.topics?.length === 1 ? 's' : ''} records again within ${durationText(it.withinMs)}`
     default:
-      return it.topics === undefined ? harmTitles[it.kind] : `${harmTitles[it.kind]} in ${inWords(it.topics)}`
+      return it.topics === undefined ? harmTitles[it.kind] : `${harmTitles[it.kind]} in ${formatFullList(it.topics)}`
   }
 }
 

@@ -6,7 +6,7 @@ import { removeOrphanedData, startInTemporaryData, type TemporaryData } from '..
 import { startGuard } from '../../base/process/child-processes.ts'
 import { ApplicationRun } from '../../chaos/scenarios/application-run.ts'
 import { type RenamableScenario, runWithBaseline } from '../../chaos/scenarios/baseline/run-with-baseline.ts'
-import { groupsOf } from '../../chaos/scenarios/scenario.ts'
+import { listExpectedGroups } from '../../chaos/scenarios/scenario.ts'
 import { type Report, reportedFinding, type SuiteReport, toOneLine } from '../../chaos/scenarios/report.ts'
 import { type Attempt, type NamedScenario, runSuite } from '../../chaos/scenarios/run-suite.ts'
 import { sessionSecrets } from '../../settings/secret-store.ts'
@@ -99,7 +99,7 @@ async function runWithApplication(named: NamedScenario, { mainFolder, options, i
     const registry = { ...addressInUrl(app.registryUrl ?? ''), writeGuard: allowWrites }
     await input?.registerSchemas(registry, folder)
     const loadSource = input && (() => input.createSource(registry, named.scenario.link))
-    const group = options.names.group ?? groupsOf(named.scenario)[0] ?? 'billing'
+    const group = options.names.group ?? listExpectedGroups(named.scenario)[0] ?? 'billing'
     const own = { ...options, group, restarts: options.restarts || named.restartsAfterCrash === true }
     const run = new ApplicationRun({ ...named, ...own, brokers, guard, variables, write, registry, loadSource })
     const report = { ...(await outcomeOf(run, app, signal)), about: named.scenario.about, version }

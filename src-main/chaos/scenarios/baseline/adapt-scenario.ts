@@ -48,7 +48,7 @@ const findFaultObstacle = (planned: PlannedFault, baseline: ScenarioBaseline): s
 function findMissingTraffic({ fault, trigger }: PlannedFault, baseline: ScenarioBaseline): string | undefined {
   const { input, output, commits, usesTransactions } = baseline
   const event = trigger?.event ?? ''
-  const targetsOutput = (fault?.topic ?? input) !== input
+  const targetsOutput = fault?.topic !== undefined && fault.topic !== input
   const needsOutput = event.endsWith('produce') || fault?.api === 'Produce' || targetsOutput
   const needsTransactions = event.endsWith('transaction-end') || fault?.api === 'EndTxn'
   if (needsOutput && output === undefined) return 'The application produces no records.'

@@ -2,9 +2,9 @@
 import { plural } from '../../../shared/text/numbers.ts'
 import type { Scenario, SteadyFeed } from '../scenario.ts'
 import { isOnlyProducing } from './judge-baseline.ts'
-import type { RunEvidence } from '../verdicts/run-evidence.ts'
+import { type RunEvidence, listLoggedRecords } from '../verdicts/run-evidence.ts'
 import { linkRecords } from '../verdicts/link-records.ts'
-import { type Evidence, recordsIn } from '../verdicts/verdict.ts'
+import type { Evidence } from '../verdicts/verdict.ts'
 import { type ExpectedPart, expectPart } from './expected-result.ts'
 import { commandPart, isStreamsTopic, listEntries } from './run-result.ts'
 
@@ -122,7 +122,7 @@ function combineRuns(
   traits: Observation['traits'],
   mainPart: string,
 ): ScenarioBaseline | string {
-  const inputs = recordsIn(first.evidence.logs, 'visible', traits.input ?? '').map(it => it.record.fields ?? new Map())
+  const inputs = listLoggedRecords(first.evidence.logs, 'visible', traits.input ?? '').map(it => it.record.fields ?? new Map())
   const parts: ExpectedPart[] = []
   const notes: string[] = []
   for (const name of new Set([...listPartNames(first), ...listPartNames(second)])) {
@@ -208,7 +208,7 @@ function findGroupType({ fetched, assignments }: RunEvidence): ScenarioBaseline[
 /** Prefers an output topic that the scenario names, and otherwise the one with the most records. */
 function findOutputTopic({ logs }: Evidence, scenario: Scenario): string | undefined {
   const isOutput = (topic: string) => !scenario.feeds.some(it => it.topic === topic) && !isStreamsTopic(topic)
-  const countRecords = (topic: string) => recordsIn(logs, 'visible', topic).length
+  const countRecords = (topic: string) => listLoggedRecords(logs, 'visible', topic).length
   const topics = [...new Set(logs.map(it => it.topic))]
   const outputs = topics.filter(it => isOutput(it) && countRecords(it) > 0).toSorted((a, b) => countRecords(b) - countRecords(a))
   return outputs.find(topic => scenario.topics.some(it => it.name === topic)) ?? outputs[0]

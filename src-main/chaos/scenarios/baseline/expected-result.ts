@@ -1,7 +1,7 @@
 // Learns from the results of two fault-free runs what to expect of a run with faults.
+import { formatList } from '../../../shared/text/lists.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
 import type { ScenarioFields } from '../record-fields.ts'
-import { inWords } from '../scenario.ts'
 import { type Entries, findUpdates, keepLastPerKey, serializeFields } from './entry-changes.ts'
 import { commandPart } from './run-result.ts'
 
@@ -49,9 +49,9 @@ function describeDisagreement(first: Entries, second: Entries, { fields, ignored
   const advice = 'Use --result to print only an id that comes from the input.'
   const areMostlyEqual = countDistinct(first.map(it => serializeFields(it, fields))) <= first.length / 2
   if (ignored.length > 0 && (fields.length === 0 || areMostlyEqual))
-    return `without ${inWords(ignored)}, its entries cannot be told apart. ${advice}`
+    return `without ${formatList(ignored, Infinity)}, its entries cannot be told apart. ${advice}`
   if (!haveSameContent(first, second, fields))
-    return `they combine ${inWords(fields)} differently, as a row number would. ${advice}`
+    return `they combine ${formatList(fields, Infinity)} differently, as a row number would. ${advice}`
   return undefined
 }
 

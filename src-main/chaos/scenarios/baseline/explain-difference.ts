@@ -1,18 +1,11 @@
 // Words the failure for missing or duplicated entries, and traces them to input records or produce requests where it can.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
-import { inWords } from '../scenario.ts'
+import { formatFullList } from '../scenario.ts'
 import { explainAttempts, explainInputs } from '../verdicts/explain.ts'
 import { likelyBugs } from '../verdicts/likely-bugs.ts'
-import {
-  describePosition,
-  type Evidence,
-  failed,
-  isOrAre,
-  keepCommitted,
-  recordsIn,
-  type ScenarioVerdict,
-} from '../verdicts/verdict.ts'
+import { describePosition, type Evidence, failed, isOrAre, keepCommitted, type ScenarioVerdict } from '../verdicts/verdict.ts'
+import { listLoggedRecords } from '../verdicts/run-evidence.ts'
 import { findChangedFields } from './compare-results.ts'
 import type { Entries } from './entry-changes.ts'
 import type { ExpectedPart } from './expected-result.ts'
@@ -51,7 +44,7 @@ export function failForEntries(wrong: WrongEntries, input: string | undefined, e
   if (input === undefined) return { ...verdict, ...explainProducer(wrong, evidence) }
 
   const isTooHigh = problem === 'duplicated' && changedFields.length > 0
-  const hasAbortedInput = recordsIn(evidence.logs, 'aborted', input).length > 0
+  const hasAbortedInput = listLoggedRecords(evidence.logs, 'aborted', input).length > 0
   if (isTooHigh && !hasAbortedInput) return { ...verdict, explanation: { records: [], ...likelyBugs.countedTwice } }
 
   const inputs = findLinkedInputs(wrong, input, evidence)
@@ -70,7 +63,7 @@ export function failForEntries(wrong: WrongEntries, input: string | undefined, e
 }
 
 function describeProblem({ problem, part }: WrongEntries, changedFields: readonly string[]): string {
-  const inFields = changedFields.length === 0 ? '' : ` in ${inWords(changedFields)}`
+  const inFields = changedFields.length === 0 ? '' : ` in ${formatFullList(changedFields)}`
   if (problem === 'duplicated') return changedFields.length === 0 ? 'duplicated' : `too high${inFields}`
   return part.isAggregate ? `missing or too low${inFields}` : `missing or changed${inFields}`
 }
@@ -80,7 +73,7 @@ function findLinkedInputs({ part: { name, link }, entries }: WrongEntries, input
   if (link === undefined) return []
   const ids = new Set(entries.map(it => it.fields.get(link.output)))
   const outputsById = groupedBy(listEntries(evidence.result, name), it => it.fields.get(link.output))
-  return recordsIn(evidence.logs, 'visible', input).flatMap(located => {
+  return listLoggedRecords(evidence.logs, 'visible', input).flatMap(located => {
     const id = located.record.fields?.get(link.input)
     if (!ids.has(id)) return []
     const outputs = outputsById.get(id) ?? []

@@ -1,6 +1,6 @@
 // Judges a run with faults by how its result differs from the baseline.
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
-import { type ExpectationOf, inWords } from '../scenario.ts'
+import { type ExpectationOf, formatFullList } from '../scenario.ts'
 import { type Evidence, failed, inconclusive, isOrAre, passed, type ScenarioVerdict, waiting } from '../verdicts/verdict.ts'
 import { comparePart, type Difference } from './compare-results.ts'
 import type { Entries } from './entry-changes.ts'
@@ -30,7 +30,7 @@ export function judgeResult(expectation: ExpectationOf<'result'>, evidence: Evid
     return { ...inconclusive(`The application did not consume all records of ${expectation.input}.`), awaited: 1 }
   const unchangedMs = nowMs - (result?.changedMs ?? 0)
   if (unchangedMs < confirmMs.min && nowMs - endMs < confirmMs.max) return waiting('The result is still changing.')
-  return passed(`Compared ${inWords(expectation.parts.map(describePart))}.${describeSurplus(comparisons)}`)
+  return passed(`Compared ${formatFullList(expectation.parts.map(describePart))}.${describeSurplus(comparisons)}`)
 }
 
 const compare = (part: ExpectedPart, { result }: Evidence): Comparison => ({
@@ -40,7 +40,7 @@ const compare = (part: ExpectedPart, { result }: Evidence): Comparison => ({
 
 function describePart(part: ExpectedPart): string {
   const lastValues = part.isAggregate ? 'the last values of ' : ''
-  const ignored = part.ignored.length === 0 ? '' : ` (without ${inWords(part.ignored)})`
+  const ignored = part.ignored.length === 0 ? '' : ` (without ${formatFullList(part.ignored)})`
   return `${lastValues}${formatEntryCount(part.entries.length, part)} in ${part.name}${ignored}`
 }
 

@@ -1,8 +1,7 @@
 // The result of a run consists of parts: the records of each output topic, or the lines that the --result command prints.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import type { TopicLog } from '../read-logs.ts'
+import { type TopicLog, type LocatedRecord, listLoggedRecords } from '../verdicts/run-evidence.ts'
 import { addPart, type ScenarioFields } from '../record-fields.ts'
-import { type LocatedRecord, recordsIn } from '../verdicts/verdict.ts'
 
 /** A record of an output topic, or a line of the result command. */
 export interface ResultEntry {
@@ -77,7 +76,7 @@ export const isStreamsTopic = (topic: string): boolean => /-(changelog|repartiti
 
 /** Headers describe a delivery rather than its content, so only `linkedField` is kept of them. */
 export function collectOutputs(logs: readonly TopicLog[], linkedField: string | undefined): RunResult {
-  const outputs = recordsIn(logs, 'visible').filter(it => !isStreamsTopic(it.log.topic))
+  const outputs = listLoggedRecords(logs, 'visible').filter(it => !isStreamsTopic(it.log.topic))
   const toEntry = (located: LocatedRecord): ResultEntry => {
     const content = [...(located.record.fields ?? [])].filter(([name]) => !name.startsWith('headers') || name === linkedField)
     const all = new Map(content)

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { type Report, type SuiteReport, summarizeSuite } from '../report.ts'
-import { type Attempt, type NamedScenario, nameOf, runSuite } from '../run-suite.ts'
-import { type Scenario, titleOf } from '../scenario.ts'
+import { type Attempt, type NamedScenario, getScenarioName, runSuite } from '../run-suite.ts'
+import { type Scenario, describeExpectation } from '../scenario.ts'
 import { planFaults } from '../timeline.ts'
 import { inconclusive } from '../verdicts/verdict.ts'
 import { adaptScenario } from './adapt-scenario.ts'
@@ -32,11 +32,12 @@ export async function runWithBaseline(
 ): Promise<SuiteReport> {
   const { signal } = options
   const earlyReport = scenarios.length === 1 ? await runBeforeBaseline(first, options) : undefined
-  if (earlyReport !== undefined && (earlyReport.startedAtMs === null || signal.aborted)) return summarizeSuite([earlyReport], [])
+  const hasNotBegun = earlyReport?.startedAtMs === null
+  if (earlyReport !== undefined && (hasNotBegun || signal.aborted)) return summarizeSuite([earlyReport], [])
 
   const baseline = await runBaseline(first, options)
   if (isReport(baseline)) {
-    if (earlyReport === undefined || signal.aborted) return summarizeSuite([baseline], scenarios.slice(1).map(nameOf))
+    if (earlyReport === undefined || signal.aborted) return summarizeSuite([baseline], scenarios.slice(1).map(getScenarioName))
     const note = `There was no baseline, so every input needed an output. The runs without faults got the same records again. ${baseline.headline.second}`
     return summarizeSuite([{ ...earlyReport, notes: [...earlyReport.notes, note] }], [])
   }
@@ -57,7 +58,7 @@ function adaptScenarios(scenarios: readonly RenamableScenario[], baseline: Scena
   for (const named of scenarios) {
     const hasOutput = named.scenario.topics.some(it => it.name === baseline.output)
     const scenario = adaptScenario(hasOutput ? named.scenario : named.withOutput(baseline.output), baseline)
-    if (typeof scenario === 'string') skipped.push({ name: nameOf(named), reason: scenario })
+    if (typeof scenario === 'string') skipped.push({ name: getScenarioName(named), reason: scenario })
     else applicable.push({ name: named.name, scenario, baseline, restartsAfterCrash: named.scenario.restarts })
   }
   return { applicable, skipped }
@@ -69,7 +70,7 @@ function adaptScenarios(scenarios: readonly RenamableScenario[], baseline: Scena
  */
 async function runBeforeBaseline(named: NamedScenario, options: Options): Promise<Report | undefined> {
   const needed = 2 * inputSize
-  if ((options.recordsMax ?? needed) >= needed) return undefined
+  if (options.recordsMax === undefined || options.recordsMax >= needed) return undefined
   options.write(`--records has fewer than ${needed} records and there is no --reset, so the scenario runs before its baseline.`)
   return (await runSuite([named], options.run, options)).scenarios[0]
 }
@@ -116,7 +117,7 @@ const makeInconclusive = (report: Omit<Report, 'outcome' | 'headline'>, first: s
 
 function reportSkipped({ name, scenario }: NamedScenario, reason: string, version: string): Report {
   const { title, about, correct, lengthMs } = scenario
-  const expectations = scenario.expectations.map(it => ({ title: titleOf(it), ...inconclusive(reason) }))
+  const expectations = scenario.expectations.map(it => ({ title: describeExpectation(it), ...inconclusive(reason) }))
   const run = { startedAtMs: null, elapsedMs: 0, lengthMs, faults: planFaults(scenario), samples: [], notes: [], findings: [] }
   const report = { name, title, about, careful: correct, version, expectations, ...run }
   return makeInconclusive(report, 'The scenario does not apply to this application.', reason)

@@ -3,10 +3,10 @@ import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { Explanation } from '../../../contract/views/scenarios.ts'
 import { diagnoseInput, diagnoseStall, findRunRejection, findStored, type InputProblem, type Trace } from './diagnose.ts'
-import { type ClientEvent, findAssignment, isCommitted } from './run-evidence.ts'
+import { type ClientEvent, findAssignment, isCommitted, listLoggedRecords } from './run-evidence.ts'
 import { likelyBugs } from './likely-bugs.ts'
 import type { LinkedInput } from './link-records.ts'
-import { describePosition, type Evidence, recordsIn } from './verdict.ts'
+import { describePosition, type Evidence } from './verdict.ts'
 
 const recordsShown = 3
 const eventsShown = 4
@@ -24,7 +24,7 @@ function traceInput(input: LinkedInput, { history, logs }: Evidence, to: string)
   const commit = history.commits.find(it => isOwn(it) && it.offset > offset)
   const checksums = new Set(input.outputs.map(it => it.record.checksum))
   // An output that is not in the log can be recognized only by its key, and only if no other input has that key.
-  const isKeyUnique = recordsIn(logs, 'visible', input.log.topic).filter(it => it.record.key === key).length <= 1
+  const isKeyUnique = listLoggedRecords(logs, 'visible', input.log.topic).filter(it => it.record.key === key).length <= 1
   const output = nameHash(to)
   return {
     input,

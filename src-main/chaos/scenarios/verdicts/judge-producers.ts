@@ -3,7 +3,7 @@ import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { explainAttempts } from './explain.ts'
-import { type ClientEvent, partitionKey } from './run-evidence.ts'
+import { type ClientEvent, partitionKey, type LocatedRecord, listLoggedRecords } from './run-evidence.ts'
 import {
   checkGaps,
   describePosition,
@@ -11,9 +11,7 @@ import {
   failed,
   inconclusive,
   isOrAre,
-  type LocatedRecord,
   passed,
-  recordsIn,
   timedOut,
   type ScenarioVerdict,
 } from './verdict.ts'
@@ -80,7 +78,7 @@ export function judgeLost(evidence: Evidence): ScenarioVerdict {
 function findUnconfirmed(sent: readonly ClientEvent[], evidence: Evidence) {
   const { logs, endMs } = evidence
   const stored = groupByContent(
-    [...recordsIn(logs, 'visible'), ...recordsIn(logs, 'open'), ...recordsIn(logs, 'aborted')],
+    [...listLoggedRecords(logs, 'visible'), ...listLoggedRecords(logs, 'open'), ...listLoggedRecords(logs, 'aborted')],
     evidence,
   )
   const found = { all: 0, pending: [] as ClientEvent[], dropped: [] as ClientEvent[], ambiguous: [] as ClientEvent[] }
@@ -136,7 +134,9 @@ export function judgeDropped(evidence: Evidence): ScenarioVerdict {
 export function judgeDuplicated(evidence: Evidence): ScenarioVerdict {
   const sent = sentIn(evidence)
   const attempts = new Map(sent.map(it => [contentOfEvent(it), it]))
-  const own = [...groupByContent(recordsIn(evidence.logs, 'visible'), evidence)].filter(([content]) => attempts.has(content))
+  const own = [...groupByContent(listLoggedRecords(evidence.logs, 'visible'), evidence)].filter(([content]) =>
+    attempts.has(content),
+  )
   const copies = own.flatMap(([, records]) => records.slice(1))
   const [first] = copies
   if (first !== undefined) {

@@ -23,8 +23,8 @@ const measureTimeoutMs = 10_000
 
 /** The median time between two commits of a partition. */
 function findCommitInterval(commits: readonly ClientEvent[]): number {
-  const gaps = [...groupedBy(commits, partitionKey).values()].flatMap(own =>
-    own.slice(1).map((it, index) => it.atMs - (own[index]?.atMs ?? 0)),
+  const gaps = [...groupedBy(commits, partitionKey).values()].flatMap(ofPartition =>
+    ofPartition.slice(1).map((commit, index) => commit.atMs - (ofPartition[index]?.atMs ?? 0)),
   )
   return gaps.toSorted((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? slowCommitMs
 }
@@ -36,11 +36,11 @@ const transactionTimeoutMs = 70_000
  * Returns how long the group waited for an open transaction of a producer that later came back with the same transactional id. Spring
  * creates its producer only once it has records, so it cannot abort the transaction that withholds them.
  */
-function findTransactionWait(requests: readonly ClientEvent[], calmMs: number): number {
+function findTransactionWait(requests: readonly ClientEvent[], faultsEndMs: number): number {
   const transactional = requests.filter(it => it.producer >= 0)
-  const open = transactional.filter(it => it.end === undefined && it.atMs < calmMs).map(it => producerIdOf(it.producer))
-  const resumed = transactional.find(it => it.atMs >= calmMs && open.includes(producerIdOf(it.producer)))
-  return resumed === undefined ? 0 : Math.min(resumed.atMs - calmMs, transactionTimeoutMs)
+  const open = transactional.filter(it => it.end === undefined && it.atMs < faultsEndMs).map(it => producerIdOf(it.producer))
+  const resumed = transactional.find(it => it.atMs >= faultsEndMs && open.includes(producerIdOf(it.producer)))
+  return resumed === undefined ? 0 : Math.min(resumed.atMs - faultsEndMs, transactionTimeoutMs)
 }
 
 /**
@@ -49,34 +49,39 @@ function findTransactionWait(requests: readonly ClientEvent[], calmMs: number): 
  */
 export function judgeGroupRecovery({ group, under, withinMs }: ExpectationOf<'group'>, evidence: Evidence): ScenarioVerdict {
   const { endMs, nowMs, isApplicationGone } = evidence
-  const calmMs = lastFaultEndMs(evidence)
+  const faultsEndMs = lastFaultEndMs(evidence)
   const lags = evidence.lags.get(group) ?? []
   const commits = evidence.history.commits.filter(it => it.group === nameHash(group))
   const hasMembers = evidence.history.assignments.some(it => it.group === nameHash(group))
   const mayCommit = !isApplicationGone && (hasMembers || commits.length > 0)
   const requests = evidence.history.commitRequests.filter(it => it.group === nameHash(group))
-  const dueMs = calmMs + withinMs + (mayCommit ? findCommitInterval(commits) : 0) + findTransactionWait(requests, calmMs)
-  const unlessDue = nowMs < dueMs ? waiting : inconclusive
+  const dueMs =
+    faultsEndMs + withinMs + (mayCommit ? findCommitInterval(commits) : 0) + findTransactionWait(requests, faultsEndMs)
+  const undecided = nowMs < dueMs ? waiting : inconclusive
   const last = lags.at(-1)
-  if (last === undefined || commits.length === 0) return unlessDue(`${group} has committed no offset in this run.`)
-  const high = lags.findLast(it => it.lag >= under)
-  const back = lags.find(it => it.atMs >= calmMs && it.atMs > (high?.atMs ?? 0))
-  if (high !== undefined && high.atMs >= dueMs)
+  if (last === undefined || commits.length === 0) return undecided(`${group} has committed no offset in this run.`)
+  const lastHigh = lags.findLast(it => it.lag >= under)
+  const recovered = lags.find(it => it.atMs >= faultsEndMs && it.atMs > (lastHigh?.atMs ?? 0))
+  if (lastHigh !== undefined && lastHigh.atMs >= dueMs)
     return {
-      ...timedOut(`${group} still had a lag of ${plural(high.lag, 'record')} after ${durationText(high.atMs - calmMs)}.`),
+      ...timedOut(
+        `${group} still had a lag of ${plural(lastHigh.lag, 'record')} after ${durationText(lastHigh.atMs - faultsEndMs)}.`,
+      ),
       explanation: explainLag(evidence),
     }
-  if (back === undefined || last.atMs < endMs)
+  if (recovered === undefined || last.atMs < endMs)
     return nowMs < Math.max(dueMs, endMs) + measureTimeoutMs
       ? waiting(`${group} has a lag of ${plural(last.lag, 'record')}.`)
       : inconclusive(`The lag of ${group} could not be measured at the end.`)
-  if (!commits.some(it => it.atMs >= calmMs)) return unlessDue(`${group} has committed no offset since the last fault.`)
+  if (!commits.some(it => it.atMs >= faultsEndMs)) return undecided(`${group} has committed no offset since the last fault.`)
   const peak = formatCount(lags.reduce((most, it) => Math.max(most, it.lag), 0))
-  if (high === undefined) return passed(`The lag was never measured above ${peak}.`)
-  if (back.atMs > dueMs) return inconclusive(`The lag of ${group} could not be measured at the deadline.`)
-  if (high.atMs < calmMs)
+  if (lastHigh === undefined) return passed(`The lag was never measured above ${peak}.`)
+  if (recovered.atMs > dueMs) return inconclusive(`The lag of ${group} could not be measured at the deadline.`)
+  if (lastHigh.atMs < faultsEndMs)
     return passed(`The lag peaked at ${peak}, and was below ${formatCount(under)} once the faults were over.`)
-  return passed(`The lag peaked at ${peak}, and was below ${formatCount(under)} after ${durationText(back.atMs - calmMs)}.`)
+  return passed(
+    `The lag peaked at ${peak}, and was below ${formatCount(under)} after ${durationText(recovered.atMs - faultsEndMs)}.`,
+  )
 }
 
 /** Based on acknowledgements, since a partition can have a leader and enough replicas in the metadata and still accept nothing. */
@@ -87,8 +92,9 @@ export function judgeWritable(
   const attempts = evidence.history.produced.filter(it => it.acks !== 0)
   const byPartition = groupedBy(attempts, partitionKey)
   const pauses = evidence.logs.flatMap(log => {
-    const own = byPartition.get(partitionKey(log))
-    return own === undefined ? [] : [{ name: partitionName(log.topic, log.partition), ...findLongestPause(own, evidence) }]
+    const partitionAttempts = byPartition.get(partitionKey(log))
+    if (partitionAttempts === undefined) return []
+    return [{ name: partitionName(log.topic, log.partition), ...findLongestPause(partitionAttempts, evidence) }]
   })
   const [longest] = pauses.toSorted((a, b) => b.ms - a.ms)
   if (longest === undefined) return inconclusive('No record was sent that could have been acknowledged.')
@@ -101,16 +107,19 @@ export function judgeWritable(
   return passed(`The longest pause was ${durationText(longest.ms)}, in ${longest.name}.`)
 }
 
-/** From the first fault until the first acknowledgement after the last, or else until the last attempt. */
+/**
+ * Finds the longest time without an acknowledgement. It searches from the first fault until the first acknowledgement after the last
+ * fault, or else until the last attempt.
+ */
 function findLongestPause(attempts: readonly ClientEvent[], evidence: Evidence): { ms: number; isOver: boolean } {
-  const calmMs = lastFaultEndMs(evidence)
+  const faultsEndMs = lastFaultEndMs(evidence)
   let acknowledgedMs = firstFaultMs(evidence)
   const outcomes = attempts.map(it => ({ code: it.code, atMs: it.answeredMs || it.atMs })).filter(it => it.atMs >= acknowledgedMs)
   let ms = 0
   for (const { atMs, code } of outcomes.toSorted((a, b) => a.atMs - b.atMs)) {
     ms = Math.max(ms, atMs - acknowledgedMs)
     if (code === 0) acknowledgedMs = atMs
-    if (code === 0 && atMs >= calmMs) return { ms, isOver: true }
+    if (code === 0 && atMs >= faultsEndMs) return { ms, isOver: true }
   }
   return { ms, isOver: false }
 }

@@ -1,21 +1,13 @@
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { judgeBaseline } from '../baseline/judge-baseline.ts'
 import { judgeResult } from '../baseline/judge-result.ts'
-import type { TopicLog } from '../read-logs.ts'
-import type { Expectation, Scenario } from '../scenario.ts'
+import type { TopicLog, LocatedRecord } from './run-evidence.ts'
+import type { Expectation, FlowExpectation, Scenario } from '../scenario.ts'
 import { judgeFlow } from './judge-flow.ts'
 import { judgeDropped, judgeDuplicated, judgeLost } from './judge-producers.ts'
 import { judgeGroupRecovery, judgeWritable } from './judge-recovery.ts'
 import { linkRecords } from './link-records.ts'
-import {
-  checkGaps,
-  type Evidence,
-  inconclusive,
-  limitToTopics,
-  type LocatedRecord,
-  type ScenarioVerdict,
-  waiting,
-} from './verdict.ts'
+import { checkGaps, type Evidence, inconclusive, limitToTopics, type ScenarioVerdict, waiting } from './verdict.ts'
 import { requireWork } from './work.ts'
 
 export interface Inputs extends Pick<Scenario, 'link' | 'format'> {
@@ -50,17 +42,26 @@ export function applyTimeout(verdict: ScenarioVerdict, { waitedMs, idleMs, timeo
 
 const producerJudges = { lost: judgeLost, dropped: judgeDropped, duplicated: judgeDuplicated }
 
-function findVerdict(it: Expectation, evidence: Evidence, { logs, link, format, poison }: Inputs): ScenarioVerdict {
-  if (it.kind === 'baseline') return judgeBaseline(it, evidence)
-  if (it.kind === 'result') return judgeResult(it, evidence)
-  if (it.kind === 'group') return judgeGroupRecovery(it, evidence)
-  if (it.kind === 'writable') return judgeWritable(it, limitToTopics(it.topics, evidence))
-  if (!('from' in it)) return producerJudges[it.kind](limitToTopics(it.topics, evidence))
-  const gaps = checkGaps(logs, it.from) ?? checkGaps(evidence.logs, it.to)
+function findVerdict(expectation: Expectation, evidence: Evidence, inputs: Inputs): ScenarioVerdict {
+  if (expectation.kind === 'baseline') return judgeBaseline(expectation, evidence)
+  if (expectation.kind === 'result') return judgeResult(expectation, evidence)
+  if (expectation.kind === 'group') return judgeGroupRecovery(expectation, evidence)
+  if (expectation.kind === 'writable') return judgeWritable(expectation, limitToTopics(expectation.topics, evidence))
+  if ('from' in expectation) return linkAndJudgeFlow(expectation, evidence, inputs)
+  return producerJudges[expectation.kind](limitToTopics(expectation.topics, evidence))
+}
+
+function linkAndJudgeFlow(
+  expectation: FlowExpectation,
+  evidence: Evidence,
+  { logs, link, format, poison }: Inputs,
+): ScenarioVerdict {
+  const { from, to, isPartial } = expectation
+  const gaps = checkGaps(logs, from) ?? checkGaps(evidence.logs, to)
   if (gaps !== undefined) return gaps
   const isPoison = ({ log, record }: LocatedRecord) =>
     poison.get(partitionName(log.topic, log.partition))?.includes(record.offset) === true
-  const linked = linkRecords({ ...it, link, inputLogs: logs, outputLogs: evidence.logs, history: evidence.history, isPoison })
-  const inputs = linked.inputs.filter(input => input.isIdSeen || it.isPartial !== true)
-  return judgeFlow(it, { ...linked, inputs }, evidence, format)
+  const linked = linkRecords({ from, to, link, inputLogs: logs, outputLogs: evidence.logs, history: evidence.history, isPoison })
+  const inputs = linked.inputs.filter(input => input.isIdSeen || isPartial !== true)
+  return judgeFlow(expectation, { ...linked, inputs }, evidence, format)
 }

@@ -1,9 +1,7 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatPath, type PathStep } from '../../../shared/fields/field-path.ts'
 import type { ScenarioLink } from '../link-field.ts'
-import type { TopicLog } from '../read-logs.ts'
-import { type RunEvidence, partitionKey } from './run-evidence.ts'
-import { type LocatedRecord, recordsIn } from './verdict.ts'
+import { type RunEvidence, partitionKey, type TopicLog, type LocatedRecord, listLoggedRecords } from './run-evidence.ts'
 
 export interface LinkedInput extends LocatedRecord {
   /** The committed output records that carry its id. Inputs with the same id get one each, and the last of them gets the rest. */
@@ -23,8 +21,8 @@ export interface LinkedRecords {
 
 const keyLink: ScenarioLink = { input: ['key'], output: ['key'] }
 
-/** Returns the id of a record, or undefined if it has none. */
-function idReader(path: readonly PathStep[]): (located: LocatedRecord) => string | number | undefined {
+/** Returns a function that reads the id of a record, which is undefined if it has none. */
+function createIdReader(path: readonly PathStep[]): (located: LocatedRecord) => string | number | undefined {
   const field = formatPath(path)
   // Without decoded fields, keys are compared as bytes.
   return ({ record }) => (record.fields === undefined ? (record.key ?? undefined) : record.fields.get(field))
@@ -32,14 +30,13 @@ function idReader(path: readonly PathStep[]): (located: LocatedRecord) => string
 
 /** A copy that a `duplicate` fault or a lost response left in the log is not a new input, and only originals were acknowledged. */
 function withoutCopies(records: readonly LocatedRecord[], { produced }: RunEvidence): LocatedRecord[] {
-  const originals = groupedBy(produced, it => `${partitionKey(it)} ${it.checksum}`)
-  const keys = new Map([...new Set(records.map(it => it.log))].map(log => [log, partitionKey(log)]))
-  const copies = [...groupedBy(records, ({ log, record }) => `${keys.get(log)} ${record.checksum}`)].flatMap(
-    ([content, same]) => {
-      const count = originals.get(content)?.filter(it => it.code === 0 || it.acks === 0).length
-      return count === undefined ? [] : same.slice(Math.max(1, count))
-    },
-  )
+  const attemptsByContent = groupedBy(produced, it => `${partitionKey(it)} ${it.checksum}`)
+  const partitionKeys = new Map([...new Set(records.map(it => it.log))].map(log => [log, partitionKey(log)]))
+  const recordsByContent = groupedBy(records, ({ log, record }) => `${partitionKeys.get(log)} ${record.checksum}`)
+  const copies = [...recordsByContent].flatMap(([content, equalRecords]) => {
+    const originalCount = attemptsByContent.get(content)?.filter(it => it.code === 0 || it.acks === 0).length
+    return originalCount === undefined ? [] : equalRecords.slice(Math.max(1, originalCount))
+  })
   const excluded = new Set(copies)
   return records.filter(it => !excluded.has(it))
 }
@@ -81,28 +78,28 @@ interface Sources {
 
 /** Pairs each input record with its outputs. Inputs without an id are left out. */
 export function linkRecords({ from, to, link, inputLogs, outputLogs, history, isPoison }: Sources): LinkedRecords {
-  const originals = withoutCopies(recordsIn(inputLogs, 'visible', from), history).filter(it => !isPoison(it))
-  const outputs = recordsIn(outputLogs, 'visible', to)
+  const originals = withoutCopies(listLoggedRecords(inputLogs, 'visible', from), history).filter(it => !isPoison(it))
+  const outputs = listLoggedRecords(outputLogs, 'visible', to)
   const areKeysUnique = new Set(originals.map(it => it.record.key).filter(key => key !== null)).size === originals.length
   const detected = link === undefined && !areKeysUnique ? detectLink(originals, outputs) : undefined
   const { input, output } = link ?? keyLink
-  const inputId = detected ? ({ record }: LocatedRecord) => record.fields?.get(detected.input) : idReader(input)
-  const outputId = detected ? ({ record }: LocatedRecord) => record.fields?.get(detected.output) : idReader(output)
+  const inputId = detected ? ({ record }: LocatedRecord) => record.fields?.get(detected.input) : createIdReader(input)
+  const outputId = detected ? ({ record }: LocatedRecord) => record.fields?.get(detected.output) : createIdReader(output)
   const outputsById = groupedBy(outputs, outputId)
   const inputsById = groupedBy(originals, inputId)
   inputsById.delete(undefined)
-  const inputs = [...inputsById].flatMap(([id, same]) => {
-    const own = outputsById.get(id) ?? []
-    return same.map((it, index) => ({
-      ...it,
-      outputs: own.slice(index, index === same.length - 1 ? undefined : index + 1),
-      isIdSeen: own.length > 0,
-    }))
+  const inputs = [...inputsById].flatMap(([id, sameId]) => {
+    const idOutputs = outputsById.get(id) ?? []
+    return sameId.map((located, index) => {
+      const isLast = index === sameId.length - 1
+      return { ...located, outputs: idOutputs.slice(index, isLast ? undefined : index + 1), isIdSeen: idOutputs.length > 0 }
+    })
   })
-  const aborted = recordsIn(inputLogs, 'aborted', from).flatMap(it => {
-    const id = inputId(it)
-    const own = outputsById.get(id) ?? []
-    return id === undefined || inputsById.has(id) ? [] : [{ ...it, outputs: own, isIdSeen: own.length > 0 }]
+  const aborted = listLoggedRecords(inputLogs, 'aborted', from).flatMap(located => {
+    const id = inputId(located)
+    if (id === undefined || inputsById.has(id)) return []
+    const idOutputs = outputsById.get(id) ?? []
+    return [{ ...located, outputs: idOutputs, isIdSeen: idOutputs.length > 0 }]
   })
   const field = detected?.input ?? formatPath(input)
   return { inputs, aborted, outputCount: outputs.length, field, areIdsUnique: inputsById.size === inputs.length }

@@ -1,4 +1,40 @@
+// What a run leaves to be judged: the records in the logs, and the requests of the clients in the journal.
+import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { entryKinds, type JournalEntry, nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
+import type { ScenarioFields } from '../record-fields.ts'
+
+export interface LoggedRecord {
+  readonly offset: number
+  readonly checksum: number
+  /** The checksum of its key alone; null without one. */
+  readonly key: number | null
+  /** `visible` to read_committed consumers. A `marker` ends a transaction. */
+  readonly state: 'visible' | 'open' | 'aborted' | 'marker'
+  /** Decoded only if outputs are linked to inputs by something other than a unique key. */
+  readonly fields?: ScenarioFields | undefined
+}
+
+/** The records that a partition has received since the run began. */
+export interface TopicLog extends TopicPartition {
+  readonly replicas: readonly number[]
+  readonly from: number
+  readonly end: number
+  readonly records: readonly LoggedRecord[]
+}
+
+export interface LocatedRecord {
+  readonly log: TopicLog
+  readonly record: LoggedRecord
+}
+
+/** Lists the records with this state, in one topic or in all. */
+export const listLoggedRecords = (logs: readonly TopicLog[], state: LoggedRecord['state'], topic?: string): LocatedRecord[] =>
+  logs
+    .filter(log => topic === undefined || log.topic === topic)
+    .flatMap(log => log.records.filter(it => it.state === state).map(record => ({ log, record })))
+
+/** By `partitionName`. */
+export type Offsets = ReadonlyMap<string, number>
 
 export interface ClientEvent extends JournalEntry {
   /** The position in the journal, which orders events across brokers. */
@@ -64,11 +100,11 @@ function findEffectiveCommits(requests: readonly ClientEvent[], starts: Readonly
     .filter(it => it.code === 0 && isCommitted(it))
     .map(it => ({ ...it, order: (it.end ?? it).order, atMs: (it.end ?? it).atMs }))
     .toSorted((a, b) => a.order - b.order)
-    .flatMap(it => {
-      const key = `${it.group} ${partitionKey(it)}`
-      const count = it.offset - (highest.get(key) ?? starts.get(partitionKey(it)) ?? 0)
+    .flatMap(commit => {
+      const key = `${commit.group} ${partitionKey(commit)}`
+      const count = commit.offset - (highest.get(key) ?? starts.get(partitionKey(commit)) ?? 0)
       if (count <= 0) return []
-      highest.set(key, it.offset)
-      return [{ ...it, count }]
+      highest.set(key, commit.offset)
+      return [{ ...commit, count }]
     })
 }

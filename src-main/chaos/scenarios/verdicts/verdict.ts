@@ -2,9 +2,8 @@ import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ExpectationView } from '../../../contract/views/scenarios.ts'
 import type { ObservedResult } from '../baseline/run-result.ts'
-import type { TopicLog, LoggedRecord, Offsets } from '../read-logs.ts'
 import type { PlannedFault } from '../scenario.ts'
-import { type RunEvidence, partitionKey } from './run-evidence.ts'
+import { type LocatedRecord, type Offsets, type RunEvidence, type TopicLog, partitionKey } from './run-evidence.ts'
 
 export interface ScenarioLag {
   readonly atMs: number
@@ -75,16 +74,6 @@ export const timedOut = (evidence: string): ScenarioVerdict => ({ ...failed(evid
 export const inconclusive = (evidence: string): ScenarioVerdict => ({ state: 'unknown', evidence })
 export const waiting = (evidence: string): ScenarioVerdict => ({ state: 'waiting', evidence })
 
-export interface LocatedRecord {
-  readonly log: TopicLog
-  readonly record: LoggedRecord
-}
-
-export const recordsIn = (logs: readonly TopicLog[], state: LoggedRecord['state'], topic?: string): LocatedRecord[] =>
-  logs
-    .filter(log => log.topic === (topic ?? log.topic))
-    .flatMap(log => log.records.filter(it => it.state === state).map(record => ({ log, record })))
-
 /** A record that was committed is not delivered again. If its output is missing, the loss is proven. */
 export function keepCommitted<Input extends LocatedRecord>(inputs: readonly Input[], { commits }: RunEvidence): Input[] {
   const committed = new Map(commits.map(it => [partitionKey(it), it.offset]))
@@ -97,9 +86,9 @@ export const describePosition = ({ topic, partition }: TopicLog, offset: number)
 
 export const isOrAre = (count: number): string => (count === 1 ? 'is' : 'are')
 
-/** Only retention and compaction leave gaps. */
+/** Returns an inconclusive verdict if retention or compaction has removed records, in one topic or in any. */
 export function checkGaps(logs: readonly TopicLog[], topic?: string): ScenarioVerdict | undefined {
   const hasGaps = ({ records, from, end }: TopicLog) => records.filter(({ offset }) => offset < end).length < end - from
-  const log = logs.find(it => it.topic === (topic ?? it.topic) && hasGaps(it))
+  const log = logs.find(it => (topic === undefined || it.topic === topic) && hasGaps(it))
   return log && inconclusive(`Records of ${log.topic} were deleted or compacted before they could be compared.`)
 }

@@ -1,6 +1,6 @@
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { WorkView } from '../../../contract/views/scenarios.ts'
-import { type Expectation, inWords } from '../scenario.ts'
+import { type Expectation, formatFullList } from '../scenario.ts'
 import { type ClientEvent, type RunEvidence, isCommitted } from './run-evidence.ts'
 import { type Disruption, type Evidence, inconclusive, type ScenarioVerdict } from './verdict.ts'
 
@@ -48,7 +48,7 @@ export function findWork(expectation: Expectation, { produced, fetched, commits,
     it => it.isApplication === 1 && (it.code === 0 || it.acks === 0) && isCommitted(it) && hashes?.has(it.topic) !== false,
   )
   return toWork(
-    `produced #${topics === undefined ? '' : ` to ${inWords(topics)}`}`,
+    `produced #${topics === undefined ? '' : ` to ${formatFullList(topics)}`}`,
     outputs.map(({ atMs }) => ({ atMs, count: 1 })),
   )
 }

@@ -9,9 +9,8 @@ import {
   unanswered,
 } from '../../../../broker-core/traffic/journal/journal.ts'
 import { parseLink } from '../../../../src-main/chaos/scenarios/link-field.ts'
-import type { TopicLog } from '../../../../src-main/chaos/scenarios/read-logs.ts'
 import type { Expectation } from '../../../../src-main/chaos/scenarios/scenario.ts'
-import { readRunEvidence } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
+import { readRunEvidence, type TopicLog } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
 import { type Inputs, judge } from '../../../../src-main/chaos/scenarios/verdicts/judge.ts'
 import { likelyBugs, listCandidates } from '../../../../src-main/chaos/scenarios/verdicts/likely-bugs.ts'
 import { OverloadDetector } from '../../../../src-main/chaos/scenarios/verdicts/overload.ts'

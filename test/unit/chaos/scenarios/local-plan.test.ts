@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest'
 import {
-  doubtsAbout,
-  planOf,
+  listDoubts,
+  describeSteps,
   type ScenarioClusterState,
-  takenByShop,
+  findShopNameClash,
   type Shop,
-  shopObstacle,
-  shopScenario,
+  findShopObstacle,
+  createShopScenario,
 } from '../../../../src-main/chaos/scenarios/local-scenarios.ts'
 import { readScenario } from '../../../../src-main/chaos/scenarios/read-scenario.ts'
-import { type Scenario, titleOf } from '../../../../src-main/chaos/scenarios/scenario.ts'
+import { type Scenario, describeExpectation } from '../../../../src-main/chaos/scenarios/scenario.ts'
 import { shippedScenarios } from '../../../../src-main/chaos/scenarios/shipped.ts'
 
 const shipped = (name: string) => readScenario(shippedScenarios.get(name) ?? '').scenario as Scenario
@@ -23,8 +23,8 @@ function withPayments(replicas: readonly number[], inSync: string): ScenarioClus
 }
 
 it.each([...shippedScenarios.keys()])('%s keeps away from the topics of the shop', name => {
-  expect(takenByShop(shipped(name), shop)).toContain('the sample shop has orders')
-  expect(takenByShop(shipped(name), beside)).toBeUndefined()
+  expect(findShopNameClash(shipped(name), shop)).toContain('the sample shop has orders')
+  expect(findShopNameClash(shipped(name), beside)).toBeUndefined()
 })
 
 it.each([
@@ -33,31 +33,31 @@ it.each([
   [withPayments([1, 2, 3], '2'), [expect.stringContaining('the replicas [1, 2]')]],
   [withPayments([1, 2], '1'), [expect.stringContaining('min.insync.replicas=2')]],
 ])('a slow follower is doubted where acks=all may not fail, case %#', (present, doubts) => {
-  expect(doubtsAbout(shipped('slow-follower'), present)).toEqual(doubts)
+  expect(listDoubts(shipped('slow-follower'), present)).toEqual(doubts)
 })
 
 it('a topic config is not doubted because the broker has normalized it', () => {
   const scenario = shipped('poison-record')
   const topics = [{ ...scenario.topics[0]!, name: 'orders', replicas: 1, configs: { 'min.cleanable.dirty.ratio': '0.0001' } }]
   const orders = { replicas: [[1]], configs: new Map([['min.cleanable.dirty.ratio', '1.0E-4']]) }
-  expect(doubtsAbout({ ...scenario, properties: {}, topics }, { ...empty, topics: new Map([['orders', orders]]) })).toEqual([])
+  expect(listDoubts({ ...scenario, properties: {}, topics }, { ...empty, topics: new Map([['orders', orders]]) })).toEqual([])
 })
 
 it('the plan tells what is created and written', () => {
   const topics = new Map([['orders', { replicas: [[1]], configs: new Map() }]])
-  expect(planOf(shipped('poison-record'), { ...empty, topics }).join(' ')).toContain(
+  expect(describeSteps(shipped('poison-record'), { ...empty, topics }).join(' ')).toContain(
     'It creates payments. It produces at least 161 records, with poison, to orders, which already exists',
   )
 })
 
 it('the scenario of the shop has its names, writes nothing, and needs its traffic', () => {
-  const scenario = readScenario(shopScenario(beside)).scenario as Scenario
+  const scenario = readScenario(createShopScenario(beside)).scenario as Scenario
   expect(scenario.feeds).toEqual([])
-  expect(scenario.expectations.map(titleOf).slice(0, 3)).toEqual([
+  expect(scenario.expectations.map(describeExpectation).slice(0, 3)).toEqual([
     'Nothing acknowledged is lost in shop-orders, shop-payments and shipments',
     'shop-orders, shop-payments and shipments accept records again within 20 s',
     'The lag of shop-billing is below 200 within 20 s',
   ])
   const changes = [{}, { state: 'absent' }, { isReading: false }, { ordersPerSecond: 1 }] as const
-  expect(changes.map(change => shopObstacle({ ...shop, ...change }) === undefined)).toEqual([true, false, false, false])
+  expect(changes.map(change => findShopObstacle({ ...shop, ...change }) === undefined)).toEqual([true, false, false, false])
 })
