@@ -20,7 +20,7 @@ const catchUpMs = 100
 export interface WriterOptions {
   readonly client: KafkaClient
   readonly topic: string
-  /** Every record must pass it. */
+  /** Every record must pass this check before it is sent. */
   readonly check: WriteCheck
   /** See `rulesOfTopic`. */
   readonly rules: PartitionerRules
@@ -155,9 +155,9 @@ export class RecordWriter {
     for await (const item of items) {
       const partition = this.#partitionOf(item.record)
       scanned += 1
-      const skipped = toSkip.get(partition) ?? 0
-      if (skipped > 0) {
-        toSkip.set(partition, skipped - 1)
+      const leftToSkip = toSkip.get(partition) ?? 0
+      if (leftToSkip > 0) {
+        toSkip.set(partition, leftToSkip - 1)
         this.#written.skip(item.line)
         continue
       }

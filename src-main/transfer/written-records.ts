@@ -101,12 +101,13 @@ export class WrittenRecords {
   }
 }
 
-const nothing = Uint8Array.of(0)
-const something = Uint8Array.of(1)
+/** These marks give a null and an empty key or value different checksums. */
+const nullMark = Uint8Array.of(0)
+const bytesMark = Uint8Array.of(1)
 
 /** Adds one record to the checksum of a partition's records. */
 export function recordSum(crc32c: Crc32c, { key, value }: ImportedRecord, sum: number): number {
   const add = (bytes: Uint8Array | null, seed: number) =>
-    bytes === null ? crc32c(nothing, seed) : crc32c(something, crc32c(bytes, seed))
+    bytes === null ? crc32c(nullMark, seed) : crc32c(bytesMark, crc32c(bytes, seed))
   return add(value, add(key, sum)) >>> 0
 }

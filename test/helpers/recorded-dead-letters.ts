@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { Producer } from '../../broker-core/client/node/index.ts'
 import type { LogRecord } from '../../src-main/formats/log-record.ts'
-import { causeOf } from '../../src-main/transfer/dead-letters/read-dead-letters.ts'
+import { describeCause } from '../../src-main/transfer/dead-letters/read-dead-letters.ts'
 import { parseDeadLetter } from '../../src-main/transfer/dead-letters/error-headers.ts'
 import { projectFolder } from './serve-process.ts'
 
@@ -47,7 +47,7 @@ export function saveRecordedLetters(letters: unknown): void {
 export function readingOf(sample: Sample | undefined) {
   const letter = sample && parseDeadLetter(sample.headers)
   if (sample === undefined || letter === undefined) return undefined
-  const { writer, reader, exception, message } = causeOf(letter)
+  const { writer, reader, exception, message } = describeCause(letter)
   const kept = sample.headers.map(({ name }) => name).filter(name => !letter.isErrorHeader(name))
   return { writer, reader, cause: `${exception}: ${message}`, origin: letter.origin, kept, facts: letter.facts() }
 }

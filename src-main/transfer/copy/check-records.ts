@@ -36,18 +36,22 @@ export async function checkCopiedRecords(
     codec,
     compression,
   })
-  const kept = [] as SourceRecord[]
-  const refusals = [] as string[]
+  const kept: SourceRecord[] = []
+  const refusals: string[] = []
   for (const [index, record] of changed.entries()) {
     const { partition, record: original } = intact[index] as SourceRecord
+    // For a record that cannot be masked, `change` returns the reason.
     if (typeof record === 'string') {
       leftOut.push({ reason: record, records: 1 })
       continue
     }
     const reason = rejectionReason(record)
-    if (reason !== undefined) leftOut.push({ reason, records: 1 })
-    if (reason === undefined) kept.push({ partition, record })
-    else refusals.push(`the record at offset ${original.offset} of partition ${partition} cannot be copied: ${reason}`)
+    if (reason === undefined) {
+      kept.push({ partition, record })
+    } else {
+      leftOut.push({ reason, records: 1 })
+      refusals.push(`the record at offset ${original.offset} of partition ${partition} cannot be copied: ${reason}`)
+    }
   }
   const [first] = request.skipsRefused ? [] : refusals
   const refusal = first === undefined ? undefined : refused(first, rejectedHint, 'RECORDS_REJECTED')

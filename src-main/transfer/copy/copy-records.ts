@@ -51,7 +51,8 @@ export async function copyRecords(context: CopyContext, reports: CopyReports): P
     // The default hint for a timeout promises retries, which a copy doesn't make.
     const isDown = failure.code === 'UNREACHABLE' && failure.kafkaError !== 'INCONSISTENT_CLUSTER_ID'
     const hint = isDown ? { hint: `Check that the ${side} is running and can be reached.` } : {}
-    const where = failure.code === 'REFUSED' ? '' : `cannot ${side === 'source' ? 'read the source' : 'write to the target'}: `
+    const action = side === 'source' ? 'read the source' : 'write to the target'
+    const where = failure.code === 'REFUSED' ? '' : `cannot ${action}: `
     throw new FailureError(
       { ...failure, ...hint, message: `${where}${failure.message.replace(/\.$/, '')}. ${summary}` },
       { cause: error },
@@ -161,6 +162,7 @@ class RunningCopy {
 
   async #write({ check, target, writer, partitionOf, targetEnds }: WriteState, round: Round): Promise<void> {
     const before = withLastRead(this.#position as CopyPosition, round)
+    // A resumed copy skips the records that were in flight when it was interrupted, and did arrive.
     const arrived = new Set(before.arrived.map(it => it.join(' ')))
     const fresh = round.records.filter(it => arrived.size === 0 || !arrived.has(`${it.partition} ${it.record.offset}`))
     const { kept, leftOut, refusal } = await checkCopiedRecords(this.#context, { target, codec: check.codec }, fresh)
@@ -205,6 +207,7 @@ class RunningCopy {
   #report(more: Partial<CopyProgress>): CopyProgress {
     const position = this.#position
     const round = this.#round
+    // The offsets of the current round count as scanned in proportion to its acknowledged records.
     const ofRound = round === undefined ? 0 : Math.floor((round.offsets * round.acknowledged) / Math.max(1, round.records))
     const progress: CopyProgress = {
       phase: this.#ready === undefined ? 'checking' : 'writing',

@@ -36,9 +36,10 @@ export async function resolveCopyRanges(context: CopyContext): Promise<CopyRange
 /** Sorts ranges and merges overlapping ones, so that no record is copied twice. */
 function mergeRanges(ranges: readonly OffsetRange[]): OffsetRange[] {
   const all: OffsetRange[] = []
-  for (const range of ranges
+  const sorted = ranges
     .filter(it => it.fromOffset < it.toOffset)
-    .sort((a, b) => a.partition - b.partition || a.fromOffset - b.fromOffset)) {
+    .sort((a, b) => a.partition - b.partition || a.fromOffset - b.fromOffset)
+  for (const range of sorted) {
     const last = all.at(-1)
     if (last?.partition !== range.partition || last.toOffset < range.fromOffset) all.push(range)
     else all[all.length - 1] = { ...last, toOffset: Math.max(last.toOffset, range.toOffset) }
@@ -110,7 +111,10 @@ class RoundReader {
       await this.#reader.readRanges({
         ranges: group.map(readRange),
         signal: this.#context.signal,
-        onChunk: chunk => (last = last.then(() => this.#readChunk(ranges.get(chunk.partition) as OffsetRange, chunk))),
+        onChunk: chunk => {
+          last = last.then(() => this.#readChunk(ranges.get(chunk.partition) as OffsetRange, chunk))
+          return last
+        },
       })
     } catch (error) {
       this.#isOver = true
@@ -121,7 +125,7 @@ class RoundReader {
   }
 
   async end(): Promise<ReadOutcome> {
-    if (!this.#isOver) await this.#pass()
+    if (!this.#isOver) await this.#endRound()
     const failure = this.#search.failure()
     if (failure !== null) throw badInput(failure)
     // Damaged and deleted records have counts of their own in a copy's progress.
@@ -147,14 +151,20 @@ class RoundReader {
         this.#round.bytes += sizeOf(one.record)
         this.#next.set(range, Math.min(range.toOffset, endOf(one.record)))
         const isFull = this.#round.records.length >= roundRecordsMax || this.#round.bytes >= roundBytesMax
-        if (isFull && !(await this.#pass())) return false
+        if (!isFull) continue
+        const goesOn = await this.#endRound()
+        if (!goesOn) return false
       }
       return true
     }
-    if (!(await this.#search.read(chunk, { found: record => found.push({ partition: chunk.partition, record }), flush })))
-      return false
+    const isChunkRead = await this.#search.read(chunk, {
+      found: record => found.push({ partition: chunk.partition, record }),
+      flush,
+    })
+    if (!isChunkRead) return false
     this.#next.set(range, Math.min(chunk.to, (chunk.batches.at(-1)?.lastOffset ?? chunk.to) + 1))
-    return performance.now() - this.#round.startMs < roundMs || (await this.#pass())
+    const isDue = performance.now() - this.#round.startMs >= roundMs
+    return isDue ? await this.#endRound() : true
   }
 
   /** Accounts for offsets that a fetch skipped. They count as expired only if they are no longer within the log. */
@@ -168,7 +178,8 @@ class RoundReader {
     this.#next.set(range, to)
   }
 
-  async #pass(): Promise<boolean> {
+  /** Passes the round to `take`, and begins the next. Returns false if reading must stop. */
+  async #endRound(): Promise<boolean> {
     const { records, expired } = this.#round
     const left = [...this.#next].map(([range, fromOffset]) => ({ ...range, fromOffset }))
     const ranges = left.filter(it => it.fromOffset < it.toOffset)

@@ -5,7 +5,7 @@ import { Unmaskable } from '../masking/unmaskable.ts'
 import { shiftMsMax } from '../masking/pseudonyms/dates.ts'
 import { openMasker, type TopicScan } from '../masking/open-masker.ts'
 import type { TopicMasker } from '../masking/topic-masker.ts'
-import type { Treatment } from '../masking/topic-report.ts'
+import type { MaskingTreatment } from '../masking/topic-report.ts'
 import { readRounds, resolveCopyRanges } from './copy-source.ts'
 import { type CopyTarget, findTarget, hasPolicy, limitOf, shiftsTimestamps, usesLogAppendTime } from './copy-target.ts'
 import type { CopyContext, CopyRequest } from './copy-context.ts'
@@ -36,22 +36,23 @@ export async function withMasking(
   const scan: TopicScan = async (_, see) => {
     await readRounds(context, ranges, async ({ records }) => {
       await see(records.flatMap(({ partition, record }) => (record.damage === undefined ? [{ ...record, partition }] : [])))
-      return !isPreview || (surveyed += records.length) < previewedRecordsMax
+      surveyed += records.length
+      return !isPreview || surveyed < previewedRecordsMax
     })
   }
   const masker = await openMasker({ client: source.client, schemas, signal }, options, [topic], scan)
-  const own = masker.topics.get(topic) as TopicMasker
+  const topicMasker = masker.topics.get(topic) as TopicMasker
   const masked: CopyContext = {
     ...context,
     request: { ...request, masking },
     ranges,
     masker,
     async change(records) {
-      await own.survey.parts.decoding.prepare(records.map(it => it.record))
+      await topicMasker.survey.parts.decoding.prepare(records.map(it => it.record))
       return records.map(({ partition, record }) => {
-        const parts = own.mask(record, partition)
+        const parts = topicMasker.mask(record, partition)
         if (parts instanceof Unmaskable) return parts.message
-        return { ...record, ...parts, timestampMs: own.moveTimestamp(record.timestampMs) }
+        return { ...record, ...parts, timestampMs: topicMasker.moveTimestamp(record.timestampMs) }
       })
     },
   }
@@ -60,7 +61,7 @@ export async function withMasking(
 }
 
 /** Applications consume a copy, so by default it has no invented records, and can be found by time. */
-function chooseTreatment(masking: Masking, { keepTimestamp, continueFrom }: CopyRequest): Treatment {
+function chooseTreatment(masking: Masking, { keepTimestamp, continueFrom }: CopyRequest): MaskingTreatment {
   const isAnonymized = masking.anonymize === true
   const earlier = continueFrom?.masking
   // Real timestamps after shifted ones would reveal the shift, so a copy ends as it began.

@@ -53,13 +53,11 @@ export async function checkCopy(context: CopyContext, readsAll: boolean): Promis
   const keepsPartitions = request.keepPartition && chosen.every(partition => partition < target.partitionCount)
   const schemas = new CopiedSchemas(context)
   const writeCheck = await openCopyWriteCheck(context)
-  const counts = new Counts(
-    Date.now() - (hasPolicy(target, 'delete') ? limitOf(target, 'retention.ms') : Number.POSITIVE_INFINITY),
-  )
-  const problems: unknown[] =
-    target.exists || request.createsTopic
-      ? []
-      : [notFound(`the target has no topic ${request.to.topic}`, undefined, 'TARGET_TOPIC_MISSING')]
+  const retentionMs = hasPolicy(target, 'delete') ? limitOf(target, 'retention.ms') : Number.POSITIVE_INFINITY
+  const counts = new Counts(Date.now() - retentionMs)
+  const problems: unknown[] = []
+  if (!target.exists && !request.createsTopic)
+    problems.push(notFound(`the target has no topic ${request.to.topic}`, undefined, 'TARGET_TOPIC_MISSING'))
   const untilMs = performance.now() + checkTimeoutMs
   let codec: CompressionName | undefined
   let hasSchemaProblem = false
@@ -79,15 +77,11 @@ export async function checkCopy(context: CopyContext, readsAll: boolean): Promis
   })
   await schemas.register(false).catch(noteSchemaProblem)
   const first = target.exists && request.continueFrom === undefined ? counts.first.map(it => it.record) : []
-  const fit = summarizeWarnings(
-    (await writeCheck.findWarnings(first, schemas.sentences().length > 0).catch(noteSchemaProblem)) ?? [],
-  )
+  const isRenumbered = schemas.sentences().length > 0
+  const writeWarnings = await writeCheck.findWarnings(first, isRenumbered).catch(noteSchemaProblem)
+  const fit = summarizeWarnings(writeWarnings ?? [])
   const found = { from, target, keepsPartitions, codec: codec ?? 'none', schemas, writeCheck, counts, problem: problems[0] }
-  const differences = [
-    ...fit.warnings,
-    ...partitionWarnings(context, found, partitions.length),
-    ...settingWarnings(context, found),
-  ]
+  const differences = [...fit.warnings, ...warnOfPartitions(context, found, partitions.length), ...warnOfSettings(context, found)]
   return {
     ...found,
     ...fit,
@@ -133,7 +127,7 @@ const warnOfOlderMasking = ({ continueFrom }: CopyContext['request']): string[] 
 
 type Found = Omit<CopyCheck, 'warnings' | 'coverage' | 'filterNotes'>
 
-function partitionWarnings({ request }: CopyContext, { target, keepsPartitions, schemas }: Found, sourceCount: number): string[] {
+function warnOfPartitions({ request }: CopyContext, { target, keepsPartitions, schemas }: Found, sourceCount: number): string[] {
   const counts = `The target has ${plural(target.partitionCount, 'partition')} and the source ${sourceCount}`
   const elsewhere = 'so producers may send a key to a different partition than its copied records.'
   if (!keepsPartitions) return request.keepPartition ? [`${counts}, so the key decides where each record goes.`] : []
@@ -142,25 +136,26 @@ function partitionWarnings({ request }: CopyContext, { target, keepsPartitions, 
   return schemas.changesKeys() ? [`Keys may get another schema id, ${elsewhere}`] : []
 }
 
-function settingWarnings({ request }: CopyContext, { target, counts }: Found): string[] {
+function warnOfSettings({ request }: CopyContext, { target, counts }: Found): string[] {
   if (target.settings === null)
     return [
       target.exists
         ? 'This user may not read the settings of the target, so the records were not checked against them.'
         : 'This user may not read the settings of the source, so the target gets its cluster’s defaults.',
     ]
-  const some = (count: number, one: string, many: string) => `${counts.isWhole ? '' : 'At least '}${plural(count, one, many)}`
+  const describeCount = (count: number, one: string, many: string) =>
+    `${counts.isWhole ? '' : 'At least '}${plural(count, one, many)}`
   const retention = formatDuration(limitOf(target, 'retention.ms'))
   const warnings: string[] = []
   if (request.keepTimestamp && usesLogAppendTime(target))
     warnings.push('The target has LogAppendTime, so the records get the time of the copy instead of their own timestamps.')
   else if (request.keepTimestamp && counts.old > 0)
     warnings.push(
-      `${some(counts.old, 'record is', 'records are')} older than the target’s retention of ${retention}, and may be deleted there immediately. Raise retention.ms, or do not keep the timestamps.`,
+      `${describeCount(counts.old, 'record is', 'records are')} older than the target’s retention of ${retention}, and may be deleted there immediately. Raise retention.ms, or do not keep the timestamps.`,
     )
   if (target.exists && hasPolicy(target, 'compact') && counts.tombstones > 0)
     warnings.push(
-      `${some(counts.tombstones, 'value is', 'values are')} null. The target is compacted, so a null value deletes its key.`,
+      `${describeCount(counts.tombstones, 'value is', 'values are')} null. The target is compacted, so a null value deletes its key.`,
     )
   return warnings
 }
@@ -186,11 +181,11 @@ export async function previewCopy(context: CopyContext, readsAll = false): Promi
     ...(context.masker && { masking: context.masker.summarize().reports[0] }),
     warnings: [...warnings, ...check.filterNotes, ...leftOut.map(leftOutText)],
     schemas: failure === undefined ? schemas.sentences() : [],
-    rows: shown.map(one => rowOf(context, check, one)),
+    rows: shown.map(one => toPreviewRow(context, check, one)),
   }
 }
 
-function rowOf(
+function toPreviewRow(
   { decoding, request }: CopyContext,
   check: CopyCheck,
   { partition, record }: SourceRecord,

@@ -20,7 +20,7 @@ const atOnce = 1_000
 const bytesMax = 262_144
 
 /** Yields the records of batches in groups, excluding control records and aborted ones. */
-export function* recordsIn({ env }: KafkaClient, batches: readonly AnswerBatch[], from: number): Generator<LogRecord[]> {
+export function* readDataRecords({ env }: KafkaClient, batches: readonly AnswerBatch[], from: number): Generator<LogRecord[]> {
   for (const batch of batches)
     for (const records of recordsOfBatch(batch, { compression: env.compression, from, atOnce }))
       yield records.filter(({ control, transaction }) => control === null && transaction !== 'aborted')
@@ -42,10 +42,10 @@ export const selectCommitted = (source: DeadLetterReader, selection: Partial<Rec
   )
 
 /** Returns a handler for fetched chunks that passes their records to `take` in groups. */
-export const inGroups =
+export const createChunkHandler =
   (client: KafkaClient, take: (partition: number, records: readonly LogRecord[]) => void | Promise<void>) =>
   async ({ partition, from, to, batches }: FetchedChunk): Promise<boolean> => {
-    for (const records of recordsIn(client, batches, from)) {
+    for (const records of readDataRecords(client, batches, from)) {
       await take(
         partition,
         records.filter(({ offset }) => offset < to),
@@ -85,8 +85,10 @@ const utf8 = new TextEncoder()
  * restored.
  */
 export function deadLetterId({ env }: KafkaClient, partition: number, record: LogRecord, { origin }: DeadLetter): string {
-  const facts = utf8.encode(`${record.timestampMs} ${origin.topic} ${origin.partition} ${origin.offset}`)
-  const sum = [record.key, record.value].reduce((seed, bytes) => (bytes ? env.crc32c(bytes, seed) : seed), env.crc32c(facts))
+  const timeAndOrigin = utf8.encode(`${record.timestampMs} ${origin.topic} ${origin.partition} ${origin.offset}`)
+  let sum = env.crc32c(timeAndOrigin)
+  if (record.key) sum = env.crc32c(record.key, sum)
+  if (record.value) sum = env.crc32c(record.value, sum)
   return `${partition}:${record.offset}:${(sum >>> 0).toString(16).padStart(8, '0')}`
 }
 
@@ -110,6 +112,7 @@ export const isSystemTopic = (topic: string): boolean =>
 /** A share group's dead-letter record lacks the original headers, and may lack the key and value too. */
 export const needsOriginal = ({ writer }: DeadLetter): boolean => writer === 'Share group'
 
+/** Whether the dead-letter record itself has a key or value to replay. */
 export const holdsRecord = (deadLetter: FoundDeadLetter): boolean =>
   !needsOriginal(deadLetter) || deadLetter.record.key !== null || deadLetter.record.value !== null
 

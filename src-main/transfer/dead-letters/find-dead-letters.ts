@@ -7,12 +7,12 @@ import {
   clockSkewMs,
   type FoundDeadLetter,
   hasSameBytes,
-  inGroups,
+  createChunkHandler,
   selectCommitted,
   withOriginals,
 } from './dead-letter-records.ts'
 import { parseDeadLetter } from './error-headers.ts'
-import { causeOf } from './read-dead-letters.ts'
+import { describeCause } from './read-dead-letters.ts'
 
 const usualName = /(^|[-._])(dl[qt]|dead[-._]?letters?|errors?)($|[-._])/i
 const topicsMax = 8
@@ -35,13 +35,19 @@ export async function findDeadLetters(client: KafkaClient, cluster: ClusterMetad
     const selected = await selectCommitted(source, {
       start: { kind: 'time', timestampMs: Math.max(0, origin.timestampMs - clockSkewMs) },
     })
-    const onChunk = inGroups(client, async (partition, records) => {
+    const onChunk = createChunkHandler(client, async (partition, records) => {
       for (const record of records) {
         const parsed = parseDeadLetter(record.headers)
         const named = parsed?.origin
         if (named?.topic !== origin.topic || named.partition !== origin.partition || named.offset !== origin.offset) continue
         if (parsed === undefined || copies.length >= copiesMax || !(await isCopy(source, { ...parsed, id: '', record }))) continue
-        copies.push({ topic, partition, offset: record.offset, consumer: parsed.reader, exception: causeOf(parsed).exception })
+        copies.push({
+          topic,
+          partition,
+          offset: record.offset,
+          consumer: parsed.reader,
+          exception: describeCause(parsed).exception,
+        })
       }
     })
     await selected.read(selected.ranges.map(readRange), onChunk)

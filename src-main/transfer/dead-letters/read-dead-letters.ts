@@ -25,10 +25,10 @@ import {
   fetchDeadLetters,
   needsOriginal,
   withOriginals,
-  inGroups,
+  createChunkHandler,
   selectCommitted,
   type DeadLetterReader,
-  recordsIn,
+  readDataRecords,
 } from './dead-letter-records.ts'
 import { countOffsets, readRange } from '../../records/search/record-selection.ts'
 import { rootCause } from '../../shared/text/stack-trace.ts'
@@ -50,7 +50,7 @@ export async function probeDeadLetters(source: DeadLetterReader): Promise<Output
       if (error instanceof BudgetExhausted && partition !== filled[0]?.partition) return { batches: [] }
       throw error
     })
-    for (const records of recordsIn(client, batches, offset))
+    for (const records of readDataRecords(client, batches, offset))
       if (records.some(({ headers }) => parseDeadLetter(headers) !== undefined)) return 'letters'
   }
   return filled.length === 0 ? 'empty' : 'others'
@@ -67,7 +67,8 @@ export interface DeadLetterRead extends DeadLetterReader {
 
 const causesMax = 200
 const previewChars = 100
-const part = { everyMs: 400, lettersMax: 5_000 }
+/** Progress is reported at the first of these two limits. */
+const progressLimits = { everyMs: 400, recordsMax: 5_000 }
 
 /** Reads the newest `replayRecordsMax` offsets, and keeps nothing but the causes. */
 export async function readDeadLetters(source: DeadLetterRead): Promise<void> {
@@ -82,7 +83,7 @@ export async function readDeadLetters(source: DeadLetterRead): Promise<void> {
     offsetsDone: ranges.reduce((sum, { from, done }) => sum + done - from, 0),
     offsetsTotal: countOffsets(selected.ranges),
   })
-  const onChunk = inGroups(source.client, async (partition, records) => {
+  const onChunk = createChunkHandler(source.client, async (partition, records) => {
     await filter.loadSchemas(records)
     for (const record of records)
       if (record.damage !== undefined) damaged.add(partition, record)
@@ -119,10 +120,8 @@ class DeadLetterCollector {
       return
     }
     const { client, decoding } = this.#source
-    const [key = null, value = null] = (['key', 'value'] as const).map(name => {
-      const bytes = record[name]
-      return bytes && decoding.preview(name, bytes, record).text.slice(0, previewChars)
-    })
+    const key = record.key && decoding.preview('key', record.key, record).text.slice(0, previewChars)
+    const value = record.value && decoding.preview('value', record.value, record).text.slice(0, previewChars)
     const id = deadLetterId(client, partition, record, deadLetter)
     const cause = this.#causeId(deadLetter)
     const replayOf = parseReplayHeader(record.headers)?.id
@@ -167,7 +166,7 @@ class DeadLetterCollector {
   }
 
   isDue(): boolean {
-    return this.#deadLetters.length >= part.lettersMax || performance.now() - this.#takenAtMs >= part.everyMs
+    return this.#deadLetters.length >= progressLimits.recordsMax || performance.now() - this.#takenAtMs >= progressLimits.everyMs
   }
 
   take(): Pick<DeadLetterChunk, 'causes' | 'letters'> {
@@ -180,7 +179,7 @@ class DeadLetterCollector {
 
   /** The id is stable across reads, so that a cause stays selected in the UI. */
   #causeId(deadLetter: DeadLetter): string {
-    const cause = causeOf(deadLetter)
+    const cause = describeCause(deadLetter)
     const own = createHash('sha256').update(JSON.stringify(cause)).digest('base64url').slice(0, 12)
     const id = this.#known.has(own) || this.#known.size < causesMax ? own : otherCauses
     if (!this.#known.has(id))
@@ -195,18 +194,24 @@ const traceCharsMax = 200_000
 
 export async function describeDeadLetter(source: DeadLetterReader, id: string): Promise<DeadLetterDetail> {
   for await (const deadLetter of fetchDeadLetters(source, [id])) {
-    const original = await originalState(source, deadLetter)
-    const isThere = original === 'same' || original === 'there'
+    const original = await checkOriginal(source, deadLetter)
     return {
       message: findRootFailure(deadLetter).message.slice(0, messageCharsMax),
       trace: deadLetter.trace && truncateTrace(deadLetter.trace),
       facts: deadLetter.facts(),
       original,
-      sends: needsOriginal(deadLetter) && isThere ? 'original' : holdsRecord(deadLetter) ? 'letter' : null,
+      sends: chooseReplayedRecord(deadLetter, original),
       errorHeaders: deadLetter.record.headers.map(({ name }) => name).filter(deadLetter.isErrorHeader),
     }
   }
   throw notFound('this record is no longer in the topic')
+}
+
+/** Returns which record a replay would send, or null if neither has the content. */
+function chooseReplayedRecord(deadLetter: FoundDeadLetter, original: DeadLetterDetail['original']): DeadLetterDetail['sends'] {
+  const hasOriginal = original === 'same' || original === 'there'
+  if (needsOriginal(deadLetter) && hasOriginal) return 'original'
+  return holdsRecord(deadLetter) ? 'letter' : null
 }
 
 /** Keeps the end, which has the root cause. */
@@ -215,7 +220,7 @@ const truncateTrace = (trace: string): string =>
     ? trace
     : `${trace.slice(0, traceCharsMax / 2)}\n\t... ${trace.length - traceCharsMax} characters omitted\n\t${trace.slice(-traceCharsMax / 2)}`
 
-async function originalState(source: DeadLetterReader, deadLetter: FoundDeadLetter): Promise<DeadLetterDetail['original']> {
+async function checkOriginal(source: DeadLetterReader, deadLetter: FoundDeadLetter): Promise<DeadLetterDetail['original']> {
   const { topic, partition, offset } = deadLetter.origin
   if (topic === null || partition === null || offset === null || isSystemTopic(topic)) return 'unknown'
   try {
@@ -237,7 +242,8 @@ function findRootFailure({ trace, exception, message }: DeadLetter): {
   readonly message: string
 } {
   const root = trace === null ? undefined : rootCause(trace)
-  return root === undefined || root.exception === '' ? { exception, message: message || (root?.message ?? '') } : root
+  if (root !== undefined && root.exception !== '') return root
+  return { exception, message: message || (root?.message ?? '') }
 }
 
 /** Matches email addresses and words that contain a digit, such as numbers, ids, UUIDs and times. */
@@ -254,7 +260,7 @@ export const normalizeMessage = (message: string): string =>
     .replace(/…(?:[\s,-]*…)+/g, '…')
     .trim()
 
-export function causeOf(deadLetter: DeadLetter): Omit<DeadLetterCause, 'id'> {
+export function describeCause(deadLetter: DeadLetter): Omit<DeadLetterCause, 'id'> {
   const { exception, message } = findRootFailure(deadLetter)
   const { writer, origin, reader } = deadLetter
   return {

@@ -14,7 +14,7 @@ import {
   needsOriginal,
   withOriginals,
   type DeadLetterReader,
-  inGroups,
+  createChunkHandler,
   selectCommitted,
 } from './dead-letter-records.ts'
 import type { ReplayJournal } from './replay-journal.ts'
@@ -38,7 +38,7 @@ export interface ReplayRecord {
 }
 
 /** Limits how many dead-letter records and originals are held in memory. */
-const group = { letters: 500, bytes: 8_000_000 }
+const heldMax = { letters: 500, bytes: 8_000_000 }
 
 /** Decides which of the selected records are replayed to which topic. Both the confirmation and the replay itself use it. */
 export class ReplayPlanner {
@@ -66,9 +66,14 @@ export class ReplayPlanner {
       gone -= 1
       sinceMs = Math.min(sinceMs, deadLetter.record.timestampMs)
       const target = to ?? deadLetter.origin.topic ?? ''
-      const refusal = to === null ? await this.#refusalOfOrigin(deadLetter) : undefined
-      if (refusal !== undefined) this.#skip(refusal)
-      else (targets.get(target) ?? targets.set(target, []).get(target))?.push(deadLetter.id)
+      const refusal = to === null ? await this.#findOriginProblem(deadLetter) : undefined
+      if (refusal !== undefined) {
+        this.#skip(refusal)
+        continue
+      }
+      const ids = targets.get(target) ?? []
+      ids.push(deadLetter.id)
+      targets.set(target, ids)
     }
     this.#skip('letter-gone', gone)
     for (const [target, ids] of targets) targets.set(target, await this.#withoutReplayed(target, ids, sinceMs))
@@ -87,17 +92,22 @@ export class ReplayPlanner {
   }
 
   async *#findRecords(ids: readonly string[]): AsyncGenerator<ReplayRecord> {
-    let [waiting, bytes, gone]: [FoundDeadLetter[], number, number] = [[], 0, ids.length]
+    // The records that need their originals are collected, so that those of one topic are fetched together.
+    let waiting: FoundDeadLetter[] = []
+    let bytes = 0
+    let gone = ids.length
     for await (const deadLetter of fetchDeadLetters(this.#selection, ids)) {
-      const isFull = waiting.length >= group.letters || bytes >= group.bytes
-      if (isFull || waiting[0]?.origin.topic !== deadLetter.origin.topic || !needsOriginal(deadLetter)) {
+      const isFull = waiting.length >= heldMax.letters || bytes >= heldMax.bytes
+      const isOtherTopic = waiting[0]?.origin.topic !== deadLetter.origin.topic
+      if (isFull || isOtherTopic || !needsOriginal(deadLetter)) {
         yield* this.#fromOriginals(waiting)
-        ;[waiting, bytes] = [[], 0]
+        waiting = []
+        bytes = 0
       }
       gone -= 1
       bytes += sizeOf(deadLetter.record)
       if (needsOriginal(deadLetter)) waiting.push(deadLetter)
-      else yield this.#planner(deadLetter, deadLetter.record)
+      else yield this.#createRecord(deadLetter, deadLetter.record)
     }
     yield* this.#fromOriginals(waiting)
     this.#skip('letter-gone', gone)
@@ -108,12 +118,12 @@ export class ReplayPlanner {
       const isEdited = this.#edited !== undefined
       if (original === undefined && holdsRecord(deadLetter) && !isEdited) this.withoutHeaders += 1
       if (original !== undefined || holdsRecord(deadLetter) || isEdited)
-        yield this.#planner(deadLetter, original ?? deadLetter.record)
+        yield this.#createRecord(deadLetter, original ?? deadLetter.record)
       else this.#skip('original-gone')
     }
   }
 
-  #planner({ id, origin, isErrorHeader }: FoundDeadLetter, source: LogRecord): ReplayRecord {
+  #createRecord({ id, origin, isErrorHeader }: FoundDeadLetter, source: LogRecord): ReplayRecord {
     const { topic, to } = this.#selection
     const edited = this.#edited
     const { key, value } = edited ?? source
@@ -131,18 +141,20 @@ export class ReplayPlanner {
     if ((await this.#partitionCount(to)) === 0) throw notFound(`the topic ${to} does not exist: create it first`)
   }
 
-  async #refusalOfOrigin({ origin: { topic, partition }, mayInheritOrigin }: FoundDeadLetter): Promise<LeftOut | undefined> {
+  /** Returns why a record cannot be replayed to the topic and partition that it came from. */
+  async #findOriginProblem({ origin: { topic, partition }, mayInheritOrigin }: FoundDeadLetter): Promise<LeftOut | undefined> {
     if (topic === null || partition === null) return 'no-origin'
     if (isSystemTopic(topic)) return 'internal'
     if (topic === this.#selection.topic) return 'same-topic'
     if (mayInheritOrigin && (await this.#belongsToOtherTopic(topic))) return 'no-origin'
     const count = await this.#partitionCount(topic)
-    return count === 0 ? 'no-topic' : partition >= count ? 'no-partition' : undefined
+    if (count === 0) return 'no-topic'
+    return partition >= count ? 'no-partition' : undefined
   }
 
   /** Spring names the retry and dead-letter topics after their main topic. */
   async #belongsToOtherTopic(origin: string): Promise<boolean> {
-    const mainTopic = /^(.+)-(?:dlt|retry(?:-\d+)?)$/.exec(this.#selection.topic)?.[1]
+    const mainTopic = /^(?<main>.+)-(?:dlt|retry(?:-\d+)?)$/.exec(this.#selection.topic)?.groups?.['main']
     return mainTopic !== undefined && mainTopic !== origin && (await this.#partitionCount(mainTopic)) > 0
   }
 
@@ -215,7 +227,7 @@ async function searchTarget(target: DeadLetterReader, from: string, sinceMs: num
   try {
     const start = { kind: 'time', timestampMs: Math.max(0, sinceMs - clockSkewMarginMs) } as const
     const { ranges, read, olderOffsets, unreadable } = await selectCommitted(target, { start, newest: searchedMax })
-    const onChunk = inGroups(target.client, (_partition, records) => {
+    const onChunk = createChunkHandler(target.client, (_partition, records) => {
       for (const { headers, timestampMs } of records) {
         const replayed = parseReplayHeader(headers)
         if (replayed?.topic === from) found.set(replayed.id, timestampMs)

@@ -35,8 +35,10 @@ export function createExportLines(request: ExportRequest, decoding: Decoding): E
 /** A single empty cell is quoted, because many programs skip empty lines. */
 const formatRow = (cells: readonly Cell[]): string => `${cells.map(csvCell).join(',') || '""'}\n`
 
-/** The text of a chain, a custom decoder or `connect` is not what the envelope's schema encodes. */
-const listEnvelopeParts = (request: ExportRequest): ('key' | 'value')[] =>
-  (['key', 'value'] as const).filter(
-    part => request.withEnvelopes === true && !/>|^custom:|^connect$/.test(request[`${part}Decoder`]),
-  )
+/** Decoders whose text is not what the envelope's schema encodes: a chain, a custom decoder and `connect`. */
+const transformingDecoder = />|^custom:|^connect$/
+
+function listEnvelopeParts(request: ExportRequest): ('key' | 'value')[] {
+  if (request.withEnvelopes !== true) return []
+  return (['key', 'value'] as const).filter(part => !transformingDecoder.test(request[`${part}Decoder`]))
+}

@@ -40,18 +40,20 @@ export interface ExportContext {
   readonly openScratchFile?: typeof openScratchFile
 }
 
-/** A guessed number, bare Avro that may be taken for one, or a schema that has a rival, for which there is no other decoder to offer. */
-const isGuess = ({ current, choices }: FormatHint): boolean =>
-  /(?:int|float)\d+$/.test(current) || choices.includes('subject') || (choices.length === 0 && !current.endsWith('hex'))
+function isGuess({ current, choices }: FormatHint): boolean {
+  const isGuessedNumber = /(?:int|float)\d+$/.test(current)
+  const mayBeBareAvro = choices.includes('subject')
+  // If several schemas fit, the hint has no other decoder to offer.
+  const hasRivalSchema = choices.length === 0 && !current.endsWith('hex')
+  return isGuessedNumber || mayBeBareAvro || hasRivalSchema
+}
 
-/** What is in a file looks like a fact, so the notes say when it was only a guess. */
-const listGuesses = ({ request, decoding }: ExportContext): string[] =>
-  request.format === 'raw'
-    ? []
-    : decoding
-        .hints()
-        .filter(isGuess)
-        .map(({ text }) => text)
+/** Decoded text in a file looks certain, so the notes say when its format was only guessed. */
+function listGuesses({ request, decoding }: ExportContext): string[] {
+  if (request.format === 'raw') return []
+  const guesses = decoding.hints().filter(isGuess)
+  return guesses.map(({ text }) => text)
+}
 
 /** The temporary path of an export while it is being written. */
 const partPath = (path: string): string => `${path}.part`
@@ -67,7 +69,8 @@ export async function exportRecords(context: ExportContext): Promise<void> {
   const { request, path, emit } = context
   assertCanOverwrite(context)
   const startMs = performance.now()
-  const search = createSearch(request, context, request.format === 'raw' && request.order === undefined ? [] : keyAndValue)
+  const decodedParts = request.format === 'raw' && request.order === undefined ? [] : keyAndValue
+  const search = createSearch(request, context, decodedParts)
   const lines = createExportLines(request, context.decoding)
   const sorter = createSorter(context)
   const { ranges, recordsAbout, unreadable, read, coverage: coverageWith } = await resolveSelection(request, context)
@@ -98,7 +101,7 @@ export async function exportRecords(context: ExportContext): Promise<void> {
   }
   try {
     await file.write(Buffer.from(lines.header))
-    const writer = chunkWriter(context, search, { file, lines, sorter }, counts, () => report(false))
+    const writer = createChunkWriter(context, search, { file, lines, sorter }, counts, () => report(false))
     for (const group of rangeGroups(ranges)) await read(group.map(readRange), writer.take)
     const failure = search.failure()
     if (failure !== null) throw badInput(failure)
@@ -109,7 +112,7 @@ export async function exportRecords(context: ExportContext): Promise<void> {
     report(true)
   } catch (error) {
     await file.abandon()
-    throw diskFailure(error, path, sorter !== undefined)
+    throw toDiskFailure(error, path, sorter !== undefined)
   } finally {
     await sorter?.close()
   }
@@ -145,7 +148,7 @@ interface ExportOutput {
 }
 
 /** Serializes chunks into the file, because several leaders respond concurrently. */
-function chunkWriter(
+function createChunkWriter(
   { isWanted }: ExportContext,
   search: RecordSearch,
   output: ExportOutput,
@@ -222,7 +225,7 @@ function openFile(finalPath: string): ExportFile {
     // If the stream opened the file asynchronously, it could be created after an early failure has already cleaned up.
     fd = openSync(path, 'w', 0o600)
   } catch (error) {
-    throw diskFailure(error, finalPath)
+    throw toDiskFailure(error, finalPath)
   }
   const stream: WriteStream = createWriteStream(path, { fd })
   const failed = new Promise<never>((_resolve, reject) => stream.once('error', reject))
@@ -246,7 +249,7 @@ function openFile(finalPath: string): ExportFile {
   }
 }
 
-function diskFailure(error: unknown, path: string, isSorted = false): unknown {
+function toDiskFailure(error: unknown, path: string, isSorted = false): unknown {
   const { code, syscall } = error as NodeJS.ErrnoException
   const context = `${path} cannot be written`
   if (code === 'ENOTDIR' || code === 'ENOENT') return refused(`${context}: its folder does not exist`)

@@ -3,13 +3,13 @@ const shortBytesMax = 32
 const zero = 0x30
 /** The number of digits in 2^53. */
 const digitsMax = 16
-/** Smaller numbers fit into 32 bits, for which division is fast. */
-const upperUnit = 1_000_000_000
-const upperDigits = 9
+/** Integers are written in groups of nine digits. Those fit into 32 bits, for which division is fast. */
+const digitGroupLimit = 1_000_000_000
+const digitGroupLength = 9
 
-function digitsOf(value: number): number {
+function countDigits(value: number): number {
   let count = 1
-  for (let limit = 10; value >= limit && count < upperDigits; limit *= 10) count += 1
+  for (let limit = 10; value >= limit && count < digitGroupLength; limit *= 10) count += 1
   return count
 }
 
@@ -54,10 +54,10 @@ export class LineBuffer {
   integer(value: number): void {
     if (value < 0 || !Number.isSafeInteger(value)) return this.ascii(String(value))
     this.#reserve(digitsMax)
-    if (value < upperUnit) return this.#digits(value, digitsOf(value))
-    const upper = Math.floor(value / upperUnit)
+    if (value < digitGroupLimit) return this.#digits(value, countDigits(value))
+    const upper = Math.floor(value / digitGroupLimit)
     this.integer(upper)
-    this.#digits(value - upper * upperUnit, upperDigits)
+    this.#digits(value - upper * digitGroupLimit, digitGroupLength)
   }
 
   /** Returns the collected bytes and starts a new buffer, because the old one may still be in use for writing. */

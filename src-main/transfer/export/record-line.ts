@@ -26,13 +26,13 @@ export function writeRecordLine(
   decoding: Decoding,
   envelopeParts = noParts,
 ): void {
-  if (format === 'raw') out.text(rawLine(partition, record))
-  else if (format === 'csv') out.text(csvLine(partition, record, decoding))
+  if (format === 'raw') out.text(formatRawLine(partition, record))
+  else if (format === 'csv') out.text(formatCsvLine(partition, record, decoding))
   else writeJsonLine(out, partition, record, decoding, envelopeParts)
 }
 
 /** Writes all bytes as Base64, so that an import restores them exactly. */
-function rawLine(partition: number, record: LogRecord): string {
+function formatRawLine(partition: number, record: LogRecord): string {
   const base64 = (bytes: Uint8Array | null) =>
     bytes === null ? null : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64')
   const { offset, timestampMs } = record
@@ -55,7 +55,7 @@ function writeJsonLine(out: LineBuffer, partition: number, record: LogRecord, de
   writeJson(out, 'value', record, decoding)
   for (const part of envelopeParts) writeEnvelope(out, part, record, decoding)
   if (headers.length === 0) return out.ascii(',"headers":[]}\n')
-  const pairs = headers.map(it => `[${JSON.stringify(it.name)},${jsonOf('header', it.value, decoding, record)}]`)
+  const pairs = headers.map(it => `[${JSON.stringify(it.name)},${formatJson('header', it.value, decoding, record)}]`)
   out.text(`,"headers":[${pairs.join(',')}]}\n`)
 }
 
@@ -70,9 +70,9 @@ function writeEnvelope(out: LineBuffer, part: 'key' | 'value', record: LogRecord
 /** Compact JSON and plain words, the most common values, are copied without decoding them. */
 function writeJson(out: LineBuffer, part: 'key' | 'value', record: LogRecord, decoding: Decoding): void {
   const bytes = record[part]
-  if (bytes === null || decoding.isBinary(part, bytes, record)) return out.text(jsonOf(part, bytes, decoding, record))
+  if (bytes === null || decoding.isBinary(part, bytes, record)) return out.text(formatJson(part, bytes, decoding, record))
   if (isCompactJson(bytes) && isUtf8(bytes) && !hasBase64Marker(bytes)) return out.bytes(bytes)
-  if (!isPlainText(bytes)) return out.text(jsonOf(part, bytes, decoding, record))
+  if (!isPlainText(bytes)) return out.text(formatJson(part, bytes, decoding, record))
   out.ascii('"')
   out.bytes(bytes)
   out.ascii('"')
@@ -94,9 +94,9 @@ const openBracket = 0x5b
 const quote = 0x22
 const backslash = 0x5c
 
-function jsonOf(part: Part, bytes: Uint8Array | null, decoding: Decoding, record: LogRecord): string {
+function formatJson(part: Part, bytes: Uint8Array | null, decoding: Decoding, record: LogRecord): string {
   if (bytes === null) return 'null'
-  const text = textOf(part, bytes, decoding, record)
+  const text = decodeText(part, bytes, decoding, record)
   if (text === undefined) return `{"$base64":"${Buffer.from(bytes).toString('base64')}"}`
   // Quote text that looks like the `$base64` marker, so that an import does not decode it.
   const looksLikeMarker = text.startsWith('{"$base64"')
@@ -106,7 +106,7 @@ function jsonOf(part: Part, bytes: Uint8Array | null, decoding: Decoding, record
   return /^[{[]/.test(text) && isJson(text) ? minifyJson(text) : JSON.stringify(text)
 }
 
-function textOf(part: Part, bytes: Uint8Array, decoding: Decoding, record: LogRecord): string | undefined {
+function decodeText(part: Part, bytes: Uint8Array, decoding: Decoding, record: LogRecord): string | undefined {
   try {
     // An import could not restore the bytes from hex, nor from text with replacement characters.
     const isBroken = !isUtf8(bytes) && !decoding.isBinary(part, bytes, record)
@@ -117,34 +117,33 @@ function textOf(part: Part, bytes: Uint8Array, decoding: Decoding, record: LogRe
   }
 }
 
-function csvLine(partition: number, record: LogRecord, decoding: Decoding): string {
-  const plain = (part: Part, bytes: Uint8Array) => {
-    const text = textOf(part, bytes, decoding, record)
-    return text === undefined || text === '' || text.startsWith(base64Mark)
-      ? `${base64Mark}${Buffer.from(bytes).toString('base64')}`
-      : text
+function formatCsvLine(partition: number, record: LogRecord, decoding: Decoding): string {
+  const formatBytes = (part: Part, bytes: Uint8Array) => {
+    const text = decodeText(part, bytes, decoding, record)
+    const needsBase64 = text === undefined || text === '' || text.startsWith(base64Mark)
+    return needsBase64 ? `${base64Mark}${Buffer.from(bytes).toString('base64')}` : text
   }
-  const text = (part: Part, bytes: Uint8Array | null) => (bytes === null ? '' : cell(plain(part, bytes)))
-  const time = timeText(record.timestampMs)
-  const pairs = record.headers.map(it => [it.name, it.value === null ? null : plain('header', it.value)] as const)
-  const headers = pairs.length === 0 ? '' : cell(headersText(pairs))
-  return `${partition},${record.offset},${time},${text('key', record.key)},${text('value', record.value)},${headers}\n`
+  const formatCell = (part: Part, bytes: Uint8Array | null) => (bytes === null ? '' : quoteCell(formatBytes(part, bytes)))
+  const time = formatTime(record.timestampMs)
+  const pairs = record.headers.map(it => [it.name, it.value === null ? null : formatBytes('header', it.value)] as const)
+  const headers = pairs.length === 0 ? '' : quoteCell(formatHeaders(pairs))
+  return `${partition},${record.offset},${time},${formatCell('key', record.key)},${formatCell('value', record.value)},${headers}\n`
 }
 
 /** A timestamp that isn't in milliseconds is written as a plain number. */
-function timeText(timestampMs: number): string {
+function formatTime(timestampMs: number): string {
   if (timestampMs < 0) return ''
   return detectOddTime(timestampMs) === undefined ? new Date(timestampMs).toISOString() : String(timestampMs)
 }
 
 /** Formats headers as `name=value;name=value` if an import can parse that unambiguously, and otherwise as JSON. */
-function headersText(pairs: readonly (readonly [string, string | null])[]): string {
+function formatHeaders(pairs: readonly (readonly [string, string | null])[]): string {
   const isPlain = pairs.every(([name, value]) => /^[^=;[{\s][^=;]*$/.test(name) && value !== null && /^[^;]*$/.test(value))
   return isPlain ? pairs.map(([name, value]) => `${name}=${value}`).join(';') : JSON.stringify(pairs)
 }
 
 /** Quotes a cell as in RFC 4180, and adds an apostrophe before text that a spreadsheet would treat as a formula. */
-function cell(text: string): string {
+function quoteCell(text: string): string {
   const plain = escapeFormula(text)
   return /[",\r\n]/.test(plain) ? `"${plain.replaceAll('"', '""')}"` : plain
 }

@@ -1,3 +1,4 @@
+// An external merge sort: entries are sorted in memory, written to a scratch file as runs, and merged at the end.
 import type { ViewOrder } from '../../contract/calls/view-layout.ts'
 import { findColumnSource } from '../../shared/fields/view-columns.ts'
 import { compareByTime, compareSortKeys, type SortKey, toSortKey } from '../../shared/fields/view-order.ts'
@@ -92,7 +93,7 @@ export class RecordSorter {
     for (const tail of this.#tails.values()) while (tail.pending.length > 0) this.#release(tail)
     for await (const batch of await this.#sortAll()) {
       const lines: Buffer[] = []
-      for (const { line } of batch) lines.push(line instanceof Uint8Array ? line : await (await this.#openFile()).read(line))
+      for (const { line } of batch) lines.push(line instanceof Uint8Array ? line : await this.#readLine(line))
       yield lines
     }
   }
@@ -125,7 +126,13 @@ export class RecordSorter {
   async #openFile(): Promise<ScratchFile> {
     // After a failure, a chunk that was already fetched may still arrive.
     if (this.#isClosed) throw new Error('the sorter is closed')
-    return await (this.#file ??= this.#options.openScratchFile())
+    this.#file ??= this.#options.openScratchFile()
+    return await this.#file
+  }
+
+  async #readLine(span: FileSpan): Promise<Buffer> {
+    const file = await this.#openFile()
+    return await file.read(span)
   }
 
   async #spill(): Promise<void> {

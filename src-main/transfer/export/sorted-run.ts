@@ -6,9 +6,10 @@ import type { FileSpan, ScratchFile } from './scratch-file.ts'
  * An entry has a header with the fields below, then its key as text in UTF-16, which preserves any string, and then its line.
  */
 
-const at = { timestamp: 0, offset: 8, partition: 16, keyType: 20, keyLength: 21, lineLength: 25, linePosition: 29 }
+const fieldAt = { timestamp: 0, offset: 8, partition: 16, keyType: 20, keyLength: 21, lineLength: 25, linePosition: 29 }
 const headerBytes = 37
 const prefixBytes = 4
+/** The `typeof` of a key is stored as its index here. `object` is null. */
 const keyTypes = ['object', 'number', 'bigint', 'string']
 /** The position of a line that is part of its entry. */
 const inline = -1
@@ -70,19 +71,21 @@ function encodeBlock(entries: readonly SortEntry[]): Buffer {
 /** Returns the position after the entry. */
 function encodeEntry(entry: SortEntry, keyText: string, block: Buffer, start: number): number {
   const { line } = entry
-  block.writeDoubleLE(entry.timestampMs, start + at.timestamp)
-  block.writeDoubleLE(entry.offset, start + at.offset)
-  block.writeUInt32LE(entry.partition, start + at.partition)
-  block.writeUInt8(keyTypes.indexOf(typeof entry.key), start + at.keyType)
-  block.writeUInt32LE(keyText.length * 2, start + at.keyLength)
-  block.writeUInt32LE(line.length, start + at.lineLength)
-  block.writeDoubleLE(line instanceof Uint8Array ? inline : line.position, start + at.linePosition)
-  const keyEnd = start + headerBytes + (keyText === '' ? 0 : block.write(keyText, start + headerBytes, 'utf16le'))
-  return line instanceof Uint8Array ? keyEnd + line.copy(block, keyEnd) : keyEnd
+  block.writeDoubleLE(entry.timestampMs, start + fieldAt.timestamp)
+  block.writeDoubleLE(entry.offset, start + fieldAt.offset)
+  block.writeUInt32LE(entry.partition, start + fieldAt.partition)
+  block.writeUInt8(keyTypes.indexOf(typeof entry.key), start + fieldAt.keyType)
+  block.writeUInt32LE(keyText.length * 2, start + fieldAt.keyLength)
+  block.writeUInt32LE(line.length, start + fieldAt.lineLength)
+  block.writeDoubleLE(line instanceof Uint8Array ? inline : line.position, start + fieldAt.linePosition)
+  const keyStart = start + headerBytes
+  const keyBytes = keyText === '' ? 0 : block.write(keyText, keyStart, 'utf16le')
+  const lineBytes = line instanceof Uint8Array ? line.copy(block, keyStart + keyBytes) : 0
+  return keyStart + keyBytes + lineBytes
 }
 
 function decodeKey(block: Buffer, start: number, keyEnd: number): SortKey {
-  const type = keyTypes[block.readUInt8(start + at.keyType)]
+  const type = keyTypes[block.readUInt8(start + fieldAt.keyType)]
   if (type === 'object') return null
   const text = block.toString('utf16le', start + headerBytes, keyEnd)
   if (type === 'string') return text
@@ -108,15 +111,15 @@ class RunReader {
     const block = this.#block
     const start = this.#next
     if (start === block.length) return undefined
-    const keyEnd = start + headerBytes + block.readUInt32LE(start + at.keyLength)
-    const length = block.readUInt32LE(start + at.lineLength)
-    const position = block.readDoubleLE(start + at.linePosition)
+    const keyEnd = start + headerBytes + block.readUInt32LE(start + fieldAt.keyLength)
+    const length = block.readUInt32LE(start + fieldAt.lineLength)
+    const position = block.readDoubleLE(start + fieldAt.linePosition)
     this.#next = position === inline ? keyEnd + length : keyEnd
     return {
       key: decodeKey(block, start, keyEnd),
-      timestampMs: block.readDoubleLE(start + at.timestamp),
-      partition: block.readUInt32LE(start + at.partition),
-      offset: block.readDoubleLE(start + at.offset),
+      timestampMs: block.readDoubleLE(start + fieldAt.timestamp),
+      partition: block.readUInt32LE(start + fieldAt.partition),
+      offset: block.readDoubleLE(start + fieldAt.offset),
       line: position === inline ? block.subarray(keyEnd, this.#next) : { position, length },
     }
   }

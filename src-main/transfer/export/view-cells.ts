@@ -27,7 +27,8 @@ export function createViewCells(columns: ViewColumns, decoding: Decoding, timeZo
     const source = findColumnSource(column)
     if (source === undefined) throw badInput(`“${column}” cannot be a column`, 'Name a field, such as key or customer.city.')
     if ('builtIn' in source) return builtInColumns[source.builtIn]
-    const index = fields.push(source.path) - 1
+    const index = fields.length
+    fields.push(source.path)
     return { title: formatColumnTitle(source.path), cell: (row: RecordRow) => row.fields[index] ?? null }
   })
   const optionalColumns = rowColumns({ fields, batchFacts: true }, decoding)

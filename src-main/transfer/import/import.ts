@@ -7,7 +7,8 @@ import type { ImportPosition, TransferProgress } from '../../contract/views/tran
 import { countWrittenRecords, assertSameCluster } from '../arrived-records.ts'
 import type { ImportedRecord } from '../imported-record.ts'
 import { newPartitioner, type PartitionerRules, rulesOfTopic } from '../partitioner.ts'
-import { openCheckedFile, type RecordFile, validateRecords } from './record-file.ts'
+import { type RecordFile, validateRecords } from './record-file.ts'
+import { openCheckedFile } from './open-record-file.ts'
 import { openWriter, type RecordWriter } from '../record-writer.ts'
 import { recordSum } from '../written-records.ts'
 import { assertNotRolledBack, marksOfWritten } from '../log-marks.ts'
@@ -50,12 +51,13 @@ export interface ImportJob {
 export async function importRecords(job: ImportJob): Promise<void> {
   const { request, path, timeZone = 'UTC', emit } = job
   const file = await openCheckedFile({ ...request, path, timeZone }, job.check)
-  const rules = await partitionerRules(job)
+  const rules = await readPartitionerRules(job)
   const report = createProgressReporter(path, emit)
-  await writeFile(job, file, rules, await checkFile(job, file, rules, report), report)
+  const checked = await checkFile(job, file, rules, report)
+  await produceFile(job, file, rules, checked, report)
 }
 
-async function partitionerRules({ client, request, signal }: ImportJob): Promise<PartitionerRules> {
+async function readPartitionerRules({ client, request, signal }: ImportJob): Promise<PartitionerRules> {
   const { topic, keepPartition, continueFrom } = request
   const rules = await rulesOfTopic(client, topic, keepPartition, signal)
   if (continueFrom === undefined) return rules
@@ -79,7 +81,7 @@ async function checkFile(
   rules: PartitionerRules,
   report: ReportProgress,
 ): Promise<CheckedFile> {
-  const earlier = await earlierRecords(job)
+  const earlier = await findEarlierRecords(job)
   const partitionOf = newPartitioner(rules)
   const { counts, problem } = await validateRecords(file, {
     ...rules,
@@ -96,7 +98,7 @@ async function checkFile(
   return { earlier: earlier?.end() ?? [], total: counts.records }
 }
 
-async function earlierRecords({ client, request, signal }: ImportJob): Promise<EarlierRecords | null> {
+async function findEarlierRecords({ client, request, signal }: ImportJob): Promise<EarlierRecords | null> {
   const { continueFrom, topic } = request
   if (continueFrom === undefined) return null
   await assertSameCluster(client, { role: 'target', clusterId: continueFrom.clusterId }, signal)
@@ -158,7 +160,7 @@ const changedFile = (): Error =>
   refused('the imported part of the file has changed in the meantime', 'Restore the file, or import it again from the beginning.')
 
 /** Produces the records that are not written yet. After a failure, the last progress report has the position to resume from. */
-async function writeFile(
+async function produceFile(
   { client, request, check, signal }: ImportJob,
   file: RecordFile,
   rules: PartitionerRules,

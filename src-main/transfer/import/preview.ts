@@ -4,7 +4,8 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import { detectOddTime } from '../../shared/time/record-time.ts'
 import type { ImportCounts, ImportPreview, ImportRow } from '../../contract/views/transfer.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
-import { openCheckedFile, type ReadRecord, type RecordFile, validateRecords } from './record-file.ts'
+import { type ReadRecord, type RecordFile, validateRecords } from './record-file.ts'
+import { openCheckedFile } from './open-record-file.ts'
 import { checkedRecordsMax, summarizeWarnings, toBytes, type WriteCheck } from '../../records/produce/write-check/write-check.ts'
 
 /** How much of a file a preview reads. The rest is checked when the import starts. */
@@ -29,14 +30,10 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
   const options = { keepPartition: request.keepPartition, partitionCount: partitions.length, bytesMax: detectBytesMax }
   const { counts, problem } = await validateRecords(file, options)
   // Read the first records again, because the column types are only known now.
-  const checked = await firstRecords(file, Math.min(checkedRecordsMax, counts.records))
+  const checked = await readFirstRecords(file, Math.min(checkedRecordsMax, counts.records))
   const locate = (index: number) => `in line ${checked[index]?.line}`
-  const fit = summarizeWarnings(
-    await check.findWarnings(
-      checked.map(it => it.record),
-      { locate },
-    ),
-  )
+  const checkedRecords = checked.map(it => it.record)
+  const fit = summarizeWarnings(await check.findWarnings(checkedRecords, { locate }))
   // An empty target raises no warning, and so has no encoding of its own to offer.
   const offersEnvelopes = request.encode !== true && checked.some(it => it.record.envelopes !== undefined)
   const first = checked.slice(0, rowsShown)
@@ -55,18 +52,18 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
     warnings: [
       ...fit.warnings,
       ...(reordering === undefined ? [] : [`${reordering}. To keep the original order, export as Raw.`]),
-      ...nullWarnings(counts, await isCompacted(client, request.topic, signal)),
-      ...(request.keepTimestamp ? timeWarnings(first) : []),
+      ...warnOfNulls(counts, await isCompacted(client, request.topic, signal)),
+      ...(request.keepTimestamp ? warnOfTimes(first) : []),
       ...warnings,
     ],
     ...decisions,
     problem: problem === null ? null : `${problem.message}.${hint}`,
-    rows: rowsOf(first, request, decoding),
+    rows: toPreviewRows(first, request, decoding),
     counts,
   }
 }
 
-async function firstRecords(file: RecordFile, count: number): Promise<ReadRecord[]> {
+async function readFirstRecords(file: RecordFile, count: number): Promise<ReadRecord[]> {
   const first: ReadRecord[] = []
   if (count === 0) return first
   for await (const read of file.records()) {
@@ -87,11 +84,11 @@ async function isCompacted(client: KafkaClient, topic: string, signal: AbortSign
   }
 }
 
-function nullWarnings({ records, nullKeys, nullValues }: ImportCounts, isCompactedTopic: boolean | undefined): string[] {
-  const some = (count: number, one: string, many: string) =>
+function warnOfNulls({ records, nullKeys, nullValues }: ImportCounts, isCompactedTopic: boolean | undefined): string[] {
+  const describeCount = (count: number, one: string, many: string) =>
     count === 1 ? `1 ${one}` : `${count.toLocaleString('en-US')} ${many}`
-  const values = some(nullValues, 'value is null', 'values are null')
-  const keys = some(nullKeys, 'record has no key', 'records have no key')
+  const values = describeCount(nullValues, 'value is null', 'values are null')
+  const keys = describeCount(nullKeys, 'record has no key', 'records have no key')
   const warnings: string[] = []
   if (nullValues > 0 && isCompactedTopic === true)
     warnings.push(`${values}. This topic is compacted, so a null value deletes its key.`)
@@ -102,7 +99,7 @@ function nullWarnings({ records, nullKeys, nullValues }: ImportCounts, isCompact
   return warnings
 }
 
-function timeWarnings(first: readonly ReadRecord[]): string[] {
+function warnOfTimes(first: readonly ReadRecord[]): string[] {
   for (const { line, record } of first) {
     const likely = record.timestampMs === undefined ? undefined : detectOddTime(record.timestampMs)?.likely
     if (likely !== undefined)
@@ -111,7 +108,7 @@ function timeWarnings(first: readonly ReadRecord[]): string[] {
   return []
 }
 
-function rowsOf(
+function toPreviewRows(
   first: readonly ReadRecord[],
   { keepPartition, keepTimestamp }: PreviewJob['request'],
   decoding: Decoding,

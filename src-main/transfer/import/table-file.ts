@@ -19,7 +19,7 @@ export async function openTableRecords(file: TextFile, reading: ImportParseOptio
   const names = columnNames(layout, hasNames)
   const found =
     reading.fields === null ? detectFields(names, layout, sample) : { fields: reading.fields, unclear: null, unused: [] }
-  const dateOrder = reading.dateOrder ?? orderOfDates(sample, layout, names.indexOf(found.fields.timestamp ?? ''))
+  const dateOrder = reading.dateOrder ?? detectDateOrder(sample, layout, names.indexOf(found.fields.timestamp ?? ''))
   const table: CsvTable = {
     layout,
     names,
@@ -56,12 +56,12 @@ export async function openTableRecords(file: TextFile, reading: ImportParseOptio
     },
     names,
     offsetOrder,
-    records: () => recordsOf(file, table, hasNames, rows),
+    records: () => readRecords(file, table, hasNames, rows),
     unclear: () =>
       found.unclear ??
-      (reading.fields === null ? unclearValues(rows, names) : null) ??
-      (reading.apostrophes === null ? unclearApostrophes(traces) : null) ??
-      unclearTotal(rows),
+      (reading.fields === null ? describeMissingValues(rows, names) : null) ??
+      (reading.apostrophes === null ? describeUnclearApostrophes(traces) : null) ??
+      describeUnclearTotal(rows),
     findings: () => ({
       warnings: [
         ...(found.unused.length === 0 ? [] : [`Not imported: ${formatQuotedList(found.unused)}.`]),
@@ -116,22 +116,29 @@ function detectFields(names: readonly string[], { head }: TableLayout, sample: s
   const { fields, unknown } = found
   // Redpanda Console replaces commas by semicolons in its CSV, and the original text cannot be restored.
   const isAltered = names.includes('partitionID') && names.includes('valueSize')
-  const unclear = isAltered
-    ? 'Redpanda Console replaces every comma with a semicolon in CSV: export as JSON instead'
-    : found.isAmbiguous && unknown.length > 0
-      ? `the value could be ${formatQuotedList([(fields.value as { field: string }).field])}, or the whole row with ${formatQuotedList(unknown)}`
-      : null
-  return { fields, unclear, unused: unknown }
+  if (isAltered) {
+    const unclear = 'Redpanda Console replaces every comma with a semicolon in CSV: export as JSON instead'
+    return { fields, unclear, unused: unknown }
+  }
+  if (found.isAmbiguous && unknown.length > 0) {
+    const valueColumn = (fields.value as { field: string }).field
+    const unclear = `the value could be ${formatQuotedList([valueColumn])}, or the whole row with ${formatQuotedList(unknown)}`
+    return { fields, unclear, unused: unknown }
+  }
+  return { fields, unclear: null, unused: unknown }
 }
 
+/** Such as `31/12/2026` or `12-31-26`. */
+const numericDate = /^\s*(?<first>\d{1,2})(?<separator>[/-])(?<second>\d{1,2})\k<separator>\d{2,4}\b/
+
 /** Finds the order of day and month in the first rows; null when they allow both, or contradict each other. */
-function orderOfDates(sample: string, { separator }: TableLayout, column: number): DateOrder | null {
+function detectDateOrder(sample: string, { separator }: TableLayout, column: number): DateOrder | null {
   if (column === -1) return null
   const orders = new Set<DateOrder>()
   for (const { cells } of new CsvParser(separator).take(sample)) {
-    const match = /^\s*(\d{1,2})([/-])(\d{1,2})\2\d{2,4}\b/.exec(cells[column]?.text ?? '')
-    if (Number(match?.[1]) > 12) orders.add('day-first')
-    if (Number(match?.[3]) > 12) orders.add('month-first')
+    const date = numericDate.exec(cells[column]?.text ?? '')?.groups
+    if (Number(date?.['first']) > 12) orders.add('day-first')
+    if (Number(date?.['second']) > 12) orders.add('month-first')
   }
   return orders.size === 1 ? ([...orders][0] ?? null) : null
 }
@@ -147,22 +154,27 @@ interface RowsRead {
   readonly positionColumns: Readonly<Record<'partition' | 'offset', number>>
 }
 
-async function* recordsOf(file: TextFile, table: CsvTable, hasNames: boolean, rows: RowsRead): AsyncGenerator<ReadRecord, void> {
+async function* readRecords(
+  file: TextFile,
+  table: CsvTable,
+  hasNames: boolean,
+  rows: RowsRead,
+): AsyncGenerator<ReadRecord, void> {
   const { head } = table.layout
   if (head === null) return
   rows.offsetOrder.restart()
-  const recordOf = createRowConverter(table)
+  const toRecord = createRowConverter(table)
   const firstLine = hasNames ? head.number + 1 : head.number
   // Each row is held back until the next one is read, because only the last row can have totals.
   let last: HeldRow | undefined
-  for await (const { row, source, bytes } of rowsOf(file, table.layout)) {
+  for await (const { row, source, bytes } of readRows(file, table.layout)) {
     if (row.number < firstLine) continue
-    if (last !== undefined) yield releasedRow(last, rows)
-    last = { row, bytes, ...tryConvert(() => recordOf(row, source)) }
+    if (last !== undefined) yield releaseRow(last, rows)
+    last = { row, bytes, ...tryConvert(() => toRecord(row, source)) }
   }
   if (last === undefined) return
   if (isTotal(last.row)) rows.totalLine = last.row.number
-  if (rows.totalLine === null || rows.totalRow === 'record') yield releasedRow(last, rows)
+  if (rows.totalLine === null || rows.totalRow === 'record') yield releaseRow(last, rows)
 }
 
 interface HeldRow {
@@ -180,7 +192,7 @@ function tryConvert(make: () => ImportedRecord): Pick<HeldRow, 'record' | 'probl
   }
 }
 
-function releasedRow({ row, bytes, record, problem }: HeldRow, rows: RowsRead): ReadRecord {
+function releaseRow({ row, bytes, record, problem }: HeldRow, rows: RowsRead): ReadRecord {
   if (record === undefined) throw badInput(`line ${row.number}: ${problem}`)
   const { partition, offset } = rows.positionColumns
   rows.offsetOrder.observe(row.cells[partition]?.text ?? '', row.cells[offset]?.text ?? '', row.number)
@@ -195,7 +207,7 @@ interface SourcedRow {
   readonly bytes: number
 }
 
-async function* rowsOf(file: TextFile, { separator }: TableLayout): AsyncGenerator<SourcedRow, void> {
+async function* readRows(file: TextFile, { separator }: TableLayout): AsyncGenerator<SourcedRow, void> {
   const parser = new CsvParser(separator)
   const source = () => parser.source()
   let bytes = 0
@@ -208,16 +220,16 @@ async function* rowsOf(file: TextFile, { separator }: TableLayout): AsyncGenerat
 
 const isTotal = (row: CsvRow): boolean => isTotalName(row.cells.find(cell => cell.text.trim() !== '')?.text ?? '')
 
-const unclearTotal = ({ totalRow, totalLine }: RowsRead): string | null =>
+const describeUnclearTotal = ({ totalRow, totalLine }: RowsRead): string | null =>
   totalLine === null || totalRow !== null ? null : `line ${totalLine} looks like a total rather than a record`
 
 /** Only exports, which have an offset column, may consist entirely of tombstones. In any other table, the values were probably lost. */
-const unclearValues = ({ hasRecords, hasValues }: RowsRead, names: readonly string[]): string | null =>
+const describeMissingValues = ({ hasRecords, hasValues }: RowsRead, names: readonly string[]): string | null =>
   !hasRecords || hasValues || names.some(name => name.toLowerCase() === 'offset')
     ? null
     : 'no row has a value: every record would be a tombstone, which deletes its key from a compacted topic'
 
-const unclearApostrophes = ({ guardedLine, formulaLine }: SpreadsheetTraces): string | null =>
+const describeUnclearApostrophes = ({ guardedLine, formulaLine }: SpreadsheetTraces): string | null =>
   guardedLine === undefined || formulaLine === undefined
     ? null
     : `line ${guardedLine} has an apostrophe before a formula, but line ${formulaLine} does not: the apostrophe may be part of the text`

@@ -3,7 +3,7 @@
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { PseudonymKind } from '../../contract/views/masking.ts'
-import { compareFields, findRepeatedFields, isIdentifier, isInKey, maskRepetitions, type FieldPair } from './field-joins.ts'
+import { findJoinedFields, findRepeatedFields, isIdField, isInKey, maskRepetitions, type FieldPair } from './field-joins.ts'
 import type { Domain } from './pseudonyms/domain.ts'
 import type { FieldNode } from './survey/field-node.ts'
 import { normalizeName } from './survey/field-rules.ts'
@@ -30,7 +30,7 @@ export class Domains {
     maskRepetitions(repeated)
 
     const fields = surveys.flatMap(survey => survey.tree.listNodes()).filter(node => node.isMasked && node.stats.values > 0)
-    const { joined, doubtful } = compareFields(fields)
+    const { joined, doubtful } = findJoinedFields(fields)
     const maskedRepetitions = repeated.filter(([left, right]) => left.isMasked && right.isMasked)
     const foundJoins = mergeJoinedFields(fields, [...maskedRepetitions, ...joined])
     this.doubtful = doubtful
@@ -54,7 +54,7 @@ export class Domains {
 
   #create(name: string, nodes: readonly FieldNode[]): Domain {
     const { kind, isKey, range } = describeDomain(name, nodes)
-    const isId = this.joins.has(name) || nodes.some(node => hasOwnRule(node) || isIdentifier(node))
+    const isId = this.joins.has(name) || nodes.some(node => hasOwnRule(node) || isIdField(node))
     const hasIdKind = kind === 'id' || kind === 'number' || kind === 'phone'
     return {
       name,
@@ -83,7 +83,7 @@ function hasMostlyUniqueValues(nodes: readonly FieldNode[]): boolean {
 function chooseEventTimeDetection(nodes: readonly FieldNode[]): Domain['eventTimes'] {
   if (nodes.some(node => node.rule?.kind === 'date' || hasBirthName(node.path))) return undefined
   if (nodes.some(node => hasTimeName(node.path))) return 'by name'
-  const isIdOrPrivate = nodes.some(node => isIdentifier(node) || findSignInName(node.path) !== undefined)
+  const isIdOrPrivate = nodes.some(node => isIdField(node) || findSignInName(node.path) !== undefined)
   return isIdOrPrivate ? 'by schema' : 'by value'
 }
 

@@ -10,7 +10,7 @@ export type FieldPair = readonly [FieldNode, FieldNode]
 
 export const isInKey = ({ path }: FieldNode): boolean => /^key(?:$|[.[])/.test(path)
 
-export const isIdentifier = (node: FieldNode): boolean => isInKey(node) || node.isEntryKey || hasIdName(node.path)
+export const isIdField = (node: FieldNode): boolean => isInKey(node) || node.isEntryKey || hasIdName(node.path)
 
 const isMostlyCommonplace = ({ commonplace, values }: SurveyedFieldStats): boolean => commonplace > values / 2
 
@@ -29,7 +29,7 @@ export function findRepeatedFields({ equalCounts }: TopicSurvey): FieldPair[] {
 
 /** Two fields that are always 0 or 1 are often equal without being related. */
 function mayRepeatByChance(node: FieldNode, other: FieldNode): boolean {
-  if (isIdentifier(node) && isIdentifier(other)) return false
+  if (isIdField(node) && isIdField(other)) return false
   return isMostlyCommonplace(node.stats) && node.stats.distinct.count < 3
 }
 
@@ -59,14 +59,14 @@ interface ComparedField {
 
 function describeField(node: FieldNode): ComparedField {
   const lastStep = withoutTypeWrapper(node.path).replace(/^.*\./, '')
-  return { node, isId: isIdentifier(node), isKey: isInKey(node), name: normalizeName(lastStep) }
+  return { node, isId: isIdField(node), isKey: isInKey(node), name: normalizeName(lastStep) }
 }
 
 /** Comparing takes quadratic time, so fields beyond this many are joined only by rules. */
 const comparedFieldsMax = 2_000
 
 /** Compares the values of all fields, across records and topics. A `doubtful` pair has equal values, but perhaps by coincidence. */
-export function compareFields(nodes: readonly FieldNode[]): { joined: FieldPair[]; doubtful: FieldPair[] } {
+export function findJoinedFields(nodes: readonly FieldNode[]): { joined: FieldPair[]; doubtful: FieldPair[] } {
   const idsFirst = nodes.map(describeField).sort((a, b) => Number(b.isId) - Number(a.isId))
   const fields = idsFirst.slice(0, comparedFieldsMax)
   const joined: FieldPair[] = []

@@ -64,7 +64,10 @@ export function createPartitionTargets(topics: readonly KeyedTopic[]): Partition
   return targets
 }
 
-/** Each value may need this many candidates on average. Topics that would need more are ignored, so their keys may change partition. */
+/**
+ * The odds are the average number of candidates to try until a pseudonym hashes to the right partitions. Topics that would raise them
+ * beyond this limit are ignored, so their keys may change partition.
+ */
 const oddsMax = 10_000
 
 function listPartitioners(topics: readonly KeyedTopic[]): readonly Partitioner[] {

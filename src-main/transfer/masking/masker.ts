@@ -9,7 +9,7 @@ import { describeKeys } from './survey/describe-keys.ts'
 import type { FieldNode, FieldTree } from './survey/field-node.ts'
 import { appliesTo, type TopicSurvey } from './survey/survey.ts'
 import { TopicMasker } from './topic-masker.ts'
-import type { Treatment } from './topic-report.ts'
+import type { MaskingTreatment } from './topic-report.ts'
 
 export interface MaskerOptions {
   readonly masking: Masking
@@ -30,12 +30,12 @@ export class Masker {
   readonly topics: ReadonlyMap<string, TopicMasker>
   readonly #masking: Masking
   readonly #domains: Domains
-  readonly #treatment: Treatment
+  readonly #treatment: MaskingTreatment
 
   constructor({ masking, secret, surveys, keyedElsewhere = [], earlier }: MaskerOptions) {
     const allSurveys = [...surveys, ...keyedElsewhere].sort((left, right) => (left.name < right.name ? -1 : 1))
     for (const survey of allSurveys) survey.finish(earlier)
-    const treatment: Treatment = {
+    const treatment: MaskingTreatment = {
       unmaskable: masking.unmaskable ?? 'placeholder',
       times: masking.times ?? (masking.anonymize === true ? 'shift' : 'keep'),
     }

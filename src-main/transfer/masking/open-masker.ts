@@ -1,3 +1,4 @@
+// Reads the records that masking must see first, creates the masker from them, and rejects rules that would not do what they say.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { badInput, toFailure } from '../../base/failures.ts'
@@ -32,22 +33,24 @@ const newestMax = 200
 const rangesMax = 4
 const startLimits = { bytesMax: 262_144, recordsMax: 50 }
 
-/** The beginning and the middle of the largest ranges. */
-const startsIn = (ranges: NonNullable<ChosenTopic['ranges']>) =>
-  ranges
-    .filter(({ from, to }) => from < to)
-    .sort((a, b) => b.to - b.from - (a.to - a.from))
-    .slice(0, rangesMax)
-    .flatMap(({ partition, from, to }) =>
-      (to - from > startLimits.recordsMax ? [from, Math.floor((from + to) / 2)] : [from]).map(offset => ({ partition, offset })),
-    )
+type ChosenRange = NonNullable<ChosenTopic['ranges']>[number]
+
+/** Returns the beginning and the middle of the largest ranges. */
+function chooseSamplePositions(ranges: readonly ChosenRange[]): { partition: number; offset: number }[] {
+  const countOffsets = ({ from, to }: ChosenRange) => to - from
+  const largestFirst = ranges.filter(range => countOffsets(range) > 0).sort((a, b) => countOffsets(b) - countOffsets(a))
+  return largestFirst.slice(0, rangesMax).flatMap(({ partition, from, to }) => {
+    const offsets = to - from > startLimits.recordsMax ? [from, Math.floor((from + to) / 2)] : [from]
+    return offsets.map(offset => ({ partition, offset }))
+  })
+}
 
 /** Reads the newest records of a topic, newest first, and then some from its `ranges`. */
 export async function sampleTopic({ client, signal }: MaskSource, { name, ranges = [] }: ChosenTopic): Promise<SurveyedRecord[]> {
   const { taken, missing } = await sampleNewestByPartition(client, name, { count: newestMax, signal })
   const sample = taken.map(({ partition, record }) => copyRecord({ ...record, partition }))
   const reader = new TopicReader(client, { topic: name, isolation: 'read-uncommitted' })
-  for (const { partition, offset } of startsIn(ranges)) {
+  for (const { partition, offset } of chooseSamplePositions(ranges)) {
     const { records } = await reader.sample(partition, offset, { ...startLimits, signal })
     const known = new Set(sample.filter(it => it.partition === partition).map(it => it.offset))
     const isNew = (it: LogRecord) => !known.has(it.offset)

@@ -24,7 +24,7 @@ import { findSignInName } from './survey/private-fields.ts'
 import { findSignInValue, mayHoldPrivate } from './survey/private-values.ts'
 import type { TopicSurvey } from './survey/survey.ts'
 import type { RecordParts } from './topic-parts.ts'
-import { createTopicReport, TopicTally, type Treatment } from './topic-report.ts'
+import { createTopicReport, TopicTally, type MaskingTreatment } from './topic-report.ts'
 import { orUnmaskable, Unmaskable } from './unmaskable.ts'
 
 const generatedTriesMax = 50
@@ -36,13 +36,13 @@ interface TopicMaskerOptions {
   readonly domains: Domains
   readonly pseudonyms: Pseudonyms
   readonly hashes: readonly KeyHash[]
-  readonly treatment: Treatment
+  readonly treatment: MaskingTreatment
 }
 
 /** The second pass over a topic. It masks each record, checks the result, and counts what was masked and kept. */
 export class TopicMasker implements FieldVisitor {
   readonly survey: TopicSurvey
-  readonly #treatment: Treatment
+  readonly #treatment: MaskingTreatment
   /** Zero unless times are shifted. */
   readonly #shiftDays: number
   readonly #safe: TopicSurvey['safe']
@@ -85,6 +85,7 @@ export class TopicMasker implements FieldVisitor {
         this.#countSkipped(record, masked)
         return masked
       }
+      // With `#failures` set, the parts that fail become placeholders.
       this.#failures = []
       masked = this.#maskWithCopies(record) as RecordParts
     }

@@ -9,7 +9,7 @@ import { findSignInName, hasBirthName, hasTimeName } from './survey/private-fiel
 import { ReasonCounts } from './unmaskable.ts'
 
 /** The options in which a slice and a copy differ by default. */
-export type Treatment = { readonly [Name in 'unmaskable' | 'times']: NonNullable<Masking[Name]> }
+export type MaskingTreatment = { readonly [Name in 'unmaskable' | 'times']: NonNullable<Masking[Name]> }
 
 /** The counts of the records that were masked so far. */
 export class TopicTally {
@@ -31,7 +31,7 @@ export class TopicTally {
 export function createTopicReport(
   tree: FieldTree,
   tally: TopicTally,
-  treatment: Treatment,
+  treatment: MaskingTreatment,
   safeValues: SafeValues[] | undefined,
 ): MaskReport {
   const kept = listPaths(tally, field => field.kept > 0)
@@ -123,7 +123,7 @@ function* warnAboutNames(tree: FieldTree, withReplacedNames: readonly FieldNode[
     yield `Replaced ${plural(recurringNames.size, 'name')} that many records of ${topic} have. If any is a field, review the names.`
 }
 
-function* warnAboutTimes(tree: FieldTree, replacedPaths: readonly string[], { times }: Treatment): Generator<string> {
+function* warnAboutTimes(tree: FieldTree, replacedPaths: readonly string[], { times }: MaskingTreatment): Generator<string> {
   if (times === 'shift' || tree.masks !== 'everything') return
   const scrambled = replacedPaths.filter(path => hasTimeName(path) && !hasBirthName(path))
   if (scrambled.length > 0)

@@ -246,4 +246,4 @@ function commitMarker(
   return bytes
 }
 
-export const countRecords = (batch: Uint8Array): number => (batchIsControl(batch, 0) ? 0 : batchRecordCount(batch, 0))
+export const countDataRecords = (batch: Uint8Array): number => (batchIsControl(batch, 0) ? 0 : batchRecordCount(batch, 0))

@@ -10,7 +10,11 @@ import { storedShareStarts } from '../../log-files/stored-coordinators.ts'
 import type { SliceContext } from './slice-source.ts'
 
 /** Reads the offsets that groups have committed in these topics. Null selects all groups that have any; a named group must have some. */
-export async function readGroups(context: SliceContext, topics: readonly string[], names: readonly string[] | null) {
+export async function readGroups(
+  context: SliceContext,
+  topics: readonly string[],
+  names: readonly string[] | null,
+): Promise<SlicedGroup[]> {
   const wanted = new Set(topics)
   const inTopics = (group: SlicedGroup) => ({ ...group, positions: group.positions.filter(it => wanted.has(it.topic)) })
   if (names === null) return (await readAllGroups(context)).map(inTopics).filter(it => it.positions.length > 0)
@@ -28,19 +32,19 @@ export async function readGroups(context: SliceContext, topics: readonly string[
 
 /** Avoids ListGroups, which the user may not be authorized to call. */
 async function readNamedGroup(context: SliceContext, name: string): Promise<SlicedGroup> {
-  const ifOtherKind = (error: unknown) => {
+  const ignoreOtherGroupType = (error: unknown) => {
     if (error instanceof KafkaClientError && ['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION'].includes(error.code)) return undefined
     throw error
   }
-  const consumers = await readConsumerGroup(context, name).catch(ifOtherKind)
+  const consumers = await readConsumerGroup(context, name).catch(ignoreOtherGroupType)
   if (consumers !== undefined && consumers.positions.length > 0) return consumers
-  return (await readShareGroup(context, name).catch(ifOtherKind)) ?? { name, kind: 'consumer', positions: [] }
+  return (await readShareGroup(context, name).catch(ignoreOtherGroupType)) ?? { name, kind: 'consumer', positions: [] }
 }
 
 const readConsumerGroup = async ({ client, signal }: SliceContext, name: string): Promise<SlicedGroup> =>
-  withOffsets(name, await committedOffsets(client, name, { signal }))
+  toConsumerGroup(name, await committedOffsets(client, name, { signal }))
 
-const withOffsets = (name: string, offsets: readonly CommittedOffset[]): SlicedGroup => ({
+const toConsumerGroup = (name: string, offsets: readonly CommittedOffset[]): SlicedGroup => ({
   name,
   kind: 'consumer',
   positions: offsets
@@ -49,12 +53,12 @@ const withOffsets = (name: string, offsets: readonly CommittedOffset[]): SlicedG
 })
 
 async function readShareGroup({ client, directory, signal }: SliceContext, name: string): Promise<SlicedGroup> {
-  const startsIn = async (path: string) => {
+  const readStoredStarts = async (path: string) => {
     const { compression, clock } = client.env
     const starts = await storedShareStarts({ directory: openDirectoryFiles(path), compression, nowMs: () => clock.nowMs() })
     return starts.filter(it => it.groupId === name)
   }
-  const starts = directory === null ? await shareOffsets(client, name, { signal }) : await startsIn(directory)
+  const starts = directory === null ? await shareOffsets(client, name, { signal }) : await readStoredStarts(directory)
   const known = starts.filter(it => it.startOffset >= 0)
   const positions = known.map(({ topic, partition, startOffset }) => ({ topic, partition, offset: startOffset, metadata: '' }))
   return { name, kind: 'share', positions }
@@ -67,8 +71,8 @@ async function readAllGroups(context: SliceContext): Promise<SlicedGroup[]> {
     note(`${what} cannot be read: ${reasonOf(error)}.`)
     return undefined
   }
-  const { groups = [], silentBrokers = [] } =
-    (await listGroups(client, { signal }).catch(noteFailure('The list of groups'))) ?? {}
+  const listed = await listGroups(client, { signal }).catch(noteFailure('The list of groups'))
+  const { groups, silentBrokers } = listed ?? { groups: [], silentBrokers: [] }
   for (const { brokerId, error } of silentBrokers) noteFailure(`The groups of broker ${brokerId}`)(error)
   const named = groups.filter(it => it.groupId !== '')
   const offsets = await readOffsetsOfGroups(
@@ -82,7 +86,7 @@ async function readAllGroups(context: SliceContext): Promise<SlicedGroup[]> {
     const onFailure = noteFailure(`The positions of ${groupId}`)
     if (result instanceof KafkaClientError) onFailure(result)
     else {
-      const group = result ? withOffsets(groupId, result) : await readShareGroup(context, groupId).catch(onFailure)
+      const group = result ? toConsumerGroup(groupId, result) : await readShareGroup(context, groupId).catch(onFailure)
       if (group !== undefined) found.push(group)
     }
   }

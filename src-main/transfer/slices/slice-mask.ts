@@ -5,7 +5,7 @@ import { Unmaskable } from '../masking/unmaskable.ts'
 import type { TopicMasker } from '../masking/topic-masker.ts'
 import type { SurveyedRecord } from '../masking/topic-parts.ts'
 import { openMasker, type MaskSource, type MaskRequest } from '../masking/open-masker.ts'
-import { countRecords } from './read-topic.ts'
+import { countDataRecords } from './read-topic.ts'
 import { headersOf, rewriteBatch } from './rewrite-batch.ts'
 import type { SliceMask, SliceScan } from './take-slice.ts'
 import type { SchemaSources } from '../../formats/decoders/decoding.ts'
@@ -35,8 +35,8 @@ export async function createSliceMask(source: MaskSource, request: MaskRequest, 
 
 async function maskBatch(batch: Uint8Array, partition: number, masker: TopicMasker, codecs: BatchCodecs): Promise<Uint8Array> {
   const { decoding } = masker.survey.parts
-  // Transaction markers and empty batches have timestamps too.
-  const hasRecords = countRecords(batch) > 0
+  // Transaction markers and empty batches have nothing to mask, but are rewritten because their timestamps may be shifted.
+  const hasRecords = countDataRecords(batch) > 0
   if (decoding.needsSchemas) await decoding.prepare(readRecords(batch, partition, codecs))
   return rewriteBatch(
     // Keys and values are then Buffers too, which saves converting each.
@@ -55,7 +55,7 @@ async function maskBatch(batch: Uint8Array, partition: number, masker: TopicMask
 
 function readRecords(batch: Uint8Array, partition: number, codecs: BatchCodecs): SurveyedRecord[] {
   const records: SurveyedRecord[] = []
-  if (countRecords(batch) === 0) return records
+  if (countDataRecords(batch) === 0) return records
   const cursor = openRecords(toBuffer(batch), 0, codecs.compression)
   const baseOffset = batchBaseOffset(batch, 0)
   while (cursor.next())
@@ -85,7 +85,8 @@ function storedSchemas(context: SliceContext): Schemas {
   let registry: ReturnType<typeof readStoredRegistry> | undefined
   return schemaStore(
     async key => {
-      const { schemas } = (await (registry ??= readStoredRegistry(context))).named([key])
+      registry ??= readStoredRegistry(context)
+      const { schemas } = (await registry).named([key])
       const own = schemas.at(-1)
       if (own === undefined) throw new HttpError('missing', 'it is not there')
       return await buildSchema(own, schemas)

@@ -3,7 +3,7 @@ import { recordsOf, type RecordView } from '../../../broker-core/kafka/records/r
 import type { SliceContents } from '../../contract/slice-contents.ts'
 import type { RecentRecord, ShownRecord, SliceProgress, SliceSummary } from '../../contract/views/slices.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
-import { isUnreadable, countRecords, type TakenBatches } from './read-topic.ts'
+import { isUnreadable, countDataRecords, type TakenBatches } from './read-topic.ts'
 
 export interface MeterOptions {
   readonly onProgress?: (progress: SliceProgress) => void
@@ -85,7 +85,7 @@ export class SliceMeter {
   async #recent(taken: TakenBatches, masked: readonly Uint8Array[] | undefined): Promise<RecentRecord | undefined> {
     const { topic, partition, batches } = taken
     const decoding = this.#options.decodingOf?.(topic)
-    const index = (masked ?? batches).findLastIndex(batch => countRecords(batch) > 0)
+    const index = (masked ?? batches).findLastIndex(batch => countDataRecords(batch) > 0)
     if (decoding === undefined || index === -1) return undefined
     const after = this.#recordIn(masked?.[index], 0)
     const before = this.#recordIn(batches[index], after?.offset ?? 0)

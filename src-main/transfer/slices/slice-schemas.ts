@@ -3,7 +3,7 @@ import type { SlicedSchema } from '../../contract/slice-contents.ts'
 import type { SchemaKey } from '../../formats/decoders/schemas/schema-keys.ts'
 import { isApicurio, registryClient } from '../../connections/registry/client.ts'
 import { schemasById, type FetchedSchemas } from '../../connections/registry/schemas-by-id.ts'
-import { countRecords, isUnreadable } from './read-topic.ts'
+import { countDataRecords, isUnreadable } from './read-topic.ts'
 import type { SliceContext } from './slice-source.ts'
 import { indexSchemas, type SchemaLookUp } from './source-schemas.ts'
 import { hasSchemasTopic, readStoredRegistry } from './stored-schemas.ts'
@@ -34,7 +34,7 @@ export async function createSchemaCollector(context: SliceContext, takesAll: boo
     see(topic, batches) {
       // Without a registry, only one batch per topic is inspected, to warn that schemas may be missing.
       if (!hasRegistry && named.has(topic)) return
-      for (const batch of batches.filter(it => countRecords(it) > 0).slice(0, hasRegistry ? undefined : 1)) {
+      for (const batch of batches.filter(it => countDataRecords(it) > 0).slice(0, hasRegistry ? undefined : 1)) {
         const parts = named.get(topic) ?? [
           new SchemaUsage(topic, 'key', hasGlobalIds),
           new SchemaUsage(topic, 'value', hasGlobalIds),

@@ -4,7 +4,7 @@ import { openRecords, RecordCursor } from '../../../broker-core/kafka/records/re
 import { hasSecretName, secretsInside } from '../../shared/connector-secrets.ts'
 import type { SlicedSchema } from '../../contract/slice-contents.ts'
 import { sampleNewestByPartition } from '../../records/reading/newest-records.ts'
-import { countRecords, isUnreadable, type TakenBatches } from './read-topic.ts'
+import { countDataRecords, isUnreadable, type TakenBatches } from './read-topic.ts'
 import { CandidateSearch } from './secret-candidates.ts'
 import type { SliceContext } from './slice-source.ts'
 
@@ -71,7 +71,7 @@ export class SecretFinder {
   }
 
   async #find({ topic, partition, batches }: TakenBatches): Promise<void> {
-    const blocks = batches.flatMap(batch => (countRecords(batch) === 0 ? [] : (ifReadable(() => this.#open(batch)) ?? [])))
+    const blocks = batches.flatMap(batch => (countDataRecords(batch) === 0 ? [] : (ifReadable(() => this.#open(batch)) ?? [])))
     const { ends, candidates } = await this.#search.search(blocks.map(it => it.bytes))
     const { bytes } = this.#search
     for (const [index, { baseOffset, recordCount }] of blocks.entries()) {

@@ -8,7 +8,7 @@ import { parseRegistryRecord, type StoredVersion } from '../../schema-registry/s
 import { RegistryState } from '../../schema-registry/storage/registry-state.ts'
 import { contextPrefix } from '../../connections/registry/schema-reader.ts'
 import type { FetchedSchemas } from '../../connections/registry/schemas-by-id.ts'
-import { countRecords, readChunks } from './read-topic.ts'
+import { countDataRecords, readChunks } from './read-topic.ts'
 import { planTopics } from './plan-slice.ts'
 import type { SliceContext } from './slice-source.ts'
 
@@ -52,7 +52,7 @@ async function readState(context: SliceContext): Promise<RegistryState> {
     await readChunks(context, topic, 30_000, async ({ batches }) => {
       for (const batch of batches) {
         if (isDamaged(batch)) context.note(`${schemasTopic} is damaged, so schemas may be missing.`)
-        if (isDamaged(batch) || batch.outcome === 'aborted' || countRecords(batch.bytes) === 0) continue
+        if (isDamaged(batch) || batch.outcome === 'aborted' || countDataRecords(batch.bytes) === 0) continue
         for (const { key, value } of recordsOf(batch.bytes, context.client.env.compression)) {
           const change = key && parseRegistryRecord({ key: text.decode(key), value: value && text.decode(value) })
           if (change) state.apply(change)

@@ -7,7 +7,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { SliceContents, SlicedGroup, SlicedTopic } from '../../contract/slice-contents.ts'
 import type { SliceWriter } from './bundle/slice.ts'
-import { countRecords, readTopic, type TakenBatches, type TopicReadOptions } from './read-topic.ts'
+import { countDataRecords, readTopic, type TakenBatches, type TopicReadOptions } from './read-topic.ts'
 import { resolveTopics, offsetsIn, planTopics, type PlannedTopic, selectionIn, type SliceSelection } from './plan-slice.ts'
 import { readGroups } from './slice-groups.ts'
 import { SecretFinder, withoutConnectConfigs } from './slice-secrets.ts'
@@ -82,7 +82,7 @@ export async function takeSlice(
     return { contents, notes: notes.all() }
   } catch (error) {
     await writer.abandon()
-    throw signal.aborted ? cancelled(signal) : sourceFailure(error, source.name)
+    throw signal.aborted ? cancelled(signal) : toSourceFailure(error, source.name)
   } finally {
     secrets.close()
   }
@@ -123,7 +123,7 @@ async function readSlice(
   meter.beginDescribing()
   const lost = damaged === 0 ? [] : [{ reason: 'they are damaged at the source', records: damaged }]
   const usedSchemas = await schemas.fetch()
-  for (const sentence of mask === undefined ? await secrets.describe(usedSchemas) : []) context.note(sentence)
+  if (mask === undefined) for (const sentence of await secrets.describe(usedSchemas)) context.note(sentence)
   const describe = ({ masked = [], reports }: Partial<MaskSummary> = {}): SliceContents => ({
     takenAtMs,
     source: context.name,
@@ -134,7 +134,7 @@ async function readSlice(
     leftOut: [...lost, ...(reports ?? []).flatMap(it => it.dropped)],
     ...(reports && { masking: reports }),
   })
-  // Beside the newest record, the real time would give the shift away.
+  // The real time of the slice, compared with its newest shifted timestamp, would reveal the shift.
   const stored = { ...describe(mask?.summarizeForSharing()), takenAtMs: mask?.moveTimestamp(takenAtMs) ?? takenAtMs }
   return { contents: describe(mask?.summarize()), stored }
 }
@@ -201,16 +201,16 @@ const createBatchSink =
   ({ writer, mask, schemas, secrets, meter }: SinkOptions) =>
   async (taken: TakenBatches): Promise<number> => {
     const { topic, partition } = taken
-    const batches = mask === undefined ? taken.batches : await maskedBatches(taken, mask)
+    const batches = mask === undefined ? taken.batches : await maskBatches(taken, mask)
     schemas.see(topic, batches)
     if (mask === undefined) await secrets.see(taken)
     if (batches.length > 0) await writer.write(topic, partition, batches)
-    const records = batches.reduce((sum, batch) => sum + countRecords(batch), 0)
+    const records = batches.reduce((sum, batch) => sum + countDataRecords(batch), 0)
     await meter.add(taken, records, mask && batches)
     return records
   }
 
-async function maskedBatches({ topic, partition, batches }: TakenBatches, mask: SliceMask): Promise<Uint8Array[]> {
+async function maskBatches({ topic, partition, batches }: TakenBatches, mask: SliceMask): Promise<Uint8Array[]> {
   const masked: Uint8Array[] = []
   for (const batch of batches) masked.push(await mask.batch(topic, partition, batch))
   return masked
@@ -219,7 +219,7 @@ async function maskedBatches({ topic, partition, batches }: TakenBatches, mask: 
 const goneCodes: ReadonlySet<string> = new Set(['INCONSISTENT_TOPIC_ID', 'UNKNOWN_TOPIC_ID', 'UNKNOWN_TOPIC_OR_PARTITION'])
 
 /** Replaces the default hints, which promise retries that a slice doesn't make. */
-function sourceFailure(error: unknown, source: string): unknown {
+function toSourceFailure(error: unknown, source: string): unknown {
   if (!(error instanceof KafkaClientError)) return error
   const failure = toFailure(error)
   const { topic, partition } = error.context
@@ -227,7 +227,8 @@ function sourceFailure(error: unknown, source: string): unknown {
     return new FailureError({ code: 'NOT_FOUND', message: `${topic} was deleted at the source while it was read` })
   if (failure.clusterChange !== undefined) return new FailureError(failure)
   if (failure.code !== 'UNREACHABLE' && !error.retriable) return new FailureError(failure)
-  const location = topic === undefined ? source : `${topic}${partition === undefined ? '' : `-${partition}`} of ${source}`
+  const partitionSuffix = partition === undefined ? '' : `-${partition}`
+  const location = topic === undefined ? source : `${topic}${partitionSuffix} of ${source}`
   const hint = 'Nothing was kept. Try again when the source answers.'
   return new FailureError({ code: 'UNREACHABLE', message: `cannot read ${location}: ${reasonOf(error)}`, hint })
 }
@@ -250,7 +251,7 @@ const isIncluded = ({ name, source, isSensitive }: ConfigValue): boolean =>
 /** Reads the configs of each topic. Failures are reported as notes. */
 async function readTopicSettings(context: SliceContext, topics: readonly string[]): Promise<ReadonlyMap<string, Settings>> {
   const { client, directory, signal, note } = context
-  if (directory !== null) return settingsInFiles(context, directory, topics)
+  if (directory !== null) return readStoredSettings(context, directory, topics)
   const resources = topics.map(name => ({ type: 'topic', name }) as const)
   const described = await describeConfigs(client, resources, { signal }).catch((error: unknown) => {
     if (signal.aborted || !(error instanceof KafkaClientError)) throw error
@@ -266,7 +267,7 @@ async function readTopicSettings(context: SliceContext, topics: readonly string[
   )
 }
 
-function settingsInFiles({ note }: SliceContext, directory: string, topics: readonly string[]): ReadonlyMap<string, Settings> {
+function readStoredSettings({ note }: SliceContext, directory: string, topics: readonly string[]): ReadonlyMap<string, Settings> {
   const metadataLog = findMetadataLog(directory)
   if (metadataLog === undefined) note('The settings of the topics are not in the slice: the directory has no metadata log.')
   const settingsOf = storedTopicSettings(metadataLog)

@@ -2,7 +2,7 @@ import { FailureError } from '../../../src-main/contract/failure.ts'
 import type { ImportParseOptions } from '../../../src-main/contract/views/transfer.ts'
 import type { TextFile } from '../../../src-main/base/files/text-file.ts'
 import { openJsonRecords } from '../../../src-main/transfer/import/json-file.ts'
-import { emptyParseOptions } from '../../../src-main/transfer/import/record-file.ts'
+import { emptyParseOptions } from '../../../src-main/transfer/import/open-record-file.ts'
 import type { ReadRecord, RecordFile } from '../../../src-main/transfer/import/record-file.ts'
 import { openTableRecords } from '../../../src-main/transfer/import/table-file.ts'
 

@@ -82,23 +82,23 @@ function decodeBinaryJson(bytes: Buffer, format: keyof typeof binaryJsonFormats)
     throw new Unmaskable(`is ${label} with types that JSON lacks`)
   }
   // JSON shows bytes and times as text, and they must not silently change their type.
-  const survivesRoundTrip = attempt(() => isDeepStrictEqual(read(bytes), read(write(json))))
+  const survivesRoundTrip = tryConvert(() => isDeepStrictEqual(read(bytes), read(write(json))))
   if (survivesRoundTrip !== true) reject()
-  return { content: Buffer.from(json), encode: content => attempt(() => write(content.toString())) ?? reject() }
+  return { content: Buffer.from(json), encode: content => tryConvert(() => write(content.toString())) ?? reject() }
 }
 
 /** Browsing detects only maps, but a list of maps that fills the whole value, as in SenML, is no coincidence either. */
 const detectListOfMaps = (bytes: Buffer): 'cbor' | 'msgpack' | undefined =>
-  (['cbor', 'msgpack'] as const).find(format => attempt(() => decodeCompact(bytes, format))?.startsWith('[{"'))
+  (['cbor', 'msgpack'] as const).find(format => tryConvert(() => decodeCompact(bytes, format))?.startsWith('[{"'))
 
 function gunzip(bytes: Buffer): Uint8Array {
-  const inner = attempt(() => runChain(bytes, ['gunzip']))
+  const inner = tryConvert(() => runChain(bytes, ['gunzip']))
   if (inner === undefined || isGzip(inner)) throw new Unmaskable('is gzip that cannot be unpacked')
   return inner
 }
 
-/** The libraries throw plain errors for bad input. */
-function attempt<T>(work: () => T): T | undefined {
+/** Returns undefined if a decoder or encoder fails. The libraries throw plain errors for bad input, so any error counts. */
+function tryConvert<T>(work: () => T): T | undefined {
   try {
     return work()
   } catch {

@@ -1,3 +1,4 @@
+// Masks JSON. It also masks the text and bytes of all other formats, because those may contain JSON.
 import { isUtf8 } from 'node:buffer'
 import { encodeDecimal, formatAvroDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
 import { openBrace, openBracket, quote } from '../../../formats/json/json-bytes.ts'
@@ -15,7 +16,7 @@ export function maskJson(bytes: Buffer, start: number, node: FieldNode, depth = 
   return masked
 }
 
-/** JSON inside of a string is scanned while the leaves of the outer document are in use, so each takes its own from here. */
+/** JSON inside of a string is scanned while the leaves of the outer document are in use, so each scan borrows from this pool. */
 const idleLeaves: JsonLeaves[] = []
 /** The arrays of a larger document are not reused, so that their memory is freed. */
 const reusedLeavesMax = 100_000

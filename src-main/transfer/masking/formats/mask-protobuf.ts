@@ -40,6 +40,9 @@ function findValueNode(field: FieldType, fieldNode: FieldNode): FieldNode {
 
 const isMessage = (type: FieldType['type']): type is MessageType => typeof type === 'object' && type.kind === 'message'
 
+/** A field's tag is its number, followed by three bits for its wire type. */
+const encodeTag = (number: number, wireType: number): Uint8Array => encodeVarint(number * 8 + wireType)
+
 /** Well-known types are shown as their content, so rules don't name their fields. */
 const isWrapper = ({ fullName }: MessageType): boolean => /^google\.protobuf\.(?:Struct|Timestamp|\w*Value)$/.test(fullName)
 
@@ -57,7 +60,7 @@ function rewriteFields(bytes: Buffer, replace: (tag: ProtobufTag, reader: Protob
     if (masked === undefined) return
     if (masked === removed) splices.put(tagFrom, reader.at)
     else if (tag.wireType === sizedWire) splices.put(from, reader.at, encodeVarint(Buffer.byteLength(masked)), masked)
-    else if (tag.wireType === startGroupWire) splices.put(from, reader.at, masked, encodeVarint(tag.number * 8 + endGroupWire))
+    else if (tag.wireType === startGroupWire) splices.put(from, reader.at, masked, encodeTag(tag.number, endGroupWire))
     else splices.put(from, reader.at, masked)
   })
   return splices.result()

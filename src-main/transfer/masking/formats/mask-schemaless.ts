@@ -35,7 +35,7 @@ export function maskWithoutSchema(bytes: Buffer, node: FieldNode): Uint8Array {
   return text === undefined ? maskUnreadable(bytes, node) : maskReadable(bytes, text, node)
 }
 
-/** Excludes XML. */
+/** Text that begins with `<` doesn't count, because it may be XML. */
 const isPlainAsciiText = (bytes: Buffer): boolean => bytes[0] !== lessThan && afterPlainAscii(bytes, 0) === bytes.length
 
 function maskUnreadable(bytes: Buffer, node: FieldNode): Uint8Array {

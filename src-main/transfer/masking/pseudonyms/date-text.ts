@@ -1,5 +1,6 @@
 // Pseudonyms for dates and times that are text. They keep their format. dates.ts explains when a time is shifted or moved.
-import { dayMs, isEventDay, isNearTimestamp, isSupportedDay, moveDay, moveUnlessZero, secondsPerDay } from './dates.ts'
+import { dayMs } from '../../../shared/time/time-units.ts'
+import { isEventDay, isNearTimestamp, isSupportedDay, moveDay, moveUnlessZero, secondsPerDay } from './dates.ts'
 import type { LeafType } from './domain.ts'
 import type { DomainKey } from './keyed.ts'
 

@@ -1,5 +1,6 @@
 // Pseudonyms for times that are numbers. An event time is shifted, by the same number of weeks as all others, so that their order holds.
 // Any other time, such as a birthday, is moved to an unrelated time nearby.
+import { dayMs } from '../../../shared/time/time-units.ts'
 import type { DomainKey } from './keyed.ts'
 
 /** How many of each unit make a day. A `time-…` is a time of day, and the others count from 1970. */
@@ -29,7 +30,6 @@ export const connectTimeUnits: ReadonlyMap<unknown, TimeUnit> = new Map([
   ['io.debezium.time.NanoTimestamp', 'nanos'],
 ])
 
-export const dayMs = 86_400_000
 export const secondsPerDay = 86_400
 /** A day is moved within its block of this many days. */
 const blockDays = 1_024

@@ -14,7 +14,7 @@ const encoded = Buffer.allocUnsafeSlow(3 * 2 * textBytesMax)
 
 /**
  * Maps texts to their pseudonyms, which can be found by the bytes of a record. It is a hash table over one buffer: a Map would need a
- * string for each lookup, and reads from five places in memory where this reads from two.
+ * string for each lookup, and five memory reads instead of two.
  */
 export class PseudonymCache {
   /** Each entry has the text and the pseudonym, each after its length. Position 0 is unused. */

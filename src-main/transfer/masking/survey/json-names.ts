@@ -17,7 +17,7 @@ import {
  * confirm take its place.
  */
 
-/** What an interrupted run had decided: the paths of the names that stay, or, in release 6bd4add3, only those of the maps. */
+/** What an interrupted run had decided: the paths of the names that stay, or, in the later 0.2.0, only those of the maps. */
 interface EarlierNames {
   readonly fields: ReadonlySet<string> | undefined
   readonly maps: ReadonlySet<string>

@@ -1,3 +1,4 @@
+// Recognizes the values that are safe to keep, such as enums, standard codes and envelope metadata.
 import type { SafeValues } from '../../../contract/views/masking.ts'
 import { detachString } from '../detach-string.ts'
 import type { FieldNode } from './field-node.ts'

@@ -8,7 +8,7 @@ import { restoreCodecs } from './plain-batches.ts'
 import type { Slice } from './slice.ts'
 import {
   bundleFormat,
-  bytesOf,
+  sumPieceBytes,
   contentsBytesMax,
   contentsPath,
   findInconsistency,
@@ -29,7 +29,7 @@ export async function openBundle(path: string): Promise<Slice> {
     const codecs = { compression: nodeCompression, crc32c }
     return {
       contents,
-      bytes: bytesOf(pieces),
+      bytes: sumPieceBytes(pieces),
       async *batchesOf(topic, partition) {
         for (const piece of piecesOf(topic, partition))
           yield await orDamaged(path, piece.path, async () => restoreCodecs(await readPiece(archive, piece), codecs))
@@ -69,7 +69,7 @@ function checkFormat(path: string, format: unknown): void {
 const storedBytesMax = ({ bytes }: BundlePiece): number => 1.01 * bytes + 1_024
 
 function checkPieces(archive: Archive, pieces: readonly BundlePiece[]): void {
-  if (!mayUnpackTo(archive.fileBytes, bytesOf(pieces))) throw tooLarge(archive, bytesOf(pieces))
+  if (!mayUnpackTo(archive.fileBytes, sumPieceBytes(pieces))) throw tooLarge(archive, sumPieceBytes(pieces))
   for (const piece of pieces) {
     const entry = archive.entries.get(piece.path)
     if (entry === undefined) throw damaged(archive.path, `${JSON.stringify(piece.path)} is missing`)

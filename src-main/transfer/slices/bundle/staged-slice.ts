@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { PieceCollector } from './piece-collector.ts'
 import type { Slice, SliceWriter } from './slice.ts'
 import {
-  bytesOf,
+  sumPieceBytes,
   contentsPath,
   formatContents,
   type BundlePiece,
@@ -49,7 +49,7 @@ export async function openStaged(folder: string): Promise<Slice> {
   const file = await open(join(folder, recordsPath))
   return {
     contents,
-    bytes: bytesOf(pieces),
+    bytes: sumPieceBytes(pieces),
     async *batchesOf(topic, partition) {
       for (const { bytes, position } of piecesOf(topic, partition)) {
         const { buffer, bytesRead } = await file.read(Buffer.allocUnsafeSlow(bytes), 0, bytes, position)

@@ -25,11 +25,13 @@ export const tableOfContents = sliceContents.extend({ pieces: z.array(piece).max
 export type BundlePiece = z.output<typeof piece>
 export type TableOfContents = z.output<typeof tableOfContents>
 
+/** An object of only scalars that describes a partition or a piece. Strings have no raw line breaks, so it can't match inside one. */
+const rowObject = /\{\n +"(?:from|path|topic)":.*\n(?: +".*\n)+ +\}/g
+
 /** Formats the table as indented JSON, with only one line per piece and partition, since there may be thousands. */
 export function formatContents(contents: SliceContents, pieces: readonly BundlePiece[]): string {
   const text = JSON.stringify({ format: bundleFormat, ...contents, pieces }, null, 2)
-  // JSON strings contain no raw line breaks, so this can't match inside a schema or a name.
-  return `${text.replace(/\{\n +"(?:from|path|topic)":.*\n(?: +".*\n)+ +\}/g, row => row.replace(/\n +/g, ' '))}\n`
+  return `${text.replace(rowObject, row => row.replace(/\n +/g, ' '))}\n`
 }
 
 const ratioMax = 500
@@ -39,7 +41,7 @@ export const unpackedBytesAlwaysAllowed = 67_108_864
 export const mayUnpackTo = (fileBytes: number, unpackedBytes: number): boolean =>
   unpackedBytes <= Math.max(unpackedBytesAlwaysAllowed, ratioMax * fileBytes)
 
-export const bytesOf = (pieces: readonly BundlePiece[]): number => pieces.reduce((sum, it) => sum + it.bytes, 0)
+export const sumPieceBytes = (pieces: readonly BundlePiece[]): number => pieces.reduce((sum, it) => sum + it.bytes, 0)
 
 /** Indexes pieces by partition. */
 export function piecesByPartition<T extends BundlePiece>(
