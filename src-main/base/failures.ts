@@ -87,7 +87,7 @@ const damaged = (error: Error): Failure => ({
 })
 
 /** Converts an error code from a response into an exception. */
-export function brokerFailure(error: ClientErrorCode, message: string, { api, ...about }: ErrorContext = {}): Error {
+export function toClientError(error: ClientErrorCode, message: string, { api, ...about }: ErrorContext = {}): Error {
   // The API name is only useful where it identifies the missing permission.
   const namesPermission = api !== undefined && missingPermission(error, { api }) !== undefined
   return new KafkaClientError(error, namesPermission ? { api, ...about } : about, message)

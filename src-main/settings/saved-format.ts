@@ -4,7 +4,7 @@ import { type Document, isMap, isScalar, isSeq, type Node, visit, type YAMLMap, 
 import { badInput, refused } from '../base/failures.ts'
 import { messageOf } from '../base/process/process-end.ts'
 import { parseYaml } from '../base/yaml/yaml-document.ts'
-import { FieldError, Fields } from '../base/yaml/yaml-fields.ts'
+import { FieldError, YamlFields } from '../base/yaml/yaml-fields.ts'
 import { topicName } from '../contract/calls/common.ts'
 import { partEncodings, produceOne } from '../contract/calls/records.ts'
 import type { SavedEntries, SavedRecord, SavedSearch, SavedView, SavedWarning } from '../contract/calls/saved.ts'
@@ -57,7 +57,7 @@ export function parseSaved(text: string): SavedEntries {
 function readLists({ document, problem, findLine }: ParsedFile): Lists {
   if (problem !== undefined) throw badInput(`line ${problem.line}: ${problem.message}`)
   try {
-    const file = new Fields(document.toJS({ reviver: reviveField }), [], 'The file')
+    const file = new YamlFields(document.toJS({ reviver: reviveField }), [], 'The file')
     if (!file.has('format')) file.refuse('format', `A file of saved records and views begins with "format: 1".`)
     const format = file.whole('format', 1, 1_000)
     if (format > newestFormat) file.refuse('format', `This file has format ${format}, which needs a newer Brokerbench.`)
@@ -98,15 +98,15 @@ function checkPhrase(query: unknown): string | undefined {
 }
 
 function readList<Entry>(
-  file: Fields,
+  file: YamlFields,
   list: string,
   what: string,
-  read: (entry: Fields, name: string) => Entry,
+  read: (entry: YamlFields, name: string) => Entry,
   others: readonly SavedView[] = [],
 ): Entry[] {
   const names = new Set(others.map(({ name }) => name))
   return file.list(list, entriesMax).map((item, index) => {
-    const entry = new Fields(item, [list, index], what)
+    const entry = new YamlFields(item, [list, index], what)
     const name = entry.text('name').trim()
     if (name === '' || name.length > savedNameCharsMax) entry.refuse('name', `A name has 1 to ${savedNameCharsMax} characters.`)
     if (names.has(name)) entry.refuse('name', `The name "${name}" is already in use.`)
@@ -118,7 +118,7 @@ function readList<Entry>(
 const partFields = (part: string): string[] => [`${part}Encoding`, `${part}Schema`, `${part}Version`, `${part}Message`, part]
 const deliveryFields = ['partition', 'acks', 'compression', 'placeholders']
 
-function readRecord(entry: Fields, name: string): SavedRecord {
+function readRecord(entry: YamlFields, name: string): SavedRecord {
   entry.only(['name', 'topic', ...partFields('key'), 'headers', ...partFields('value'), 'tombstone', ...deliveryFields])
   const topic = entry.text('topic')
   if (!topicName.safeParse(topic).success) entry.refuse('topic', 'A topic name has 1 to 249 letters, digits, ".", "_" and "-".')
@@ -131,7 +131,7 @@ function readRecord(entry: Fields, name: string): SavedRecord {
     key: readPart(entry, 'key'),
     value: readPart(entry, 'value'),
     headers: entry.list('headers', entriesMax).map((item, index) => {
-      const header = new Fields(item, [...entry.path, 'headers', index], 'A header').only(['name', ...partFields('value')])
+      const header = new YamlFields(item, [...entry.path, 'headers', index], 'A header').only(['name', ...partFields('value')])
       return { name: header.text('name'), value: readPart(header, 'value') }
     }),
     partition: entry.has('partition') ? entry.whole('partition', 0, 1_000_000) : null,
@@ -141,7 +141,7 @@ function readRecord(entry: Fields, name: string): SavedRecord {
   }
 }
 
-function readPart(entry: Fields, part: 'key' | 'value'): Part {
+function readPart(entry: YamlFields, part: 'key' | 'value'): Part {
   if (!entry.has(part)) return null
   const text = entry.text(part)
   const encoding = entry.word(`${part}Encoding`, partEncodings, 'text')
@@ -155,7 +155,7 @@ function readPart(entry: Fields, part: 'key' | 'value'): Part {
   return { encoding, text }
 }
 
-function readSearch(entry: Fields, name: string): SavedView {
+function readSearch(entry: YamlFields, name: string): SavedView {
   const query = entry.only(['name', 'query', 'caseSensitive']).text('query')
   if (query === '') entry.refuse('query', 'A search needs "query".')
   return searchToView({ name, query, caseSensitive: entry.flag('caseSensitive') })
@@ -217,7 +217,7 @@ function changeView(text: string, before: SavedView | null, after: SavedView | n
 
 function assertReadable(view: SavedView): void {
   try {
-    readView(new Fields({ ...formatView(view), caseSensitive: view.caseSensitive }, [], 'A view'), view.name)
+    readView(new YamlFields({ ...formatView(view), caseSensitive: view.caseSensitive }, [], 'A view'), view.name)
   } catch (error) {
     throw badInput(messageOf(error))
   }

@@ -1,6 +1,6 @@
 // Converts between a view and its entry in the saved file, where every scalar is text.
 import type { z } from 'zod'
-import { FieldError, type Fields } from '../base/yaml/yaml-fields.ts'
+import { FieldError, type YamlFields } from '../base/yaml/yaml-fields.ts'
 import { topicName } from '../contract/calls/common.ts'
 import { decoder } from '../contract/calls/records.ts'
 import { savedView, type SavedView } from '../contract/calls/saved.ts'
@@ -13,7 +13,7 @@ const viewFields = Object.keys(savedView.shape)
 /** Relative times such as `-30d` are only validated here, so any present time will do that keeps them after 1970. */
 const anyMoment = { timeZone: 'UTC', nowMs: Date.UTC(2030, 0) }
 
-export function readView(entry: Fields, name: string): SavedView {
+export function readView(entry: YamlFields, name: string): SavedView {
   entry.only(viewFields)
   const readText = (field: string) => (entry.has(field) ? entry.text(field) : null)
   const range = { from: readText('from'), until: readText('until'), offset: readText('offset') }
@@ -49,19 +49,19 @@ export function readView(entry: Fields, name: string): SavedView {
 }
 
 /** Also accepts Kafka's own spelling with an underscore, as in `read_committed`. */
-function readIsolation(entry: Fields): SavedView['isolation'] {
+function readIsolation(entry: YamlFields): SavedView['isolation'] {
   const levels = savedView.shape.isolation.unwrap().options
   const written = entry.text('isolation', '').replace('_', '-')
   return levels.find(level => level === written) ?? entry.word('isolation', levels, 'read-committed')
 }
 
-function readValid<Value>(entry: Fields, field: string, schema: z.ZodType<Value>, expected: string): Value {
+function readValid<Value>(entry: YamlFields, field: string, schema: z.ZodType<Value>, expected: string): Value {
   const text = entry.text(field)
   return schema.safeParse(text).data ?? entry.refuse(field, `"${field}" must be ${expected}, not "${text.slice(0, 60)}".`)
 }
 
 /** Returns null for a missing or empty list. */
-function readItems(entry: Fields, field: string, isValid: (item: string) => boolean, expected: string): string[] | null {
+function readItems(entry: YamlFields, field: string, isValid: (item: string) => boolean, expected: string): string[] | null {
   const items = entry.list(field, 10_000).map((item, index) => {
     if (typeof item === 'string' && isValid(item)) return item
     throw new FieldError([...entry.path, field, index], `"${field}" must list ${expected}, not ${JSON.stringify(item)}.`)
@@ -69,12 +69,12 @@ function readItems(entry: Fields, field: string, isValid: (item: string) => bool
   return items.length === 0 ? null : items
 }
 
-function readPartitions(entry: Fields): number[] | null {
+function readPartitions(entry: YamlFields): number[] | null {
   const items = readItems(entry, 'partitions', item => /^\d{1,6}$/.test(item), 'partition numbers, such as [0, 2]')
   return items && [...new Set(items.map(Number))]
 }
 
-function readColumns(entry: Fields): string[] | null {
+function readColumns(entry: YamlFields): string[] | null {
   const isColumn = (item: string) => findColumnSource(item) !== undefined
   const columns = readItems(entry, 'columns', isColumn, 'fields, such as [timestamp, key, customer.city]')
   const fields = columns?.filter(column => !builtInColumnNames.some(builtIn => builtIn === column)) ?? []
@@ -83,7 +83,7 @@ function readColumns(entry: Fields): string[] | null {
 }
 
 /** The direction is required, because `newest` or `-total` would otherwise be taken for a field. */
-function readOrder(entry: Fields): ViewOrder {
+function readOrder(entry: YamlFields): ViewOrder {
   const { by, direction } = /^(?<by>.*\S) +(?<direction>asc|desc)$/i.exec(entry.text('order'))?.groups ?? {}
   const order = viewOrder.safeParse({ by, descending: direction?.toLowerCase() === 'desc' }).data
   return order ?? entry.refuse('order', '"order" must be a column and asc or desc, such as "timestamp desc" or "total asc".')

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { lockFile } from '../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import type { CancelTimer, Timers } from '../../broker-core/kafka/env/clock.ts'
 import { nodeTimers } from '../../broker-core/kafka/env/node/timers.ts'
-import { isDiskFull } from '../base/files/file-errors.ts'
+import { isOutOfSpace } from '../base/files/file-errors.ts'
 import { FileLockedError, sleepSync } from '../base/files/file-operations.ts'
 import { inBackground } from '../base/scheduling/time.ts'
 
@@ -58,7 +58,7 @@ export function sharedValue<T>(file: SharedFile<T>): SharedValue<T> {
       unsaved = []
       return undefined
     } catch (error) {
-      if (error instanceof FileLockedError || isDiskFull(error))
+      if (error instanceof FileLockedError || isOutOfSpace(error))
         cancelRetry = timers.after(retryIntervalMs, () => save(same => same), inBackground)
       return error as Error
     }

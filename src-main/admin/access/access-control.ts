@@ -10,7 +10,7 @@ import {
 import { type AclBinding, anyResource, addAcls, removeAcls, listAcls } from '../../../broker-core/client/admin/acls.ts'
 import { KafkaClientError, type Outcome, outcomeOf, throwOnError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
-import { badInput, brokerFailure, notFound } from '../../base/failures.ts'
+import { badInput, toClientError, notFound } from '../../base/failures.ts'
 import type { AccessRuleView, AccessUser, QuotaView } from '../../contract/views/access.ts'
 import {
   describeScramUsers,
@@ -134,7 +134,7 @@ function nullIfUnavailable(error: unknown): null {
 
 export function throwFirstError(outcomes: readonly Outcome[], api?: string): void {
   const failed = outcomes.find(({ error }) => error !== 'NONE')
-  if (failed !== undefined) throw brokerFailure(failed.error, failed.message, api === undefined ? {} : { api })
+  if (failed !== undefined) throw toClientError(failed.error, failed.message, api === undefined ? {} : { api })
 }
 
 const toAclView = ({ host, operation, permission, principal, resource }: AclBinding): AccessRuleView => ({

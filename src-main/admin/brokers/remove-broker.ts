@@ -7,7 +7,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { RetireProgress } from '../../contract/views/local-cluster.ts'
 import { localConnection } from '../../connections/connections.ts'
-import { brokerFailure, refused } from '../../base/failures.ts'
+import { toClientError, refused } from '../../base/failures.ts'
 import { fetchReplicaSizes, type ReplicaSizes } from '../topics/reassignments.ts'
 import type { ReplicationThrottles } from '../topics/replication-throttles.ts'
 import type { MovingPartition } from '../topics/throttled-replicas.ts'
@@ -127,7 +127,7 @@ export async function retireBroker(sources: RetireSources, request: RetireReques
   at('unregistering')
   const outcome = await unregisterBroker(client, brokerId)
   if (outcome.error !== 'NONE' && outcome.error !== 'BROKER_ID_NOT_REGISTERED')
-    throw brokerFailure(outcome.error, outcome.message)
+    throw toClientError(outcome.error, outcome.message)
   await host.members.remove(brokerId)
   at('done')
 }
@@ -189,7 +189,7 @@ async function start(client: KafkaClient, plan: readonly MovingPartition[], sign
   const changes = plan.map(({ topic, partition, to }) => ({ topic, partition, replicas: to }))
   const outcomes = await alterReassignments(client, changes, { signal })
   const failed = outcomes.find(it => it.error !== 'NONE')
-  if (failed !== undefined) throw brokerFailure(failed.error, failed.message, { topic: failed.topic })
+  if (failed !== undefined) throw toClientError(failed.error, failed.message, { topic: failed.topic })
 }
 
 async function watch(

@@ -5,7 +5,7 @@ import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafk
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { type TopicPartition, comparePartitions, partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import type { GroupDetail, GroupMember, GroupPartition, GroupSummary, Stall, GroupSetting } from '../../contract/views/groups.ts'
-import { reasonOf, brokerFailure } from '../../base/failures.ts'
+import { reasonOf, toClientError } from '../../base/failures.ts'
 import { findHighestAgeMs, type GroupLagTracker } from '../../sampling/groups/group-lag.ts'
 import { estimateLagMs, type SampledAges } from './lag-age.ts'
 import { summarizePastEnd } from '../../sampling/groups/partition-lag.ts'
@@ -29,7 +29,7 @@ const timeoutMsPerPartition = 0.3
 export async function fetchGroupSettings(client: KafkaClient, group: string, signal: AbortSignal): Promise<GroupSetting[]> {
   const [described] = await describeConfigs(client, [{ type: 'group', name: group }], { signal, timeoutMs: 10_000 })
   if (described !== undefined && described.error !== 'NONE')
-    throw brokerFailure(described.error, described.message, { api: 'DescribeConfigs', group })
+    throw toClientError(described.error, described.message, { api: 'DescribeConfigs', group })
   return (described?.configs ?? []).map(({ name, value, source }) => ({ name, value, isOwn: source === 'group' }))
 }
 
@@ -40,7 +40,7 @@ export async function changeGroupSetting(
 ): Promise<null> {
   const change: ConfigChange = { name, value, operation: value === null ? 'remove' : 'set' }
   const { error, message } = await alterConfigs(client, { type: 'group', name: group }, [change], { signal, timeoutMs: 10_000 })
-  if (error !== 'NONE') throw brokerFailure(error, message, { api: 'IncrementalAlterConfigs', group })
+  if (error !== 'NONE') throw toClientError(error, message, { api: 'IncrementalAlterConfigs', group })
   return null
 }
 

@@ -5,7 +5,7 @@ import { deleteGroups } from '../../../broker-core/client/admin/groups.ts'
 import { alterShareOffsets, deleteShareOffsets } from '../../../broker-core/client/admin/share-offsets.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { brokerFailure, notFound, refused } from '../../base/failures.ts'
+import { toClientError, notFound, refused } from '../../base/failures.ts'
 import { mapConcurrently } from '../../base/scheduling/async.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { DeletedOffsets, ResetPlan, ResetResult, ResetRow } from '../../contract/views/resets.ts'
@@ -159,7 +159,7 @@ export async function applyReset(
 export async function deleteGroup(client: KafkaClient, group: string, signal: AbortSignal): Promise<null> {
   const [outcome] = await deleteGroups(client, [group], { signal })
   if (outcome !== undefined && outcome.error !== 'NONE')
-    throw brokerFailure(outcome.error, outcome.message, { api: 'DeleteGroups', group })
+    throw toClientError(outcome.error, outcome.message, { api: 'DeleteGroups', group })
   return null
 }
 
@@ -185,6 +185,6 @@ export async function deleteOffsets(
       `the offsets cannot be deleted while members of the group are subscribed to ${topic}`,
       'Stop these members first, or let them unsubscribe from the topic.',
     )
-  if (failed !== undefined) throw brokerFailure(failed.error, failed.message, { api: 'OffsetDelete', topic, group })
+  if (failed !== undefined) throw toClientError(failed.error, failed.message, { api: 'OffsetDelete', topic, group })
   return { topic, partitions: matching.map(({ partition, offset }) => ({ partition, offset })) }
 }

@@ -5,7 +5,7 @@ import { createPartitions, createTopics, deleteTopics } from '../../../broker-co
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { NamedOutcome, TopicCreated, TopicLayout } from '../../contract/views/topics.ts'
-import { badInput, brokerFailure, toFailure } from '../../base/failures.ts'
+import { badInput, toClientError, toFailure } from '../../base/failures.ts'
 import type { ClientErrorCode, ErrorContext } from '../../../broker-core/client/client-error.ts'
 import { missingPermission } from '../../base/missing-permission.ts'
 import { describeCluster } from '../../../broker-core/client/admin/cluster.ts'
@@ -60,7 +60,7 @@ interface BrokerOutcome {
 export function namedOutcome(name: string, { error, message }: BrokerOutcome, context: ErrorContext): NamedOutcome {
   if (error === 'NONE') return { name, error: null, message: null }
   const isDenied = missingPermission(error, context) !== undefined
-  return { name, error, message: isDenied ? toFailure(brokerFailure(error, message, context)).message : message }
+  return { name, error, message: isDenied ? toFailure(toClientError(error, message, context)).message : message }
 }
 
 const deleteRecordsTimeoutMs = 15_000
@@ -81,8 +81,8 @@ export async function createTopic(
   }
   const [created] = await createTopics(client, [topicToCreate], { validateOnly, signal })
   if (created === undefined)
-    throw brokerFailure('UNKNOWN_SERVER_ERROR', 'the cluster did not confirm that the topic was created', { topic })
-  if (created.error !== 'NONE') throw brokerFailure(created.error, created.message, { api: 'CreateTopics', topic })
+    throw toClientError('UNKNOWN_SERVER_ERROR', 'the cluster did not confirm that the topic was created', { topic })
+  if (created.error !== 'NONE') throw toClientError(created.error, created.message, { api: 'CreateTopics', topic })
   const replicas = validateOnly ? null : await layoutOf(client, topic, signal)
   return {
     name: topic,
@@ -116,7 +116,7 @@ export async function addPartitions(
 ): Promise<null> {
   const { topic, total, validateOnly } = request
   const outcome = await createPartitions(client, topic, total, { validateOnly, signal })
-  if (outcome.error !== 'NONE') throw brokerFailure(outcome.error, outcome.message, { api: 'CreatePartitions', topic })
+  if (outcome.error !== 'NONE') throw toClientError(outcome.error, outcome.message, { api: 'CreatePartitions', topic })
   return null
 }
 
@@ -129,14 +129,14 @@ export async function emptyTopic(client: KafkaClient, topic: string, signal: Abo
   const queries = partitions.map(({ partition }) => ({ topic, partition, at: 'latest' as const }))
   const ends = await listOffsets(client, queries, { signal })
   const unknown = ends.find(it => it.error !== 'NONE')
-  if (unknown !== undefined) throw brokerFailure(unknown.error, '', { api: 'ListOffsets', topic })
+  if (unknown !== undefined) throw toClientError(unknown.error, '', { api: 'ListOffsets', topic })
   const deleted = await deleteRecords(
     client,
     ends.map(({ partition, offset }) => ({ topic, partition, beforeOffset: offset })),
     { signal, timeoutMs: deleteRecordsTimeoutMs },
   )
   const failed = deleted.find(it => it.error !== 'NONE')
-  if (failed !== undefined) throw brokerFailure(failed.error, failed.message, { api: 'DeleteRecords', topic })
+  if (failed !== undefined) throw toClientError(failed.error, failed.message, { api: 'DeleteRecords', topic })
   return null
 }
 
@@ -152,6 +152,6 @@ export async function alterTopicConfig(
   ]
   if (changes.length === 0) throw badInput('there is nothing to change')
   const outcome = await alterConfigs(client, { type: 'topic', name: topic }, changes, { validateOnly, signal })
-  if (outcome.error !== 'NONE') throw brokerFailure(outcome.error, outcome.message, { api: 'IncrementalAlterConfigs', topic })
+  if (outcome.error !== 'NONE') throw toClientError(outcome.error, outcome.message, { api: 'IncrementalAlterConfigs', topic })
   return null
 }

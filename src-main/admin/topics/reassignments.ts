@@ -5,7 +5,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { pauseUnlessAborted } from '../../base/scheduling/time.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { ReassignmentMove, ReassignmentPlan, ReassignmentView, NamedOutcome } from '../../contract/views/topics.ts'
-import { badInput, brokerFailure } from '../../base/failures.ts'
+import { badInput, toClientError } from '../../base/failures.ts'
 import { namedOutcome } from './change-topics.ts'
 import { balanceReplicas } from './reassignment-plan.ts'
 import type { ReplicationThrottles } from './replication-throttles.ts'
@@ -94,7 +94,7 @@ export async function reassign(
     const outcomes = await alterReassignments(client, request.moves, { signal })
     const failed = outcomes.find(it => it.error !== 'NONE')
     if (failed !== undefined)
-      throw brokerFailure(failed.error, failed.message, { api: 'AlterPartitionReassignments', topic: failed.topic })
+      throw toClientError(failed.error, failed.message, { api: 'AlterPartitionReassignments', topic: failed.topic })
   } finally {
     // Removes the throttle once the reassignment has finished, or immediately if it did not start.
     void throttles.settle(connection).catch(() => undefined)
@@ -128,7 +128,7 @@ export async function cancelReassignment(
   // A reassignment that has ended in the meantime needs no cancelling.
   const failed = outcomes.find(it => it.error !== 'NONE' && it.error !== 'NO_REASSIGNMENT_IN_PROGRESS')
   if (failed !== undefined)
-    throw brokerFailure(failed.error, failed.message, { api: 'AlterPartitionReassignments', topic: failed.topic })
+    throw toClientError(failed.error, failed.message, { api: 'AlterPartitionReassignments', topic: failed.topic })
   return null
 }
 

@@ -2,7 +2,7 @@ import { alterConfigs, type ConfigChange } from '../../../broker-core/client/adm
 import { describeCluster } from '../../../broker-core/client/admin/cluster.ts'
 import { listReassignments } from '../../../broker-core/client/admin/reassignments.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { brokerFailure } from '../../base/failures.ts'
+import { toClientError } from '../../base/failures.ts'
 import { throttleChanges, throttledReplicas, type MovingPartition } from './throttled-replicas.ts'
 
 const checkEveryMs = 2_000
@@ -138,7 +138,7 @@ async function alter(
 ): Promise<void> {
   const outcome = await alterConfigs(client, { type, name }, changes, signal === undefined ? {} : { signal })
   if (outcome.error !== 'NONE')
-    throw brokerFailure(outcome.error, `could not change the replication throttle of ${type} ${name}: ${outcome.message}`, {
+    throw toClientError(outcome.error, `could not change the replication throttle of ${type} ${name}: ${outcome.message}`, {
       api: 'IncrementalAlterConfigs',
       ...(type === 'topic' ? { topic: name } : {}),
     })

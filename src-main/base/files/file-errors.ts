@@ -14,13 +14,13 @@ const descriptions: Readonly<Record<string, readonly [description: string, hint:
 
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException | undefined)?.code ?? ''
 
-export function isDiskFull(error: unknown): boolean {
+export function isOutOfSpace(error: unknown): boolean {
   return error instanceof DiskError ? error.kind === 'no-space' : ['ENOSPC', 'EDQUOT'].includes(codeOf(error))
 }
 
 /** Returns a `DISK_FULL` failure if a full disk or an exhausted quota caused the error. `context` starts the message. */
 export function diskFullFailure(error: unknown, context: string, hint = 'Free some space.'): FailureError | undefined {
-  return causesOf(error).some(isDiskFull) ? refused(`${context}: the disk is full`, hint, 'DISK_FULL') : undefined
+  return causesOf(error).some(isOutOfSpace) ? refused(`${context}: the disk is full`, hint, 'DISK_FULL') : undefined
 }
 
 /** Describes why a file or folder could not be written. `context` starts the message, as in "cannot write /tmp/a". */

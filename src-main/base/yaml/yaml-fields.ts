@@ -27,7 +27,7 @@ function shown(value: unknown): string {
  * A YAML mapping and its path in the file. Every accessor throws a FieldError for a bad value, and for a missing one unless `otherwise` is
  * given.
  */
-export class Fields {
+export class YamlFields {
   readonly values: Readonly<Record<string, unknown>>
   readonly path: Path
   readonly #what: string
@@ -91,8 +91,8 @@ export class Fields {
     return this.#read(name, `a list of at most ${max} entries, each after "- "`, asList, [])
   }
 
-  fields(name: string, what: string): Fields {
-    return new Fields(this.values[name], [...this.path, name], what)
+  fields(name: string, what: string): YamlFields {
+    return new YamlFields(this.values[name], [...this.path, name], what)
   }
 
   #read<T>(name: string, expected: string, read: (value: unknown) => T | undefined, otherwise: T | undefined): T {

@@ -6,7 +6,7 @@ import { faultMaxMs, FaultRefused, kindOf, faultDurationMs } from '../../../brok
 import { protocolEvents } from '../../../broker-core/traffic/journal/request-hold.ts'
 import { messageOf } from '../../base/process/process-end.ts'
 import { parseYaml } from '../../base/yaml/yaml-document.ts'
-import { didYouMean, FieldError, Fields } from '../../base/yaml/yaml-fields.ts'
+import { didYouMean, FieldError, YamlFields } from '../../base/yaml/yaml-fields.ts'
 import { topicName } from '../../contract/calls/common.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { ScenarioProblem } from '../../contract/views/scenarios.ts'
@@ -40,7 +40,7 @@ export function readScenario(text: string, name = 'Scenario', guarantee?: Guaran
   if (problem !== undefined) return { scenario: undefined, problems: [problem] }
   const errors: FieldError[] = []
   try {
-    const scenario = readScenarioFields(new Fields(document.toJS(), [], 'A scenario'), name, guarantee, errors)
+    const scenario = readScenarioFields(new YamlFields(document.toJS(), [], 'A scenario'), name, guarantee, errors)
     if (errors.length === 0) return { scenario, problems: [], warnings }
   } catch (thrown) {
     errors.push(thrown instanceof FieldError ? thrown : new FieldError([], messageOf(thrown)))
@@ -77,12 +77,12 @@ const names = [
 ]
 
 /** Older releases reject the field `format`, so they never misread a file that needs a newer one. */
-function requireFormat2(entry: Fields, format: number, features: readonly string[]): void {
+function requireFormat2(entry: YamlFields, format: number, features: readonly string[]): void {
   const used = features.find(name => entry.has(name))
   if (used !== undefined && format < 2) entry.refuse(used, `"${used}" needs "format: 2" at the top of the file.`)
 }
 
-function readFormat(file: Fields): number {
+function readFormat(file: YamlFields): number {
   const format = file.whole('format', 1, 1_000, 1)
   if (format > newestFormat) file.refuse('format', `This scenario has format ${format}, which needs a newer Brokerbench.`)
   for (const name of ['reset', 'result'])
@@ -93,16 +93,16 @@ function readFormat(file: Fields): number {
 }
 
 /** Errors in list entries are collected in `errors`; all others are thrown. */
-function readScenarioFields(file: Fields, name: string, requested: Guarantee | undefined, errors: FieldError[]): Scenario {
+function readScenarioFields(file: YamlFields, name: string, requested: Guarantee | undefined, errors: FieldError[]): Scenario {
   const format = readFormat(file)
   const guarantee = file.word('guarantee', guarantees, 'at-least-once')
   const brokers = file.whole('brokers', 1, brokersMax, defaultBrokers)
   const topics = readTopics(file.fields('topics', '"topics"'), brokers)
   const declared = { format, guarantee: requested ?? guarantee, brokers, topics: topics.map(topic => topic.name) }
-  const readEach = <T>(list: string, what: string, read: (entry: Fields, declared: Declared) => T): T[] =>
+  const readEach = <T>(list: string, what: string, read: (entry: YamlFields, declared: Declared) => T): T[] =>
     file.list(list).flatMap((entry, index) => {
       try {
-        return [read(new Fields(entry, [list, index], what), declared)]
+        return [read(new YamlFields(entry, [list, index], what), declared)]
       } catch (error) {
         if (!(error instanceof FieldError)) throw error
         errors.push(error)
@@ -147,13 +147,13 @@ function readScenarioFields(file: Fields, name: string, requested: Guarantee | u
 }
 
 /** `catches` may be a list or a single text. */
-function readCatches(file: Fields): string[] {
+function readCatches(file: YamlFields): string[] {
   if (Array.isArray(file.values['catches'])) return file.list('catches').map(String)
   const text = file.text('catches', '').trim()
   return text === '' ? [] : [text]
 }
 
-function readLink(file: Fields): Scenario['link'] {
+function readLink(file: YamlFields): Scenario['link'] {
   if (!file.has('link')) return undefined
   return parseLink(file.text('link')) ?? file.refuse('link', `"link" must be ${linkSyntax}.`)
 }
@@ -161,7 +161,7 @@ function readLink(file: Fields): Scenario['link'] {
 /** By default, a scenario ends this long after its last feed or fault. */
 const afterLastMs = 3_000
 
-function readLength(file: Fields, feeds: readonly ScenarioFeed[], faults: readonly PlannedFault[]): number {
+function readLength(file: YamlFields, feeds: readonly ScenarioFeed[], faults: readonly PlannedFault[]): number {
   const lastMs = Math.max(0, ...feeds.map(it => it.atMs + ('forMs' in it ? it.forMs : 0)), ...faults.map(it => it.untilMs))
   const lengthMs = file.timeMs('length', lastMs + afterLastMs)
   if (lengthMs > faultMaxMs) file.refuse('faults', 'A scenario may last at most one hour.')
@@ -171,7 +171,11 @@ function readLength(file: Fields, feeds: readonly ScenarioFeed[], faults: readon
 
 type Check = (name: string, value: string) => string | undefined
 
-function readSettings(settings: Fields, known: readonly { readonly name: string }[], findProblem: Check): Record<string, string> {
+function readSettings(
+  settings: YamlFields,
+  known: readonly { readonly name: string }[],
+  findProblem: Check,
+): Record<string, string> {
   const knownNames = known.map(it => it.name)
   const checked = (name: string) => {
     const problem = findProblem(name, settings.text(name))
@@ -182,7 +186,7 @@ function readSettings(settings: Fields, known: readonly { readonly name: string 
   return Object.fromEntries(Object.keys(settings.values).map(checked))
 }
 
-function readTopics(all: Fields, brokers: number): ScenarioTopic[] {
+function readTopics(all: YamlFields, brokers: number): ScenarioTopic[] {
   return Object.keys(all.values).map(name => {
     if (!topicName.safeParse(name).success || name.startsWith('_'))
       all.refuse(name, 'The name of a topic has letters, digits, dots, hyphens and underscores, and no underscore first.')
@@ -196,7 +200,7 @@ function readTopics(all: Fields, brokers: number): ScenarioTopic[] {
   })
 }
 
-function readReplicas(topic: Fields, brokers: number): ScenarioTopic['replicas'] {
+function readReplicas(topic: YamlFields, brokers: number): ScenarioTopic['replicas'] {
   if (!Array.isArray(topic.values['replicas'])) return topic.whole('replicas', 1, brokers, Math.min(3, brokers))
   const given = topic.list('replicas')
   const ids = new Set(given.filter((id): id is number => Number.isInteger(id) && Number(id) >= 1 && Number(id) <= brokers))
@@ -204,17 +208,17 @@ function readReplicas(topic: Fields, brokers: number): ScenarioTopic['replicas']
   return topic.refuse('replicas', `"replicas" must name different brokers from 1 to ${brokers}.`)
 }
 
-function readTopicName(entry: Fields, name: string, { topics }: Declared, topic = entry.text(name)): string {
+function readTopicName(entry: YamlFields, name: string, { topics }: Declared, topic = entry.text(name)): string {
   return topics.includes(topic) ? topic : entry.refuse(name, `"${topic}" is not among the "topics".${didYouMean(topic, topics)}`)
 }
 
-function readTopicNames(entry: Fields, name: string, declared: Declared): string[] {
+function readTopicNames(entry: YamlFields, name: string, declared: Declared): string[] {
   const given = Array.isArray(entry.values[name]) ? entry.list(name).map(String) : [entry.text(name)]
   if (given.length === 0) entry.refuse(name, `"${name}" must name a topic.`)
   return given.map(topic => readTopicName(entry, name, declared, topic))
 }
 
-function readFeed(entry: Fields, declared: Declared): ScenarioFeed {
+function readFeed(entry: YamlFields, declared: Declared): ScenarioFeed {
   entry.only(
     entry.has('poison')
       ? ['topic', 'at', 'poison']
@@ -234,7 +238,7 @@ function readFeed(entry: Fields, declared: Declared): ScenarioFeed {
   }
 }
 
-function readFault(entry: Fields, declared: Declared): PlannedFault {
+function readFault(entry: YamlFields, declared: Declared): PlannedFault {
   const atMs = entry.timeMs('at')
   requireFormat2(entry, declared.format, ['application', 'when'])
   const trigger = readTrigger(entry, declared)
@@ -257,7 +261,7 @@ function readFault(entry: Fields, declared: Declared): PlannedFault {
   return { atMs, untilMs: atMs + (fault.for === undefined ? 0 : faultDurationMs(fault)), trigger, fault, warning }
 }
 
-function readTrigger(entry: Fields, declared: Declared): Trigger | undefined {
+function readTrigger(entry: YamlFields, declared: Declared): Trigger | undefined {
   if (!entry.has('when')) return undefined
   const event = entry.word('when', protocolEvents)
   // In a fault on the cluster, `topic` belongs to the fault.
@@ -267,7 +271,7 @@ function readTrigger(entry: Fields, declared: Declared): Trigger | undefined {
   return { event, topic: isSelective ? readTopicName(entry, 'topic', declared) : undefined, isFirst }
 }
 
-function readClusterFault(entry: Fields): NormalizedFault {
+function readClusterFault(entry: YamlFields): NormalizedFault {
   const { at: _, when: __, ...given } = entry.values
   try {
     return validateFault(given)
@@ -285,7 +289,7 @@ const expectationNames = {
   writable: ['writable', 'within'],
 }
 
-function readExpectation(entry: Fields, declared: Declared): Expectation {
+function readExpectation(entry: YamlFields, declared: Declared): Expectation {
   entry.only([...new Set(Object.values(expectationNames).flat())])
   const kinds = Object.keys(expectationNames) as (keyof typeof expectationNames)[]
   const kind = kinds.find(name => entry.has(name))
@@ -305,7 +309,7 @@ function readExpectation(entry: Fields, declared: Declared): Expectation {
   return { kind: 'keys', ...readFlow(entry, 'keys', 'reach', declared), isOnce }
 }
 
-function readNeverExpectation(entry: Fields, declared: Declared): Expectation {
+function readNeverExpectation(entry: YamlFields, declared: Declared): Expectation {
   const kind = entry.word('never', [...recordHarms, ...flowHarms])
   if (kind === 'lost' || kind === 'dropped' || kind === 'duplicated') {
     entry.only(['never', 'topic'])
@@ -317,7 +321,7 @@ function readNeverExpectation(entry: Fields, declared: Declared): Expectation {
   return kind === 'committed-early' ? { kind, ...flow, group: entry.text('group') } : { kind, ...flow }
 }
 
-function readFlow(entry: Fields, input: string, output: string, declared: Declared): { from: string; to: string } {
+function readFlow(entry: YamlFields, input: string, output: string, declared: Declared): { from: string; to: string } {
   const from = readTopicName(entry, input, declared)
   const to = readTopicName(entry, output, declared)
   return from === to ? entry.refuse(output, `"${output}" must name a different topic than "${input}".`) : { from, to }

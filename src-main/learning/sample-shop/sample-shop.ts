@@ -4,7 +4,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { Failure } from '../../contract/failure.ts'
 import type { SampleShopView } from '../../contract/views/cluster.ts'
-import { brokerFailure, refused, toFailure } from '../../base/failures.ts'
+import { toClientError, refused, toFailure } from '../../base/failures.ts'
 import { watched, type Watched } from '../../base/scheduling/watch.ts'
 import { paymentSchemas } from './shop-records.ts'
 import {
@@ -278,7 +278,7 @@ async function createShopTopics(client: KafkaClient, topics: readonly TopicToCre
   const created = await createTopics(client, topics, { timeoutMs: 20_000 })
   memory.addTopics(created.filter(topic => topic.error === 'NONE'))
   const failed = created.find(topic => topic.error !== 'NONE')
-  if (failed !== undefined) throw brokerFailure(failed.error, failed.message, { topic: failed.name })
+  if (failed !== undefined) throw toClientError(failed.error, failed.message, { topic: failed.name })
 }
 
 const ownTopics = (topics: ReadonlyMap<string, TopicMetadata>, memory: ShopStore): ReadonlySet<string> =>

@@ -1,7 +1,7 @@
 import { createTopics, describeTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
-import { badInput, brokerFailure, notFound } from '../../base/failures.ts'
+import { badInput, toClientError, notFound } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { RecordPosition } from '../../contract/views/test-cluster.ts'
@@ -42,7 +42,7 @@ async function countPartitions(client: KafkaClient, topic: string, autoCreates: 
   if (!autoCreates) throw notFound(`topic ${topic} does not exist, and auto.create.topics.enable is false`)
   const [created] = await createTopics(client, [{ name: topic }])
   if (created === undefined || created.error === 'TOPIC_ALREADY_EXISTS') return await countPartitions(client, topic, autoCreates)
-  if (created.error !== 'NONE') throw brokerFailure(created.error, created.message ?? 'the topic could not be created', { topic })
+  if (created.error !== 'NONE') throw toClientError(created.error, created.message ?? 'the topic could not be created', { topic })
   return created.partitions
 }
 

@@ -4,7 +4,7 @@ import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { type Compression, type CompressionName, compressionNames } from '../../../broker-core/kafka/env/codec.ts'
 import { batchHeaderBytes } from '../../../broker-core/kafka/records/batch-header.ts'
-import { brokerFailure } from '../../base/failures.ts'
+import { toClientError } from '../../base/failures.ts'
 import { formatBytes, formatDuration } from '../../shared/text/numbers.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
 import type { CopyContext, CopyRequest } from './copy-context.ts'
@@ -66,7 +66,7 @@ export async function createTarget(context: CopyContext, { partitionCount, setti
     signal,
   })
   if (created !== undefined && created.error !== 'NONE')
-    throw brokerFailure(created.error, created.message, { api: 'CreateTopics', topic })
+    throw toClientError(created.error, created.message, { api: 'CreateTopics', topic })
   return await target.client.retry(
     async () => {
       const found = await findTarget(context)

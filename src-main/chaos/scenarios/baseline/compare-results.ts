@@ -1,6 +1,6 @@
 // Compares the result of a run with the expected one.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import { type Entries, type FieldChange, findChanges, findUpdates, keepLastPerKey, serializeFields } from './entry-changes.ts'
+import { type Entries, type ChangeDirection, findChanges, findUpdates, keepLastPerKey, serializeFields } from './entry-changes.ts'
 import type { ExpectedPart } from './expected-result.ts'
 import { commandPart, type ResultEntry } from './run-result.ts'
 
@@ -80,7 +80,7 @@ function matchByContent(expected: Entries, actual: Entries, fields: readonly str
 
 /** Counting a record twice raises a count or a sum, and losing one lowers it. */
 function classifyChanges(
-  changes: readonly FieldChange[],
+  changes: readonly ChangeDirection[],
   isAggregate: boolean,
   canDecrease: boolean,
 ): 'missing' | 'duplicated' | 'unclear' {

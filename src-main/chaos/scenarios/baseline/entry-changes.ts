@@ -6,7 +6,7 @@ import type { ResultEntry } from './run-result.ts'
 export type Entries = readonly ResultEntry[]
 
 /** How a field differs between two entries. Only a number can be higher or lower. */
-export type FieldChange = 'higher' | 'lower' | 'other'
+export type ChangeDirection = 'higher' | 'lower' | 'other'
 
 function normalizeField({ fields, strings }: ResultEntry, field: string): string | undefined {
   const text = fields.get(field)
@@ -20,7 +20,7 @@ export const serializeFields = (entry: ResultEntry, fields: readonly string[]): 
 export const keepLastPerKey = (entries: Entries): Entries => [...new Map(entries.map(it => [it.key, it])).values()]
 
 /** Returns how each field that differs has changed. */
-export function findChanges(from: ResultEntry, to: ResultEntry, fields: readonly string[]): FieldChange[] {
+export function findChanges(from: ResultEntry, to: ResultEntry, fields: readonly string[]): ChangeDirection[] {
   const changedFields = fields.filter(field => normalizeField(from, field) !== normalizeField(to, field))
   return changedFields.map(field => {
     const difference = readNumber(to, field) - readNumber(from, field)
@@ -33,7 +33,7 @@ export function findChanges(from: ResultEntry, to: ResultEntry, fields: readonly
 const readNumber = ({ fields }: ResultEntry, field: string): number => Number(fields.get(field) || Number.NaN)
 
 /** Returns the changes from each entry to the next one with the same key. */
-export function findUpdates(entries: Entries, fields: readonly string[]): FieldChange[] {
+export function findUpdates(entries: Entries, fields: readonly string[]): ChangeDirection[] {
   return [...groupedBy(entries, it => it.key).values()].flatMap(sameKey => {
     const successors = sameKey.slice(1)
     return successors.flatMap((successor, index) => findChanges(sameKey[index] as ResultEntry, successor, fields))

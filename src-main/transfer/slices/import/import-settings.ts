@@ -1,7 +1,7 @@
 import { alterConfigs, describeTopicConfigs } from '../../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { topicConfigProblem } from '../../../../broker-core/kafka/model/topic-config-checks.ts'
-import { brokerFailure } from '../../../base/failures.ts'
+import { toClientError } from '../../../base/failures.ts'
 import { pollUntil } from '../../../local-cluster/metadata-sync.ts'
 
 type Settings = Readonly<Record<string, string>>
@@ -37,7 +37,7 @@ export async function openToProducers(client: KafkaClient, topic: string, settin
     return { name, value, operation: value === null ? 'remove' : 'set' } as const
   })
   const { error, message } = await alterConfigs(client, { type: 'topic', name: topic }, changes)
-  if (error !== 'NONE') throw brokerFailure(error, message ?? 'its settings could not be changed', { topic })
+  if (error !== 'NONE') throw toClientError(error, message ?? 'its settings could not be changed', { topic })
   const isOpen = async () => settings['max.message.bytes'] === '0' || !(await isClosedToProducers(client, topic))
   await pollUntil(isOpen, `the brokers have not applied the settings of ${topic}`)
 }

@@ -1,7 +1,7 @@
 import { listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import { createTopics, describeTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
-import { brokerFailure, cancelled, badInput, refused } from '../../../base/failures.ts'
+import { toClientError, cancelled, badInput, refused } from '../../../base/failures.ts'
 import { discardPath, removePath } from '../../../base/files/file-operations.ts'
 import type { SliceContents, SlicedGroup, SlicedTopic } from '../../../contract/slice-contents.ts'
 import { waitForMetadataSync, pollUntil } from '../../../local-cluster/metadata-sync.ts'
@@ -127,7 +127,7 @@ class SliceImport {
         { name, partitions: source.partitions.length, configs: settingsDuringImport },
       ])
       if (created?.error !== 'NONE')
-        throw brokerFailure(created?.error ?? 'UNKNOWN_SERVER_ERROR', created?.message ?? 'it was not created', { topic: name })
+        throw toClientError(created?.error ?? 'UNKNOWN_SERVER_ERROR', created?.message ?? 'it was not created', { topic: name })
       this.#topics.push({ name, topicId: created.topicId, source })
       await this.#journal.add({ kind: 'topic', name, topicId: created.topicId })
       replicas = created.replicationFactor
@@ -298,7 +298,7 @@ async function importGroup(client: KafkaClient, group: SlicedGroup, topics: read
   if (group.kind === 'share') await alterShareOffsets(client, group.name, positions)
   else {
     const failed = (await alterGroupOffsets(client, group.name, positions)).find(it => it.error !== 'NONE')
-    if (failed !== undefined) throw brokerFailure(failed.error, 'its position could not be set', { group: group.name })
+    if (failed !== undefined) throw toClientError(failed.error, 'its position could not be set', { group: group.name })
   }
   const moved = positions.filter(it => it.isMoved).length
   const where = moved === 1 ? '1 partition' : `${moved} partitions`

@@ -7,7 +7,7 @@ import { committedOffsets } from '../../../../broker-core/client/admin/group-off
 import { deleteGroups } from '../../../../broker-core/client/admin/groups.ts'
 import { shareOffsets } from '../../../../broker-core/client/admin/share-offsets.ts'
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
-import { brokerFailure } from '../../../base/failures.ts'
+import { toClientError } from '../../../base/failures.ts'
 import { removePath } from '../../../base/files/file-operations.ts'
 import { deleteSchemas } from '../../../connections/registry/changes.ts'
 import type { RegistryClient } from '../../../connections/registry/client.ts'
@@ -71,7 +71,7 @@ async function findTopics(client: KafkaClient, steps: readonly ImportStep[]) {
 export async function removeTopics(client: KafkaClient, names: readonly string[]): Promise<void> {
   const outcomes = names.length === 0 ? [] : await deleteTopics(client, names)
   const failed = outcomes.find(({ error }) => error !== 'NONE' && error !== 'UNKNOWN_TOPIC_OR_PARTITION')
-  if (failed !== undefined) throw brokerFailure(failed.error, 'it could not be deleted', { topic: failed.name })
+  if (failed !== undefined) throw toClientError(failed.error, 'it could not be deleted', { topic: failed.name })
 }
 
 /** Deletes the groups that an import created, unless they now have members or offsets in other topics. Returns their names. */
