@@ -6,7 +6,12 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import type { InputOf } from '../../src-main/contract/contract.ts'
 import { newAuthority, newServerCertificate } from '../../src-main/local-cluster/security/certificate-authority.ts'
 import { defaultDataDirectory } from '../../src-main/settings/directories.ts'
-import { blankDraft, buildAddInput, type Draft, validateDraft } from '../../src-renderer/features/connections/dialog/draft.ts'
+import {
+  blankDraft,
+  buildAddInput,
+  type ConnectionDraft,
+  validateDraft,
+} from '../../src-renderer/features/connections/dialog/draft.ts'
 import { draftFromPastedSettings } from '../../src-renderer/features/connections/dialog/pasted-draft.ts'
 import { type BrokerProxy, openBrokerProxy } from '../helpers/broker-proxy.ts'
 import { freePorts } from '../helpers/free-ports.ts'
@@ -100,7 +105,7 @@ function routeTo(listener: Listener, bootstrap: string) {
 async function pasteIntoDialog(name: string, listener: Listener, origin: string): Promise<InputOf<'connections.add'>> {
   const pasted = await workbench.call('connections.readSettings', { text: textOf(name) })
   expect(pasted.problems).toEqual([])
-  const filled: Draft = { ...blankDraft, ...draftFromPastedSettings(pasted), caPem }
+  const filled: ConnectionDraft = { ...blankDraft, ...draftFromPastedSettings(pasted), caPem }
   const runsCommand = filled.tokenFrom === 'az' || filled.tokenFrom === 'gcloud'
   const confirmations = [...(runsCommand ? ['allowedCommand'] : []), ...(filled.oauthFile === '' ? [] : ['allowedFiles'])]
   expect(Object.keys(validateDraft(filled, undefined))).toEqual(confirmations)

@@ -8,7 +8,12 @@ import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { defaultKerberosSettings, type KerberosSettings } from '../../../src-main/contract/views/app.ts'
 import { javaSettings } from '../../../src-main/local-cluster/snippets/security-settings.ts'
-import { blankDraft, buildAddInput, type Draft, validateDraft } from '../../../src-renderer/features/connections/dialog/draft.ts'
+import {
+  blankDraft,
+  buildAddInput,
+  type ConnectionDraft,
+  validateDraft,
+} from '../../../src-renderer/features/connections/dialog/draft.ts'
 import { draftFromPastedSettings } from '../../../src-renderer/features/connections/dialog/pasted-draft.ts'
 import { createTestKafka } from '../../e2e/kafka-client.ts'
 import { startApacheKafka } from '../../helpers/apache-kafka.ts'
@@ -187,7 +192,7 @@ it('connects with each published Kerberos configuration, and writes settings tha
   const logins: Record<string, unknown> = {}
   for (const name of readdirSync(fixtures).filter(it => it.startsWith('kerberos-'))) {
     const pasted = await workbench.call('connections.readSettings', { text: adaptFixture(setup, name) })
-    const draft: Draft = { ...blankDraft, ...draftFromPastedSettings(pasted) }
+    const draft: ConnectionDraft = { ...blankDraft, ...draftFromPastedSettings(pasted) }
     expect([...pasted.problems, ...Object.values(validateDraft(draft, undefined))], name).toEqual([])
     const steps = await workbench.call('connections.test', buildAddInput(draft))
     expect(

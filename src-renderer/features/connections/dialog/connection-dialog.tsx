@@ -21,15 +21,16 @@ import {
   createConnectionDraft,
   validateDraft,
   buildTestInput,
-  type Draft,
+  type ConnectionDraft,
   type DraftProblems,
+  type FieldsProps,
 } from './draft.ts'
 import { GlueFields, ServiceFields } from './service-fields.tsx'
 import { PasteBox, type PasteBoxProps } from './paste-box.tsx'
 import { draftFromPastedSettings } from './pasted-draft.ts'
 import { applyTunnelSuggestion } from './tunnel-draft.ts'
 import { TunnelFields } from './tunnel-fields.tsx'
-import { SecurityFields, type FieldsProps } from '../security/security-fields.tsx'
+import { SecurityFields } from '../security/security-fields.tsx'
 import { validateServices } from './service-draft.ts'
 import { TestResult } from '../connection-test/test-result.tsx'
 import { useConnectionTest, type ConnectionTest } from '../connection-test/use-connection-test.ts'
@@ -39,7 +40,7 @@ const testTimeoutMs = 3_000
 const waitForTimeout = () => new Promise<undefined>(resolve => setTimeout(() => resolve(undefined), testTimeoutMs))
 
 /** Tests a new connection on the first submit, and stops if the test suggests a fix. After any other result, the connection is saved. */
-function useSubmit(test: ConnectionTest, isNew: boolean, save: (draft: Draft) => Promise<unknown>) {
+function useSubmit(test: ConnectionTest, isNew: boolean, save: (draft: ConnectionDraft) => Promise<unknown>) {
   const isOpen = useRef(false)
   useEffect(() => {
     isOpen.current = true
@@ -47,7 +48,7 @@ function useSubmit(test: ConnectionTest, isNew: boolean, save: (draft: Draft) =>
       isOpen.current = false
     }
   }, [])
-  return useAction(async (draft: Draft) => {
+  return useAction(async (draft: ConnectionDraft) => {
     const isUntested = isNew && test.steps === undefined
     const steps = isUntested ? await Promise.race([test.run(buildTestInput(draft, null)), waitForTimeout()]) : undefined
     if (isOpen.current && !steps?.some(step => step.offer !== undefined)) await save(draft)
@@ -66,7 +67,7 @@ interface ConnectionDialogProps {
 
 /** Adds or edits a connection. Validation errors appear only after the first attempt to save or test. */
 export function ConnectionDialog({ view, startsWithPaste, onSaved, onClose }: ConnectionDialogProps) {
-  const [draft, setDraft] = useState<Draft>(() => (view === undefined ? blankDraft : createConnectionDraft(view)))
+  const [draft, setDraft] = useState<ConnectionDraft>(() => (view === undefined ? blankDraft : createConnectionDraft(view)))
   const [isChecked, setChecked] = useState(false)
   const [isPasting, setPasting] = useState(view === undefined)
   const [isExpanded, setExpanded] = useState(view !== undefined)
@@ -77,7 +78,7 @@ export function ConnectionDialog({ view, startsWithPaste, onSaved, onClose }: Co
   })
   const test = useConnectionTest()
   const submitting = useSubmit(test, view === undefined, saving.run)
-  const change = (patch: Partial<Draft>) => setDraft(before => ({ ...before, ...patch }))
+  const change = (patch: Partial<ConnectionDraft>) => setDraft(before => ({ ...before, ...patch }))
   const isReachable = view === undefined || view.kind === 'foreign'
   const hasServices = view?.kind !== 'directory'
   const found = isReachable ? validateDraft(draft, view?.secretsKept) : validateServices(draft, view?.secretsKept)
@@ -87,7 +88,7 @@ export function ConnectionDialog({ view, startsWithPaste, onSaved, onClose }: Co
     if (Object.keys(found).some(field => field !== 'bootstrap')) setExpanded(true)
     if (Object.keys(found).length === 0) run()
   }
-  const runTest = (tested: Draft) => void test.run(buildTestInput(tested, view?.id ?? null))
+  const runTest = (tested: ConnectionDraft) => void test.run(buildTestInput(tested, view?.id ?? null))
   const applySuggestedFix = (offer: TunnelSuggestion) => {
     const next = applyTunnelSuggestion(draft, offer)
     setDraft(next)
@@ -188,7 +189,7 @@ function Note({ failure, problems }: { readonly failure: Failure | undefined; re
 }
 
 const useSaving = (view: ConnectionView | undefined, onSaved: (connection: string) => void) =>
-  useAction(async (draft: Draft, page?: 'topics') => {
+  useAction(async (draft: ConnectionDraft, page?: 'topics') => {
     const { id } = await (view === undefined
       ? bridge.call('connections.add', buildAddInput(draft))
       : bridge.call('connections.update', buildUpdateInput(draft, view)))

@@ -2,9 +2,9 @@ import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { type ConnectionSecurity, type ConnectionView, listTokenFiles } from '../../../../src-main/contract/views/app.ts'
 import { tunnelSecretNames } from '../../../../src-main/contract/views/tunnels.ts'
 import { dialogTexts } from './dialog-texts.ts'
+import { noSecret, type SecretDraft } from './secret-draft.ts'
 import {
-  type GlueDraft,
-  type RegistryOauthDraft,
+  type AllServicesDraft,
   createRegistryOauthDraft,
   createGlueDraft,
   buildGlueSettings,
@@ -13,7 +13,6 @@ import {
   validateServices,
   services,
   serviceSecrets,
-  type ServiceDraft,
 } from './service-draft.ts'
 import {
   type TunnelDraft,
@@ -23,10 +22,12 @@ import {
   type TunnelProblems,
   listUsedTunnelSecrets,
 } from './tunnel-draft.ts'
-import { createOauthDraft, hasOptionalClient, usesOauthSecret } from '../security/oauth-draft.ts'
+import { createOauthDraft, usesOauthSecret } from '../security/oauth-draft.ts'
 import {
   acceptsPassword,
   blankSaslDraft,
+  hasOptionalClient,
+  type Mechanism,
   needsPassword,
   createSaslDraft,
   validateSasl,
@@ -38,14 +39,12 @@ import { texts } from '../texts.ts'
 const { signIn, tls } = dialogTexts
 
 export type Protocol = ConnectionSecurity['protocol']
-export type Mechanism = NonNullable<ConnectionSecurity['mechanism']>
 
 /** The connection dialog's raw input. */
-export interface Draft extends SaslDraft, ServiceDraft, RegistryOauthDraft, GlueDraft, TunnelDraft {
+export interface ConnectionDraft extends SaslDraft, AllServicesDraft, TunnelDraft {
   readonly name: string
   readonly bootstrap: string
   readonly protocol: Protocol
-  readonly mechanism: Mechanism
   readonly username: string
   readonly caPem: string
   readonly certificatePem: string
@@ -60,24 +59,22 @@ export interface Draft extends SaslDraft, ServiceDraft, RegistryOauthDraft, Glue
   /** Decrypts the entered private key. Never stored. */
   readonly keyPassword: string
   readonly sessionToken: SecretDraft
-  readonly registryClientSecret: SecretDraft
-  /** For a schema registry in Confluent Cloud. */
-  readonly logicalCluster: string
-  readonly identityPool: string
 }
 
-/** Stored secrets are never displayed. Empty text keeps the stored secret, and `isForgotten` deletes it. */
-export interface SecretDraft {
-  readonly text: string
-  readonly isForgotten: boolean
-}
-
-type DraftField = keyof Draft
+type DraftField = keyof ConnectionDraft
 export type DraftProblems = Partial<Record<DraftField, string>> & TunnelProblems
 
-const noSecret: SecretDraft = { text: '', isForgotten: false }
+/** The props of each group of fields in the connection dialog. */
+export interface FieldsProps {
+  readonly draft: ConnectionDraft
+  readonly change: (patch: Partial<ConnectionDraft>) => void
+  readonly problems: DraftProblems
+  readonly storedSecrets: ConnectionView['secretsKept'] | undefined
+  /** Key store passwords from pasted settings whose key store files are on another machine. */
+  readonly storePasswords: readonly string[]
+}
 
-export const blankDraft: Draft = {
+export const blankDraft: ConnectionDraft = {
   ...blankSaslDraft,
   ...createServiceDraft({}),
   ...createRegistryOauthDraft(undefined),
@@ -86,7 +83,6 @@ export const blankDraft: Draft = {
   name: '',
   bootstrap: '',
   protocol: 'plaintext',
-  mechanism: 'PLAIN',
   username: '',
   caPem: '',
   certificatePem: '',
@@ -105,7 +101,7 @@ export const blankDraft: Draft = {
   identityPool: '',
 }
 
-export function createConnectionDraft(view: ConnectionView): Draft {
+export function createConnectionDraft(view: ConnectionView): ConnectionDraft {
   const { security } = view
   const savedTokenFrom = security?.oauth ? createOauthDraft(security.oauth).tokenFrom : null
   return {
@@ -138,8 +134,9 @@ export function createConnectionDraft(view: ConnectionView): Draft {
   }
 }
 
-export const draftUsesTls = (draft: Pick<Draft, 'protocol'>): boolean => draft.protocol === 'tls' || draft.protocol === 'sasl-tls'
-export const draftUsesSasl = (draft: Pick<Draft, 'protocol'>): boolean =>
+export const draftUsesTls = (draft: Pick<ConnectionDraft, 'protocol'>): boolean =>
+  draft.protocol === 'tls' || draft.protocol === 'sasl-tls'
+export const draftUsesSasl = (draft: Pick<ConnectionDraft, 'protocol'>): boolean =>
   draft.protocol === 'sasl-plaintext' || draft.protocol === 'sasl-tls'
 
 /** Splits an address list at whitespace, commas and semicolons. Drops the `LISTENER://` prefixes that Kafka's tools print. */
@@ -149,11 +146,11 @@ export const parseAddresses = (text: string): string[] =>
     .filter(part => part !== '')
     .map(part => part.replace(/^[A-Za-z][A-Za-z0-9_]*:\/\//, ''))
 
-const hostAndPort = /^(\[[0-9A-Fa-f:.]+\]|[^\s:,/]+):(\d{1,5})$/
+const hostAndPort = /^(?:\[[0-9A-Fa-f:.]+\]|[^\s:,/]+):(?<port>\d{1,5})$/
 const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
 
 /** Returns the validation errors by field. Secrets that are already stored don't have to be entered again. */
-export function validateDraft(draft: Draft, storedSecrets: ConnectionView['secretsKept'] | undefined): DraftProblems {
+export function validateDraft(draft: ConnectionDraft, storedSecrets: ConnectionView['secretsKept'] | undefined): DraftProblems {
   const problems: { [Field in DraftField]?: string } = {}
   const bootstrap = validateBootstrap(draft.bootstrap)
   if (bootstrap !== undefined) problems.bootstrap = bootstrap
@@ -177,19 +174,19 @@ export function credentialLabels(mechanism: Mechanism): { readonly user: string;
 }
 
 const isEncrypted = (pem: string): boolean => /BEGIN ENCRYPTED PRIVATE KEY|Proc-Type:\s*4,ENCRYPTED/.test(pem)
-export const needsKeyPassword = (draft: Draft): boolean => draftUsesTls(draft) && isEncrypted(draft.keyPem.text)
+export const needsKeyPassword = (draft: ConnectionDraft): boolean => draftUsesTls(draft) && isEncrypted(draft.keyPem.text)
 
 function validateBootstrap(text: string): string | undefined {
   const addresses = parseAddresses(text)
   if (addresses.length === 0) return texts.bootstrapMissing
   const bad = addresses.find(address => {
-    const port = Number(hostAndPort.exec(address)?.[2] ?? 0)
+    const port = Number(hostAndPort.exec(address)?.groups?.['port'] ?? 0)
     return port < 1 || port > 65_535
   })
   return bad === undefined ? undefined : texts.bootstrapError(bad)
 }
 
-function validatePem(draft: Draft, isKeyStored: boolean): DraftProblems {
+function validatePem(draft: ConnectionDraft, isKeyStored: boolean): DraftProblems {
   const problems: { [Field in DraftField]?: string } = {}
   const text = tls.notPem
   if (draft.caPem !== '' && !pemStart.test(draft.caPem)) problems.caPem = text
@@ -203,7 +200,7 @@ function validatePem(draft: Draft, isKeyStored: boolean): DraftProblems {
 type SecurityInput = NonNullable<InputOf<'connections.add'>['security']>
 type SecretsInput = NonNullable<InputOf<'connections.add'>['secrets']>
 
-function buildSecurity(draft: Draft): SecurityInput | null {
+function buildSecurity(draft: ConnectionDraft): SecurityInput | null {
   if (draft.protocol === 'plaintext') return null
   const isTls = draftUsesTls(draft)
   const isSasl = draftUsesSasl(draft)
@@ -221,7 +218,7 @@ function buildSecurity(draft: Draft): SecurityInput | null {
 }
 
 /** Returns only the secrets that changed; null deletes one. Secrets that the selected protocol does not use are omitted. */
-export function buildSecrets(draft: Draft): SecretsInput | null {
+export function buildSecrets(draft: ConnectionDraft): SecretsInput | null {
   const secrets: { [Name in keyof SecretsInput]: SecretsInput[Name] } = {}
   const isUsed: Partial<Record<DraftField, boolean>> = {
     password: draftUsesSasl(draft) && acceptsPassword(draft),
@@ -254,16 +251,17 @@ export function buildSecrets(draft: Draft): SecretsInput | null {
 }
 
 /** The name defaults to the first bootstrap address. */
-const nameOf = (draft: Draft): string => (draft.name.trim() || (parseAddresses(draft.bootstrap)[0] ?? '')).slice(0, 100)
+const chooseName = (draft: ConnectionDraft): string =>
+  (draft.name.trim() || (parseAddresses(draft.bootstrap)[0] ?? '')).slice(0, 100)
 
-const buildServices = (draft: Draft) => ({
+const buildServices = (draft: ConnectionDraft) => ({
   registry: buildServiceSettings('registry', draft),
   connect: buildServiceSettings('connect', draft),
   glue: buildGlueSettings(draft),
 })
 
-export const buildAddInput = (draft: Draft): InputOf<'connections.add'> => ({
-  name: nameOf(draft),
+export const buildAddInput = (draft: ConnectionDraft): InputOf<'connections.add'> => ({
+  name: chooseName(draft),
   bootstrap: parseAddresses(draft.bootstrap),
   colour: draft.colour,
   readOnly: draft.readOnly,
@@ -275,9 +273,9 @@ export const buildAddInput = (draft: Draft): InputOf<'connections.add'> => ({
 })
 
 /** The local cluster's addresses are fixed. For a log directory, only the name and color can change. */
-export function buildUpdateInput(draft: Draft, view: ConnectionView): InputOf<'connections.update'> {
+export function buildUpdateInput(draft: ConnectionDraft, view: ConnectionView): InputOf<'connections.update'> {
   const secrets = buildSecrets(draft)
-  const appearance = { connection: view.id, name: nameOf(draft), colour: draft.colour }
+  const appearance = { connection: view.id, name: chooseName(draft), colour: draft.colour }
   if (view.kind === 'directory') return appearance
   const shared = { ...appearance, ...buildServices(draft), ...(secrets === null ? {} : { secrets }) }
   if (view.kind === 'local') return shared
@@ -291,7 +289,7 @@ export function buildUpdateInput(draft: Draft, view: ConnectionView): InputOf<'c
   }
 }
 
-export const buildTestInput = (draft: Draft, connection: string | null): InputOf<'connections.test'> => ({
+export const buildTestInput = (draft: ConnectionDraft, connection: string | null): InputOf<'connections.test'> => ({
   bootstrap: parseAddresses(draft.bootstrap),
   security: buildSecurity(draft),
   secrets: buildSecrets(draft),

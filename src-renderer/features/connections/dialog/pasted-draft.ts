@@ -1,12 +1,12 @@
 import type { KeyStoreContents, PastedConnection } from '../../../../src-main/contract/views/pasted.ts'
-import type { Draft } from './draft.ts'
+import type { ConnectionDraft } from './draft.ts'
 import { createSaslDraft } from '../security/sasl-draft.ts'
 import { createRegistryOauthDraft } from './service-draft.ts'
 
 const secret = (text: string) => ({ text, isForgotten: false })
 
 /** Returns only the draft fields that the pasted settings specify, so that the others keep their values. */
-export function draftFromPastedSettings({ bootstrap, security, secrets, registry }: PastedConnection): Partial<Draft> {
+export function draftFromPastedSettings({ bootstrap, security, secrets, registry }: PastedConnection): Partial<ConnectionDraft> {
   const { oauth, aws, kerberos, protocol, mechanism, username, caPem, certificatePem, serverName, verify, verifyName } = security
   const fields = {
     bootstrap: bootstrap?.join(', '),
@@ -33,7 +33,9 @@ export function draftFromPastedSettings({ bootstrap, security, secrets, registry
     identityPool: registry.identityPool,
     ...createSaslDraft({ oauth, aws, kerberos }),
   }
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined && value !== null)) as Partial<Draft>
+  return Object.fromEntries(
+    Object.entries(fields).filter(([, value]) => value !== undefined && value !== null),
+  ) as Partial<ConnectionDraft>
 }
 
 /**
@@ -42,8 +44,8 @@ export function draftFromPastedSettings({ bootstrap, security, secrets, registry
  */
 export function draftFromKeyStore(
   { trustedPem, certificatePem, keyPem }: KeyStoreContents,
-  draft: Pick<Draft, 'caPem'>,
-): Partial<Draft> {
+  draft: Pick<ConnectionDraft, 'caPem'>,
+): Partial<ConnectionDraft> {
   return {
     ...(trustedPem === null || (keyPem !== null && draft.caPem !== '') ? {} : { caPem: trustedPem }),
     ...(certificatePem === null ? {} : { certificatePem }),

@@ -1,5 +1,5 @@
 import { TextArea, TextField } from '../../../widgets/controls/fields.tsx'
-import type { SecretDraft } from './draft.ts'
+import type { SecretDraft } from './secret-draft.ts'
 import styles from '../connections.module.css'
 import { texts } from '../texts.ts'
 

@@ -1,11 +1,11 @@
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import type { ConnectionView, RegistrySettings, GlueSettings } from '../../../../src-main/contract/views/app.ts'
 import { dialogTexts } from './dialog-texts.ts'
-import type { Draft, DraftProblems, SecretDraft } from './draft.ts'
+import type { SecretDraft } from './secret-draft.ts'
 import { usesAwsProfile } from '../security/sasl-draft.ts'
 
 /** The raw input for the AWS Glue Schema Registry. An empty region disables it. */
-export interface GlueDraft {
+interface GlueDraft {
   readonly glueRegion: string
   readonly glueCredentials: GlueSettings['credentials']
   readonly glueProfile: string
@@ -58,7 +58,7 @@ function buildRegistryOauth(draft: RegistryOauthDraft): RegistrySettings['oauth'
   return tokenUrl === null ? undefined : { tokenUrl, clientId: draft.registryClientId.trim(), scope: orNull(draft.registryScope) }
 }
 
-function validateRegistryOauth(draft: Draft, storedSecrets: StoredSecrets): DraftProblems {
+function validateRegistryOauth(draft: AllServicesDraft, storedSecrets: StoredSecrets): ServiceProblems {
   const oauth = buildRegistryOauth(draft)
   if (oauth === undefined || draft.registryUrl.trim() === '') return {}
   const { required, clientId, clientSecret, endpointError } = dialogTexts.signIn
@@ -80,11 +80,21 @@ export type ServiceTextField = 'Url' | 'Username' | 'CaPem' | 'CertificatePem' |
 export type SecretPart = (typeof secretParts)[number]
 
 /** The raw input for both services. `…Url` may contain several addresses. */
-export type ServiceDraft = Readonly<
+type ServiceDraft = Readonly<
   Record<`${Service}${ServiceTextField}`, string> &
     Record<`${Service}Verify`, boolean> &
     Record<`${Service}${SecretPart}`, SecretDraft>
 >
+
+/** The raw input for everything that a connection reaches over HTTP. */
+export interface AllServicesDraft extends ServiceDraft, RegistryOauthDraft, GlueDraft {
+  readonly registryClientSecret: SecretDraft
+  /** For a schema registry in Confluent Cloud. */
+  readonly logicalCluster: string
+  readonly identityPool: string
+}
+
+type ServiceProblems = { -readonly [Field in keyof AllServicesDraft]?: string }
 
 export const serviceSecrets = (service: Service) => secretParts.map(part => `${service}${part}` as const)
 
@@ -105,7 +115,7 @@ export const createServiceDraft = (view: Partial<Pick<ConnectionView, Service>>)
 const parseUrls = (text: string): string[] => text.split(/[\s,;]+/).filter(url => url !== '')
 
 /** Omits settings that have their default value. */
-export function buildServiceSettings(service: Service, draft: Draft): InputOf<'connections.add'>['registry'] {
+export function buildServiceSettings(service: Service, draft: AllServicesDraft): InputOf<'connections.add'>['registry'] {
   const urls = parseUrls(draft[`${service}Url`])
   if (urls.length === 0) return null
   const caPem = draft[`${service}CaPem`]
@@ -130,7 +140,7 @@ type StoredSecrets = ConnectionView['secretsKept'] | undefined
 export const isStored = (storedSecrets: StoredSecrets, service: Service, part: SecretPart): boolean =>
   storedSecrets?.[`${service}${part === 'KeyPem' ? 'Key' : part}`] === true
 
-export const validateServices = (draft: Draft, storedSecrets: StoredSecrets): DraftProblems => ({
+export const validateServices = (draft: AllServicesDraft, storedSecrets: StoredSecrets): ServiceProblems => ({
   ...validateService('registry', draft, storedSecrets),
   ...validateService('connect', draft, storedSecrets),
   ...validateRegistryOauth(draft, storedSecrets),
@@ -139,8 +149,8 @@ export const validateServices = (draft: Draft, storedSecrets: StoredSecrets): Dr
 
 const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
 
-function validateService(service: Service, draft: Draft, storedSecrets: StoredSecrets): DraftProblems {
-  const problems: DraftProblems = {}
+function validateService(service: Service, draft: AllServicesDraft, storedSecrets: StoredSecrets): ServiceProblems {
+  const problems: ServiceProblems = {}
   const urls = parseUrls(draft[`${service}Url`])
   if (urls.length === 0) return problems
   if (!urls.every(url => /^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/.test(url)))

@@ -4,7 +4,7 @@ import styles from '../connections.module.css'
 import { dialogTexts } from './dialog-texts.ts'
 import { usesAwsProfile } from '../security/sasl-draft.ts'
 import { SecretField } from './secret-field.tsx'
-import type { FieldsProps } from '../security/security-fields.tsx'
+import type { FieldsProps } from './draft.ts'
 import { isStored, type RegistryOauthDraft, type SecretPart, type Service, type ServiceTextField } from './service-draft.ts'
 import { Select } from '../../../widgets/controls/select.tsx'
 

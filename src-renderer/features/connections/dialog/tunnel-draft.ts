@@ -6,7 +6,7 @@ import type {
   SshHop,
   SshHost,
 } from '../../../../src-main/contract/views/tunnels.ts'
-import type { SecretDraft } from './draft.ts'
+import { noSecret, type SecretDraft } from './secret-draft.ts'
 import { tunnelTexts as words } from './tunnel-texts.ts'
 
 export interface SshHostDraft {
@@ -38,15 +38,16 @@ export const secretNamesByHop = {
 
 const sshPort = 22
 const socksPort = 1080
-const noSecret: SecretDraft = { text: '', isForgotten: false }
 
 const formatAddress = ({ host, port }: Pick<SshHost, 'host' | 'port'>, defaultPort: number): string =>
   `${host.includes(':') ? `[${host}]` : host}${port === defaultPort ? '' : `:${port}`}`
 
+const addressPattern = /^(?:\[(?<ipv6>[\dA-Fa-f:.]+)\]|(?<name>[^\s:,/@[\]]{1,253}))(?::(?<port>\d{1,5}))?$/
+
 function parseAddress(text: string, defaultPort: number): Pick<SshHost, 'host' | 'port'> | undefined {
-  const [, inBrackets, name, digits] = /^(?:\[([\dA-Fa-f:.]+)\]|([^\s:,/@[\]]{1,253}))(?::(\d{1,5}))?$/.exec(text.trim()) ?? []
-  const host = inBrackets ?? name
-  const port = Number(digits ?? defaultPort)
+  const parts = addressPattern.exec(text.trim())?.groups
+  const host = parts?.['ipv6'] ?? parts?.['name']
+  const port = Number(parts?.['port'] ?? defaultPort)
   return host === undefined || port < 1 || port > 65_535 ? undefined : { host, port }
 }
 
@@ -92,8 +93,11 @@ const parseMappings = (text: string): string[] =>
 const parseDestination = (text: string): string => text.trim().replace(/^ssh\s+/, '')
 const orNull = (text: string): string | null => text.trim() || null
 export const hasJumpHost = (draft: TunnelDraft): boolean => draft.jump.address.trim() !== ''
-const usedHops = (draft: TunnelDraft): readonly SshHop[] =>
-  draft.tunnel !== 'ssh' ? [] : hasJumpHost(draft) ? ['server', 'jump'] : ['server']
+
+function usedHops(draft: TunnelDraft): readonly SshHop[] {
+  if (draft.tunnel !== 'ssh') return []
+  return hasJumpHost(draft) ? ['server', 'jump'] : ['server']
+}
 
 const buildSshHost = ({ address, username, signIn, keyFile, fingerprint }: SshHostDraft): SshHost => ({
   ...(parseAddress(address, sshPort) ?? { host: address, port: sshPort }),

@@ -6,7 +6,7 @@ import styles from '../connections.module.css'
 import { hasJumpHost, secretNamesByHop, type SshHostDraft } from './tunnel-draft.ts'
 import { tunnelTexts as words } from './tunnel-texts.ts'
 import { SecretField } from './secret-field.tsx'
-import type { FieldsProps } from '../security/security-fields.tsx'
+import type { FieldsProps } from './draft.ts'
 
 type Props = Pick<FieldsProps, 'draft' | 'change' | 'problems' | 'storedSecrets'>
 

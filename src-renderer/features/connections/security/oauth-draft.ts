@@ -6,7 +6,7 @@ import {
   type OauthSettings,
 } from '../../../../src-main/contract/views/app.ts'
 import { dialogTexts } from '../dialog/dialog-texts.ts'
-import type { Draft, DraftProblems, SecretDraft } from '../dialog/draft.ts'
+import type { SecretDraft } from '../dialog/secret-draft.ts'
 import { oauthTexts } from './oauth-texts.ts'
 
 export type TokenSource = 'endpoint' | 'command' | OauthMethod
@@ -65,10 +65,6 @@ export const usesOauthSecret = (source: TokenSource): boolean =>
 export const usesScope = (source: TokenSource): boolean => usesEndpoint(source) && source !== 'managed-identity'
 const usesFile = (source: TokenSource): boolean => usesOauthSecret(source) && source !== 'password'
 
-/** Whether the source may have a client id and secret although it does not require them. Public clients have no secret. */
-export const hasOptionalClient = ({ mechanism, tokenFrom }: Draft): boolean =>
-  mechanism === 'OAUTHBEARER' && ['refresh-token', 'password', 'client-assertion'].includes(tokenFrom)
-
 export function buildOauthSettings(draft: OauthDraft): OauthSettings {
   const { tokenFrom: source } = draft
   const forEndpoint = (text: string) => (usesEndpoint(source) ? text.trim() || null : null)
@@ -99,10 +95,12 @@ const parseExtensions = (text: string): (readonly [name: string, value: string])
     .filter(pair => pair.trim() !== '')
     .map(pair => [(pair.split('=')[0] ?? '').trim(), pair.split('=').slice(1).join('=').trim()] as const)
 
-export function validateOauth(draft: OauthDraft, isSecretStored: boolean): DraftProblems {
+type OauthProblems = { -readonly [Field in keyof OauthDraft]?: string }
+
+export function validateOauth(draft: OauthDraft, isSecretStored: boolean): OauthProblems {
   const { tokenFrom: source, oauthSecret } = draft
   const words = dialogTexts.signIn
-  const problems: { -readonly [Field in keyof DraftProblems]: DraftProblems[Field] } = {}
+  const problems: OauthProblems = {}
   const url = source === 'endpoint' ? /^(https?|file):\/\/[^\s#]+$/ : /^https?:\/\/[^\s#]+$/
   if (source === 'command' && draft.command.trim() === '') problems.command = words.commandMissing
   if (usesEndpoint(source) && !url.test(draft.tokenUrl.trim())) problems.tokenUrl = words.endpointError

@@ -16,7 +16,7 @@ import {
 } from './oauth-draft.ts'
 import { oauthTexts } from './oauth-texts.ts'
 import { SecretField } from '../dialog/secret-field.tsx'
-import type { FieldsProps } from './security-fields.tsx'
+import type { FieldsProps } from '../dialog/draft.ts'
 
 const tokenSources = Object.entries(oauthTexts.sources).map(([value, texts]) => ({ value: value as TokenSource, ...texts }))
 const algorithms = (['RS256', 'ES256'] as const).map(value => ({ value, label: value }))

@@ -1,24 +1,28 @@
 import type { AwsSettings, ConnectionSecurity } from '../../../../src-main/contract/views/app.ts'
 import { dialogTexts } from '../dialog/dialog-texts.ts'
-import type { Draft, DraftProblems } from '../dialog/draft.ts'
+import { noSecret } from '../dialog/secret-draft.ts'
 import { buildKerberosSettings, createKerberosDraft, type KerberosDraft, validateKerberos } from './kerberos-draft.ts'
-import { buildOauthSettings, createOauthDraft, hasOptionalClient, type OauthDraft, validateOauth } from './oauth-draft.ts'
+import { buildOauthSettings, createOauthDraft, type OauthDraft, validateOauth } from './oauth-draft.ts'
 
 const words = dialogTexts.signIn
 
-/** The raw input for the mechanisms that need more than a user and a password. */
+export type Mechanism = NonNullable<ConnectionSecurity['mechanism']>
+
+/** The raw input for SASL, except the user and the password. */
 export interface SaslDraft extends KerberosDraft, OauthDraft {
+  readonly mechanism: Mechanism
   readonly awsCredentials: AwsSettings['credentials']
   readonly awsProfile: string
   readonly awsRegion: string
 }
 
 export const blankSaslDraft: SaslDraft = {
+  mechanism: 'PLAIN',
   ...createOauthDraft(),
   savedTokenFrom: null,
   allowedCommand: null,
   allowedFiles: [],
-  oauthSecret: { text: '', isForgotten: false },
+  oauthSecret: noSecret,
   awsCredentials: 'default',
   awsProfile: '',
   awsRegion: '',
@@ -38,7 +42,7 @@ export function createSaslDraft({ oauth, aws, kerberos }: Stored): Partial<SaslD
 }
 
 /** Builds the selected mechanism's settings, excluding user and password. */
-export function buildSaslSettings(draft: Draft): Stored {
+export function buildSaslSettings(draft: SaslDraft): Stored {
   if (draft.mechanism === 'GSSAPI') return { kerberos: buildKerberosSettings(draft) }
   if (draft.mechanism === 'AWS_MSK_IAM')
     return {
@@ -55,16 +59,20 @@ export function buildSaslSettings(draft: Draft): Stored {
  * Whether user and password are required. They aren't with Kerberos, if AWS keys come from a profile or the environment, or if a command
  * or file provides the token.
  */
-export function needsPassword({ mechanism, tokenFrom, tokenUrl, awsCredentials }: Draft): boolean {
+export function needsPassword({ mechanism, tokenFrom, tokenUrl, awsCredentials }: SaslDraft): boolean {
   if (mechanism === 'GSSAPI') return false
   if (mechanism === 'AWS_MSK_IAM') return awsCredentials === 'keys'
   return mechanism !== 'OAUTHBEARER' || (tokenFrom === 'endpoint' && !tokenUrl.startsWith('file:'))
 }
 
-export const acceptsPassword = (draft: Draft): boolean =>
+/** Whether the token source may have a client id and secret although it does not require them. Public clients have no secret. */
+export const hasOptionalClient = ({ mechanism, tokenFrom }: SaslDraft): boolean =>
+  mechanism === 'OAUTHBEARER' && ['refresh-token', 'password', 'client-assertion'].includes(tokenFrom)
+
+export const acceptsPassword = (draft: SaslDraft): boolean =>
   needsPassword(draft) || (hasOptionalClient(draft) && draft.tokenFrom !== 'client-assertion')
 
-export function validateSasl(draft: Draft, isOauthSecretStored: boolean): DraftProblems {
+export function validateSasl(draft: SaslDraft, isOauthSecretStored: boolean): Partial<Record<keyof SaslDraft, string>> {
   if (draft.mechanism === 'GSSAPI') return validateKerberos(draft)
   if (draft.mechanism === 'OAUTHBEARER') return validateOauth(draft, isOauthSecretStored)
   const isRegionInvalid = draft.awsRegion !== '' && !/^[a-z0-9-]+$/.test(draft.awsRegion.trim())

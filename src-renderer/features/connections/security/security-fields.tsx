@@ -1,35 +1,23 @@
-import type { ConnectionView } from '../../../../src-main/contract/views/app.ts'
 import { TextField } from '../../../widgets/controls/fields.tsx'
 import { Select } from '../../../widgets/controls/select.tsx'
 import styles from '../connections.module.css'
 import { dialogTexts } from '../dialog/dialog-texts.ts'
-import {
-  credentialLabels,
-  draftUsesSasl,
-  draftUsesTls,
-  type Draft,
-  type DraftProblems,
-  type Mechanism,
-  type Protocol,
-} from '../dialog/draft.ts'
+import { credentialLabels, draftUsesSasl, draftUsesTls, type FieldsProps, type Protocol } from '../dialog/draft.ts'
 import { KerberosFields } from './kerberos-fields.tsx'
-import { hasOptionalClient } from './oauth-draft.ts'
 import { OauthFields } from './oauth-fields.tsx'
 import { SecretField } from '../dialog/secret-field.tsx'
-import { acceptsPassword, needsPassword, type SaslDraft, usesAwsProfile } from './sasl-draft.ts'
+import {
+  acceptsPassword,
+  hasOptionalClient,
+  type Mechanism,
+  needsPassword,
+  type SaslDraft,
+  usesAwsProfile,
+} from './sasl-draft.ts'
 import { texts } from '../texts.ts'
 import { TlsFields } from './tls-fields.tsx'
 
 const words = dialogTexts.security
-
-export interface FieldsProps {
-  readonly draft: Draft
-  readonly change: (patch: Partial<Draft>) => void
-  readonly problems: DraftProblems
-  readonly storedSecrets: ConnectionView['secretsKept'] | undefined
-  /** Key store passwords from pasted settings whose key store files are on another machine. */
-  readonly storePasswords: readonly string[]
-}
 
 const protocols: readonly { readonly value: Protocol; readonly label: string; readonly hint: string }[] = [
   ...(['plaintext', 'tls', 'sasl-plaintext', 'sasl-tls'] as const).map(value => ({

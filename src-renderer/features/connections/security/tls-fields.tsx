@@ -8,10 +8,9 @@ import { Checkbox, TextArea, TextField } from '../../../widgets/controls/fields.
 import { FailureText } from '../../../widgets/display/states.tsx'
 import styles from '../connections.module.css'
 import { dialogTexts } from '../dialog/dialog-texts.ts'
-import { needsKeyPassword, type Draft } from '../dialog/draft.ts'
+import { needsKeyPassword, type ConnectionDraft, type FieldsProps } from '../dialog/draft.ts'
 import { draftFromKeyStore } from '../dialog/pasted-draft.ts'
 import { SecretField } from '../dialog/secret-field.tsx'
-import type { FieldsProps } from './security-fields.tsx'
 
 const words = dialogTexts.tls
 
@@ -49,7 +48,7 @@ export function TlsFields(props: FieldsProps) {
   )
 }
 
-const hasAdvancedSettings = (draft: Draft): boolean =>
+const hasAdvancedSettings = (draft: ConnectionDraft): boolean =>
   draft.certificatePem !== '' || draft.keyPem.text !== '' || draft.serverName !== '' || !draft.verifyName
 
 const ClientCertificate = ({ draft, change, problems, storedSecrets }: FieldsProps) => (
@@ -105,10 +104,10 @@ const keyStoreExtensions = '.p12,.pfx,.jks,.keystore,.truststore,.pem,.crt,.cer,
 const bytesMax = 2 * 1024 * 1024
 
 interface KeyStoreButtonProps {
-  readonly draft: Draft
+  readonly draft: ConnectionDraft
   /** Key store passwords from pasted settings whose key store files are on another machine. */
   readonly passwords: readonly string[]
-  readonly change: (patch: Partial<Draft>) => void
+  readonly change: (patch: Partial<ConnectionDraft>) => void
 }
 
 /** Loads certificates and keys from a PKCS12, JKS or PEM file into the form, prompting for a password if needed. */

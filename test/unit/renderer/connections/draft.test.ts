@@ -11,7 +11,7 @@ import {
   validateDraft,
   buildSecrets,
   buildTestInput,
-  type Draft,
+  type ConnectionDraft,
 } from '../../../../src-renderer/features/connections/dialog/draft.ts'
 import {
   listTestSteps,
@@ -20,7 +20,7 @@ import {
 
 const secret = (text: string) => ({ text, isForgotten: false })
 const pem = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----'
-const secure: Draft = {
+const secure: ConnectionDraft = {
   ...blankDraft,
   name: ' staging ',
   bootstrap: 'b1:9093 b2:9093',
@@ -61,7 +61,7 @@ describe('the connection form', () => {
     expect(parseAddresses(text)).toEqual(addresses)
   })
 
-  it.each<[string, Partial<Draft>, keyof Draft]>([
+  it.each<[string, Partial<ConnectionDraft>, keyof ConnectionDraft]>([
     ['no address', { bootstrap: '' }, 'bootstrap'],
     ['an address without a port', { bootstrap: 'b1' }, 'bootstrap'],
     ['a port that no machine has', { bootstrap: 'b1:70000' }, 'bootstrap'],
@@ -141,7 +141,7 @@ describe('the connection form', () => {
   })
 
   it('requires the fields that OAUTHBEARER and AWS_MSK_IAM need, and restores their settings', () => {
-    const oauth: Draft = {
+    const oauth: ConnectionDraft = {
       ...secure,
       mechanism: 'OAUTHBEARER',
       tokenUrl: 'https://login.example.org/token',
@@ -159,9 +159,9 @@ describe('the connection form', () => {
       'extensions',
     ])
 
-    const command: Draft = { ...oauth, tokenFrom: 'command', username: '', password: secret('') }
+    const command: ConnectionDraft = { ...oauth, tokenFrom: 'command', username: '', password: secret('') }
     expect(Object.keys(validateDraft(command, undefined))).toEqual(['command'])
-    const msk: Draft = { ...command, mechanism: 'AWS_MSK_IAM' }
+    const msk: ConnectionDraft = { ...command, mechanism: 'AWS_MSK_IAM' }
     expect(validateDraft(msk, undefined)).toEqual({})
     expect(newConnection.parse(buildAddInput(msk)).security).toMatchObject({
       username: null,
@@ -171,7 +171,7 @@ describe('the connection form', () => {
   })
 
   it('does not reuse the stored OAuth secret for another token source', () => {
-    const typed: Draft = {
+    const typed: ConnectionDraft = {
       ...secure,
       mechanism: 'OAUTHBEARER',
       tokenFrom: 'password',
@@ -181,14 +181,14 @@ describe('the connection form', () => {
     const saved = createConnectionDraft({ ...view, security: newConnection.parse(buildAddInput(typed)).security })
     const stored = { ...view.secretsKept, oauthSecret: true }
     expect(validateDraft(saved, stored)).toEqual({})
-    const changed: Draft = { ...saved, tokenFrom: 'access-token' }
+    const changed: ConnectionDraft = { ...saved, tokenFrom: 'access-token' }
     expect(Object.keys(validateDraft(changed, stored))).toEqual(['oauthSecret'])
     expect(buildAddInput({ ...changed, oauthFile: '/token' }).secrets).toEqual({ oauthSecret: null })
   })
 
   it('sends the password of a private key only if the key is encrypted', () => {
     const keyPem = secret('-----BEGIN ENCRYPTED PRIVATE KEY-----')
-    const withKey: Draft = { ...secure, certificatePem: pem, keyPem }
+    const withKey: ConnectionDraft = { ...secure, certificatePem: pem, keyPem }
     expect(Object.keys(validateDraft(withKey, undefined))).toEqual(['keyPassword'])
     expect(buildSecrets({ ...withKey, keyPassword: 'k' })).toEqual({ password: 'p', keyPem: keyPem.text, keyPassword: 'k' })
   })

@@ -7,7 +7,7 @@ import {
   validateDraft,
   buildSecrets,
   buildTestInput,
-  type Draft,
+  type ConnectionDraft,
 } from '../../../../src-renderer/features/connections/dialog/draft.ts'
 import { buildServiceSettings } from '../../../../src-renderer/features/connections/dialog/service-draft.ts'
 import {
@@ -17,8 +17,8 @@ import {
 
 const pem = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----'
 const secret = (text: string) => ({ text, isForgotten: false })
-const plain: Draft = { ...blankDraft, bootstrap: 'b:9092', registryUrl: 'http://r:8081' }
-const whole: Draft = {
+const plain: ConnectionDraft = { ...blankDraft, bootstrap: 'b:9092', registryUrl: 'http://r:8081' }
+const whole: ConnectionDraft = {
   ...plain,
   registryUrl: ' https://r1:8081 ,\nhttps://r2/path',
   registryCaPem: pem,
@@ -67,7 +67,7 @@ describe('the schema registry form', () => {
     expect(buildServiceSettings('registry', again)).toEqual(registry)
   })
 
-  it.each<[string, Partial<Draft>, keyof Draft]>([
+  it.each<[string, Partial<ConnectionDraft>, keyof ConnectionDraft]>([
     ['one of several addresses that is none', { registryUrl: 'http://r:8081, r2:8081' }, 'registryUrl'],
     ['a user in the address', { registryUrl: 'https://me:x@r' }, 'registryUrl'],
     ['a certificate without its key', { registryCertificatePem: pem }, 'registryKeyPem'],
