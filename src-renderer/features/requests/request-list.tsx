@@ -50,16 +50,13 @@ export function RequestList({ children, columns, live, nothing, onOpen, opened, 
       <TableRows
         name={words.name}
         rowNoun={words.noun}
-        storageKey="wire"
         rows={ordered}
         rowKey={rowKey}
-        columns={columns}
         choice={choice}
         sorting={sorting}
         onSort={column => setSorting({ column, descending: sorting.column !== column || !sorting.descending })}
         selectedKey={opened === undefined ? null : rowKey(opened)}
         onSelect={onOpen}
-        empty={null}
         nothing={nothing}
       />
       <div className={styles.foot}>
@@ -75,7 +72,7 @@ export function RequestList({ children, columns, live, nothing, onOpen, opened, 
 }
 
 /** Shows how many requests are listed, and why others are missing. */
-export function Counts({ live: { isPaused, log }, listed }: { readonly live: LiveRequests; readonly listed: number }) {
+export function RequestCounts({ live: { isPaused, log }, listed }: { readonly live: LiveRequests; readonly listed: number }) {
   const forgotten = log.received - log.requests.length
   const missing = [
     log.dropped > 0 && words.dropped(log.dropped),

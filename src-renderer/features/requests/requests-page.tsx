@@ -18,7 +18,7 @@ import { selectClients, ClientPicker } from './client-picker.tsx'
 import { ClientFindings } from './client-findings.tsx'
 import { requestColumns } from './request-columns.tsx'
 import { RequestDetail } from './request-detail.tsx'
-import { Counts, RequestList, RoutineSwitch } from './request-list.tsx'
+import { RequestCounts, RequestList, RoutineSwitch } from './request-list.tsx'
 import { sortNewestFirst, type LiveRequests, useRequests } from './use-requests.ts'
 import { texts } from './texts.ts'
 import styles from './requests.module.css'
@@ -157,7 +157,7 @@ function Requests({ choice, connection, includesOwn, keys, ownSwitch }: Requests
       <div className={styles.wire} data-open={opened !== undefined} onKeyDown={({ key }) => key === 'Escape' && open(undefined)}>
         <RequestList live={live} rows={rows} columns={columns} nothing={nothing} opened={opened} onOpen={open}>
           {live.failure !== undefined && <FailureText failure={live.failure} />}
-          <Counts live={live} listed={rows.length} />
+          <RequestCounts live={live} listed={rows.length} />
           <RoutineSwitch log={live.log} isShown={showsRoutine} onChange={setShowsRoutine} />
           {ownSwitch}
         </RequestList>

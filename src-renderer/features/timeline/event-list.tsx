@@ -42,12 +42,9 @@ export function EventList({ events, selected, onSelect, withDate, isNarrow }: Ev
         name={words.name}
         rowNoun={words.rowNoun}
         rows={rows}
-        columns={columns}
         rowKey={keyOf}
-        storageKey="timeline"
         selectedKey={selected[0] === undefined ? null : keyOf(selected[0])}
         onSelect={onSelect}
-        empty={null}
         choice={choice}
         sorting={sorting}
         onSort={column => setSorting(before => ({ column, descending: before.column === column && !before.descending }))}

@@ -2,13 +2,11 @@ import { useMemo, useState, type ReactNode } from 'react'
 import { TextField } from '../controls/fields.tsx'
 import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 import { useScreenKeys } from '../input/keys.ts'
-import type { MenuEntry } from '../controls/menu.tsx'
 import { useWidth } from '../layout/use-width.ts'
 import type { Column } from './column.ts'
 import { filterRows, sortRows, type Sorting } from './sort-and-filter.ts'
-import type { RowMarks } from './row-marks.ts'
 import { TableMenus } from './table-menus.tsx'
-import { markTrackPx, TableRows } from './table-rows.tsx'
+import { markTrackPx, type RowOptions, TableRows } from './table-rows.tsx'
 import { useColumnLayout, type ColumnChoice } from './use-column-layout.ts'
 import styles from './table.module.css'
 import { texts } from '../texts.ts'
@@ -16,30 +14,13 @@ import { texts } from '../texts.ts'
 const words = texts.table
 const scrollBarPx = 10
 
-export interface DataTableProps<Row> {
-  /** The accessible name, such as `Topics`. */
-  readonly name: string
-  /** What a row is, for the count, such as `topic`. */
-  readonly rowNoun: string
-  readonly rows: readonly Row[]
+export interface DataTableProps<Row> extends RowOptions<Row> {
   readonly columns: readonly Column<Row>[]
-  readonly rowKey: (row: Row) => string
   /** The preferences store the column layout under this key. Lists with the same key share it. */
   readonly storageKey: string
   readonly initialSorting?: Sorting
   /** Called when the user sorts by a column, for tables that load their values lazily. */
   readonly onSort?: (column: string) => void
-  /** Called with the rows that are scrolled into view, whenever they change. */
-  readonly onVisibleRows?: (rows: readonly Row[]) => void
-  /** Called for Enter and double click. */
-  readonly onOpen?: (row: Row) => void
-  readonly selectedKey?: string | null
-  readonly onSelect?: (row: Row) => void
-  /** The row that a link refers to. It becomes the active row when this changes. */
-  readonly highlightedKey?: string | undefined
-  readonly rowMenu?: (row: Row) => readonly MenuEntry[]
-  /** Allows several rows to be marked: with a checkbox, Space, Ctrl or Shift with a click, and Ctrl+A. */
-  readonly marks?: RowMarks
   /** Shown if there are no rows at all, as opposed to none that match the filter. */
   readonly empty: ReactNode
   /** The text of the filter, for a page that also uses it elsewhere. */
@@ -48,8 +29,6 @@ export interface DataTableProps<Row> {
   readonly lead?: ReactNode
   /** Shown in the toolbar. */
   readonly tools?: ReactNode
-  /** Sizes the table to its rows and omits the toolbar. For short tables within a page, of a few hundred rows at most. */
-  readonly isFitted?: boolean
 }
 
 /** A virtualized table with sorting, filtering, a column picker and copy commands. The UI uses it for all lists except messages. */

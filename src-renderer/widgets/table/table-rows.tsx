@@ -13,7 +13,6 @@ import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { classes } from '../classes.ts'
 import { ContextMenu, type MenuEntry } from '../controls/menu.tsx'
 import { copyEntries } from './copy-rows.ts'
-import type { DataTableProps } from './data-table.tsx'
 import type { Sorting } from './sort-and-filter.ts'
 import { marksAfterClick, marksOfAll, toggledMark, type RowMarks } from './row-marks.ts'
 import { RowLine, type LineActions } from './row-line.tsx'
@@ -23,7 +22,30 @@ import { useRowHeight } from './use-row-height.ts'
 import styles from './table.module.css'
 import { texts } from '../texts.ts'
 
-export interface TableRowsProps<Row> extends DataTableProps<Row> {
+/** The props of a `DataTable` that concern its rows. */
+export interface RowOptions<Row> {
+  /** The accessible name, such as `Topics`. */
+  readonly name: string
+  /** What a row is, for the count, such as `topic`. */
+  readonly rowNoun: string
+  readonly rows: readonly Row[]
+  readonly rowKey: (row: Row) => string
+  /** Called with the rows that are scrolled into view, whenever they change. */
+  readonly onVisibleRows?: (rows: readonly Row[]) => void
+  /** Called for Enter and double click. */
+  readonly onOpen?: (row: Row) => void
+  readonly selectedKey?: string | null
+  readonly onSelect?: (row: Row) => void
+  /** The row that a link refers to. It becomes the active row when this changes. */
+  readonly highlightedKey?: string | undefined
+  readonly rowMenu?: (row: Row) => readonly MenuEntry[]
+  /** Allows several rows to be marked: with a checkbox, Space, Ctrl or Shift with a click, and Ctrl+A. */
+  readonly marks?: RowMarks
+  /** Sizes the table to its rows and omits the toolbar. For short tables within a page, of a few hundred rows at most. */
+  readonly isFitted?: boolean
+}
+
+export interface TableRowsProps<Row> extends RowOptions<Row> {
   readonly choice: ColumnChoice<Row>
   readonly sorting: Sorting | null
   readonly onSort: (column: string) => void
@@ -170,14 +192,15 @@ function useActiveRow<Row>(props: TableRowsProps<Row>, scroller: Viewport) {
     const activeAt = rows.findIndex(row => rowKey(row) === selectedKey)
     const row = rows[activeAt]
     const target = keyTarget(event.key, activeAt, scroller.pageRows(), rows.length)
+    // Space and Ctrl+A mark rows only while the table itself has the focus, not a control in a row.
     const marks = event.target === event.currentTarget ? props.marks : undefined
+    const isMenuKey = event.key === 'ContextMenu' || (event.key === 'F10' && event.shiftKey)
+    const isSelectAllKey = event.key === 'a' && (event.ctrlKey || event.metaKey)
     if (target !== undefined) actions.activate(target)
     else if (event.key === 'Enter' && row !== undefined) props.onOpen?.(row)
-    else if ((event.key === 'ContextMenu' || (event.key === 'F10' && event.shiftKey)) && row !== undefined)
-      openMenu(event.currentTarget)
+    else if (isMenuKey && row !== undefined) openMenu(event.currentTarget)
     else if (event.key === ' ' && row !== undefined && marks !== undefined) actions.mark(row)
-    else if (event.key === 'a' && (event.ctrlKey || event.metaKey) && marks !== undefined)
-      marks.onChange(marksOfAll(marks.keys, rows.map(rowKey)))
+    else if (isSelectAllKey && marks !== undefined) marks.onChange(marksOfAll(marks.keys, rows.map(rowKey)))
     else return
     event.preventDefault()
   }
