@@ -20,7 +20,7 @@ import { useLink } from '../bridge/bridge.ts'
 import { RecordDiffDialog } from '../features/inspector/record-diff.tsx'
 import { KeyHistoryDialog } from '../features/inspector/key-history-dialog.tsx'
 import styles from './app.module.css'
-import { FaultBand, QuotaBanner, ReadOnlyBand, ConnectionLost } from './bands.tsx'
+import { FaultBand, QuotaBanner, ReadOnlyBand, ConnectionLostBanner } from './bands.tsx'
 import { Palette } from './palette/palette.tsx'
 import { ShortcutHelp } from './shortcut-help.tsx'
 import { StatusBar } from './status-bar.tsx'
@@ -102,7 +102,7 @@ export function App() {
       <main className={styles.main}>
         <ReadOnlyBand />
         <StableHeight>
-          <ConnectionLost />
+          <ConnectionLostBanner />
           <QuotaBanner />
         </StableHeight>
         {isReady && <GettingStarted />}
@@ -134,10 +134,10 @@ function Waiting() {
 function GettingStarted() {
   const connection = useCurrentConnection()
   const kind = useConnection(connection ?? '')?.kind
-  return connection === null || kind !== 'local' ? null : <Tracking connection={connection} />
+  return connection === null || kind !== 'local' ? null : <StepTracker connection={connection} />
 }
 
-function Tracking({ connection }: { readonly connection: string }) {
+function StepTracker({ connection }: { readonly connection: string }) {
   useStepTracking(useFirstSteps(connection))
   return null
 }
@@ -193,12 +193,8 @@ function TabContent() {
   const [seen, setSeen] = useState<ReadonlySet<string>>(new Set())
   if (activeId !== null && !seen.has(activeId)) setSeen(new Set([...seen, activeId]))
   if (tabs.length === 0) return <EmptyState title={texts.noTab}>{texts.noTabDetail}</EmptyState>
-  const alive = new Set(
-    tabs
-      .toSorted((a, b) => b.usedAt - a.usedAt)
-      .slice(0, keptAlive)
-      .map(tab => tab.id),
-  )
+  const recentFirst = tabs.toSorted((a, b) => b.usedAt - a.usedAt)
+  const alive = new Set(recentFirst.slice(0, keptAlive).map(tab => tab.id))
   return tabs
     .filter(tab => tab.id === activeId || (alive.has(tab.id) && seen.has(tab.id)))
     .map(tab => (
@@ -214,15 +210,15 @@ function TabContent() {
     ))
 }
 
-interface State {
+interface ErrorBoundaryState {
   readonly error: Error | undefined
 }
 
 /** Keeps an exception in one tab from unmounting the others. */
-class ErrorBoundary extends Component<{ readonly children: ReactNode }, State> {
-  override state: State = { error: undefined }
+class ErrorBoundary extends Component<{ readonly children: ReactNode }, ErrorBoundaryState> {
+  override state: ErrorBoundaryState = { error: undefined }
 
-  static getDerivedStateFromError(error: unknown): State {
+  static getDerivedStateFromError(error: unknown): ErrorBoundaryState {
     return { error: error instanceof Error ? error : new Error(String(error)) }
   }
 
@@ -278,12 +274,12 @@ const PageContent = memo(function PageContent({ route }: { readonly route: Route
   return <Component {...route} />
 })
 
-const none: string[] = []
+const noPages: string[] = []
 
 /** Records the visited pages for the palette's list of recent pages. */
 function useRecentPages(isReady: boolean): void {
   const route = useActiveRoute()
-  const [recent, remember] = useRemembered(recentKey, none, isRecentList)
+  const [recent, remember] = useRemembered(recentKey, noPages, isRecentList)
   useEffect(() => {
     if (!isReady || route === undefined) return
     const next = withRecent(recent, route)
@@ -317,8 +313,8 @@ function Resizer({ widthPx, onResize }: { readonly widthPx: number; readonly onR
       className={styles.resizer}
       onPointerDown={event => followDrag(event, ({ x }) => onResize(widthPx + x))}
       onKeyDown={event => {
-        const step = event.key === 'ArrowRight' ? keyStepPx : event.key === 'ArrowLeft' ? -keyStepPx : 0
-        if (step !== 0) onResize(widthPx + step)
+        if (event.key === 'ArrowRight') onResize(widthPx + keyStepPx)
+        if (event.key === 'ArrowLeft') onResize(widthPx - keyStepPx)
       }}
     />
   )

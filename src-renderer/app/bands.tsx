@@ -21,7 +21,7 @@ import { endFaults, isOn, stopScenario, timeLeft, useFaults, useFaultSubscriptio
 import { useLatest } from '../bridge/use-stream.ts'
 
 /** A banner shown while the cluster is unreachable, since the page keeps showing stale data. */
-export function ConnectionLost() {
+export function ConnectionLostBanner() {
   const id = useCurrentConnection()
   const connection = useConnection(id ?? '')
   const { data: status } = useClusterStatus(id)

@@ -42,9 +42,14 @@ export function topicListBuilder(): TopicListBuilder {
 /** Sorts only when a topic is added, since most changes are to figures. */
 function applyChanges(sorted: readonly TopicSummary[], changes: ReadonlyMap<string, TopicSummary | null>): TopicSummary[] {
   const topics: (TopicSummary | null)[] = [...sorted]
-  for (const [name, topic] of changes) topics[findTopicIndex(sorted, name) ?? topics.length] = topic
+  for (const [name, topic] of changes) {
+    const index = findTopicIndex(sorted, name)
+    if (index === undefined) topics.push(topic)
+    else topics[index] = topic
+  }
   const kept = topics.filter(topic => topic !== null)
-  return topics.length > sorted.length ? kept.sort((a, b) => (a.name < b.name ? -1 : 1)) : kept
+  const hasNewTopics = topics.length > sorted.length
+  return hasNewTopics ? kept.sort((a, b) => (a.name < b.name ? -1 : 1)) : kept
 }
 
 /** A binary search in topics that are sorted by name. */

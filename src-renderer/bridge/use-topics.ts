@@ -24,23 +24,28 @@ export function useTopicOutlines(connection: string): readonly TopicOutline[] | 
   return useTopicList(connection, select)
 }
 
-function createOutlineSelector(): (list: WatchedTopics | undefined) => readonly TopicOutline[] | undefined {
-  let seen: readonly TopicOutline[] | undefined
-  let selected = seen
-  const isSame = (topic: TopicOutline, at: number) => {
-    const before = seen?.[at]
-    return (
-      topic === before ||
-      (topic.name === before?.name && topic.cleanupPolicy === before.cleanupPolicy && topic.internal === before.internal)
-    )
-  }
+type Outlines = readonly TopicOutline[] | undefined
+
+/** Creates a selector that keeps returning the same array until the outline of a topic changes. */
+function createOutlineSelector(): (list: WatchedTopics | undefined) => Outlines {
+  let previous: Outlines
+  let selected: Outlines
   return list => {
     const topics = list?.topics
-    if (topics !== seen && (topics?.length !== seen?.length || topics?.every(isSame) !== true)) selected = topics
-    seen = topics
+    if (!areSameOutlines(topics, previous)) selected = topics
+    previous = topics
     return selected
   }
 }
+
+function areSameOutlines(a: Outlines, b: Outlines): boolean {
+  if (a === b) return true
+  if (a === undefined || b === undefined) return false
+  return a.length === b.length && a.every((topic, index) => isSameOutline(topic, b[index]))
+}
+
+const isSameOutline = (a: TopicOutline, b: TopicOutline | undefined): boolean =>
+  a === b || (a.name === b?.name && a.cleanupPolicy === b.cleanupPolicy && a.internal === b.internal)
 
 /** The names that a picker offers: all except Kafka's internal topics. Empty before the first response. */
 export function useTopicNames(connection: string | null): readonly string[] {

@@ -12,7 +12,7 @@ export interface Flow {
 /** Clients commit only every few seconds, which makes single samples noisy. Each point is a moving average of this many samples. */
 const smoothingWindow = 5
 
-export const flowOf = (samples: readonly RateSample[]): Flow => ({
+export const buildFlow = (samples: readonly RateSample[]): Flow => ({
   written: smooth(samples.map(sample => ({ atMs: sample.atMs, value: produceRate(sample) }))),
   read: smooth(samples.map(({ atMs, recordsReadPerSecond }) => ({ atMs, value: recordsReadPerSecond ?? null }))),
   behind: samples.map(toLagPoint),
@@ -22,7 +22,7 @@ export const flowOf = (samples: readonly RateSample[]): Flow => ({
 export const isIdle = ({ written, read, behind }: Flow): boolean =>
   [written, read, behind].every(points => points.every(({ value }) => (value ?? 0) === 0))
 
-/** If the stored history ends longer than this before the live samples, the time between them is unknown. */
+/** A longer pause between the stored history and the live samples is drawn as a gap. */
 export const storedGapMs = 160_000
 
 /** Prepends the stored lag history, which marks its own gaps, to the live samples. */
@@ -30,7 +30,8 @@ export function withStoredLag(live: readonly ChartPoint[], stored: readonly Char
   const liveFromMs = live[0]?.atMs ?? Number.POSITIVE_INFINITY
   const older = stored.filter(({ atMs }) => atMs < liveFromMs)
   const lastMs = stored.at(-1)?.atMs ?? liveFromMs
-  return [...older, ...(liveFromMs - lastMs > storedGapMs ? [{ atMs: lastMs + 1, value: null }] : []), ...live]
+  const gap = liveFromMs - lastMs > storedGapMs ? [{ atMs: lastMs + 1, value: null }] : []
+  return [...older, ...gap, ...live]
 }
 
 export const produceRate = ({ brokers }: RateSample): number | null =>

@@ -14,7 +14,9 @@ export const toLagPoint = ({ atMs, lag }: { readonly atMs: number; readonly lag:
 export const toStoredLagPoints = (samples: TimelineLag['samples']): ChartPoint[] =>
   samples.flatMap(sample => {
     const { atMs, gapSinceMs } = sample
-    return [...(gapSinceMs === undefined ? [] : [{ atMs: Math.min(atMs, gapSinceMs + 1), value: null }]), toLagPoint(sample)]
+    if (gapSinceMs === undefined) return [toLagPoint(sample)]
+    const gap = { atMs: Math.min(atMs, gapSinceMs + 1), value: null }
+    return [gap, toLagPoint(sample)]
   })
 
 export const fromLagPoint = ({ value, isLowerBound }: Omit<ChartPoint, 'atMs'>): Lag =>

@@ -59,7 +59,7 @@ export interface TopicChoice {
 
 /** For example `orders/messages/record/3/1200`. */
 export const topicAddress: Address<TopicChoice> = {
-  write: choice => [choice.topic, choice.view, ...partsOf(choice)],
+  write: choice => [choice.topic, choice.view, ...viewStateParts(choice)],
   read([topic = '', viewText, ...rest]) {
     const view = topicViews.find(known => known === viewText)
     return view === undefined || topic === '' ? undefined : { topic, view, ...parseViewState(view, rest) }
@@ -67,7 +67,7 @@ export const topicAddress: Address<TopicChoice> = {
 }
 
 /** The storage view encodes `part`, or `seek` until the user selects something else. Its `at` lasts only while the tab is open. */
-function partsOf({ view, at, seek, part, moments, shown }: TopicChoice): string[] {
+function viewStateParts({ view, at, seek, part, moments, shown }: TopicChoice): string[] {
   if (view === 'messages') return [...startParts(at), ...shownParts(shown)]
   if (view === 'keys') return momentParts(moments)
   if (view === 'partitions' && part !== undefined) return storagePartToPath({ partition: part.partition })
@@ -88,7 +88,7 @@ function parseViewState(view: TopicView, parts: readonly string[]): Omit<TopicCh
   }
   const at = parseTopicStart(parts)
   if (view === 'messages') {
-    const shown = parseMessagesState(parts.slice(at === undefined ? 0 : at.kind === 'time' ? 2 : 3))
+    const shown = parseMessagesState(parts.slice(startParts(at).length))
     return { ...(at === undefined ? {} : { at }), ...(shown === undefined ? {} : { shown }) }
   }
   const part = storagePartFromPath(parts)
@@ -114,25 +114,32 @@ const shownTexts = [
   'view',
   'selected',
 ] as const
-const shownNames = ['start', 'offset', 'from', 'until', 'partitions', ...shownTexts] as const
 
+/** For example `['start', 'oldest', 'partitions', '0,3']`. */
 function shownParts(shown: MessagesShown = {}): string[] {
-  const { start, offset, timestampMs, untilMs, partitions } = shown
-  const values = [start, offset, timestampMs, untilMs, partitions?.join(','), ...shownTexts.map(name => shown[name])]
-  return shownNames.flatMap((name, at) => (values[at] === undefined ? [] : [name, String(values[at])]))
+  const values = {
+    start: shown.start,
+    offset: shown.offset,
+    from: shown.timestampMs,
+    until: shown.untilMs,
+    partitions: shown.partitions?.join(','),
+    ...Object.fromEntries(shownTexts.map(name => [name, shown[name]])),
+  }
+  return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [name, String(value)]))
 }
+
+const parseNumber = (text = ''): number | undefined => (/^\d{1,15}$/.test(text) ? Number(text) : undefined)
 
 /** Parses the state of the Messages view from URL segments, ignoring unknown ones. */
 function parseMessagesState(parts: readonly string[]): MessagesShown | undefined {
   const values = new Map<string, string>()
   for (let at = 0; at + 1 < parts.length; at += 2) values.set(parts[at] as string, parts[at + 1] as string)
-  const number = (name: string) => (/^\d{1,15}$/.test(values.get(name) ?? '') ? Number(values.get(name)) : undefined)
   const chosen = values.get('partitions') ?? ''
   const shown = omitUndefined({
     start: values.get('start'),
     offset: values.get('offset'),
-    timestampMs: number('from'),
-    untilMs: number('until'),
+    timestampMs: parseNumber(values.get('from')),
+    untilMs: parseNumber(values.get('until')),
     partitions: /^\d{1,7}(,\d{1,7})*$/.test(chosen) ? chosen.split(',').map(Number) : undefined,
     ...Object.fromEntries(shownTexts.map(name => [name, values.get(name)])),
   })
@@ -140,7 +147,7 @@ function parseMessagesState(parts: readonly string[]): MessagesShown | undefined
 }
 
 function parseTopicStart([kind, ...numbers]: readonly string[]): TopicStart | undefined {
-  const [first, second] = numbers.map(text => (/^\d{1,15}$/.test(text) ? Number(text) : undefined))
+  const [first, second] = numbers.map(text => parseNumber(text))
   if (kind === 'time' && first !== undefined) return { kind, timestampMs: first }
   if (kind === 'record' && first !== undefined && second !== undefined) return { kind, partition: first, offset: second }
   return undefined
@@ -186,10 +193,16 @@ function momentsFromParts(parts: readonly string[]): KeyMoments | undefined {
 }
 
 function parseMoment(kind: string | undefined, text: string): Moment | undefined {
-  if (kind === 'time') return /^\d{1,15}$/.test(text) ? { kind, timestampMs: Number(text) } : undefined
+  const number = parseNumber(text)
+  if (kind === 'time') return number === undefined ? undefined : { kind, timestampMs: number }
   if (kind !== 'offset') return undefined
-  if (/^\d{1,15}$/.test(text)) return { kind, offset: Number(text) }
-  const pairs = text.split(' ').map(pair => /^(\d{1,6}):(\d{1,15})$/.exec(pair))
-  const offsets = pairs.flatMap(pair => (pair === null ? [] : [{ partition: Number(pair[1]), offset: Number(pair[2]) }]))
+  if (number !== undefined) return { kind, offset: number }
+  const pairs = text.split(' ')
+  const offsets = pairs.flatMap(pair => parsePartitionOffset(pair) ?? [])
   return offsets.length === pairs.length ? { kind: 'offsets', offsets } : undefined
+}
+
+function parsePartitionOffset(text: string): { partition: number; offset: number } | undefined {
+  const parts = /^(?<partition>\d{1,6}):(?<offset>\d{1,15})$/.exec(text)?.groups
+  return parts && { partition: Number(parts['partition']), offset: Number(parts['offset']) }
 }

@@ -2,7 +2,7 @@ import { screen } from '@testing-library/react'
 import { expect, it } from 'vitest'
 import type { ServerPropertyView } from '../../src-main/contract/views/local-cluster.ts'
 import { ClusterRows } from '../../src-renderer/features/settings/cluster-rows.tsx'
-import { ServerProperties } from '../../src-renderer/features/settings/server-properties.tsx'
+import { ServerPropertiesSection } from '../../src-renderer/features/settings/server-properties.tsx'
 import { expectAccessible } from './harness/accessibility.ts'
 import { localCluster } from './harness/cluster.ts'
 import { failWith } from './harness/fake-bridge.ts'
@@ -46,7 +46,7 @@ const partitions: ServerPropertyView = {
 
 it('finds a server property by its description, checks the value, saves it and offers a restart', async () => {
   const other = { ...partitions, name: 'num.io.threads', documentation: 'Threads.' }
-  const { bridge, user } = await renderComponent(<ServerProperties />, {
+  const { bridge, user } = await renderComponent(<ServerPropertiesSection />, {
     'local.properties': { properties: [other, partitions], runningWithOthers: [] },
     'local.setProperties': null,
     'local.restartBroker': null,

@@ -2,7 +2,7 @@ import { useState } from 'react'
 import { useConnection } from '../../common/cluster/connections.ts'
 import { useFaults } from '../../common/faults/fault-state.ts'
 import { ScenarioList } from '../../features/scenarios/scenario-list.tsx'
-import { RunTools, ScenarioRun } from '../../features/scenarios/scenario-run.tsx'
+import { ScenarioRunButtons, ScenarioRunPanel } from '../../features/scenarios/scenario-run.tsx'
 import { texts } from '../../features/scenarios/texts.ts'
 import { usePageAction } from '../../navigation/page-actions.ts'
 import { Button } from '../../widgets/controls/button.tsx'
@@ -26,10 +26,10 @@ export function ScenariosPage({ connection }: { readonly connection: string }) {
           <Bar isOpen>
             <span className="muted cut">{texts.named(run.title)}</span>
             <Grow />
-            <RunTools run={run} onClose={() => setRunClosed(true)} />
+            <ScenarioRunButtons run={run} onClose={() => setRunClosed(true)} />
           </Bar>
           <Stack>
-            <ScenarioRun run={run} />
+            <ScenarioRunPanel run={run} />
           </Stack>
         </>
       )}

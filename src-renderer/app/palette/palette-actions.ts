@@ -114,7 +114,7 @@ export function topicPaletteActions({ connection, isWritable }: Target, topic: s
   ]
 }
 
-/** The views of the cluster's topics. Those without a topic are listed while one is open. */
+/** Lists the saved views of the cluster's topics. A view without a topic is listed only while a topic is open, and applies to that one. */
 export function savedViewActions(
   saved: SavedFileState | undefined,
   connection: string,
@@ -169,12 +169,17 @@ export function connectorActions({ connection, isWritable }: Target, { name: con
 /** Collects the open page's buttons and tabs from the DOM by their accessible names, so that pages need not register them. */
 export function pageButtons(): Action[] {
   const all = document.querySelectorAll<HTMLButtonElement>('main button:enabled:not([role=combobox], [role=row] *)')
-  const named = [...all]
-    .filter(button => button.checkVisibility())
-    .map(button => [(button.ariaLabel ?? button.innerText).trim().split('\n')[0] ?? '', button] as const)
-  return [...new Map(named.toReversed())]
+  const labelled = [...all].filter(button => button.checkVisibility()).map(button => [readLabel(button), button] as const)
+  // A map keeps the last value of a key, so reversing makes the first button with each label win.
+  const byLabel = new Map(labelled.toReversed())
+  return [...byLabel]
     .toReversed()
     .flatMap(([label, button]) => onlyIf(label !== '', { label, hint: '', run: () => press(button) }))
+}
+
+function readLabel(button: HTMLButtonElement): string {
+  const text = button.ariaLabel ?? button.innerText
+  return text.trim().split('\n')[0] ?? ''
 }
 
 /**

@@ -49,6 +49,7 @@ const shownMax = 40
 export function Palette() {
   const isOpen = useOverlays(state => state.isPaletteOpen)
   const opener = useRef<Element | null>(null)
+  // The action that was run, if it opened a page. That page then gets the focus instead of the opener.
   const opened = useRef<Action | null>(null)
   const run = (action: Action) => {
     const before = useTabs.getState()
@@ -82,7 +83,13 @@ export function Palette() {
 
 type ActionGroup = readonly [heading: string, actions: readonly Action[]]
 
-const valueOf = (heading: string, { label, hint }: Action): string => `${heading} ${label} ${hint}`.trim()
+/** The value by which `cmdk` identifies an item. */
+const toItemValue = (heading: string, { label, hint }: Action): string => `${heading} ${label} ${hint}`.trim()
+
+function findFirstValue(groups: readonly ActionGroup[]): string {
+  for (const [heading, [first]] of groups) if (first !== undefined) return toItemValue(heading, first)
+  return ''
+}
 
 /** Keeps the best match selected until the user selects another, even if a better match loads after the last keystroke. */
 function useSelection(best: string) {
@@ -99,7 +106,7 @@ function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
   // Recent pages are hidden during a search, because the other groups list them too.
   const all: readonly ActionGroup[] = text === '' ? [[words.recent, recent], ...groups] : bestFirst(groups, text)
   const shown: readonly ActionGroup[] = link === undefined ? all : [[words.link, [linkAction(link)]]]
-  const selection = useSelection(shown.flatMap(([heading, found]) => found.slice(0, 1).map(it => valueOf(heading, it)))[0] ?? '')
+  const selection = useSelection(findFirstValue(shown))
   return (
     <Command shouldFilter={false} label={words.label} {...selection}>
       <Command.Input value={text} onValueChange={setText} placeholder={texts.tools.palette} />
@@ -111,7 +118,7 @@ function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
               {found.slice(0, shownMax).map(action => (
                 <Command.Item
                   key={`${action.label} ${action.hint}`}
-                  value={valueOf(heading, action)}
+                  value={toItemValue(heading, action)}
                   onSelect={() => onRun(action)}
                 >
                   <span className="cut">{action.label}</span>
@@ -135,7 +142,8 @@ function useRecentActions(): readonly Action[] {
   const connections = useConnections(state => state.connections)
   return recentPages(recent).flatMap(route => {
     const connection = 'connection' in route ? connections.find(({ id }) => id === route.connection) : undefined
-    if (routeId(route) === activeId || ('connection' in route && connection === undefined)) return []
+    const isConnectionGone = 'connection' in route && connection === undefined
+    if (routeId(route) === activeId || isConnectionGone) return []
     const hints = [isNamed(route) ? words[route.kind] : undefined, connection?.name]
     return [{ label: pageTitle(route), hint: hints.filter(Boolean).join(' · '), run: () => openPage(route) }]
   })
@@ -229,7 +237,8 @@ function useClusterContext(connection: string | null): ClusterContext | undefine
   const view = useConnection(connection ?? '')
   const local = useLocalOf(connection ?? '')
   const security = useCall('local.security', view?.kind === 'local' ? {} : null)
-  const isSecured = security.data === undefined && security.failure === undefined ? undefined : Boolean(security.data)
+  const isSecurityKnown = security.data !== undefined || security.failure !== undefined
+  const isSecured = isSecurityKnown ? Boolean(security.data) : undefined
   const isWritable = view?.readOnly === false
   const shop = useLatest('sampleShop.watch', isWritable ? { connection: view.id } : null).data
   const snapshots = useLatest('snapshots.watch', view?.kind === 'local' ? undefined : null).data ?? []
@@ -241,7 +250,10 @@ function useClusterContext(connection: string | null): ClusterContext | undefine
 
 /** Lists favourites first and internal topics last. A topic's note is its hint, which makes the note searchable. */
 function topicLinks(connection: string, topics: readonly TopicSummary[], { favourites, notes }: Marks): Action[] {
-  const rank = ({ name, internal }: TopicSummary) => (favourites.has(name) ? 0 : internal ? 2 : 1)
+  const rank = ({ name, internal }: TopicSummary) => {
+    if (favourites.has(name)) return 0
+    return internal ? 2 : 1
+  }
   return topics
     .toSorted((a, b) => rank(a) - rank(b))
     .map(({ name }) => ({

@@ -66,10 +66,11 @@ export function TopicHead({ route, detail, groupsBadge }: TopicHeadProps) {
 
 /** Probes the topic for dead-letter records once, and keeps polling while it is empty or unreachable. */
 function useHasDeadLetters(connection: string, topic: string): boolean {
-  const [repeats, setRepeats] = useState(false)
-  const { data, failure } = useCall('deadLetters.probe', { connection, topic }, repeats ? { refreshMs: 5_000 } : {})
-  const isUndecided = data === undefined ? failure?.code === 'UNREACHABLE' || failure?.retriable === true : data === 'empty'
-  if (repeats !== isUndecided) setRepeats(isUndecided)
+  const [isPolling, setPolling] = useState(false)
+  const { data, failure } = useCall('deadLetters.probe', { connection, topic }, isPolling ? { refreshMs: 5_000 } : {})
+  const isTransientFailure = failure?.code === 'UNREACHABLE' || failure?.retriable === true
+  const isUndecided = data === undefined ? isTransientFailure : data === 'empty'
+  if (isPolling !== isUndecided) setPolling(isUndecided)
   return data === 'letters'
 }
 
@@ -78,20 +79,20 @@ interface TopicFactsProps {
   readonly detail: TopicDetail | undefined
 }
 
-function TopicFacts({ connection, detail: data }: TopicFactsProps) {
-  const amounts = useTopicSummary(connection, data?.name ?? '')
-  if (data === undefined) return null
+function TopicFacts({ connection, detail }: TopicFactsProps) {
+  const amounts = useTopicSummary(connection, detail?.name ?? '')
+  if (detail === undefined) return null
   const rate = amounts?.recordsInPerSecond ?? 0
   const facts = amounts && [
     recordsText(amounts),
     ...(amounts.sizeBytes === null ? [] : [formatBytes(amounts.sizeBytes)]),
     ...(rate >= 1 ? [words.newPerSecond(rate)] : []),
   ]
-  const more = [words.partitions(data.partitionCount), words.replication(data.replicationFactor)]
+  const tooltipFacts = [words.partitions(detail.partitionCount), words.replication(detail.replicationFactor)]
   return (
     <>
-      {data.internal && <Chip>{words.internal}</Chip>}
-      <span className="muted cut" title={[...(facts ?? []), ...more].join(', ')}>
+      {detail.internal && <Chip>{words.internal}</Chip>}
+      <span className="muted cut" title={[...(facts ?? []), ...tooltipFacts].join(', ')}>
         {facts?.join(', ')}
       </span>
     </>

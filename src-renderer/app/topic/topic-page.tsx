@@ -23,7 +23,7 @@ import { Button } from '../../widgets/controls/button.tsx'
 import { Page } from '../../widgets/layout/layout.tsx'
 import { Banner } from '../../widgets/display/states.tsx'
 import { TopicHead } from './topic-head.tsx'
-import { TopicKeys, TopicDeadLetters } from './topic-views.tsx'
+import { TopicKeysPane, TopicDeadLetters } from './topic-views.tsx'
 import { InspectorSplit } from './inspector-split.tsx'
 import { texts } from '../texts.ts'
 import styles from '../app.module.css'
@@ -40,20 +40,20 @@ const words = texts.topic
 export function TopicPage({ route }: { readonly route: TopicRoute }) {
   const { connection, topic, view } = route
   const detail = useCall('topics.detail', { connection, topic }, { refreshMs: 5_000 })
-  const recreated = useRecreated(connection, topic, detail.data)
+  const timesRecreated = useTimesRecreated(connection, topic, detail.data)
   return (
     <Page label={topic}>
       <TopicHeader route={route} detail={detail.data} isGone={detail.failure?.code === 'NOT_FOUND'} />
       <TopicTransfer route={route} />
       {(view === 'partitions' || view === 'consumers') && <TopicClients connection={connection} topic={topic} />}
       {(view === 'messages' || view === 'keys') && <ScanCache connection={connection} topic={topic} />}
-      <KeepMounted key={`messages ${recreated}`} isShown={view === 'messages'}>
-        <Messages route={route} isRecreated={recreated > 0} />
+      <KeepMounted key={`messages ${timesRecreated}`} isShown={view === 'messages'}>
+        <Messages route={route} isRecreated={timesRecreated > 0} />
       </KeepMounted>
-      <KeepMounted key={`keys ${recreated}`} isShown={view === 'keys'}>
-        <TopicKeys route={route} />
+      <KeepMounted key={`keys ${timesRecreated}`} isShown={view === 'keys'}>
+        <TopicKeysPane route={route} />
       </KeepMounted>
-      <KeepMounted key={`letters ${recreated}`} isShown={view === 'dead-letters'}>
+      <KeepMounted key={`letters ${timesRecreated}`} isShown={view === 'dead-letters'}>
         <TopicDeadLetters connection={connection} topic={topic} />
       </KeepMounted>
       {(view === 'partitions' || view === 'config') && <RecentStrip connection={connection} filter={{ topic }} />}
@@ -136,12 +136,12 @@ type Shown = NonNullable<TopicRoute['shown']>
 const writtenByList = new WeakSet<Shown>()
 
 /** Keeps the message list and the URL in sync: remounts the list when a link specifies another state, and writes changes to the URL. */
-function useUrlState(route: TopicRoute): readonly [number, (shown: Shown | undefined) => void] {
+function useUrlState(route: TopicRoute): readonly [mountCount: number, writeToUrl: (shown: Shown | undefined) => void] {
   const { shown, view } = route
-  const [known, setKnown] = useState({ shown, opened: 0 })
+  const [known, setKnown] = useState({ shown, mountCount: 0 })
   if (view === 'messages' && shown !== undefined && shown !== known.shown) {
     const isSame = writtenByList.has(shown) || JSON.stringify(shown) === JSON.stringify(known.shown)
-    setKnown({ shown, opened: known.opened + (isSame ? 0 : 1) })
+    setKnown({ shown, mountCount: known.mountCount + (isSame ? 0 : 1) })
   }
   // Restore the state in the URL after returning from another view, whose URL does not include it.
   useEffect(() => {
@@ -151,7 +151,7 @@ function useUrlState(route: TopicRoute): readonly [number, (shown: Shown | undef
     writtenByList.add(next)
     changeTopicPage(route, { shown: next })
   }
-  return [known.opened, writeToUrl]
+  return [known.mountCount, writeToUrl]
 }
 
 function Messages({ route, isRecreated }: MessagesProps) {
@@ -201,10 +201,12 @@ function Messages({ route, isRecreated }: MessagesProps) {
 }
 
 /** Counts how often the topic was recreated while its tab was open, so that the old topic's records are not shown for the new one. */
-function useRecreated(connection: string, topic: string, detail: TopicDetail | undefined): number {
+function useTimesRecreated(connection: string, topic: string, detail: TopicDetail | undefined): number {
   const [seen, setSeen] = useState({ detail, times: 0 })
-  if (detail !== undefined && detail !== seen.detail)
-    setSeen({ detail, times: seen.times + (seen.detail !== undefined && isRecreated(seen.detail, detail) ? 1 : 0) })
+  if (detail !== undefined && detail !== seen.detail) {
+    const isNewTopic = seen.detail !== undefined && isRecreated(seen.detail, detail)
+    setSeen({ detail, times: isNewTopic ? seen.times + 1 : seen.times })
+  }
   const { times } = seen
   useEffect(() => {
     if (times > 0) clearScan(scanKey(connection, topic))

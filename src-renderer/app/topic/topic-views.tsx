@@ -12,7 +12,7 @@ import { RecordEditor } from '../../features/produce/record-editor.tsx'
 const noMoments: KeyMoments = {}
 
 /** The keys of a topic, with the selected one in the inspector: its newest record, or what changed in it. */
-export function TopicKeys({ route }: { readonly route: RouteOf<'topic'> }) {
+export function TopicKeysPane({ route }: { readonly route: RouteOf<'topic'> }) {
   const { connection, topic } = route
   const [inspected, setInspected] = useState<InspectedKey | null>(null)
   const requested = route.moments ?? noMoments

@@ -58,5 +58,7 @@ export function useClusterState(connection: string | null): StatusLabel {
   const notRunning = notRunningState(useLocalOf(connection))
   const tone = useDiagnosisSelector(connection, it => it?.brief?.tone)
   const text = useDiagnosisSelector(connection, it => it?.brief?.text ?? '')
-  return isDirectory ? unknown : (notRunning ?? (tone === undefined ? unknown : { tone, text }))
+  if (isDirectory) return unknown
+  if (notRunning !== undefined) return notRunning
+  return tone === undefined ? unknown : { tone, text }
 }

@@ -16,10 +16,13 @@ const longMax = '9223372036854775807'
 export function typedSetting(name: string, text: string): TypedSetting {
   const typed = text.trim().toLowerCase().replace(/\s+/g, ' ')
   if (name.endsWith('.ratio')) return parseRatio(typed)
-  const isSize = name.endsWith('.bytes')
-  if (typed === 'forever' || typed === 'no limit') return { value: /(^|\.)retention\./.test(name) ? '-1' : longMax }
+  if (typed === 'forever' || typed === 'no limit') {
+    const isRetention = /(^|\.)retention\./.test(name)
+    return { value: isRetention ? '-1' : longMax }
+  }
   const plain = parseBigInteger(typed)
   if (plain.value !== undefined || plain.ambiguity !== undefined) return toSetting(plain, words.duration)
+  const isSize = name.endsWith('.bytes')
   return isSize ? toSetting(parseSizeBytes(typed), words.size) : toSetting(parseDurationMs(typed), words.duration)
 }
 
@@ -37,7 +40,7 @@ export function editableValue(name: string, value: string | null): string {
 }
 
 const nameWithUnit = /\.(ms|bytes|ratio)$/
-/** In the value of any other property, a comma may separate a list or be part of a text. */
+/** The properties that are counts. Only these are parsed as integers, because elsewhere a comma may separate the items of a list. */
 const countName = /\.(messages|records|requests|partitions|size)$/
 
 function parseSetting(name: string, text: string): TypedSetting {
@@ -61,13 +64,19 @@ export function findAmbiguity(name: string, text: string): string | undefined {
 function parseRatio(typed: string): TypedSetting {
   const ratio = parseDecimal(typed.replace(/%$/, ''), 'decimal')
   if (ratio.value === undefined || !typed.endsWith('%')) return toSetting(ratio, words.ratio)
+  // Rounding removes the floating-point error of the division.
   return { value: String(Number((ratio.value / 100).toPrecision(12))) }
 }
 
+const throttleBytesMin = 1_024
+
 /** Parses `500 kB/s`, or a plain number of megabytes, into bytes per second. The value is null for no limit. */
 export function parseThrottle(text: string): ParsedNumber<number | null> {
-  const amount = text.trim().replace(/\/s$/, '')
   if (text.trim() === '') return { value: null }
-  const bytes = parseSizeBytes(/\d$/.test(amount) ? `${amount.replace(/^[.,]/, '0.')} MB` : amount)
-  return bytes.value !== undefined && bytes.value < 1_024 ? {} : bytes
+  const amount = text.trim().replace(/\/s$/, '')
+  const isPlainNumber = /\d$/.test(amount)
+  const size = isPlainNumber ? `${amount.replace(/^[.,]/, '0.')} MB` : amount
+  const bytes = parseSizeBytes(size)
+  const isTooLow = bytes.value !== undefined && bytes.value < throttleBytesMin
+  return isTooLow ? {} : bytes
 }

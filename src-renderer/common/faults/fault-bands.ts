@@ -4,7 +4,7 @@ import type { Flow } from '../../charts/flow.ts'
 import type { ChartPoint, TimeRange } from '../../charts/series.ts'
 
 /** A fault's time span on the chart. Until the fault has ended, `toMs` is its planned end. */
-export interface Band extends TimeRange {
+export interface FaultPeriod extends TimeRange {
   readonly id: number
   readonly sentence: string
   readonly state: 'planned' | 'on' | 'ended'
@@ -14,7 +14,7 @@ export interface Band extends TimeRange {
 export interface FaultChartData {
   readonly range: TimeRange
   readonly nowMs: number
-  readonly bands: readonly Band[]
+  readonly bands: readonly FaultPeriod[]
   readonly flow: Flow
   /** Labels the axis with the time since the start of the range instead of the time of day. */
   readonly isElapsed: boolean
@@ -28,7 +28,7 @@ export function liveChartData(faults: readonly FaultView[], flow: Flow, nowMs: n
   const pastMs = Math.min(pastMaxMs, Math.max(pastMinMs, nowMs - (flow.written[0]?.atMs ?? nowMs)))
   const range = { fromMs: nowMs - pastMs, toMs: nowMs + pastMs / 4 }
   const bands = faults.map(
-    ({ id, sentence, startedAtMs, ended, leftMs }): Band => ({
+    ({ id, sentence, startedAtMs, ended, leftMs }): FaultPeriod => ({
       id,
       sentence,
       fromMs: startedAtMs,
@@ -47,7 +47,7 @@ export function liveChartData(faults: readonly FaultView[], flow: Flow, nowMs: n
 const gapMs = 5_000
 
 /** Inserts a gap where a fault delayed sampling. A straight line there would suggest that nothing happened. */
-function withGaps(points: readonly ChartPoint[], bands: readonly Band[]): ChartPoint[] {
+function withGaps(points: readonly ChartPoint[], bands: readonly FaultPeriod[]): ChartPoint[] {
   return points.flatMap((point, at) => {
     const nextMs = points[at + 1]?.atMs ?? point.atMs
     const isGap = nextMs - point.atMs > gapMs && bands.some(({ fromMs, toMs }) => fromMs < nextMs - gapMs && toMs > point.atMs)
@@ -77,8 +77,9 @@ export function scenarioChartData({ startedAtMs, elapsedMs, lengthMs, faults, sa
 const lanesMax = 6
 
 /** Selects the bands that get a lane. If there are too many, active faults take priority, then those closest to now. */
-export function selectVisibleBands(bands: readonly Band[], nowMs: number): Band[] {
-  const awayMs = ({ state, fromMs, toMs }: Band) => (state === 'on' ? -1 : Math.abs(nowMs - (state === 'ended' ? toMs : fromMs)))
+export function selectVisibleBands(bands: readonly FaultPeriod[], nowMs: number): FaultPeriod[] {
+  const awayMs = ({ state, fromMs, toMs }: FaultPeriod) =>
+    state === 'on' ? -1 : Math.abs(nowMs - (state === 'ended' ? toMs : fromMs))
   const kept = new Set(bands.toSorted((a, b) => awayMs(a) - awayMs(b)).slice(0, lanesMax))
   return bands.filter(band => kept.has(band))
 }

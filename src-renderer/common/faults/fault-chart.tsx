@@ -6,7 +6,7 @@ import { axisPx, TimeChart } from '../../charts/time-chart.tsx'
 import { classes } from '../../widgets/classes.ts'
 import { Figure, Figures } from '../../widgets/layout/layout.tsx'
 import { useWidth } from '../../widgets/layout/use-width.ts'
-import { type Band, selectVisibleBands, elapsedText, type FaultChartData, positionLabel } from './fault-bands.ts'
+import { type FaultPeriod, selectVisibleBands, elapsedText, type FaultChartData, positionLabel } from './fault-bands.ts'
 import styles from './fault-chart.module.css'
 
 const words = {
@@ -66,12 +66,12 @@ function FaultChart({ range, nowMs, bands, flow, isElapsed }: FaultChartData) {
   )
 }
 
-function pastOf({ fromMs, toMs }: Band, { xOf, nowMs }: Axis) {
+function pastOf({ fromMs, toMs }: FaultPeriod, { xOf, nowMs }: Axis) {
   return { left: xOf(fromMs), width: Math.max(3, xOf(Math.min(toMs, nowMs)) - xOf(fromMs)) }
 }
 
 /** A fault's lane: the elapsed part is filled, and the remaining part has a dashed outline. */
-function Lane({ band, ...axis }: Axis & { readonly band: Band }) {
+function Lane({ band, ...axis }: Axis & { readonly band: FaultPeriod }) {
   const leftPx = axis.xOf(band.fromMs)
   const rightPx = axis.xOf(band.toMs)
   const label = `${words.states[band.state]}${band.sentence}`

@@ -26,7 +26,8 @@ interface KeptFieldsProps {
 
 /** Turns typed text into an option, for fields that are not in the sample. */
 function typedField(text: string) {
-  const field = /^(?:key|value|header)(?:$|[.[])/.test(text) ? text : `value.${text}`
+  const hasRoot = /^(?:key|value|header)(?:$|[.[])/.test(text)
+  const field = hasRoot ? text : `value.${text}`
   return { value: field, label: field, hint: 'not in the sample' }
 }
 
@@ -39,7 +40,10 @@ const toOption = ({ field, privateBecause, examples }: SampledField) => ({
 /** Selects the fields of a topic that stay unmasked. Fields that look safe are offered, but never ticked by default. */
 export function KeptFields({ sample, kept, onChange, keepSafe, onKeepSafe, names, listsSafeValues }: KeptFieldsProps) {
   const { data, failure, reload } = useCall('masking.propose', sample)
-  const { fields, names: groups = [], safeValues = [] } = useLast(data) ?? {}
+  const proposal = useLast(data)
+  const fields = proposal?.fields
+  const nameGroups = proposal?.names ?? []
+  const safeValues = proposal?.safeValues ?? []
   const suggested = fields?.filter(it => it.safeBecause !== null) ?? []
   const shown = [...new Set([...suggested.map(it => it.field), ...kept])]
   const describe = (field: string) => {
@@ -79,7 +83,7 @@ export function KeptFields({ sample, kept, onChange, keepSafe, onKeepSafe, names
       {failure !== undefined && <FailureText failure={failure} />}
       {failure !== undefined && <Button onClick={() => void reload()}>Try again</Button>}
       {keepSafe && listsSafeValues === true && safeValues.length > 0 && <SafeValueList safeValues={safeValues} />}
-      {groups.length > 0 && <NameReview groups={groups} {...names} />}
+      {nameGroups.length > 0 && <NameReview groups={nameGroups} {...names} />}
     </div>
   )
 }

@@ -3,7 +3,7 @@ import { create } from 'zustand'
 import type { Diagnosis, DiagnosisUpdate, Finding } from '../../../src-main/contract/views/findings.ts'
 import { useStream } from '../../bridge/use-stream.ts'
 
-/** Overview lists this many. The list of groups has the worst finding of every group. */
+/** The Overview page lists at most this many findings about groups. The Groups page gets its findings from the group list. */
 const groupFindingsMax = 100
 
 type ShownDiagnosis = Omit<DiagnosisUpdate, 'keys'>
@@ -23,8 +23,10 @@ export function useDiagnosisStream(
   })
 }
 
+/** Applies an update, in which `keys` lists all current findings in order. Returns `before` itself if nothing has changed. */
 function mergeFindings(before: readonly Finding[], changed: readonly Finding[], keys: readonly string[]): readonly Finding[] {
-  if (changed.length === 0 && before.length === keys.length && before.every((it, at) => it.key === keys[at])) return before
+  const hasSameKeys = before.length === keys.length && before.every((finding, index) => finding.key === keys[index])
+  if (changed.length === 0 && hasSameKeys) return before
   const byKey = new Map([...before, ...changed].map(it => [it.key, it]))
   return keys.flatMap(key => byKey.get(key) ?? [])
 }

@@ -1,4 +1,4 @@
-import { parseQuery } from '../../../src-main/shared/query/parse-query.ts'
+import { type ParsedQuery, parseQuery } from '../../../src-main/shared/query/parse-query.ts'
 import { poisonTerm } from '../../../src-main/shared/query/query-node.ts'
 import { formatOperand, normalizeField } from '../../../src-main/shared/query/query-text.ts'
 import { everyElement, formatPath } from '../../../src-main/shared/fields/field-path.ts'
@@ -17,56 +17,99 @@ export interface Suggestion {
 const suggestionsMax = 50
 const poisonLabel = poisonTerm.slice('is:'.length)
 
-/** Suggests what may replace the field or value that ends at the caret. Between terms, only if `listsAll`. */
+type Token = ParsedQuery['tokens'][number]
+
+interface Completion {
+  /** The query's text on either side of the caret. */
+  readonly before: string
+  readonly after: string
+  readonly caret: number
+  readonly known: KnownFields
+  readonly listsAll: boolean
+}
+
+/** Suggests what may replace the field or value that ends at the caret. Between terms, it suggests fields only if `listsAll` is set. */
 export function completeQuery(text: string, caret: number, known: KnownFields, listsAll = false): Suggestion[] {
   const before = text.slice(0, caret)
   const after = text.slice(caret)
-  if (/^[^\s)]/.test(after)) return []
-  const replace = (from: number, label: string, suffix: string): Suggestion => {
-    const head = before.slice(0, from) + label + (suffix === ' ' && after !== '' ? '' : suffix)
-    return { label, text: head + after, caret: head.length }
-  }
+  const isInsideTerm = /^[^\s)]/.test(after)
+  if (isInsideTerm) return []
+  const completion = { before, after, caret, known, listsAll }
   const { tokens, error } = parseQuery(before)
   const last = tokens.at(-1)
-  const isAtToken = last?.to === caret
-  if (last?.kind === 'script') {
-    const typed = /[\w$.[\]]*$/.exec(before.slice(last.from).slice(-200))?.[0] ?? ''
-    return typed === '' && !listsAll ? [] : findScriptNames(typed, known).map(it => replace(caret - typed.length, it, ''))
+  if (last === undefined) return completeField(completion, caret)
+  if (last.kind === 'script') return completeScript(completion, last)
+  const isAtToken = last.to === caret
+  const isAtValue = isAtToken && (last.kind === 'operator' || last.kind === 'value')
+  const isInOpenQuotes = last.kind === 'operator' && before[last.to] === '"' && error?.to === caret
+  if (isAtValue || isInOpenQuotes) {
+    const fieldToken = tokens.findLast(token => token.kind === 'field')
+    return completeValue(completion, fieldToken, findValueStart(before, last))
   }
-  const isInQuotes = last?.kind === 'operator' && before[last.to] === '"' && error?.to === caret
-  if (last !== undefined && (isInQuotes || (isAtToken && (last.kind === 'operator' || last.kind === 'value')))) {
-    const subject = tokens.findLast(token => token.kind === 'field')
-    const field = known.get(normalizeField(before.slice(subject?.from, subject?.to)))
-    const from = last.kind === 'operator' ? last.to : last.from + (/^[^"']*,/.exec(before.slice(last.from))?.[0].length ?? 0)
-    const typed = before.slice(from)
-    const operands = findValues(typed.replace(/^"/, ''), field).map(formatOperand)
-    if (subject !== undefined && poisonTerm.startsWith(before.slice(subject.from).toLowerCase())) operands.push(poisonLabel)
-    return [...new Set(operands)].filter(operand => operand !== typed).map(operand => replace(from, operand, ' '))
-  }
-  const from = isAtToken && last.kind === 'word' ? last.from : caret
+  const isAtWord = isAtToken && last.kind === 'word'
+  return completeField(completion, isAtWord ? last.from : caret)
+}
+
+function completeScript(completion: Completion, script: Token): Suggestion[] {
+  const { before, caret, known, listsAll } = completion
+  const scriptEnd = before.slice(script.from).slice(-200)
+  const typedPath = /[\w$.[\]]*$/.exec(scriptEnd)?.[0] ?? ''
+  if (typedPath === '' && !listsAll) return []
+  return findScriptNames(typedPath, known).map(name => replaceTyped(completion, caret - typedPath.length, name, ''))
+}
+
+/** Returns where the value at the caret begins. In a list such as `partition:0,3`, that is after the last comma. */
+function findValueStart(before: string, last: Token): number {
+  if (last.kind === 'operator') return last.to
+  const earlierValues = /^[^"']*,/.exec(before.slice(last.from))?.[0] ?? ''
+  return last.from + earlierValues.length
+}
+
+function completeValue(completion: Completion, fieldToken: Token | undefined, from: number): Suggestion[] {
+  const { before, known } = completion
+  const field = known.get(normalizeField(before.slice(fieldToken?.from, fieldToken?.to)))
+  const typed = before.slice(from)
+  const operands = findValues(typed.replace(/^"/, ''), field).map(formatOperand)
+  const mayBePoisonTerm = fieldToken !== undefined && poisonTerm.startsWith(before.slice(fieldToken.from).toLowerCase())
+  if (mayBePoisonTerm) operands.push(poisonLabel)
+  return [...new Set(operands)].filter(operand => operand !== typed).map(operand => replaceTyped(completion, from, operand, ' '))
+}
+
+function completeField(completion: Completion, from: number): Suggestion[] {
+  const { before, caret, known, listsAll } = completion
   if (from === caret && !listsAll) return []
   const typed = before.slice(from)
   const fields = findFields(typed, known).map(name => ({
-    ...replace(from, name, ':'),
+    ...replaceTyped(completion, from, name, ':'),
     example: findValues('', known.get(name))[0],
   }))
-  const isPoison = [poisonTerm, poisonLabel].some(it => it.startsWith(typed.toLowerCase()))
-  return isPoison ? [...fields, replace(from, poisonTerm, ' ')] : fields
+  const mayBePoisonTerm = [poisonTerm, poisonLabel].some(term => term.startsWith(typed.toLowerCase()))
+  return mayBePoisonTerm ? [...fields, replaceTyped(completion, from, poisonTerm, ' ')] : fields
 }
 
-/** Matches the start of any step of a path, so that `city` finds `customer.city`. Fields with values come before their parents. */
+/** Builds the suggestion that replaces the text between `from` and the caret. A space is appended only at the end of the query. */
+function replaceTyped({ before, after }: Completion, from: number, label: string, suffix: string): Suggestion {
+  const omitsSuffix = suffix === ' ' && after !== ''
+  const head = before.slice(0, from) + label + (omitsSuffix ? '' : suffix)
+  return { label, text: head + after, caret: head.length }
+}
+
+/** Lists the fields that match the typed text. Fields with values come before their parents. */
 function findFields(typed: string, known: KnownFields): string[] {
   const wanted = typed.toLowerCase().replace(/^headers\./, 'header.')
-  const matches = (name: string, { field }: KnownField) =>
-    `.${name.replaceAll('["', '.')}`.includes(`.${wanted}`) ||
-    name.startsWith(wanted) ||
-    (field.root === 'value' && `value.${name}`.startsWith(wanted) && wanted.startsWith('value.'))
-  const found = [...known].filter(([name, field]) => matches(name.toLowerCase(), field))
-  const rank = ([, { counts }]: [string, KnownField]) => (counts.size > 0 ? 0 : 1)
+  const found = [...known].filter(([name, { field }]) => matchesField(wanted, name.toLowerCase(), field))
+  const rank = ({ counts }: KnownField) => (counts.size > 0 ? 0 : 1)
   return found
-    .toSorted((a, b) => rank(a) - rank(b))
+    .toSorted(([, a], [, b]) => rank(a) - rank(b))
     .slice(0, suggestionsMax)
     .map(([name]) => name)
+}
+
+/** Matches the start of any step of a path, so that `city` finds `customer.city`. The prefix `value.` is optional. */
+function matchesField(wanted: string, name: string, field: RecordField): boolean {
+  const dottedPath = `.${name.replaceAll('["', '.')}`
+  if (dottedPath.includes(`.${wanted}`) || name.startsWith(wanted)) return true
+  return field.root === 'value' && wanted.startsWith('value.') && `value.${name}`.startsWith(wanted)
 }
 
 /** The most frequent values come first. */

@@ -112,13 +112,15 @@ function handleKey(event: KeyboardEvent<HTMLTextAreaElement>, props: QueryBoxPro
   action()
 }
 
+/** Returns what a key does, or undefined to leave it to the browser. Keys that move the caret also close the suggestions. */
 function findKeyAction(event: KeyboardEvent<HTMLTextAreaElement>, props: QueryBoxProps, { list, accept, isValid }: KeyContext) {
   const { key, currentTarget: input } = event
   if (key === ' ' && event.ctrlKey) return () => list.open(input.value, input.selectionStart, true)
   const chosen = list.options[Math.max(0, list.activeIndex)]
   if (chosen !== undefined) {
     if (key === 'ArrowDown' || key === 'ArrowUp') return () => list.move(key === 'ArrowDown' ? 1 : -1)
-    if ((key === 'Tab' && !event.shiftKey) || (key === 'Enter' && list.activeIndex >= 0)) return () => accept(chosen)
+    if (key === 'Tab' && !event.shiftKey) return () => accept(chosen)
+    if (key === 'Enter' && list.activeIndex >= 0) return () => accept(chosen)
     if (key === 'Escape') return list.close
     if (['Enter', 'ArrowLeft', 'ArrowRight', 'Home', 'End'].includes(key)) list.close()
   }

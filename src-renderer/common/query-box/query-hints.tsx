@@ -8,7 +8,7 @@ import { Banner } from '../../widgets/display/states.tsx'
 import styles from './query-hints.module.css'
 import { texts } from './texts.ts'
 
-/** The message beside the button has the correction too. */
+/** A longer correction is left out of the button's label, since the message beside the button also contains it. */
 const labelCharsMax = 32
 
 interface QueryHintsProps {
@@ -63,7 +63,7 @@ export function QueryHints({
   )
 }
 
-/** The box may continue after the query that was explained, with a script or an unfinished term. Undefined if it has another query. */
+/** Corrects the explained query and keeps what follows it in the box, such as a script. Undefined if the box has another query by now. */
 function applyFix(typed: string, { query, corrected }: QueryFix): string | undefined {
   const text = typed.trimStart()
   return text.startsWith(query) ? corrected + text.slice(query.length) : undefined

@@ -48,16 +48,14 @@ function removeLineBreaks(input: HTMLTextAreaElement): void {
   input.setSelectionRange(head.length, head.length)
 }
 
+/** Splits the text at the edges of the tokens and of the error, and marks each piece for the style sheet. */
 function highlightSyntax(text: string, { tokens, error }: ParsedQuery): ReactNode[] {
   const spans = error === null ? tokens : [...tokens, error]
   const edges = [...new Set([0, ...spans.flatMap(({ from, to }) => [from, to])])].toSorted((a, b) => a - b)
   const kinds = new Map(tokens.map(({ from, kind }) => [from, kind]))
+  const isInError = (position: number) => error !== null && position >= error.from && position < error.to
   return edges.map((from, index) => (
-    <span
-      key={from}
-      data-token={kinds.get(from)}
-      data-error={(error !== null && from >= error.from && from < error.to) || undefined}
-    >
+    <span key={from} data-token={kinds.get(from)} data-error={isInError(from) || undefined}>
       {text.slice(from, edges[index + 1])}
     </span>
   ))

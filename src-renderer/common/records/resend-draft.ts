@@ -36,11 +36,11 @@ export function recordDraft(
   detail: Pick<RecordDetail, 'partition' | 'key' | 'value'>,
   choices: DecoderChoices,
 ): ProduceDraft {
-  const draftOf = (name: 'key' | 'value') => resendDraft(bytes[name], { part: detail[name], choice: choices[name] })
+  const draftPart = (name: 'key' | 'value') => resendDraft(bytes[name], { part: detail[name], choice: choices[name] })
   return {
     partition: detail.partition,
-    key: draftOf('key'),
-    value: draftOf('value'),
+    key: draftPart('key'),
+    value: draftPart('value'),
     headers: bytes.headers.map(({ name, value }) => ({ name, value: value === null ? null : draftText(value) })),
   }
 }
@@ -51,15 +51,19 @@ export function resendDraft(bytes: Uint8Array | null, { part, choice }: ReadPart
   const exact = draftText(bytes)
   const edited = part === null ? undefined : findEditedText(bytes, part, choice)
   if (typeof edited === 'object') return { ...exact, edited }
-  return edited === undefined || exact.encoding !== 'base64' ? exact : { ...exact, whyBytes: edited }
+  const needsReason = edited !== undefined && exact.encoding === 'base64'
+  return needsReason ? { ...exact, whyBytes: edited } : exact
 }
 
 const hasByteOrderMark = ([first, second]: Uint8Array): boolean =>
   (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff)
 
-const writtenFormats = ['json', 'msgpack', 'cbor', 'uuid', 'int32', 'int64', 'float32', 'float64', ...otherEncodings] as const
+const encodableFormats = ['json', 'msgpack', 'cbor', 'uuid', 'int32', 'int64', 'float32', 'float64', ...otherEncodings] as const
 
-/** Returns the reason if the decoded text cannot be encoded again without loss, and undefined if the bytes are what was shown. */
+/**
+ * Returns the decoded text in an editable form, or the reason why it cannot be encoded again without loss. Undefined if the user already
+ * sees the bytes themselves, as text or hex.
+ */
 function findEditedText(bytes: Uint8Array, part: DecodedPart, choice: DecoderChoice): EditedText | string | undefined {
   const { decoder, text, envelope, encoder } = part
   if (text === null) return 'it could not be decoded'
@@ -79,7 +83,7 @@ function findEditedText(bytes: Uint8Array, part: DecodedPart, choice: DecoderCho
     return envelope.format === undefined ? 'its schema is not available' : toEnvelopeText(envelope, text)
   if (hasGlueHeader(bytes)) return 'its schema is not available'
   if (hasByteOrderMark(bytes)) return 'its byte order mark would be lost'
-  const encoding = writtenFormats.find(it => it === decoder)
+  const encoding = encodableFormats.find(it => it === decoder)
   if (encoding !== undefined) return { encoding, text }
   return ['hex', 'text', 'xml', 'empty'].includes(decoder) ? undefined : 'Brokerbench cannot write its format'
 }

@@ -3,13 +3,15 @@ import type { LocalPermissions } from '../../../src-main/contract/views/local-cl
 import { groupedBy } from '../../common/grouped-by.ts'
 import { formatResourceName } from './acl-format.ts'
 
-export interface Resource {
+export interface MatrixResource {
   readonly type: string
   readonly name: string
 }
 
 /** Looks up one user's permissions on a resource. Returns undefined for a resource that was not evaluated. */
-export type Verdicts = (resource: Resource) => (Omit<VerdictView, 'acls'> & { acls(): readonly AccessRuleView[] }) | undefined
+export type Verdicts = (
+  resource: MatrixResource,
+) => (Omit<VerdictView, 'acls'> & { acls(): readonly AccessRuleView[] }) | undefined
 
 /** Returns the ACLs that apply to any of these principals, including those for `User:*`. */
 export function filterAclsByPrincipal(acls: readonly AccessRuleView[], principals: readonly string[]): AccessRuleView[] {
@@ -19,7 +21,7 @@ export function filterAclsByPrincipal(acls: readonly AccessRuleView[], principal
 
 /** Indexes the response of `access.evaluate` by principal and resource. */
 export function indexVerdictsByUser(
-  request: { readonly acls: readonly AccessRuleView[]; readonly resources: readonly Resource[] },
+  request: { readonly acls: readonly AccessRuleView[]; readonly resources: readonly MatrixResource[] },
   response: readonly UserVerdicts[],
 ): ReadonlyMap<string, Verdicts> {
   const positions = new Map(request.resources.map(({ name, type }, at) => [`${type} ${name}`, at]))

@@ -4,6 +4,11 @@ import { principalName, texts } from './texts.ts'
 
 const { operation, resource: resourceNoun } = texts
 
+function describeResource(type: string, name: string): string {
+  if (type === 'TOPIC') return name
+  return type === 'CLUSTER' ? `the ${resourceNoun(type)}` : `the ${resourceNoun(type)} ${name}`
+}
+
 /** UI text for the features that only the local cluster has. */
 export const localTexts = {
   secured: {
@@ -65,7 +70,7 @@ export const localTexts = {
   refusals: {
     label: 'Denied requests',
     title: (principal: string, name: string, type: string, resource: string) =>
-      `${principalName(principal)} may not ${operation(name)} ${type === 'TOPIC' ? '' : `the ${resourceNoun(type)} `}${type === 'CLUSTER' ? '' : resource}`.trim(),
+      `${principalName(principal)} may not ${operation(name)} ${describeResource(type, resource)}`.trim(),
     detail: (count: number, since: string, client: string) => `Denied ${plural(count, 'time')} since ${since}: ${client}.`,
     client: (id: string, host: string) => (id === '' ? `a client at ${host}` : `client ${id} at ${host}`),
     proposal: (offer: string) => `“${offer}” adds`,

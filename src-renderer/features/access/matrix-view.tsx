@@ -130,12 +130,11 @@ function MatrixHead({ columns }: { readonly columns: readonly TopicColumn[] }) {
 
 /** One search text filters both users and topics, so a list without any match is left unfiltered. */
 function filterOrKeepAll(names: readonly string[], search: string): readonly string[] {
-  const found = names.filter(name =>
-    name
-      .replace(/^User:/, '')
-      .toLowerCase()
-      .includes(search.trim().toLowerCase()),
-  )
+  const wanted = search.trim().toLowerCase()
+  const found = names.filter(name => {
+    const shownName = name.replace(/^User:/, '')
+    return shownName.toLowerCase().includes(wanted)
+  })
   return found.length === 0 ? names : found
 }
 
@@ -152,8 +151,8 @@ function UserRow({ isSuperUser, onSelect, row, activity, sizes }: RowProps) {
   const { groups, others, principal, topics } = row
   const clients = activity?.clients.filter(({ user }) => `User:${user}` === principal) ?? []
   const connections = clients.reduce((sum, client) => sum + client.connections, 0)
-  const cell = (of: MatrixCell, size?: number) =>
-    isSuperUser ? <span className="muted">{words.all}</span> : <Grants cell={of} size={size} />
+  const renderCell = (cell: MatrixCell, size?: number) =>
+    isSuperUser ? <span className="muted">{words.all}</span> : <Grants cell={cell} size={size} />
   return (
     <tr>
       <th scope="row">
@@ -162,14 +161,14 @@ function UserRow({ isSuperUser, onSelect, row, activity, sizes }: RowProps) {
         </button>
         {(isSuperUser || connections > 0) && <div>{connections > 0 ? words.connections(connections) : words.superUser}</div>}
       </th>
-      {topics.map((of, index) => (
+      {topics.map((cell, index) => (
         // oxlint-disable-next-line react/no-array-index-key -- cells have no state
         <td key={index} className={styles.topic}>
-          {cell(of, sizes[index])}
+          {renderCell(cell, sizes[index])}
         </td>
       ))}
-      <td className={styles.apart}>{cell(groups)}</td>
-      <td>{cell(others)}</td>
+      <td className={styles.apart}>{renderCell(groups)}</td>
+      <td>{renderCell(others)}</td>
     </tr>
   )
 }
@@ -191,17 +190,22 @@ function GrantMark({ grant, size }: { readonly grant: Grant; readonly size: numb
   const { isDenied, operation, resources, usedCount } = grant
   const name = isDenied ? words.deny(texts.operation(operation)) : texts.operation(operation)
   const isUnused = usedCount === 0 && !isDenied
-  const named = resources.length > namesShown ? words.count(name, resources.length) : `${name} ${resources.join(', ')}`
   const list = `${resources.slice(0, namesInTooltip).join(', ')}${resources.length > namesInTooltip ? ', …' : ''}`
   return (
     <span
       className={classes(styles.grant, isDenied && styles.denied, isUnused && styles.unused)}
       title={words.tooltip(name, list, isDenied ? undefined : usedCount)}
     >
-      {size === undefined ? named : size > 1 ? words.share(name, resources.length, size) : name}
+      {formatGrant(name, resources, size)}
       {isUnused && <span className="visually-hidden"> ({words.unused})</span>}
     </span>
   )
+}
+
+/** A topic column names its topics in its header. A column of other resources does not, so the grant names them. */
+function formatGrant(name: string, resources: readonly string[], topicCount: number | undefined): string {
+  if (topicCount !== undefined) return topicCount > 1 ? words.share(name, resources.length, topicCount) : name
+  return resources.length > namesShown ? words.count(name, resources.length) : `${name} ${resources.join(', ')}`
 }
 
 const Legend = () => (

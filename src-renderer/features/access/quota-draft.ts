@@ -12,20 +12,21 @@ export const limitNames = [
 export type LimitName = (typeof limitNames)[number]
 
 /** The kind of entity that a quota applies to. */
-export type Scope = 'user' | 'client-id' | 'both' | 'ip'
+export type QuotaScope = 'user' | 'client-id' | 'both' | 'ip'
 type EntityType = QuotaView['entity'][number]['type']
 
 /** The quota form's raw input. An empty name means the default entity, and an empty limit means unlimited. */
 export interface QuotaDraft {
-  readonly scope: Scope
+  readonly scope: QuotaScope
   readonly names: Readonly<Partial<Record<EntityType, string>>>
   readonly limits: Readonly<Partial<Record<LimitName, string>>>
 }
 
-export const entityTypesOf = (scope: Scope): readonly EntityType[] => (scope === 'both' ? ['user', 'client-id'] : [scope])
+export const listEntityTypes = (scope: QuotaScope): readonly EntityType[] => (scope === 'both' ? ['user', 'client-id'] : [scope])
 
-export const limitsOf = (scope: Scope): readonly LimitName[] =>
-  limitNames.filter(name => (name === 'connection_creation_rate') === (scope === 'ip'))
+/** An IP address can only have a connection rate, and no other entity can have one. */
+export const listLimits = (scope: QuotaScope): readonly LimitName[] =>
+  scope === 'ip' ? ['connection_creation_rate'] : limitNames.filter(name => name !== 'connection_creation_rate')
 
 export const createQuotaDraft = (quota: QuotaView | undefined): QuotaDraft => ({
   scope: quota?.entity.length === 2 ? 'both' : (quota?.entity[0]?.type ?? 'user'),
@@ -48,15 +49,24 @@ function parseAmount(name: LimitName, text: string): ParsedNumber {
   return name === 'connection_creation_rate' ? parseWholeNumber(text) : parseDecimal(text, 'decimal')
 }
 
+interface QuotaDiff {
+  readonly entity: { readonly type: EntityType; readonly name: string | null }[]
+  /** Null removes a limit. */
+  readonly limits: Record<string, number | null>
+  /** Whether all limits are valid, and at least one has changed. */
+  readonly isReady: boolean
+}
+
 /** Returns the quota's entity and the limits that differ from `before`. */
-export function diffQuota({ limits, names, scope }: QuotaDraft, before: QuotaView | undefined) {
-  const typed = limitsOf(scope).map(name => [name, parseLimit(name, limits[name]).value] as const)
-  const changed = typed.flatMap(([name, value]) =>
-    value === undefined || value === (before?.limits[name] ?? null) ? [] : [[name, value] as const],
-  )
+export function diffQuota({ limits, names, scope }: QuotaDraft, before: QuotaView | undefined): QuotaDiff {
+  const typed = listLimits(scope).map(name => ({ name, value: parseLimit(name, limits[name]).value }))
+  const changed = typed.flatMap(({ name, value }) => {
+    const oldValue = before?.limits[name] ?? null
+    return value === undefined || value === oldValue ? [] : [[name, value] as const]
+  })
   return {
-    entity: entityTypesOf(scope).map(type => ({ type, name: names[type]?.trim() || null })),
+    entity: listEntityTypes(scope).map(type => ({ type, name: names[type]?.trim() || null })),
     limits: Object.fromEntries(changed),
-    isReady: changed.length > 0 && typed.every(([, value]) => value !== undefined),
+    isReady: changed.length > 0 && typed.every(({ value }) => value !== undefined),
   }
 }

@@ -24,10 +24,10 @@ import {
   type LimitName,
   parseLimit,
   limitNames,
-  limitsOf,
+  listLimits,
   type QuotaDraft,
-  type Scope,
-  entityTypesOf,
+  type QuotaScope,
+  listEntityTypes,
 } from './quota-draft.ts'
 import { texts } from './texts.ts'
 import { type AccessCluster, refreshMs, reloadTwice } from './use-access.ts'
@@ -44,8 +44,10 @@ const columns: readonly Column<QuotaView>[] = [
       widthPx: 105,
       align: 'end',
       value: it => it.limits[name] ?? null,
-      render: ({ limits: { [name]: value } }) =>
-        value !== undefined && `${isInBytes(name) ? formatBytes(value) : value}${words.limits[name].unit}`,
+      render({ limits }) {
+        const value = limits[name]
+        return value !== undefined && `${isInBytes(name) ? formatBytes(value) : value}${words.limits[name].unit}`
+      },
     }),
   ),
 ]
@@ -102,17 +104,17 @@ export function QuotasView({ cluster: { connection, readOnly, server } }: { read
           isOpen
           onClose={close}
           action={words.removeAction}
-          run={() => save(removalOf(open.quota), words.removed)}
+          run={() => save(buildRemoval(open.quota), words.removed)}
         >
           <p>{words.removeHint(words.whom(open.quota.entity))}</p>
-          <CommandPreview commands={[quotaCommand(open.quota.entity, removalOf(open.quota).limits, server)]} />
+          <CommandPreview commands={[quotaCommand(open.quota.entity, buildRemoval(open.quota).limits, server)]} />
         </ConfirmDialog>
       )}
     </>
   )
 }
 
-const removalOf = ({ entity, limits }: QuotaView): Change => ({
+const buildRemoval = ({ entity, limits }: QuotaView): Change => ({
   entity: [...entity],
   limits: Object.fromEntries(Object.keys(limits).map(name => [name, null])),
 })
@@ -145,7 +147,7 @@ function QuotaDialog({ onClose, onSave, quota, server }: QuotaProps) {
     >
       {quota === undefined && <EntityFields draft={draft} onChange={setDraft} />}
       <div className={styles.pair}>
-        {limitsOf(draft.scope).map(name => (
+        {listLimits(draft.scope).map(name => (
           <TextField
             key={name}
             label={words.limits[name].title}
@@ -168,12 +170,12 @@ const EntityFields = ({ draft, onChange }: { readonly draft: QuotaDraft; readonl
       <Select
         label={words.entity}
         value={draft.scope}
-        options={Object.entries(words.scopes).map(([value, label]) => ({ value: value as Scope, label }))}
+        options={Object.entries(words.scopes).map(([value, label]) => ({ value: value as QuotaScope, label }))}
         onChange={scope => onChange({ ...draft, scope })}
       />
     </div>
     <div className={styles.pair}>
-      {entityTypesOf(draft.scope).map(type => (
+      {listEntityTypes(draft.scope).map(type => (
         <TextField
           key={type}
           label={words.names[type]}

@@ -6,13 +6,13 @@ import { bridge } from '../../bridge/bridge.ts'
 import { useConnection, useReadOnlyReason } from '../../common/cluster/connections.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { filterAclsByPrincipal, type Resource, type Verdicts, indexVerdictsByUser } from './access-matrix.ts'
+import { filterAclsByPrincipal, type MatrixResource, type Verdicts, indexVerdictsByUser } from './access-matrix.ts'
 
 /** Evaluates these principals' permissions in the main process. Returns the previous result while loading, so tables don't flicker. */
 export function useVerdicts(
   acls: readonly AccessRuleView[],
   principals: readonly string[],
-  resources: readonly Resource[],
+  resources: readonly MatrixResource[],
 ): { readonly byUser: ReadonlyMap<string, Verdicts> | undefined; readonly failure: Failure | undefined } {
   const request = useMemo(
     () => ({ acls: filterAclsByPrincipal(acls, principals), principals: [...principals], resources: [...resources] }),

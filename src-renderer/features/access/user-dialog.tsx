@@ -3,7 +3,7 @@ import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
 import { Dialog } from '../../widgets/dialogs/dialog.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
-import { filterAclsByPrincipal, type Resource, type Verdicts } from './access-matrix.ts'
+import { filterAclsByPrincipal, type MatrixResource, type Verdicts } from './access-matrix.ts'
 import styles from './access.module.css'
 import { aclKey, formatResourceName } from './acl-format.ts'
 import { texts } from './texts.ts'
@@ -59,7 +59,7 @@ export function UserDialog({ isSuperUser, onClose, principal, acls, topics }: Us
   )
 }
 
-interface TitledResource extends Resource {
+interface TitledResource extends MatrixResource {
   readonly title: string
 }
 

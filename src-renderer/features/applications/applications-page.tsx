@@ -225,16 +225,20 @@ function Summary({
   const timeZone = useTimeZone()
   const mayBeLimited = useMayBeLimited(connection)
   const used = whole?.usedTopics ?? new Set(map.uses.map(use => use.topic)).size
+  const hasUnusedTopics = used > 0 && map.topicCount > used && map.unreadGroups === undefined
   const notes = [
     map.unreadGroups !== undefined && texts.unread(map.unreadGroups),
     whole !== undefined && whole.omittedUses > 0 && texts.omitted(map.uses.length, whole.omittedUses),
     watchedSinceMs === null ? texts.noWriters : texts.since(watchedSince(watchedSinceMs, map.asOfMs, timeZone)),
     used === 0 && watchedSinceMs !== null && texts.noneDetail,
-    used > 0 && map.topicCount > used && map.unreadGroups === undefined && texts.unused(map.topicCount - used),
+    hasUnusedTopics && texts.unused(map.topicCount - used),
     map.hasForgotten && texts.forgotten,
     map.lacksGroups ? texts.lacksGroups : mayBeLimited && texts.limited,
   ]
-  const [noun, verb, none] = watchedSinceMs === null ? ['group', 'consume', texts.noGroups] : ['application', 'use', texts.none]
+  const { noun, verb, none } =
+    watchedSinceMs === null
+      ? { noun: 'group', verb: 'consume', none: texts.noGroups }
+      : { noun: 'application', verb: 'use', none: texts.none }
   const marked = applications.find(({ id }) => findingsByApp.has(id))
   return (
     <PageHead

@@ -1,5 +1,5 @@
 import { gapPx, meanOf, neededPx, nodeMinPx, stackColumn, type StackedNode } from '../../charts/flow/flow-layout.ts'
-import { compareNames, type CollapsedMap, type MapArrow, type MapNode, type Side } from './map-nodes.ts'
+import { compareNaturally, type CollapsedMap, type MapArrow, type MapNode, type MapSide } from './map-nodes.ts'
 
 export type PositionedNode = StackedNode<MapNode>
 
@@ -45,7 +45,7 @@ export function layoutMap(map: CollapsedMap): MapLayout {
   return { nodes, arrows: map.arrows.map(arrow => positionArrow(arrow, positions, neighborsOf)), heightPx }
 }
 
-type Columns = Readonly<Record<Side, readonly MapNode[]>>
+type Columns = Readonly<Record<MapSide, readonly MapNode[]>>
 type Neighbors = (node: MapNode) => readonly MapNode[]
 
 const indexColumns = (...columns: (readonly MapNode[])[]): Positions =>
@@ -56,7 +56,8 @@ const indexColumns = (...columns: (readonly MapNode[])[]): Positions =>
  * topics.
  */
 function minimizeCrossings({ nodes, arrows }: CollapsedMap, neighborsOf: Neighbors): Columns {
-  const named = (side: Side) => nodes.filter(node => node.side === side).sort((one, other) => compareNames(one.name, other.name))
+  const named = (side: MapSide) =>
+    nodes.filter(node => node.side === side).sort((one, other) => compareNaturally(one.name, other.name))
   const writers = named('writers')
   const readers = named('readers')
   const arrange = (topics: readonly MapNode[]): Columns => {

@@ -1,12 +1,12 @@
 import type { ApplicationMap, TopicUse } from '../../../src-main/contract/views/applications.ts'
 import { sumLags, unknownLag } from '../../../src-main/contract/lag.ts'
 
-export type Side = 'writers' | 'topics' | 'readers'
+export type MapSide = 'writers' | 'topics' | 'readers'
 
 /** A box on the map: one topic or application, or several collapsed into one. */
 export interface MapNode {
   readonly id: string
-  readonly side: Side
+  readonly side: MapSide
   /** For a collapsed node, the common prefix of its members. Empty for the node that collects the remainder. */
   readonly name: string
   /** Topic names or application ids. */
@@ -72,8 +72,8 @@ interface Named {
  * Maps each id to its node. Names with a common prefix are collapsed, largest group first, until the column fits. If it still overflows,
  * the last nodes are collapsed into one.
  */
-function collapseColumn(side: Side, unsorted: readonly Named[]): Map<string, MapNode> {
-  const all = unsorted.toSorted((one, other) => compareNames(one.name, other.name))
+function collapseColumn(side: MapSide, unsorted: readonly Named[]): Map<string, MapNode> {
+  const all = unsorted.toSorted((one, other) => compareNaturally(one.name, other.name))
   const nodeOf = (kind: string, name: string, members: readonly string[]) => ({ id: `${side} ${kind}`, side, name, members })
   let nodes: MapNode[] = all.map(({ id, name }) => nodeOf(`one ${id}`, name, [id]))
   for (const [prefix, members] of groupByPrefix(all)) {
@@ -102,4 +102,4 @@ function groupByPrefix(sorted: readonly Named[]): [string, string[]][] {
   return [...byPrefix].filter(isFamily).sort(([, one], [, other]) => other.length - one.length)
 }
 
-export const compareNames = new Intl.Collator('en', { numeric: true }).compare
+export const compareNaturally = new Intl.Collator('en', { numeric: true }).compare

@@ -8,7 +8,7 @@ import { applicationName, applicationRoute } from '../../common/monitoring/appli
 import { openPage } from '../../navigation/tabs.ts'
 import { FindingBadge } from './application-findings.tsx'
 import styles from './applications.module.css'
-import type { CollapsedMap, MapArrow, MapNode, Side } from './map-nodes.ts'
+import type { CollapsedMap, MapArrow, MapNode, MapSide } from './map-nodes.ts'
 import { layoutMap, type PositionedArrow, type PositionedNode } from './map-layout.ts'
 import { texts } from './texts.ts'
 
@@ -25,7 +25,7 @@ interface MapViewProps {
 }
 
 interface Columns {
-  readonly leftPx: Readonly<Record<Side, number>>
+  readonly leftPx: Readonly<Record<MapSide, number>>
   readonly nodePx: number
   /** The length of an arrow's straight part, below its label. */
   readonly straightPx: number

@@ -1,7 +1,7 @@
 import type { TopicUse } from '../../../src-main/contract/views/applications.ts'
 import { formatAgo, formatCount, formatRate, plural } from '../../../src-main/shared/text/numbers.ts'
 import { formatLag, type Lag } from '../../../src-main/contract/lag.ts'
-import type { Side } from './map-nodes.ts'
+import type { MapSide } from './map-nodes.ts'
 
 const nouns = { writers: 'application', topics: 'topic', readers: 'application' } as const
 
@@ -31,7 +31,7 @@ export const texts = {
     { value: 'table', label: 'Table' },
   ],
   sides: { writers: 'Producers', topics: 'Topics', readers: 'Consumers' },
-  folded: (side: Side, count: number) => plural(count, nouns[side]),
+  folded: (side: MapSide, count: number) => plural(count, nouns[side]),
   roles: { writes: 'producer', reads: 'consumer' },
   others: 'Others',
   group: 'group',

@@ -12,7 +12,7 @@ import { Select } from '../../widgets/controls/select.tsx'
 import { useAction } from '../../widgets/use-action.ts'
 import { useLast } from '../../widgets/use-debounced.ts'
 import {
-  type Draft,
+  type FaultDraft,
   fillDraft,
   faultAsCode,
   faultAsCommand,
@@ -35,9 +35,12 @@ import { SuggestField } from '../../widgets/controls/suggest-field.tsx'
 
 const words = texts.add
 
+/** The target and the duration, which are kept when the kind of fault changes. Other fields may be invalid for the new kind. */
+const sharedFields = ['client', 'group', 'topic', 'broker', 'user', 'for']
+
 export interface FaultStart {
   readonly form: FormName
-  readonly entered?: Draft
+  readonly entered?: FaultDraft
 }
 
 interface FaultDialogProps extends FaultStart {
@@ -56,19 +59,14 @@ export function FaultDialog({ connection, isLocal, onAdded, onClose, ...start }:
   const draft = fillDraft(form, entered, { broker: suggestions.broker?.[0] ?? '', group: suggestions.coordinator?.[0] ?? '' })
   const fault = draftToFault(form, draft)
   const add = useAction(() => bridge.call('faults.add', { connection, fault }).then(onAdded))
-  const change = (changed: Draft) => {
+  const change = (changed: FaultDraft) => {
     add.clearFailure()
     setEntered({ ...entered, ...changed })
   }
   const choose = (next: FormName) => {
     add.clearFailure()
     setName(next)
-    // Keep the target and the duration. The other fields may be invalid for the new kind of fault.
-    setEntered(
-      Object.fromEntries(
-        Object.entries(entered).filter(([field]) => ['client', 'group', 'topic', 'broker', 'user', 'for'].includes(field)),
-      ),
-    )
+    setEntered(Object.fromEntries(Object.entries(entered).filter(([field]) => sharedFields.includes(field))))
   }
   const kinds = formsFor(isLocal).map(value => ({ value, label: faultForms[value].title, hint: faultForms[value].hint }))
   return (
@@ -161,23 +159,24 @@ function useSuggestions(connection: string): Suggestions {
 interface FieldProps {
   readonly name: FieldName
   readonly form: FaultForm
-  readonly draft: Draft
+  readonly draft: FaultDraft
   readonly suggestions: Suggestions
-  readonly onChange: (changed: Draft) => void
+  readonly onChange: (changed: FaultDraft) => void
 }
 
 /**
  * The options of a select, where an empty string means all. Undefined for a free-text field, such as a topic that does not exist yet.
  */
-function choicesOf({ name, form, draft, suggestions: { apis, broker = [] } }: FieldProps): readonly string[] | undefined {
+function listChoices({ name, form, draft, suggestions: { apis, broker = [] } }: FieldProps): readonly string[] | undefined {
   if (name === 'broker') return needsBroker(form) ? broker : ['', ...broker]
   if (name === 'error') return apis.find(({ api }) => api === draft.api)?.errors ?? []
   if (name !== 'api') return undefined
-  return 'error' in draft ? apis.filter(({ errors }) => errors.length > 0).map(({ api }) => api) : ['', ...apis.map(it => it.api)]
+  if ('error' in draft) return apis.filter(({ errors }) => errors.length > 0).map(({ api }) => api)
+  return ['', ...apis.map(({ api }) => api)]
 }
 
 /** Changes the API, and resets the error if the new API cannot return it. */
-function withApi(api: string, { draft, suggestions }: FieldProps): Draft {
+function withApi(api: string, { draft, suggestions }: FieldProps): FaultDraft {
   const errors = suggestions.apis.find(it => it.api === api)?.errors ?? []
   return draft.error === undefined || errors.includes(draft.error) ? { api } : { api, error: errors[0] ?? '' }
 }
@@ -193,9 +192,12 @@ function ApplicationField(props: FieldProps) {
   const listOptions = (field: 'group' | 'client') =>
     (suggestions[field] ?? []).filter(name => name !== '').map(name => toOption(field, name))
   const all = { value: words.all, label: words.all }
-  const chosen = draft.group ? toOption('group', draft.group) : draft.client ? toOption('client', draft.client) : all
+  const chosenClient = draft.client ? toOption('client', draft.client) : all
+  const chosen = draft.group ? toOption('group', draft.group) : chosenClient
   const choose = (value: string) => {
-    const [, field, name = ''] = /^(group|client) (.*)$/s.exec(value) ?? []
+    const parts = /^(?<field>group|client) (?<name>.*)$/s.exec(value)?.groups
+    const field = parts?.['field']
+    const name = parts?.['name'] ?? ''
     // Most groups never produce, so the default error would not affect them.
     const api = field === 'group' && 'error' in draft && draft.api === 'Produce' ? withApi('Fetch', props) : {}
     onChange({ ...api, group: field === 'group' ? name : '', client: field === 'client' ? name : '' })
@@ -224,7 +226,7 @@ function FaultField(props: FieldProps) {
   if (name === 'group') return null
   const label = words.labels[name]
   const value = draft[name] ?? ''
-  const choices = choicesOf(props)
+  const choices = listChoices(props)
   const set = (next: string) => onChange(name === 'api' ? withApi(next, props) : { [name]: next })
   if (name === 'applied') return <Checkbox label={label} checked={value !== ''} onChange={isSet => set(isSet ? 'yes' : '')} />
   if (choices !== undefined)
@@ -242,7 +244,7 @@ function FaultField(props: FieldProps) {
         />
       </div>
     )
-  const placeholders: Draft = words.placeholders
+  const placeholders: FaultDraft = words.placeholders
   const field = { label, value, onChange: set, placeholder: placeholders[name] }
   const names = suggestions[name]
   return names === undefined ? <TextField {...field} /> : <SuggestField {...field} suggestions={names} />

@@ -2,7 +2,7 @@ import type { FaultFields } from '../../../src-main/contract/views/faults.ts'
 import { parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 
 /** The form's values, keyed by the field names in docs/guides/faults.md. An empty value omits the field. */
-export type Draft = Readonly<Partial<Record<FieldName, string>>>
+export type FaultDraft = Readonly<Partial<Record<FieldName, string>>>
 
 export type FieldName =
   | ('client' | 'group' | 'topic' | 'api' | 'broker')
@@ -16,7 +16,7 @@ export interface FaultForm {
   /** The fields that define this kind of fault. */
   readonly fixed?: FaultFields
   /** The editable fields in display order, with their defaults. */
-  readonly fields: Draft
+  readonly fields: FaultDraft
   /** The fault affects only clients, so the proxy can inject it too. */
   readonly isClientOnly?: true
 }
@@ -118,8 +118,12 @@ export const formsFor = (isLocal: boolean): FormName[] =>
 export const needsBroker = ({ fields }: FaultForm): boolean => 'broker' in fields && !('client' in fields)
 
 /** Fills in a form's fields: the entered value, else the default, else the cluster's first broker or group. */
-export function fillDraft(form: FaultForm, entered: Draft, first: { readonly broker?: string; readonly group?: string }): Draft {
-  const defaults: Draft = { ...form.fields, for: '1m' }
+export function fillDraft(
+  form: FaultForm,
+  entered: FaultDraft,
+  first: { readonly broker?: string; readonly group?: string },
+): FaultDraft {
+  const defaults: FaultDraft = { ...form.fields, for: '1m' }
   const valueOf = (name: FieldName) => {
     if (name === 'broker' && needsBroker(form)) return entered.broker || first.broker
     return entered[name] ?? (name === 'coordinator' ? first.group : defaults[name])
@@ -127,7 +131,7 @@ export function fillDraft(form: FaultForm, entered: Draft, first: { readonly bro
   return Object.fromEntries((Object.keys(defaults) as FieldName[]).map(name => [name, valueOf(name) ?? '']))
 }
 
-export function draftToFault({ fixed }: FaultForm, draft: Draft): FaultFields {
+export function draftToFault({ fixed }: FaultForm, draft: FaultDraft): FaultFields {
   const given = Object.entries(draft).filter(([, text]) => text.trim() !== '')
   return { ...fixed, ...Object.fromEntries(given.map(([name, text]) => [name, parseField(name, text.trim())])) }
 }

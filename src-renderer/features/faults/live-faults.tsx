@@ -17,7 +17,7 @@ import {
 import { type ReactNode, useMemo } from 'react'
 import type { FaultView } from '../../../src-main/contract/views/faults.ts'
 import { useRates } from '../../bridge/use-rates.ts'
-import { flowOf, produceRate } from '../../charts/flow.ts'
+import { buildFlow, produceRate } from '../../charts/flow.ts'
 import { useConnection } from '../../common/cluster/connections.ts'
 import { useDiagnosisSelector } from '../../common/monitoring/diagnosis.ts'
 import { endFault, isOn, outdatedAfterMs, timeLeft } from '../../common/faults/fault-state.ts'
@@ -54,7 +54,7 @@ export function LiveFaults({
   const samples = useRates(connection)
   // Use the raw produce rate, because a moving average would hide a short fault.
   const flow = useMemo(
-    () => ({ ...flowOf(samples), written: samples.map(it => ({ atMs: it.atMs, value: produceRate(it) })) }),
+    () => ({ ...buildFlow(samples), written: samples.map(it => ({ atMs: it.atMs, value: produceRate(it) })) }),
     [samples],
   )
   const nowMs = Math.max(useNow(1_000), samples.at(-1)?.atMs ?? 0)

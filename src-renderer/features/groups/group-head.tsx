@@ -48,12 +48,13 @@ export function GroupHead({
 }: GroupHeadProps) {
   const { finding, tone, main, rest } = verdict
   const records = findings.flatMap(({ about }) => ('records' in about ? (about.records ?? []) : []))
-  const named = isShareGroup ? records[0] : undefined
+  const shareRecord = isShareGroup ? records[0] : undefined
   const others = findings.slice(1)
   const poison = findings.find(it => it.id === 'poison-record')
   // Further sentences would not fit on the headline's line.
   const details = firstAndRest(rest)
-  const hasNext = records.length === 0 && tone !== 'good' && tone !== 'muted' && next !== undefined
+  const needsAttention = tone !== 'good' && tone !== 'muted'
+  const hasNext = records.length === 0 && needsAttention && next !== undefined
   const stop = hasNext && isStopped ? words.stoppedAt(partitionName(next), formatCount(next.offset)) : ''
   const advice = finding && (
     <>
@@ -81,8 +82,8 @@ export function GroupHead({
             </Button>
           )
         )}
-        {named !== undefined && (
-          <Button tone="primary" title={labelOf(named)} onClick={() => openRecord(connection, named)}>
+        {shareRecord !== undefined && (
+          <Button tone="primary" title={formatRecordLabel(shareRecord)} onClick={() => openRecord(connection, shareRecord)}>
             {shareTexts.table.open}
           </Button>
         )}
@@ -100,22 +101,22 @@ export function GroupHead({
 
 const OtherFindings = ({ others }: { readonly others: readonly Finding[] }) => (
   <ul className={styles.otherFindings} aria-label={words.otherFindings}>
-    {others.slice(0, othersMax).map(it => (
-      <li key={it.key} title={it.cure}>
-        <Status tone={levelTones[it.level]}>
-          <b>{it.sentence}</b>
+    {others.slice(0, othersMax).map(finding => (
+      <li key={finding.key} title={finding.cure}>
+        <Status tone={levelTones[finding.level]}>
+          <b>{finding.sentence}</b>
         </Status>{' '}
-        <span className="muted">{it.evidence}</span> <FindingHelp id={it.id} />
+        <span className="muted">{finding.evidence}</span> <FindingHelp id={finding.id} />
       </li>
     ))}
     {others.length > othersMax && <li className="muted">{texts.members.more(others.length - othersMax)}</li>}
   </ul>
 )
 
-export const openRecord = (connection: string, { topic, partition, offset }: PartitionPosition) =>
+export const openRecord = (connection: string, { topic, partition, offset }: PartitionPosition): void =>
   openPage({ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } })
 
-const labelOf = (at: PartitionPosition): string => words.openAt(partitionName(at), formatCount(at.offset))
+const formatRecordLabel = (at: PartitionPosition): string => words.openAt(partitionName(at), formatCount(at.offset))
 
 interface RecordButtonsProps {
   readonly connection: string
@@ -124,16 +125,19 @@ interface RecordButtonsProps {
 }
 
 function RecordButtons({ connection, records, children }: RecordButtonsProps) {
+  const distinct = new Map(records.map(at => [formatRecordLabel(at), at]))
   // Sort by name, so that buttons don't move under the pointer.
-  const sorted = [...new Map(records.map(at => [labelOf(at), at])).values()].sort(
-    (a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition,
-  )
+  const sorted = [...distinct.values()].sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
   const more = sorted.slice(buttonsMax)
   return (
-    <div className={styles.records} role="group" aria-label={words.standsAt}>
+    <div className={styles.records} role="group" aria-label={words.stuckRecords}>
       {sorted.slice(0, buttonsMax).map(at => (
-        <Button key={labelOf(at)} title={words.openRecordHint(partitionName(at))} onClick={() => openRecord(connection, at)}>
-          {labelOf(at)}
+        <Button
+          key={formatRecordLabel(at)}
+          title={words.openRecordHint(partitionName(at))}
+          onClick={() => openRecord(connection, at)}
+        >
+          {formatRecordLabel(at)}
         </Button>
       ))}
       {more.length > 0 && (
@@ -141,8 +145,8 @@ function RecordButtons({ connection, records, children }: RecordButtonsProps) {
           label={texts.members.more(more.length)}
           placeholder={texts.members.more(more.length)}
           value={null}
-          options={more.map(at => toOption(labelOf(at)))}
-          onChange={label => more.filter(at => labelOf(at) === label).forEach(at => openRecord(connection, at))}
+          options={more.map(at => toOption(formatRecordLabel(at)))}
+          onChange={label => more.filter(at => formatRecordLabel(at) === label).forEach(at => openRecord(connection, at))}
         />
       )}
       {children}

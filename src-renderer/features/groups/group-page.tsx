@@ -64,15 +64,15 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
   const isShare = state.data !== undefined && isShareGroup(state.data.summary)
   const isLocal = useConnection(connection)?.kind === 'local'
   const view = chosen ?? (isShare && isLocal ? 'flight' : 'lag')
-  const hasSentence = view === 'lag' || view === 'flight' || view === 'topology'
+  const hasHeadline = view === 'lag' || view === 'flight' || view === 'topology'
   const tabs = buildTabs(state.data, rebalances.events.length, view)
   usePageAction({ kind: 'group', connection, group }, 'reset-offsets', () => setDialog('reset'))
   usePageAction({ kind: 'group', connection, group }, 'delete-offsets', state.data && (() => setDialog('delete-offsets')))
   usePageAction({ kind: 'group', connection, group }, 'delete-group', () => setDialog('delete'))
   return (
-    <Page label={nameOf(group)}>
-      <Bar isOpen={hasSentence}>
-        <Title>{nameOf(group)}</Title>
+    <Page label={formatGroupName(group)}>
+      <Bar isOpen={hasHeadline}>
+        <Title>{formatGroupName(group)}</Title>
         <SubTabs label={words.views} tabs={isShare ? shareTabs(tabs, view, isLocal) : tabs} value={view} onChange={setView} />
         <Grow />
         {state.data !== undefined && <GroupSummaryLine detail={state.data} />}
@@ -85,7 +85,7 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
           onDeleteOffsets={() => setDialog('delete-offsets')}
         />
       </Bar>
-      {!hasSentence && <RecentStrip connection={connection} filter={{ group }} />}
+      {!hasHeadline && <RecentStrip connection={connection} filter={{ group }} />}
       <Loaded state={state} lines={10} hasChart>
         {detail => (
           <>
@@ -144,6 +144,7 @@ function DetailView({ view, feed, ...props }: DetailViewProps) {
   return <MembersView detail={detail} diagnosis={diagnosis} />
 }
 
+/** Whether the sampler has yet to read a large group for the first time. */
 const isUnread = ({ abridged, asOfMs }: GroupDetail): boolean => abridged !== undefined && asOfMs === 0
 
 const areMembersKnown = ({ summary }: GroupDetail): boolean => summary.memberCount !== null
@@ -182,11 +183,14 @@ const Dialogs = ({ connection, group, dialog, topics, close, reload }: DialogsPr
   </>
 )
 
-const nameOf = (group: string): string => (group === '' ? texts.groups.emptyId : group)
+const formatGroupName = (group: string): string => (group === '' ? texts.groups.emptyId : group)
 
+/** An abridged detail lacks most partitions, so its topics come from the group list. */
 function useCommittedTopics(connection: string, group: string, detail: GroupDetail | undefined): readonly string[] {
   const all = useGroupsSelector(detail?.abridged === undefined ? null : connection, list => list?.find(group)?.topics)
-  return all ?? [...new Set((detail?.partitions ?? []).filter(it => it.committed !== null).map(it => it.topic))]
+  if (all !== undefined) return all
+  const committed = detail?.partitions.filter(partition => partition.committed !== null) ?? []
+  return [...new Set(committed.map(({ topic }) => topic))]
 }
 
 const buildTabs = (detail: GroupDetail | undefined, rebalanceCount: number, view: View): readonly TabItem<View>[] => [
@@ -211,7 +215,8 @@ const shareTabs = (usual: readonly TabItem<View>[], view: View, isLocal: boolean
 function GroupSummaryLine({ detail }: { readonly detail: GroupDetail }) {
   const { summary, members, epoch, assignor } = detail
   if (isShareGroup(summary) && detail.abridged === undefined) {
-    const about = shareTexts.facts(members.length, [...new Set(members.flatMap(it => it.assigned.map(({ topic }) => topic)))])
+    const topics = new Set(members.flatMap(member => member.assigned.map(({ topic }) => topic)))
+    const about = shareTexts.facts(members.length, [...topics])
     return (
       <span className={classes('muted cut', styles.facts)} title={about}>
         {about}

@@ -141,25 +141,24 @@ function useSeries(merged: MergedLag, { unit, range, choice }: SeriesOptions) {
     const all = unit === 'count' ? countSeries(merged) : []
     const worstFirst = () => rankPartitionsByLag(merged, range).flatMap(at => all[at] ?? [])
     const { chosen, hidden } = choice
-    const worst = new Set(
-      chosen ??
-        worstFirst()
-          .slice(0, linesMax)
-          .map(({ id }) => id),
-    )
-    const total =
-      all.length === 1
-        ? all.map(({ id, name }) => ({ ...totalSeries(merged), id, name }))
-        : [
-            totalSeries(merged),
-            ...withDistinctColours(
-              all.filter(({ id }) => worst.has(id)),
-              palette,
-            ),
-          ]
-    const listed: readonly ChartSeries[] = unit === 'count' ? total : ageSeries(merged)
+    const drawnIds = new Set(chosen ?? listFirstIds(worstFirst()))
+    const listed = unit === 'count' ? withTotalSeries(merged, all, drawnIds) : ageSeries(merged)
     return { worstFirst, allCount: all.length, listed, drawn: listed.filter(({ id }) => !hidden.has(id)) }
   }, [merged, unit, range, choice])
+}
+
+const listFirstIds = (series: readonly ChartSeries[]): string[] => series.slice(0, linesMax).map(({ id }) => id)
+
+/** Returns the total and the given partitions. A single partition equals the total, so one line with its name represents both. */
+function withTotalSeries(
+  merged: MergedLag,
+  partitions: readonly ChartSeries[],
+  ids: ReadonlySet<string>,
+): readonly ChartSeries[] {
+  const total = totalSeries(merged)
+  if (partitions.length === 1) return partitions.map(({ id, name }) => ({ ...total, id, name }))
+  const selected = partitions.filter(({ id }) => ids.has(id))
+  return [total, ...withDistinctColours(selected, palette)]
 }
 
 /** A zoomed range is loaded with this margin, so that the line of a rarely polled group reaches its edges. */
@@ -168,7 +167,8 @@ const zoomMarginMs = 15 * minuteMs
 /** Loads the stored history. The range is rounded to minutes, so that it doesn't trigger a new call on every render. */
 function useStoredLag(connection: string, group: string, spanMs: number, zoom: TimeRange | null) {
   const [openedAtMs] = useState(() => Date.now())
-  const fromMs = Math.max(0, Math.floor((zoom === null ? openedAtMs - spanMs : zoom.fromMs - zoomMarginMs) / minuteMs) * minuteMs)
+  const exactFromMs = zoom === null ? openedAtMs - spanMs : zoom.fromMs - zoomMarginMs
+  const fromMs = Math.max(0, Math.floor(exactFromMs / minuteMs) * minuteMs)
   const toMs = zoom === null ? null : Math.ceil((zoom.toMs + zoomMarginMs) / minuteMs) * minuteMs
   return useCall('groups.lagHistory', { connection, group, fromMs, toMs }, { refreshMs: spanMs <= hourMs ? 30_000 : 120_000 })
 }
@@ -217,8 +217,8 @@ type Moment = MergedLag['moments'][number]
 
 const isTotalOnly = (moment: Moment): boolean => !('isGap' in moment) && moment.isTotalOnly === true
 
-const pointsOf = (moments: readonly Moment[], valueOf: (sample: Exclude<Moment, { readonly isGap: true }>) => number | null) =>
-  moments.map((moment): ChartPoint => ({ atMs: moment.atMs, value: 'isGap' in moment ? null : valueOf(moment) }))
+const toPartitionPoints = (moments: readonly Moment[], index: number): ChartPoint[] =>
+  moments.map(moment => ({ atMs: moment.atMs, value: 'isGap' in moment ? null : (moment.lags[index] ?? null) }))
 
 /** Builds one series per partition, in records. Points are computed lazily, because there can be a thousand series of a thousand points. */
 function countSeries({ partitions, moments }: MergedLag): readonly ChartSeries[] {
@@ -231,7 +231,8 @@ function countSeries({ partitions, moments }: MergedLag): readonly ChartSeries[]
       name: hasOneTopic ? texts.lag.partition(at.partition) : partitionName(at),
       colour: partitionColour(at.partition),
       get points() {
-        return (points ??= pointsOf(withPartitions, ({ lags }) => lags[index] ?? null))
+        points ??= toPartitionPoints(withPartitions, index)
+        return points
       },
     }
   })

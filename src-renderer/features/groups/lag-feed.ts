@@ -18,24 +18,21 @@ export function formatLagAsCsv({ partitions, moments }: MergedLag): string {
     ...partitions.map(partitionName),
     'lag_kind',
   ]
-  const lines = moments.flatMap(moment =>
-    'isGap' in moment
-      ? []
-      : [
-          [
-            new Date(moment.atMs).toISOString(),
-            moment.atMs,
-            knownRecords(moment.lag),
-            moment.lagMs,
-            moment.committedPerSecond,
-            moment.appendedPerSecond,
-            ...moment.lags,
-            moment.lag.kind,
-          ],
-        ],
-  )
-  return `${[head, ...lines].map(cells => cells.map(csvCell).join(',')).join('\r\n')}\r\n`
+  const rows = moments.flatMap(moment => ('isGap' in moment ? [] : [toCsvRow(moment)]))
+  const lines = [head, ...rows].map(cells => cells.map(csvCell).join(','))
+  return `${lines.join('\r\n')}\r\n`
 }
+
+const toCsvRow = (sample: LagSample) => [
+  new Date(sample.atMs).toISOString(),
+  sample.atMs,
+  knownRecords(sample.lag),
+  sample.lagMs,
+  sample.committedPerSecond,
+  sample.appendedPerSecond,
+  ...sample.lags,
+  sample.lag.kind,
+]
 
 export function formatLagAsJson(group: string, { moments, ...history }: MergedLag): string {
   const samples = moments.filter(moment => !('isGap' in moment))
@@ -82,13 +79,18 @@ export function mergeLagHistory(stored: LagHistory | null, live: LagHistory | nu
   // A group's lag is unknown before its first commit.
   const first = all.findIndex(({ lag, lags }) => lag.kind !== 'unknown' || lags.some(it => it !== null))
   const samples = all.slice(Math.max(0, first))
+  const nextStored = stored?.samples[old.length]
+  const findGapStart = (before: LagSample, after: LagSample): number | undefined => {
+    const gapSinceMs = findGap(before, after, restartsAtMs)
+    if (gapSinceMs !== undefined) return gapSinceMs
+    const isFirstLive = after === liveSamples[0]
+    return isFirstLive && !reachesLive(before, nextStored, liveFromMs) ? before.atMs : undefined
+  }
   const moments: Moment[] = []
   for (const [at, sample] of samples.entries()) {
     const before = samples[at - 1]
-    const gapSinceMs = before && findGap(before, sample, restartsAtMs)
-    if (gapSinceMs !== undefined) moments.push({ atMs: gapSinceMs + 1, isGap: true })
-    else if (before !== undefined && sample === liveSamples[0] && !reachesLive(before, stored?.samples[old.length], liveFromMs))
-      moments.push({ atMs: before.atMs + 1, isGap: true })
+    const gapStartMs = before && findGapStart(before, sample)
+    if (gapStartMs !== undefined) moments.push({ atMs: gapStartMs + 1, isGap: true })
     moments.push(sample)
   }
   return {
@@ -148,7 +150,8 @@ export function computePartitionGrowth(history: LagHistory | null, windowMs = 30
     history.partitions.map(({ topic, partition }, at) => {
       const from = first.lags[at] ?? null
       const to = last.lags[at] ?? null
-      return [`${topic}/${partition}`, seconds < 2 || from === null || to === null ? null : (to - from) / seconds]
+      const isUnknown = seconds < 2 || from === null || to === null
+      return [`${topic}/${partition}`, isUnknown ? null : (to - from) / seconds]
     }),
   )
 }

@@ -1,7 +1,7 @@
 import { useMemo } from 'react'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import type { GroupDiagnosis, PartitionPosition } from '../../../src-main/contract/views/findings.ts'
-import type { GroupDetail } from '../../../src-main/contract/views/groups.ts'
+import type { GroupDetail, GroupPartition } from '../../../src-main/contract/views/groups.ts'
 import { formatRate } from '../../../src-main/shared/text/numbers.ts'
 import { Figure, Figures, Scroll } from '../../widgets/layout/layout.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
@@ -84,7 +84,8 @@ export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
 
 /** Returns the group's next record in the partition with the highest lag. */
 function findNextRecord({ summary, partitions }: GroupDetail): PartitionPosition | undefined {
-  const worst = partitions.find(it => it.topic === summary.worstLag?.topic && it.partition === summary.worstLag.partition)
+  const { worstLag } = summary
+  const worst = partitions.find(({ topic, partition }) => topic === worstLag?.topic && partition === worstLag.partition)
   if (worst === undefined || worst.committed === null || (worst.lag ?? 0) <= 0) return undefined
   return { topic: worst.topic, partition: worst.partition, offset: Math.max(worst.committed, worst.startOffset ?? 0) }
 }
@@ -105,10 +106,7 @@ function LagFigures({ detail, diagnosis }: Pick<LagViewProps, 'detail' | 'diagno
   const { summary, partitions } = detail
   // The detail is fetched separately, so its lag could contradict the headline.
   const lag = diagnosis?.lag ?? summary.lag
-  const oldest = partitions.reduce<(typeof partitions)[number] | undefined>(
-    (worst, it) => ((it.lagMs ?? 0) > (worst?.lagMs ?? 0) ? it : worst),
-    undefined,
-  )
+  const oldest = findOldestPartition(partitions)
   const lagMs = summary.lagMs ?? oldest?.lagMs ?? null
   return (
     <Figures>
@@ -134,7 +132,14 @@ function LagFigures({ detail, diagnosis }: Pick<LagViewProps, 'detail' | 'diagno
   )
 }
 
-function oldestNote(lag: Lag, lagMs: number | null, oldest: GroupDetail['partitions'][number] | undefined) {
+/** Returns the partition with the highest time lag, or undefined if none has any. */
+function findOldestPartition(partitions: readonly GroupPartition[]): GroupPartition | undefined {
+  let oldest: GroupPartition | undefined
+  for (const partition of partitions) if ((partition.lagMs ?? 0) > (oldest?.lagMs ?? 0)) oldest = partition
+  return oldest
+}
+
+function oldestNote(lag: Lag, lagMs: number | null, oldest: GroupPartition | undefined) {
   if (isCaughtUp(lag)) return words.allRead
   if (lagMs === null) return words.unknownAge
   return oldest === undefined ? '' : partitionName(oldest)

@@ -15,22 +15,20 @@ import { knownRecords, sumLags, toLag, toPartitionLag } from '../../../src-main/
 const seconds = (ms: number): string => formatDuration(Math.max(1, Math.round(ms / 1_000)) * 1_000)
 
 /** Describes a member's problem, or returns an empty string if it is healthy. */
-function describeMemberProblem({ state, standing, stalledPartitions = standing.length }: MemberState, nowMs: number): string {
+function describeMemberProblem({ state, standing: stalled, stalledPartitions }: MemberState, nowMs: number): string {
   if (state === 'gone') return 'Gone.'
   if (state === 'silent') return 'Silent.'
   if (state !== 'stuck') return ''
-  const sinceMs = standing.reduce((latest, it) => Math.max(latest, it.sinceMs), 0)
-  return `No commits on ${plural(stalledPartitions, 'partition')} for ${seconds(nowMs - sinceMs)}.`
+  const sinceMs = stalled.reduce((latest, partition) => Math.max(latest, partition.sinceMs), 0)
+  return `No commits on ${plural(stalledPartitions ?? stalled.length, 'partition')} for ${seconds(nowMs - sinceMs)}.`
 }
 
 /** Describes when the coordinator last heard from a member. Only local brokers report this. */
 function describeLastHeartbeat({ state, heardMs, sessionEndsMs }: MemberState, nowMs: number): string {
   if (heardMs === null) return ''
   const isAbsent = state === 'gone' || state === 'silent'
-  const end =
-    isAbsent && sessionEndsMs !== null && sessionEndsMs > nowMs
-      ? `; its session expires in ${seconds(sessionEndsMs - nowMs)}`
-      : ''
+  const isExpiring = isAbsent && sessionEndsMs !== null && sessionEndsMs > nowMs
+  const end = isExpiring ? `; its session expires in ${seconds(sessionEndsMs - nowMs)}` : ''
   return `Last heartbeat ${seconds(nowMs - heardMs)} ago${end}.`
 }
 
@@ -44,7 +42,10 @@ const topicsMax = 6
 const countListed = (assigned: GroupMember['assigned']): number =>
   assigned.reduce((sum, { partitions }) => sum + partitions.length, 0)
 
-const countOf = ({ assigned, totals }: GroupMember): number => totals?.partitions ?? countListed(assigned)
+const countPartitions = ({ assigned, totals }: GroupMember): number => totals?.partitions ?? countListed(assigned)
+
+const listPartitionNames = ({ assigned }: GroupMember): string[] =>
+  assigned.flatMap(({ topic, partitions }) => partitions.map(partition => partitionName({ topic, partition })))
 
 interface MembersProps {
   readonly detail: GroupDetail
@@ -111,15 +112,13 @@ const memberColumns: readonly Column<MemberRow>[] = [
     value: ({ instanceId }) => instanceId,
     hint: words.instanceIdHint,
   },
-  { id: 'count', title: words.partitions, widthPx: 84, align: 'end', value: countOf },
+  { id: 'count', title: words.partitions, widthPx: 84, align: 'end', value: countPartitions },
   {
     id: 'assigned',
     title: words.assigned,
     widthPx: 250,
     grows: true,
-    value: ({ assigned }) =>
-      assigned.flatMap(({ topic, partitions }) => partitions.map(partition => partitionName({ topic, partition }))).join(', ') ||
-      null,
+    value: member => listPartitionNames(member).join(', ') || null,
     render: row => <Assigned {...row} />,
   },
   { id: 'memberId', title: words.memberId, widthPx: 220, mono: true, spare: 2, value: ({ memberId }) => memberId },
@@ -134,7 +133,7 @@ function describeUnlisted({ assigned, totals }: GroupMember): string {
 function Assigned(member: MemberRow) {
   const { assigned, isShareMember } = member
   const unlisted = describeUnlisted(member)
-  return countOf(member) === 0 ? (
+  return countPartitions(member) === 0 ? (
     <span className="muted">{isShareMember ? words.noneShared : words.noneAssigned}</span>
   ) : (
     <span className={styles.assigned}>
@@ -173,10 +172,9 @@ export function MemberCards(props: MembersProps) {
   const { members, partitions, summary } = props.detail
   if (members.length === 0) return null
   const byMember = groupedBy(partitions, it => it.memberId)
-  const cards = buildMemberRows(props).map(row => ({
-    ...row,
-    lag: row.totals?.lag ?? sumLags([toLag(0), ...(byMember.get(row.memberId) ?? []).map(toPartitionLag)]),
-  }))
+  // The sum starts at zero, so that a member without partitions has no lag rather than an unknown one.
+  const sumMemberLag = (memberId: string) => sumLags([toLag(0), ...(byMember.get(memberId) ?? []).map(toPartitionLag)])
+  const cards = buildMemberRows(props).map(row => ({ ...row, lag: row.totals?.lag ?? sumMemberLag(row.memberId) }))
   const problemsFirst = (a: MemberRow, b: MemberRow) => Number(b.problem !== '') - Number(a.problem !== '')
   const worst = cards
     .toSorted((a, b) => problemsFirst(a, b) || (knownRecords(b.lag) ?? 0) - (knownRecords(a.lag) ?? 0))

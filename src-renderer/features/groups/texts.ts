@@ -175,7 +175,7 @@ export const texts = {
       `The oldest waiting record is ${partition} @ ${offset}. If a consumer crashed, check that record first.`,
     openAt: (partition: string, offset: string) => `Open ${partition} @ ${offset}`,
     cure: 'What to do:',
-    standsAt: 'Records that the group is stuck on',
+    stuckRecords: 'Records that the group is stuck on',
     otherFindings: 'Other findings',
     showTransactions: 'Show transactions',
     export: 'Export lag history',
@@ -225,8 +225,10 @@ export const texts = {
     partitions: 'Partitions',
     assigned: 'Assigned',
     memberId: 'Member ID',
-    behind: (lag: Lag) =>
-      lag.kind === 'unknown' ? 'The lag is unknown.' : lag.records === 0 ? 'No lag.' : `Lag of ${formatLag(lag, 'sentence')}.`,
+    behind(lag: Lag) {
+      if (lag.kind === 'unknown') return 'The lag is unknown.'
+      return lag.records === 0 ? 'No lag.' : `Lag of ${formatLag(lag, 'sentence')}.`
+    },
     seen: 'Last seen',
     seenHint: 'Heartbeats are visible only on the local cluster',
     noneAssigned: 'none: more members than partitions, or a rebalance is in progress',

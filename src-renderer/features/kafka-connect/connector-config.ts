@@ -88,7 +88,7 @@ export const isNumberField = ({ type }: ConnectorField): boolean => type === 'IN
 export const listChangedSettings = (before: ConnectorConfig, after: ConnectorConfig): string[] =>
   Object.keys({ ...before, ...after }).filter(name => before[name] !== after[name])
 
-export interface FieldFilter {
+export interface ConfigFieldFilter {
   /** Settings that have or had a value. They stay visible when cleared. */
   readonly touched: ReadonlySet<string>
   readonly find: string
@@ -96,7 +96,7 @@ export interface FieldFilter {
 }
 
 /** Groups the form's fields, starting with the plugin's own. Settings that the worker does not describe come last. */
-export function groupFields(fields: readonly ConnectorField[], choice: FieldFilter): [string, ConnectorField[]][] {
+export function groupFields(fields: readonly ConnectorField[], choice: ConfigFieldFilter): [string, ConnectorField[]][] {
   const known = new Set(fields.map(({ name }) => name))
   const all = [
     ...fields.filter(({ group }) => group === null),
@@ -107,7 +107,7 @@ export function groupFields(fields: readonly ConnectorField[], choice: FieldFilt
   return [...groupedBy(shown, field => field.group ?? words.ownGroup)]
 }
 
-function isShown(field: ConnectorField, { touched, find, showsAll }: FieldFilter): boolean {
+function isShown(field: ConnectorField, { touched, find, showsAll }: ConfigFieldFilter): boolean {
   if (field.errors.length > 0) return true
   if (find.trim() !== '') return field.name.toLowerCase().includes(find.trim().toLowerCase())
   // A required setting that is missing but has no error is filled in by the worker.

@@ -1,14 +1,14 @@
 import type { ConnectorConfig } from '../../../src-main/contract/views/connect.ts'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 
-export type RecordPart = 'key' | 'value'
+export type ConvertedPart = 'key' | 'value'
 
 /** A failure in Kafka's JsonConverter. The worker reports neither the record nor whether its key or value failed. */
 export interface JsonFailure {
   /** Whether the JSON was valid but lacked the `schema` and `payload` envelope. */
   readonly lacksSchema: boolean
   /** The record parts that may have caused the failure. */
-  readonly parts: readonly RecordPart[]
+  readonly parts: readonly ConvertedPart[]
   /** False if the culprit could be a converter from the worker's own config, which the REST API does not expose. */
   readonly isCertain: boolean
   /** A regular expression that the failing text matches, derived from the parser's message. Empty if the message gives no clue. */
@@ -18,7 +18,7 @@ export interface JsonFailure {
 const bothParts = ['key', 'value'] as const
 const jsonConverter = 'org.apache.kafka.connect.json.JsonConverter'
 
-const usesJson = (config: ConnectorConfig, part: RecordPart): boolean =>
+const usesJson = (config: ConnectorConfig, part: ConvertedPart): boolean =>
   /(^|\.)Json(Converter)?$/.test(config[`${part}.converter`]?.trim() ?? '')
 
 export function parseJsonFailure(trace: string, config: ConnectorConfig): JsonFailure | undefined {
@@ -41,20 +41,20 @@ function extractClue(trace: string): string {
 }
 
 // These build JavaScript filters for a record scan, in which a missing key or value is null and objects and arrays are already parsed.
-const isNotJson = (part: RecordPart): string =>
+const isNotJson = (part: ConvertedPart): string =>
   `(typeof ${part} === 'string' && ${part}.trim() !== '' && (() => { try { JSON.parse(${part}); return false } catch { return true } })())`
-const hasNoSchema = (part: RecordPart): string =>
+const hasNoSchema = (part: ConvertedPart): string =>
   `(${part} !== null && (typeof ${part} === 'string' || Object.keys(${part}).sort().join() !== 'payload,schema'))`
 
 /** Builds a filter for records whose `part` would fail as the stack trace describes. */
-export const buildFailingFilter = ({ lacksSchema, clue }: JsonFailure, part: RecordPart): string =>
+export const buildFailingFilter = ({ lacksSchema, clue }: JsonFailure, part: ConvertedPart): string =>
   lacksSchema
     ? `!${isNotJson(part)} && ${hasNoSchema(part)}`
     : `${isNotJson(part)} && new RegExp(${JSON.stringify(clue)}).test(${part})`
 
 /** Builds a filter for records that the converters can read. Tombstones are excluded, because every converter accepts them. */
-export function buildReadableFilter({ lacksSchema }: JsonFailure, failed: RecordPart, config: ConnectorConfig): string {
-  const wantsSchema = (part: RecordPart) =>
+export function buildReadableFilter({ lacksSchema }: JsonFailure, failed: ConvertedPart, config: ConnectorConfig): string {
+  const wantsSchema = (part: ConvertedPart) =>
     usesJson(config, part)
       ? !/false/i.test(config[`${part}.converter.schemas.enable`] ?? '') && !config[`${part}.converter.schema.content`]
       : lacksSchema
@@ -65,7 +65,7 @@ export function buildReadableFilter({ lacksSchema }: JsonFailure, failed: Record
 }
 
 export interface FailingRecord {
-  readonly part: RecordPart
+  readonly part: ConvertedPart
   readonly row: RecordRow
 }
 
@@ -95,7 +95,7 @@ export function classifyFailure(
 }
 
 /** The worker applies a connector's converter settings only if the connector also sets the converter class. */
-export const plainJsonSettings = (part: RecordPart): ConnectorConfig => ({
+export const plainJsonSettings = (part: ConvertedPart): ConnectorConfig => ({
   [`${part}.converter`]: jsonConverter,
   [`${part}.converter.schemas.enable`]: 'false',
 })

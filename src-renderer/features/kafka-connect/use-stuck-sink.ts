@@ -13,7 +13,7 @@ import {
   plainJsonSettings,
   buildReadableFilter,
 } from './record-failure.ts'
-import type { FailingRecord, FailureExtent, RecordPart } from './record-failure.ts'
+import type { FailingRecord, FailureExtent, ConvertedPart } from './record-failure.ts'
 import { isFailedRead } from '../../../src-main/contract/coverage.ts'
 
 /** The most records to scan per partition. Tasks commit periodically, so the failing record may be far past the committed offset. */
@@ -38,7 +38,7 @@ export interface StuckSink {
 export function useStuckSink(connection: string | null, detail: ConnectorDetail, trace: string): StuckSink {
   const failure = parseJsonFailure(trace, detail.config)
   const scan = usePendingRecords(failure === undefined ? null : connection, detail)
-  const filterOf = (part: RecordPart) => (failure?.parts.includes(part) ? buildFailingFilter(failure, part) : undefined)
+  const filterOf = (part: ConvertedPart) => (failure?.parts.includes(part) ? buildFailingFilter(failure, part) : undefined)
   const keys = useHits(scan, filterOf('key'), failingMax)
   const values = useHits(scan, filterOf('value'), failingMax)
   const found = keys && values ? [...inPart('key', keys), ...inPart('value', values)] : []
@@ -58,7 +58,7 @@ export function useStuckSink(connection: string | null, detail: ConnectorDetail,
   }
 }
 
-const inPart = (part: RecordPart, rows: readonly RecordRow[]): FailingRecord[] => rows.map(row => ({ part, row }))
+const inPart = (part: ConvertedPart, rows: readonly RecordRow[]): FailingRecord[] => rows.map(row => ({ part, row }))
 
 const startingAt = (scan: Scan, firsts: readonly FailingRecord[]): Scan => ({
   ...scan,

@@ -14,14 +14,14 @@ const words = texts.brokers
 const titles = words.columns
 const actionWords = texts.brokerActions
 
-export interface ColumnOptions {
+export interface BrokerColumnOptions {
   readonly isLocal: boolean
   readonly nowMs: number
   readonly menu: (row: BrokerRow) => readonly MenuEntry[]
   readonly act: (action: BrokerAction, row: BrokerRow) => void
 }
 
-export function buildColumns({ isLocal, nowMs, menu, act }: ColumnOptions): readonly Column<BrokerRow>[] {
+export function buildColumns({ isLocal, nowMs, menu, act }: BrokerColumnOptions): readonly Column<BrokerRow>[] {
   const uptime = (row: BrokerRow) => (row.startedAtMs === null ? null : Math.max(0, nowMs - row.startedAtMs))
   const count = (id: string, title: string, value: (row: BrokerRow) => number | null): Column<BrokerRow> => ({
     id,
@@ -122,7 +122,7 @@ const icons: Readonly<Record<BrokerVerb, React.ReactElement>> = {
   Kill: <Zap aria-hidden />,
 }
 
-export function RowActions({ row, menu, act }: { readonly row: BrokerRow } & Pick<ColumnOptions, 'menu' | 'act'>) {
+export function RowActions({ row, menu, act }: { readonly row: BrokerRow } & Pick<BrokerColumnOptions, 'menu' | 'act'>) {
   const { local, brokerId } = row
   if (local === null)
     return (

@@ -54,17 +54,17 @@ export function buildBrokerRows({ overview, local, rates, addresses }: RowSource
   const ids = [...new Set([...reported.keys(), ...own.keys()])].sort((a, b) => a - b)
   return ids.map(brokerId => {
     const broker = reported.get(brokerId)
-    const host = own.get(brokerId)
-    const isDown = host === undefined ? broker?.up !== true : host.state !== 'running'
+    const localBroker = own.get(brokerId)
+    const isDown = localBroker === undefined ? broker?.up !== true : localBroker.state !== 'running'
     const rate = isDown ? undefined : rates.find(one => one.brokerId === brokerId)
     return {
       brokerId,
-      address: addressOf(broker) ?? addressOf(host) ?? addresses.get(brokerId) ?? null,
+      address: formatBrokerAddress(broker) ?? formatBrokerAddress(localBroker) ?? addresses.get(brokerId) ?? null,
       rack: broker?.rack ?? null,
-      roles: rolesOf(brokerId, overview, isDown),
-      state: stateOf(broker, host),
-      startedAtMs: host?.startedAtMs ?? null,
-      eventLoopDelayMs: host?.eventLoopDelayMs ?? null,
+      roles: listRoles(brokerId, overview, isDown),
+      state: describeState(broker, localBroker),
+      startedAtMs: localBroker?.startedAtMs ?? null,
+      eventLoopDelayMs: localBroker?.eventLoopDelayMs ?? null,
       // The metadata of a broker that is down is stale.
       leaderCount: isDown ? null : (broker?.leaderCount ?? null),
       soleLeaderCount: isDown ? null : (broker?.soleLeaderCount ?? null),
@@ -76,7 +76,7 @@ export function buildBrokerRows({ overview, local, rates, addresses }: RowSource
       failedDirectories: broker?.failedDirectories ?? [],
       recordsInPerSecond: rate?.recordsInPerSecond ?? null,
       bytesInPerSecond: rate?.bytesInPerSecond ?? null,
-      local: host ?? null,
+      local: localBroker ?? null,
     }
   })
 }
@@ -90,13 +90,13 @@ export function describeDisk({ logBytesAgeMs, volumeFreeBytes }: BrokerRow): str
   return parts.length === 0 ? undefined : parts.join(' · ')
 }
 
-export function addressOf(broker: Pick<BrokerView, 'host' | 'port'> | undefined): string | undefined {
+export function formatBrokerAddress(broker: Pick<BrokerView, 'host' | 'port'> | undefined): string | undefined {
   if (broker === undefined || broker.host === '') return undefined
   return broker.host.includes(':') ? `[${broker.host}]:${broker.port}` : `${broker.host}:${broker.port}`
 }
 
 /** The quorum data may predate the broker's shutdown, so a broker that is down is never shown as the controller. */
-function rolesOf(brokerId: number, overview: ClusterOverview | undefined, isDown: boolean): string[] {
+function listRoles(brokerId: number, overview: ClusterOverview | undefined, isDown: boolean): string[] {
   const isController = overview?.controllerId === brokerId && !isDown
   return [...(isController ? ['controller'] : []), ...quorumRole(brokerId, overview?.quorum ?? null)]
 }
@@ -115,13 +115,13 @@ const localStates: Readonly<Record<Exclude<LocalBrokerState, 'running'>, Tone>> 
 }
 
 /** The process state takes precedence, because the controller notices changes later. */
-function stateOf(broker: BrokerView | undefined, host: LocalBrokerView | undefined): BrokerState {
-  if (host !== undefined && host.state !== 'running') return notRunning(host)
+function describeState(broker: BrokerView | undefined, local: LocalBrokerView | undefined): BrokerState {
+  if (local !== undefined && local.state !== 'running') return notRunning(local)
   if (broker?.up === true && broker.failedDirectories.length > 0)
     return { word: words.states.diskFailed, tone: 'bad', reason: words.directoriesOffline(broker.failedDirectories.join(', ')) }
   if (broker?.up === true)
-    return { word: host === undefined ? words.states.up : words.states.running, tone: 'good', reason: null }
-  if (host === undefined) return { word: words.states.down, tone: 'bad', reason: words.notListed }
+    return { word: local === undefined ? words.states.up : words.states.running, tone: 'good', reason: null }
+  if (local === undefined) return { word: words.states.down, tone: 'bad', reason: words.notListed }
   return broker === undefined
     ? { word: words.states.running, tone: 'good', reason: null }
     : { word: words.states.fenced, tone: 'warn', reason: words.isFenced }
@@ -140,7 +140,7 @@ export function rememberAddresses(
   brokers: readonly BrokerView[],
 ): ReadonlyMap<number, string> {
   const fresh = brokers.flatMap(broker => {
-    const address = addressOf(broker)
+    const address = formatBrokerAddress(broker)
     return address === undefined || known.get(broker.brokerId) === address ? [] : [[broker.brokerId, address] as const]
   })
   return fresh.length === 0 ? known : new Map([...known, ...fresh])

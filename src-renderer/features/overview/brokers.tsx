@@ -17,7 +17,7 @@ import { useNow } from '../../widgets/display/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { toast } from '../../widgets/dialogs/toasts.ts'
 import { brokerActions, localOverview, unavailableReason, type BrokerAction, describeStopEffects } from './broker-actions.ts'
-import { buildColumns, type ColumnOptions, RowActions } from './broker-columns.tsx'
+import { buildColumns, type BrokerColumnOptions, RowActions } from './broker-columns.tsx'
 import { type BrokerRow, formatDelay, describeDisk } from './broker-rows.ts'
 import styles from './overview.module.css'
 import { texts } from './broker-texts.ts'
@@ -92,7 +92,7 @@ export function Brokers({ rows, samples, aside, moreActions, highlighted }: Brok
   )
 }
 
-type BrokerListProps = Pick<BrokersProps, 'rows' | 'highlighted'> & Omit<ColumnOptions, 'nowMs'>
+type BrokerListProps = Pick<BrokersProps, 'rows' | 'highlighted'> & Omit<BrokerColumnOptions, 'nowMs'>
 
 function BrokerList({ rows, highlighted, isLocal, menu, act }: BrokerListProps) {
   const nowMs = useNow(1_000)
@@ -142,7 +142,7 @@ function StopBrokerDialog({
   )
 }
 
-function localEntries(row: BrokerRow, act: ColumnOptions['act']): MenuEntry[] {
+function localEntries(row: BrokerRow, act: BrokerColumnOptions['act']): MenuEntry[] {
   const { local, brokerId } = row
   if (local === null) return []
   return brokerActions.map(action => ({
@@ -209,8 +209,7 @@ function BrokerCard({ row, samples, isHighlighted, actions }: BrokerCardProps) {
 }
 
 function listBrokerDetails(row: BrokerRow): (readonly [string, ReactNode])[] {
-  const { inSyncCount, replicaCount, failedDirectories, eventLoopDelayMs } = row
-  const missing = inSyncCount === null || replicaCount === null ? 0 : replicaCount - inSyncCount
+  const { failedDirectories } = row
   return [
     [words.leads, row.leaderCount === null ? formatCount(null) : plural(row.leaderCount, 'partition')],
     [
@@ -219,19 +218,25 @@ function listBrokerDetails(row: BrokerRow): (readonly [string, ReactNode])[] {
         {formatBytes(row.logBytes)}
       </span>,
     ],
-    missing > 0
-      ? [
-          words.columns.inSync,
-          <span key="sync" className="warn" title={words.outOfSync(missing)}>
-            {words.inSyncOf(inSyncCount ?? 0, replicaCount ?? 0)}
-          </span>,
-        ]
-      : [
-          eventLoopDelayMs === null ? words.columns.replicas : words.delay,
-          <span key="delay" title={eventLoopDelayMs === null ? undefined : words.delayHint}>
-            {eventLoopDelayMs === null ? formatCount(replicaCount) : formatDelay(eventLoopDelayMs)}
-          </span>,
-        ],
+    describeReplication(row),
+  ]
+}
+
+/** A card's third detail: the in-sync replicas if some are missing, else a local broker's event loop delay, else the replica count. */
+function describeReplication({ inSyncCount, replicaCount, eventLoopDelayMs }: BrokerRow): readonly [string, ReactNode] {
+  if (inSyncCount !== null && replicaCount !== null && inSyncCount < replicaCount)
+    return [
+      words.columns.inSync,
+      <span key="sync" className="warn" title={words.outOfSync(replicaCount - inSyncCount)}>
+        {words.inSyncOf(inSyncCount, replicaCount)}
+      </span>,
+    ]
+  if (eventLoopDelayMs === null) return [words.columns.replicas, <span key="delay">{formatCount(replicaCount)}</span>]
+  return [
+    words.delay,
+    <span key="delay" title={words.delayHint}>
+      {formatDelay(eventLoopDelayMs)}
+    </span>,
   ]
 }
 

@@ -31,7 +31,7 @@ export function ClusterHead({ connection, children }: ClusterHeadProps) {
   const listed = others.slice(0, isOpen ? listedMax.open : listedMax.folded)
   const unlistedCount = Math.max(0, others.length - listedMax.open) + (omitted?.alarms ?? 0)
   const isSampledInTurns = useIsSampledInTurns(connection)
-  // Such a headline may end with what has not been checked, which must not be cut off.
+  // A headline without a finding may end with what has not been checked, which must not be cut off.
   const mayHaveCaveat = verdict?.finding === null
   return (
     <header>
@@ -43,12 +43,12 @@ export function ClusterHead({ connection, children }: ClusterHeadProps) {
       </div>
       {listed.length > 0 && (
         <ul className={styles.findings} aria-label="Other findings">
-          {listed.map(it => (
-            <li key={it.key}>
-              <Status tone={it.level === 'problem' ? 'bad' : 'warn'}>{it.sentence}</Status>
-              <span className="muted">{it.evidence}</span>
-              {it.about.kind !== 'cluster' && <FindingLink connection={connection} about={it.about} />}
-              <FindingHelp id={it.id} />
+          {listed.map(finding => (
+            <li key={finding.key}>
+              <Status tone={finding.level === 'problem' ? 'bad' : 'warn'}>{finding.sentence}</Status>
+              <span className="muted">{finding.evidence}</span>
+              {finding.about.kind !== 'cluster' && <FindingLink connection={connection} about={finding.about} />}
+              <FindingHelp id={finding.id} />
             </li>
           ))}
         </ul>

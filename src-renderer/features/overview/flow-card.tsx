@@ -4,7 +4,7 @@ import type { RateSample } from '../../../src-main/contract/views/cluster.ts'
 import { useGroupsSelector } from '../../bridge/use-groups.ts'
 import type { WatchedGroups } from '../../bridge/group-list.ts'
 import { PictureButton, RangeTools } from '../../charts/chart-tools.tsx'
-import { flowOf, flowSeries, isIdle, withStoredLag, type Flow } from '../../charts/flow.ts'
+import { buildFlow, flowSeries, isIdle, withStoredLag, type Flow } from '../../charts/flow.ts'
 import { newestRange } from '../../charts/series.ts'
 import { presetZoom, useShownRange } from '../../charts/shown-range.ts'
 import { formatChartCount } from '../../charts/ticks.ts'
@@ -45,7 +45,7 @@ export const FlowCard = memo(function FlowCard({ connection, samples, isCurrent 
   const whole = useMemo(() => newestRange(newestMs ?? 0, spanMs, firstMs), [newestMs, spanMs, firstMs])
   const isLong = spanMs > liveHistoryMs
   const stored = useStoredTotalLag(connection, isLong && newestMs !== undefined ? whole : null)
-  const flow = useMemo(() => flowOf(samples), [samples])
+  const flow = useMemo(() => buildFlow(samples), [samples])
   const [rates, lag] = useMemo(
     () => flowSeries(isLong ? { ...flow, behind: withStoredLag(flow.behind, stored) } : flow),
     [flow, isLong, stored],
@@ -114,15 +114,17 @@ const laggingTexts = new WeakMap<WatchedGroups['groups'], string>()
 function describeLaggingGroups(list: WatchedGroups | undefined): string {
   if (list === undefined) return ''
   const { groups } = list
-  const text =
-    laggingTexts.get(groups) ??
-    words.inGroups(
-      groups.filter(group => (knownRecords(group.lag) ?? 0) > 0).length,
-      groups.some(group => group.asOfMs === null),
-    )
+  const cached = laggingTexts.get(groups)
+  if (cached !== undefined) return cached
+  const laggingCount = groups.filter(group => (knownRecords(group.lag) ?? 0) > 0).length
+  const hasUnreadGroups = groups.some(group => group.asOfMs === null)
+  const text = words.inGroups(laggingCount, hasUnreadGroups)
   laggingTexts.set(groups, text)
   return text
 }
+
+/** Keeps the height of a figure that has no value. */
+const zeroWidthSpace = '\u200b'
 
 /** The latest values, which double as the legend. Unknown values are spelled out, because a dash would look like a legend line. */
 function FlowFigures({ connection, flow, isCurrent }: { readonly flow: Flow } & Pick<FlowCardProps, 'connection' | 'isCurrent'>) {
@@ -131,13 +133,13 @@ function FlowFigures({ connection, flow, isCurrent }: { readonly flow: Flow } & 
   const figure = (name: keyof Flow, suffix: string) => {
     const point = flow[name].at(-1)
     const value = isCurrent ? (point?.value ?? null) : null
-    const unknown = name !== 'written' && hasNoGroups ? words.noGroups : words.notKnown
-    return {
-      label: words[name],
-      value: value === null ? '\u200b' : name === 'behind' ? formatLag(fromLagPoint({ ...point, value })) : formatCount(value),
-      note: value === null ? unknown : `${nounAfter(formatCount(value), 'record')}${suffix}`,
-      swatch: { colour: name, isArea: name !== 'read' },
+    const legend = { label: words[name], swatch: { colour: name, isArea: name !== 'read' } }
+    if (value === null) {
+      const note = name !== 'written' && hasNoGroups ? words.noGroups : words.notKnown
+      return { ...legend, value: zeroWidthSpace, note }
     }
+    const text = name === 'behind' ? formatLag(fromLagPoint({ ...point, value })) : formatCount(value)
+    return { ...legend, value: text, note: `${nounAfter(formatCount(value), 'record')}${suffix}` }
   }
   return (
     <Figures>

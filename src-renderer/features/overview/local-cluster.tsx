@@ -38,7 +38,7 @@ export function LocalBanner({ local }: { readonly local: LocalClusterView }) {
 }
 
 const describeFailure = ({ brokerId, failure, restart }: LocalBrokerView): string =>
-  (restart === undefined ? words.brokerNotStarted : words.brokerFailed)(brokerId, failure ?? '')
+  restart === undefined ? words.brokerNotStarted(brokerId, failure ?? '') : words.brokerFailed(brokerId, failure ?? '')
 
 function Progress({ local }: { readonly local: LocalClusterView }) {
   const total = local.brokers.length
@@ -67,7 +67,7 @@ function Recovery({ brokerId, recovery }: { readonly brokerId: number; readonly 
   )
 }
 
-export function useStartCluster() {
+export function useStartCluster(): { readonly isBusy: boolean; readonly start: () => Promise<void> } {
   const [isBusy, setBusy] = useState(false)
   const start = async () => {
     setBusy(true)

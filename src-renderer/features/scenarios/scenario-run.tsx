@@ -24,7 +24,7 @@ export async function runScenario(scenario: Scenario): Promise<void> {
   if ('text' in scenario) useOwnText.setState(scenario)
 }
 
-export function RunTools({ run, onClose }: { readonly run: ScenarioRunView; readonly onClose: () => void }) {
+export function ScenarioRunButtons({ run, onClose }: { readonly run: ScenarioRunView; readonly onClose: () => void }) {
   const { name, title, phase, report } = run
   const text = useOwnText(state => state.text)
   const again = useAction(() => runScenario(name === null ? { text: text ?? '' } : { name }))
@@ -58,7 +58,7 @@ export function RunTools({ run, onClose }: { readonly run: ScenarioRunView; read
 }
 
 /** Shows a running or finished scenario. */
-export const ScenarioRun = ({ run }: { readonly run: ScenarioRunView }) => (
+export const ScenarioRunPanel = ({ run }: { readonly run: ScenarioRunView }) => (
   <>
     <PageHead tone="muted" main={run.headline.first} rest={run.headline.second} isLive={run.phase === 'ended'} />
     <FaultPanel data={scenarioChartData(run)}>

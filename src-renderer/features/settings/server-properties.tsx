@@ -27,7 +27,7 @@ const words = texts.properties
 const retryAfterMs = 5_000
 
 /** Lists the server properties shared by all local brokers. A broker reads them at startup. */
-export function ServerProperties() {
+export function ServerPropertiesSection() {
   const state = useCall('local.properties', undefined, { refreshMs: retryAfterMs })
   const [edited, setEdited] = useState<ServerPropertyView | null>(null)
   const columns = useMemo(() => buildColumns(setEdited), [])

@@ -7,7 +7,7 @@ import { ClusterRows } from './cluster-rows.tsx'
 import { CustomDecodersSection } from './custom-decoders-section.tsx'
 import { SavedSection } from './saved-section.tsx'
 import { SchemasSection } from './schemas-section.tsx'
-import { ServerProperties } from './server-properties.tsx'
+import { ServerPropertiesSection } from './server-properties.tsx'
 import { SettingsSection, SettingRow } from './setting-row.tsx'
 import styles from './settings.module.css'
 import { texts } from './texts.ts'
@@ -88,7 +88,7 @@ export function SettingsPage() {
               {local === undefined && (failure === undefined ? <Skeleton lines={3} /> : <FailureState failure={failure} />)}
               {local !== undefined && (hasCluster ? <ClusterRows local={local} /> : <p className="muted">{texts.noCluster}</p>)}
             </SettingsSection>
-            {hasCluster && <ServerProperties />}
+            {hasCluster && <ServerPropertiesSection />}
           </div>
         </div>
       </Scroll>

@@ -6,7 +6,7 @@ import { useCall } from '../../bridge/use-call.ts'
 
 const refreshMs = 5_000
 const samplesMax = 2_000
-/** The sample interval of a rarely polled group, so that the line also crosses a period that contains no sample. */
+/** The sample interval of a rarely polled group. Loading this margin lets the line cross a period that contains no sample. */
 const sampleMs = 900_000
 
 export interface LagChart {
@@ -45,13 +45,16 @@ export function lagAt(points: LagPoints, atMs: number): ChartPoint | undefined {
   const at = firstAtOrAfter(points, atMs)
   const last = points[at]?.atMs === atMs ? points[at] : points[at - 1]
   if (last === undefined || last.value === null) return undefined
-  return atMs - last.atMs <= validMs || (last.value === 0 && points[at]?.value === 0) ? last : undefined
+  const isRecent = atMs - last.atMs <= validMs
+  const isBetweenZeros = last.value === 0 && points[at]?.value === 0
+  return isRecent || isBetweenZeros ? last : undefined
 }
 
 /** Splits the line at its gaps, and extends a recent last sample to the present. */
 export function splitLagAtGaps(points: LagPoints, nowMs: number): readonly LagPoints[] {
   const last = points.at(-1)
-  const present = last !== undefined && nowMs > last.atMs && nowMs - last.atMs <= validMs ? [{ ...last, atMs: nowMs }] : []
+  const isRecent = last !== undefined && nowMs > last.atMs && nowMs - last.atMs <= validMs
+  const present = isRecent ? [{ ...last, atMs: nowMs }] : []
   const parts: ChartPoint[][] = [[]]
   for (const point of [...points, ...present]) {
     if (point.value === null) parts.push([])

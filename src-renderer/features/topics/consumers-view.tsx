@@ -21,14 +21,11 @@ const words = texts.consumers
 /** Lists the groups with committed offsets for this topic, highest lag first. */
 export function ConsumersView({ connection, topic }: { readonly connection: string; readonly topic: string }) {
   const { data, failure } = useListChanges('topics.watchConsumers', { connection, topic }, row => row.group)
+  const placeholder = failure === undefined ? <Skeleton lines={8} /> : <FailureState failure={failure} />
   return (
     <Page label={words.title}>
       {data === undefined ? (
-        failure === undefined ? (
-          <Skeleton lines={8} />
-        ) : (
-          <FailureState failure={failure} />
-        )
+        placeholder
       ) : (
         <>
           {failure !== undefined && <StaleBanner asOfMs={data.last.asOfMs} failure={failure} />}
@@ -88,7 +85,7 @@ function ConsumersTable({ connection, list }: ConsumersTableProps) {
 
 const byLag = { column: 'lag', descending: true } as const
 
-const nameOf = ({ group }: ConsumerRow): string => (group === '' ? words.noId : group)
+const formatGroupName = ({ group }: ConsumerRow): string => (group === '' ? words.noId : group)
 
 const buildColumns = (connection: string): readonly Column<ConsumerRow>[] => [
   {
@@ -97,8 +94,8 @@ const buildColumns = (connection: string): readonly Column<ConsumerRow>[] => [
     widthPx: 220,
     grows: true,
     mono: true,
-    value: nameOf,
-    render: row => <PageLink route={{ kind: 'group', connection, group: row.group }}>{nameOf(row)}</PageLink>,
+    value: formatGroupName,
+    render: row => <PageLink route={{ kind: 'group', connection, group: row.group }}>{formatGroupName(row)}</PageLink>,
   },
   {
     id: 'state',

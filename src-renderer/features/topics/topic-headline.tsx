@@ -46,8 +46,10 @@ export function createGroupsBadge(diagnosis: Diagnosis): TabBadge | undefined {
 const listAlarms = ({ findings, alarmCount }: Diagnosis): Finding[] => findings.slice(0, alarmCount)
 
 /** The groups that a finding is about, rather than those that merely suffer from it. */
-const listGroups = ({ about, groups }: Finding): readonly string[] =>
-  about.kind === 'group' ? [about.group] : about.kind === 'clients' ? groups : []
+function listGroups({ about, groups }: Finding): readonly string[] {
+  if (about.kind === 'group') return [about.group]
+  return about.kind === 'clients' ? groups : []
+}
 
 function findTopicTrouble(diagnosis: Diagnosis): Verdict | null {
   const finding = listAlarms(diagnosis).find(alarm => listGroups(alarm).length === 0)

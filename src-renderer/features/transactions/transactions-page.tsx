@@ -47,7 +47,7 @@ export function TransactionsPage({ connection, chosen }: TransactionsPageProps) 
   const [abort, setAbort] = useState<Abort | null>(null)
   const [choice, setChoice] = useState<TransactionSelection | null | undefined>(chosen)
   const readOnly = useReadOnlyReason(connection)
-  const close = { connection, onClose: () => setAbort(null), onDone: () => void state.reload() }
+  const dialogProps = { connection, onClose: () => setAbort(null), onDone: () => void state.reload() }
   const asOfMs = state.data?.asOfMs ?? 0
   const columns = useMemo(() => transactionColumns(asOfMs), [asOfMs])
   const open = useMemo(() => (state.data === undefined ? [] : listOpenTransactions(state.data)), [state.data])
@@ -106,8 +106,8 @@ export function TransactionsPage({ connection, chosen }: TransactionsPageProps) 
           </>
         )}
       </Loaded>
-      {abort?.kind === 'known' && <AbortDialog {...close} row={abort.row} blocker={abort.blocker} />}
-      {abort?.kind === 'hanging' && <AbortHangingDialog {...close} blocker={abort.blocker} />}
+      {abort?.kind === 'known' && <AbortDialog {...dialogProps} row={abort.row} blocker={abort.blocker} />}
+      {abort?.kind === 'hanging' && <AbortHangingDialog {...dialogProps} blocker={abort.blocker} />}
     </Page>
   )
 }

@@ -39,7 +39,8 @@ export function useListbox({ options, onChoose, initialValue, isOptional = false
   const [activeValue, activate] = useState(initialValue)
   const foundIndex = options.findIndex(({ value }) => value === activeValue)
   const isExpanded = options.length > 0
-  const activeIndex = foundIndex < 0 && isExpanded && !isOptional ? 0 : foundIndex
+  const defaultIndex = isExpanded && !isOptional ? 0 : -1
+  const activeIndex = foundIndex < 0 ? defaultIndex : foundIndex
   const onKeyDown = (event: KeyboardEvent) => {
     if (!isExpanded || event.nativeEvent.isComposing) return
     const step = steps[event.key]

@@ -23,7 +23,7 @@ export interface SelectProps<T extends string> {
   readonly className?: string
 }
 
-/** A plain select renders all its options, even while it is closed. */
+/** The limit for a plain select, which is slow with many options because it renders them all even while it is closed. */
 const plainOptionsMax = 20
 
 /** A select for any number of options. A long list gets a search field. Values must not be empty strings. */

@@ -26,13 +26,14 @@ export function SubTabs<T extends string>(props: {
   const list = useRef<HTMLDivElement>(null)
   const onKeyDown = (event: KeyboardEvent) => {
     const [back, forward] = props.isVertical ? ['ArrowUp', 'ArrowDown'] : ['ArrowLeft', 'ArrowRight']
-    const step = event.key === forward ? 1 : event.key === back ? -1 : 0
-    if (step === 0) return
+    if (event.key !== forward && event.key !== back) return
+    const step = event.key === forward ? 1 : -1
     event.preventDefault()
     const at = props.tabs.findIndex(tab => tab.value === props.value)
     const next = (at + step + props.tabs.length) % props.tabs.length
     props.onChange((props.tabs[next] as TabItem<T>).value)
-    ;(list.current?.children[next] as HTMLElement | undefined)?.focus()
+    const button = list.current?.children[next] as HTMLElement | undefined
+    button?.focus()
   }
   return (
     <div

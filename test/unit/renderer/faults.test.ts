@@ -1,7 +1,12 @@
 import { expect, it } from 'vitest'
 import { validateFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
 import { faultKinds, kindOf, touchesOnlyClients } from '../../../broker-core/traffic/faults/fault.ts'
-import { type Band, selectVisibleBands, positionLabel, liveChartData } from '../../../src-renderer/common/faults/fault-bands.ts'
+import {
+  type FaultPeriod,
+  selectVisibleBands,
+  positionLabel,
+  liveChartData,
+} from '../../../src-renderer/common/faults/fault-bands.ts'
 import {
   fillDraft,
   faultAsCommand,
@@ -35,7 +40,7 @@ it('writes a command in which a shell expands nothing', () => {
 })
 
 it('keeps the lane of an active fault, however many faults have ended since', () => {
-  const band = (id: number): Band => ({ id, sentence: '', fromMs: id, toMs: id + 1, state: id === 0 ? 'on' : 'ended' })
+  const band = (id: number): FaultPeriod => ({ id, sentence: '', fromMs: id, toMs: id + 1, state: id === 0 ? 'on' : 'ended' })
   const bands = Array.from({ length: 10 }, (_, id) => band(id))
   expect(selectVisibleBands(bands, 20).map(({ id }) => id)).toEqual([0, 5, 6, 7, 8, 9])
 })

@@ -36,12 +36,12 @@ interface GroupLegendProps {
 /** The chart legend: a checkbox and the current lag for the total and for each group. */
 export function GroupLegend(props: GroupLegendProps) {
   const { connection, lines, range, deleted, colours, total } = props
-  const rankOf = ({ group }: LagLine) => (deleted.has(group) ? 1 : 0)
   const order = useLegendOrder(lines, range)
+  const deletedLast = (a: LagLine, b: LagLine) => Number(deleted.has(a.group)) - Number(deleted.has(b.group))
   const listed = new Set(lines.map(it => it.group))
   const shortIds = shortenGroupIds([...listed], idCharsMax)
   const summaries = new Map(props.groups.filter(it => listed.has(it.group)).map(it => [it.group, it]))
-  const unlisted = props.groups.filter(it => (it.topics.length > 0 || it.asOfMs === null) && !listed.has(it.group)).length
+  const unlisted = props.groups.filter(summary => mayHaveLag(summary) && !listed.has(summary.group)).length
   return (
     <div className={styles.ticks} role="group" aria-label={words.groups}>
       <div className={styles.ticksHead}>
@@ -62,7 +62,7 @@ export function GroupLegend(props: GroupLegendProps) {
         </LegendEntry>
       )}
       {lines
-        .toSorted((a, b) => rankOf(a) - rankOf(b) || order.indexOf(a.group) - order.indexOf(b.group))
+        .toSorted((a, b) => deletedLast(a, b) || order.indexOf(a.group) - order.indexOf(b.group))
         .map(({ group, records }) => {
           const name = group === '' ? texts.groups.emptyId : group
           const label = <GroupId name={name} short={shortIds.get(name) ?? name} />
@@ -94,6 +94,9 @@ export function GroupLegend(props: GroupLegendProps) {
     </div>
   )
 }
+
+/** A group that has not been read yet may have committed offsets too. */
+const mayHaveLag = ({ topics, asOfMs }: ListedGroup): boolean => topics.length > 0 || asOfMs === null
 
 const GroupId = ({ name, short }: { readonly name: string; readonly short: string }) =>
   short === name ? (

@@ -9,7 +9,7 @@ import { formatCount } from '../../../../src-main/shared/text/numbers.ts'
 import { Status } from '../../../widgets/display/marks.tsx'
 import { formatTime } from '../../../widgets/display/time.ts'
 import { texts } from '../texts.ts'
-import { extendToRise, explainLag } from './lag-explanation.ts'
+import { extendToRise, explainLagPeriod } from './lag-explanation.ts'
 import styles from './lag.module.css'
 
 const words = texts.story
@@ -30,7 +30,7 @@ export function LagExplanationPanel({ connection, group, range: chosen, records 
   const stalls = useCall('groups.stands', period).data
   const events = useCall('timeline.window', { ...period, max: 100, steps: 1 }).data?.events
   const explanation = useMemo(
-    () => explainLag({ group, range, records, stalls: stalls ?? [], events: events ?? [] }),
+    () => explainLagPeriod({ group, range, records, stalls: stalls ?? [], events: events ?? [] }),
     [group, range, records, stalls, events],
   )
   const time = (atMs: number) => formatTime(atMs, timeZone, 'time').slice(0, 8)

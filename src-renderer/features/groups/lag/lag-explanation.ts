@@ -52,7 +52,7 @@ export function extendToRise(records: readonly ChartPoint[], range: TimeRange): 
   return foot !== undefined && isLow(foot) ? { ...range, fromMs: foot.atMs - causeBeforeMs } : range
 }
 
-export function explainLag({ group, range, records, ...observed }: LagObservations): LagExplanation {
+export function explainLagPeriod({ group, range, records, ...observed }: LagObservations): LagExplanation {
   // Both lists include whatever overlaps the period, but the explanation is only about the period itself.
   const stalls = observed.stalls
     .map(it => ({ ...it, fromMs: Math.max(it.fromMs, range.fromMs), untilMs: Math.min(it.untilMs, range.toMs) }))

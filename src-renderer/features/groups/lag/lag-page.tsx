@@ -110,21 +110,18 @@ export function LagPage({ connection }: { readonly connection: string }) {
 /** Shows the most severe finding across all groups. It describes the present, so it is hidden while a past peak is selected. */
 function WorstFinding({ connection, lines }: { readonly connection: string; readonly lines: readonly LagLine[] }) {
   const worst = useFinding(connection, it => needsAttention(it) && listAffectedGroups(it).length > 0)
-  const [group = ''] = worst?.groups ?? []
+  const group = worst?.groups[0] ?? ''
   const otherCount = useGroupsSelector(
     connection,
     list => list?.groups.filter(it => it.finding !== null && needsAttention(it.finding) && it.group !== group).length ?? 0,
   )
   if (worst === undefined) return null
   const { level, sentence, evidence, about } = worst
+  const chartedGroups = lines.map(line => line.group)
   return (
     <PageHead
       tone={levelTones[level]}
-      main={includeGroupId(
-        sentence,
-        group,
-        lines.map(it => it.group),
-      )}
+      main={includeGroupId(sentence, group, chartedGroups)}
       rest={otherCount === 0 ? '' : words.others(otherCount)}
       note={evidence}
       wraps
@@ -186,12 +183,9 @@ interface PeakExplanationProps {
 
 /** Explains the selected range for the group with the highest lag in it. */
 function PeakExplanation({ connection, lines, shown, range }: PeakExplanationProps) {
-  const worst = lines
-    .filter(line => shown.has(line.group))
-    .reduce<LagLine | undefined>(
-      (most, line) => (greatestValue(line.records, range) > greatestValue(most?.records ?? [], range) ? line : most),
-      undefined,
-    )
+  const findPeak = (line: LagLine | undefined) => greatestValue(line?.records ?? [], range)
+  let worst: LagLine | undefined
+  for (const line of lines) if (shown.has(line.group) && findPeak(line) > findPeak(worst)) worst = line
   return worst === undefined ? null : (
     <LagExplanationPanel connection={connection} range={range} group={worst.group} records={worst.records} />
   )

@@ -17,12 +17,14 @@ const head = 'topic,partition,offset'
 /** Matches the limit in the contract. */
 const linesMax = 100_000
 
-export const formatOffsetsAsCsv = (
+export function formatOffsetsAsCsv(
   partitions: readonly { readonly topic: string; readonly partition: number; readonly committed: number | null }[],
-): string =>
-  [head, ...partitions.filter(it => it.committed !== null).map(it => `${it.topic},${it.partition},${it.committed}`), ''].join(
-    '\n',
-  )
+): string {
+  const lines = partitions
+    .filter(({ committed }) => committed !== null)
+    .map(({ topic, partition, committed }) => `${topic},${partition},${committed}`)
+  return `${[head, ...lines].join('\n')}\n`
+}
 
 export type ParsedOffsets =
   | {
@@ -43,10 +45,10 @@ export function parseOffsetsCsv(text: string, group: string): ParsedOffsets {
     const table = parseTable(text)
     const { groupAt } = table
     if (groupAt === -1) return readOffsets(table)
-    const groupOf = (row: CsvRow) => row.cells[groupAt]?.text.trim() ?? ''
-    const rows = table.rows.filter(row => groupOf(row) === group)
+    const readGroup = (row: CsvRow) => row.cells[groupAt]?.text.trim() ?? ''
+    const rows = table.rows.filter(row => readGroup(row) === group)
     if (rows.length > 0) return readOffsets({ ...table, rows })
-    const others = [...new Set(table.rows.map(groupOf))]
+    const others = [...new Set(table.rows.map(readGroup))]
     return { kind: 'error', message: words.noLineOfGroup(group, others.slice(0, groupsNamedMax).join(', ')) }
   } catch (error) {
     if (!(error instanceof FailureError)) throw error
@@ -65,8 +67,11 @@ const groupsNamedMax = 5
 
 type Columns = readonly [topic: number, partition: number, offset: number]
 
+/** The accepted headers of the topic, partition and offset columns, after `normalizeHeader`. */
 const knownHeaders = [['topic', 'topicname'], ['partition'], ['offset', 'currentoffset', 'committed', 'committedoffset']] as const
 const normalizeHeader = (name: string): string => name.toLowerCase().replaceAll(/[^a-z]/g, '')
+
+/** Returns the indexes of the topic, partition and offset columns, with -1 for a missing one. */
 const findColumns = (row: readonly string[]): number[] =>
   knownHeaders.map(known => row.findIndex(name => known.some(it => it === normalizeHeader(name))))
 
@@ -86,11 +91,11 @@ function parseTable(text: string): Table {
 function inferColumns(rows: readonly CsvRow[]): Table {
   const isNumber = (row: CsvRow, at: number) => isNumberCell(row.cells[at]?.text.trim() ?? '')
   const hasGroups = rows.length > 0 && rows.every(row => row.cells.length === 4 && isNumber(row, 2) && isNumber(row, 3))
-  return hasGroups && !rows.every(row => isNumber(row, 1))
-    ? { rows, columns: [1, 2, 3], groupAt: 0 }
-    : { rows, columns: [0, 1, 2], groupAt: -1 }
+  const hasTopicsSecond = !rows.every(row => isNumber(row, 1))
+  return hasGroups && hasTopicsSecond ? { rows, columns: [1, 2, 3], groupAt: 0 } : { rows, columns: [0, 1, 2], groupAt: -1 }
 }
 
+/** Also matches a line such as `sep=;`, which tells Excel the separator. */
 const isComment = ({ cells: [first] }: CsvRow): boolean => /^\s*(#|sep=.$)/.test(first?.text ?? '')
 
 function readOffsets({ rows, columns }: Table): ParsedOffsets {
@@ -122,11 +127,11 @@ const isTotal = ([topic, , offset]: readonly (string | undefined)[], above: read
 function parseOffsetRow([topic, partition, offset]: readonly (string | undefined)[]): OffsetRow | string {
   if (topic === undefined || partition === undefined || offset === undefined) return words.lineShape
   if (!/^[A-Za-z0-9._-]{1,249}$/.test(topic)) return words.notTopic(topic)
-  const number = parseNumberCell(partition).value
-  const { value: at, ambiguity } = parseNumberCell(offset)
-  if (number === undefined || number > 1_000_000) return words.notPartition(partition)
-  if (at === undefined) return ambiguity ?? words.notOffset(offset)
-  return { topic, partition: number, offset: at }
+  const partitionNumber = parseNumberCell(partition).value
+  const { value: offsetNumber, ambiguity } = parseNumberCell(offset)
+  if (partitionNumber === undefined || partitionNumber > 1_000_000) return words.notPartition(partition)
+  if (offsetNumber === undefined) return ambiguity ?? words.notOffset(offset)
+  return { topic, partition: partitionNumber, offset: offsetNumber }
 }
 
 function isNumberCell(text: string): boolean {

@@ -24,7 +24,11 @@ const numberColumn = (id: 'from' | 'to' | 'lagAfter', title: string): Column<Res
   render: row => (row[id] === null ? <span className="muted">{words.none}</span> : formatCount(row[id])),
 })
 
-export const formatSigned = (delta: number): string => `${delta > 0 ? '+' : delta < 0 ? '−' : ''}${formatCount(Math.abs(delta))}`
+export function formatSigned(delta: number): string {
+  const count = formatCount(Math.abs(delta))
+  if (delta > 0) return `+${count}`
+  return delta < 0 ? `−${count}` : count
+}
 
 const columns: readonly Column<ResetRow>[] = [
   { id: 'topic', title: texts.partitions.topic, widthPx: 130, grows: true, mono: true, value: ({ topic }) => topic },

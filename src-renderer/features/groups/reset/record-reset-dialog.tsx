@@ -29,14 +29,15 @@ function OpenDialog({ request }: { readonly request: RecordReset }) {
   const { groups, incomplete } = consumers.data ?? {}
   const [choices] = useDecoderChoices(connection, topic)
   const record = useCall('records.detail', { connection, topic, partition, offset, valueDecoder: choices.value })
+  // Skipping needs to know whether the previous offset is a transaction marker.
   const needsPrevious = kind === 'skip' && offset > 0
   const previous = useCall('records.detail', needsPrevious ? { connection, topic, partition, offset: offset - 1 } : null)
   const isReady = !needsPrevious || previous.data !== undefined || previous.failure !== undefined
   const move = { ...request, transaction: record.data?.transaction, followsMarker: Boolean(previous.data?.control) }
   const [group, setGroup] = useState(request.group)
   // The inferred group is stored, so that a later response cannot replace it.
-  const inferred =
-    group === undefined && groups !== undefined && incomplete === undefined && isReady ? inferGroup(move, groups) : undefined
+  const canInfer = group === undefined && groups !== undefined && incomplete === undefined && isReady
+  const inferred = canInfer ? inferGroup(move, groups) : undefined
   if (inferred !== undefined) setGroup(inferred)
   const detail = useGroupDetail(connection, group)
   const target = { kind: 'offset', offset: targetOffset(request) } as const
@@ -72,9 +73,11 @@ function OpenDialog({ request }: { readonly request: RecordReset }) {
   )
 }
 
+const formatValue = ({ value }: RecordDetail): string => (value === null ? 'null' : (value.text ?? value.failure ?? ''))
+
 /** Shows the start of the value, so that the user can recognize the record. */
 function RecordPreview({ record: { data, failure } }: { readonly record: CallState<RecordDetail> }) {
-  const text = data && (data.value === null ? 'null' : (data.value.text ?? data.value.failure ?? '')).slice(0, previewCharsMax)
+  const text = data && formatValue(data).slice(0, previewCharsMax)
   return (
     <div className={styles.choice}>
       <span className={styles.choiceName}>{words.value}</span>
@@ -93,10 +96,10 @@ function GroupSelect(props: {
 }) {
   const { partition, offset } = props.request
   // A group id may be empty, which an option's value may not, so the values have a prefix.
-  const options = props.groups.map(it => ({
-    value: `:${it.group}`,
-    label: it.group || groupTexts.groups.emptyId,
-    hint: words.groupHint(findCommitted(it, partition), offset, isShareGroup(it)),
+  const options = props.groups.map(consumer => ({
+    value: `:${consumer.group}`,
+    label: consumer.group || groupTexts.groups.emptyId,
+    hint: words.groupHint(findCommitted(consumer, partition), offset, isShareGroup(consumer)),
   }))
   return (
     <Select

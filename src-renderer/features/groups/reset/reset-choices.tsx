@@ -106,17 +106,17 @@ function PartitionChoice({ form, onForm, partitions }: ChoiceProps) {
             checked={topicPartitions.every(it => form.partitions.has(partitionKey(it)))}
             onChange={isSelected => choose(topicPartitions, isSelected)}
           />
-          {topicPartitions.map(it => (
+          {topicPartitions.map(entry => (
             <Checkbox
-              key={it.partition}
+              key={entry.partition}
               label={
                 <>
-                  <PartitionBadge partition={it.partition} />
+                  <PartitionBadge partition={entry.partition} />
                   <span className="visually-hidden">{words.partitionOf(topic)}</span>
                 </>
               }
-              checked={form.partitions.has(partitionKey(it))}
-              onChange={isSelected => choose([it], isSelected)}
+              checked={form.partitions.has(partitionKey(entry))}
+              onChange={isSelected => choose([entry], isSelected)}
             />
           ))}
         </div>
@@ -171,9 +171,9 @@ function FileField({ form, onForm, target }: FieldProps) {
     onForm({ ...form, texts: { ...form.texts, offsets: text } })
   }
   const read = async (file: File) => {
-    const text = await readTextFile(file)
-    setText('text' in text ? text.text : '')
-    if ('problem' in text) setProblem(text.problem)
+    const result = await readTextFile(file)
+    setText('text' in result ? result.text : '')
+    if ('problem' in result) setProblem(result.problem)
   }
   return (
     <div className={styles.file}>

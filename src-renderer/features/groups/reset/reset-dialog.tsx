@@ -52,12 +52,16 @@ export function ResetDialog({ connection, group, onClose }: ResetProps) {
   const nowMs = useNow(10_000)
   const isAbridged = detail.data?.abridged !== undefined
   const whole = useWholeDetail(connection, chosen.scope === 'partitions' ? detail.data : undefined)
+  // Choosing single partitions needs all of them, which an abridged detail does not have.
   const source = isAbridged && chosen.scope === 'partitions' ? whole : detail
   const partitions = detail.failure?.code === 'NOT_FOUND' ? noPartitions : source.data?.partitions
   const form = isAbridged ? chosen : applyDefaultScope(chosen, partitions)
-  const target = parseTarget(form.target, (form.target && form.texts[form.target]) ?? '', { timeZone, nowMs, group })
-  const input = useDebounced(buildPlanInput({ connection, group }, form, partitions ?? noPartitions, target) ?? null, debounceMs)
-  const title = (isShare(detail) ? words.shareTitle : words.title)(group === '' ? texts.groups.emptyId : group)
+  const typedTarget = form.target === null ? '' : (form.texts[form.target] ?? '')
+  const target = parseTarget(form.target, typedTarget, { timeZone, nowMs, group })
+  const planInput = buildPlanInput({ connection, group }, form, partitions ?? noPartitions, target)
+  const input = useDebounced(planInput ?? null, debounceMs)
+  const groupName = group === '' ? texts.groups.emptyId : group
+  const title = isShare(detail) ? words.shareTitle(groupName) : words.title(groupName)
   return (
     <ResetSteps title={title} connection={connection} detail={detail} input={input} onClose={onClose}>
       <ResetChoices connection={connection} form={form} onForm={setForm} detail={source.data} target={target} />
@@ -107,7 +111,7 @@ export function ResetSteps(props: ResetStepsProps) {
     setDone(null)
     action.clearFailure()
   }
-  const reason = input === null ? (labels?.incomplete ?? words.incomplete) : applyBlockedReason(plan, review, moves.length)
+  const reason = input === null ? (labels?.incomplete ?? words.incomplete) : findBlockedReason(plan, review, moves.length)
   const planActions = (
     <>
       <Button onClick={onClose}>{words.cancel}</Button>
@@ -144,13 +148,14 @@ export function ResetSteps(props: ResetStepsProps) {
   )
 }
 
-/** Requests a new plan at each poll that contradicts it about whether the group has members, as often happens in a crash loop. */
+/** Requests a new plan whenever a poll and the plan disagree on whether the group has members, as often happens in a crash loop. */
 function useUpdatedPlan({ data, asOfMs }: CallState<GroupDetail>, plan: CallState<ResetPlan>): void {
   // The members of an abridged detail can be older than the plan.
   const hasMembers = data === undefined || data.abridged !== undefined ? undefined : data.members.length > 0
   const isBlocked = plan.data === undefined ? undefined : plan.data.blocked !== null
   const { reload } = plan
-  const outdatedAtMs = hasMembers !== undefined && isBlocked !== undefined && hasMembers !== isBlocked ? asOfMs : null
+  const isOutdated = hasMembers !== undefined && isBlocked !== undefined && hasMembers !== isBlocked
+  const outdatedAtMs = isOutdated ? asOfMs : null
   useEffect(() => {
     if (outdatedAtMs !== null) void reload()
   }, [outdatedAtMs, reload])
@@ -158,7 +163,7 @@ function useUpdatedPlan({ data, asOfMs }: CallState<GroupDetail>, plan: CallStat
 
 type ResetAction = RunnableAction<readonly [group: string, moves: ResetResult['undo'], isUndo: boolean]>
 
-function applyBlockedReason(plan: CallState<ResetPlan>, review: PlanReview | undefined, moveCount: number): string | undefined {
+function findBlockedReason(plan: CallState<ResetPlan>, review: PlanReview | undefined, moveCount: number): string | undefined {
   if (plan.data === undefined) return plan.failure === undefined ? words.planning : plan.failure.message
   if (review?.isAllowed === false) return review.text
   if (plan.data.blocked !== null) return plan.data.blocked
@@ -250,7 +255,7 @@ const numberColumn = (id: 'before' | 'after', title: string): Column<OutcomeRow>
   render: row => (row[id] === null ? <span className="muted">{words.none}</span> : formatCount(row[id])),
 })
 
-const deltaOf = ({ before, after }: OutcomeRow) => (before === null || after === null ? null : after - before)
+const computeDelta = ({ before, after }: OutcomeRow) => (before === null || after === null ? null : after - before)
 
 const columns: readonly Column<OutcomeRow>[] = [
   { id: 'topic', title: texts.partitions.topic, widthPx: 160, grows: true, mono: true, value: ({ topic }) => topic },
@@ -269,9 +274,9 @@ const columns: readonly Column<OutcomeRow>[] = [
     widthPx: 110,
     align: 'end',
     mono: true,
-    value: deltaOf,
+    value: computeDelta,
     render: row => {
-      const delta = deltaOf(row)
+      const delta = computeDelta(row)
       return delta === null ? '—' : formatSigned(delta)
     },
   },
@@ -288,14 +293,14 @@ const columns: readonly Column<OutcomeRow>[] = [
 function ResetOutcome(props: { readonly connection: string; readonly result: ResetResult; readonly isUndo: boolean }) {
   const { result, isUndo } = props
   const failed = useMemo(() => result.rows.filter(row => row.error !== null).length, [result.rows])
-  const stays = result.rows.length - failed - result.undo.length
+  const notUndoable = result.rows.length - failed - result.undo.length
   return (
     <section aria-label={words.outcome} className={styles.plan}>
       <PausedShopBanner connection={props.connection} group={result.group} />
       <p role="status">
         {(isUndo ? words.undone : words.applied)(result.rows.length - failed)}
         {failed > 0 && <b className="bad">{words.failed(failed)}</b>}
-        {!isUndo && stays > 0 && words.notUndone(stays)}
+        {!isUndo && notUndoable > 0 && words.notUndone(notUndoable)}
       </p>
       <PartitionTable
         name={isUndo ? words.undoTable : words.resetTable}

@@ -63,6 +63,7 @@ function parseShiftTarget(typed: string): ParsedTarget {
   return { kind: 'target', target: { kind: 'shift', by }, words: words.toShift(by) }
 }
 
+/** 100 years. */
 const durationMaxMs = 3_155_760_000_000
 
 function parseDurationTarget(typed: string, { nowMs, timeZone }: TargetContext): ParsedTarget {
@@ -77,7 +78,8 @@ function parseTimeTarget(typed: string, context: TargetContext): ParsedTarget {
   const parsed = parseTime(typed, context)
   if ('problem' in parsed) return error(`${parsed.problem.charAt(0).toUpperCase()}${parsed.problem.slice(1)}.`)
   const { timestampMs, note } = parsed
-  const known = note === null ? '' : ` (${note})`
-  const description = `${formatTime(timestampMs, context.timeZone)} ${context.timeZone}, ${formatTime(timestampMs, 'UTC', 'iso')}${known}`
+  const localTime = `${formatTime(timestampMs, context.timeZone)} ${context.timeZone}`
+  const utcTime = formatTime(timestampMs, 'UTC', 'iso')
+  const description = note === null ? `${localTime}, ${utcTime}` : `${localTime}, ${utcTime} (${note})`
   return { kind: 'target', target: { kind: 'time', timestampMs }, words: description }
 }

@@ -30,10 +30,10 @@ const allRuns = ({ runs, endOffset, readableEndOffset }: PartitionFlight): reado
     ? [...runs, { firstOffset: endOffset, lastOffset: readableEndOffset - 1, state: 'available', deliveryCount: 0 }]
     : runs
 
-export type Counts = Readonly<Record<Exclude<RecordStatus, 'empty'>, number>>
+export type StatusCounts = Readonly<Record<Exclude<RecordStatus, 'empty'>, number>>
 
 /** The start offset immediately moves past a dropped record, so the drops that the leader remembers are counted too. */
-export function countByStatus(partitions: readonly PartitionFlight[]): Counts {
+export function countByStatus(partitions: readonly PartitionFlight[]): StatusCounts {
   const counts = { held: 0, waiting: 0, dropped: 0, done: 0, empty: 0 }
   for (const it of partitions) {
     for (const run of allRuns(it)) counts[statusOf(run)] += recordsIn(run)
@@ -46,7 +46,7 @@ export function countByStatus(partitions: readonly PartitionFlight[]): Counts {
   return counts
 }
 
-export interface Cell {
+export interface StripCell {
   readonly firstOffset: number
   readonly lastOffset: number
   /** The offset of the cell's most significant record. The following fields describe that record. */
@@ -64,7 +64,7 @@ const weightOf = (run: FlightRun): number => (comesBack(run) ? 5 : weights[statu
  * Builds a strip's cells, beginning at the start offset. With more in-flight records than cells, each cell covers several and shows the
  * most significant one.
  */
-export function buildCells(partition: PartitionFlight): readonly Cell[] {
+export function buildCells(partition: PartitionFlight): readonly StripCell[] {
   const { startOffset, endOffset } = partition
   const size = Math.max(1, Math.ceil((endOffset - startOffset) / cellsMax))
   const lastOffset = Math.max(endOffset, partition.readableEndOffset) - 1

@@ -6,7 +6,7 @@ import { partitionName } from '../../../common/topics/partition-name.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { PartitionBadge } from '../../../widgets/display/marks.tsx'
 import { usePaged } from '../../../widgets/layout/use-paged.tsx'
-import { type Cell, buildCells, comesBack, countByStatus, type RecordStatus } from './flight.ts'
+import { type StripCell, buildCells, comesBack, countByStatus, type RecordStatus } from './flight.ts'
 import { texts } from './texts.ts'
 import styles from './share.module.css'
 
@@ -25,10 +25,11 @@ export const countedStatuses = ['held', 'done', 'waiting', 'dropped'] as const
 /** Ensures that no state is conveyed by color alone. Available records are outlined, and acquired ones are filled. */
 export const signs: Readonly<Record<RecordStatus, string>> = { held: '', waiting: '', done: '✓', dropped: '×', empty: '·' }
 
-/** Deliberately coarse, so that the set of visible partitions doesn't change with every poll. */
+/** Ranks how busy a partition is. The ranks are coarse, so that the set of visible partitions doesn't change with every poll. */
 function rank({ flight }: PartitionStrip): number {
   if (flight === undefined) return 0
-  return flight.runs.some(comesBack) ? 3 : flight.readableEndOffset > flight.startOffset ? 2 : 1
+  if (flight.runs.some(comesBack)) return 3
+  return flight.readableEndOffset > flight.startOffset ? 2 : 1
 }
 
 /** Draws a strip of records for each partition. The table below offers the same records to keyboard users. */
@@ -45,18 +46,18 @@ export function Strips({ strips, onOpen }: { readonly strips: readonly Partition
           </Button>
         </div>
       )}
-      {shown.map(it => (
-        <div key={partitionName(it)} className={styles.strip}>
+      {shown.map(strip => (
+        <div key={partitionName(strip)} className={styles.strip}>
           <div className={styles.name}>
-            <PartitionBadge partition={it.partition} />
-            <span className="muted cut" title={it.topic}>
-              {it.topic}
+            <PartitionBadge partition={strip.partition} />
+            <span className="muted cut" title={strip.topic}>
+              {strip.topic}
             </span>
           </div>
-          {it.flight === undefined ? (
+          {strip.flight === undefined ? (
             <p className={styles.nothing}>{texts.unknown}</p>
           ) : (
-            <Cells flight={it.flight} onOpen={onOpen} />
+            <Cells flight={strip.flight} onOpen={onOpen} />
           )}
         </div>
       ))}
@@ -80,7 +81,7 @@ function Cells({ flight, onOpen }: { readonly flight: PartitionFlight; readonly 
             key={cell.firstOffset}
             data-look={cell.status}
             data-comes-back={cell.comesBack}
-            title={titleOf(cell)}
+            title={describeCell(cell)}
             onClick={() => onOpen({ topic: flight.topic, partition: flight.partition, offset: cell.offset })}
           >
             {signs[cell.status] || (cell.deliveryCount > 1 && cell.deliveryCount)}
@@ -96,5 +97,7 @@ function Cells({ flight, onOpen }: { readonly flight: PartitionFlight; readonly 
   )
 }
 
-const titleOf = ({ offset, status, deliveryCount }: Cell): string =>
-  `${formatCount(offset)}: ${texts.looks[status]}${deliveryCount === 0 ? '' : `, ${texts.delivered(deliveryCount)}`}`
+function describeCell({ offset, status, deliveryCount }: StripCell): string {
+  const state = `${formatCount(offset)}: ${texts.looks[status]}`
+  return deliveryCount === 0 ? state : `${state}, ${texts.delivered(deliveryCount)}`
+}

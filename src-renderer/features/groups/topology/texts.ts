@@ -7,8 +7,15 @@ const subtopology = (id: string) => (id === '' ? 'Application' : `Subtopology ${
 
 const formatChoice = (ids: readonly string[]) => formatList(ids, 5).replace(' and ', ' or ')
 
-const describeLag = ({ topic, partition, lag, lagMs }: GroupPartition) =>
-  `Partition ${partition} of ${topic} has a lag of ${plural(lag ?? 0, 'record')}.${lagMs === null ? '' : ` The oldest is ${formatDuration(lagMs)} old.`}`
+function describeLag({ topic, partition, lag, lagMs }: GroupPartition): string {
+  const sentence = `Partition ${partition} of ${topic} has a lag of ${plural(lag ?? 0, 'record')}.`
+  return lagMs === null ? sentence : `${sentence} The oldest is ${formatDuration(lagMs)} old.`
+}
+
+function describeRate(perSecond: number | null): string {
+  if (perSecond === null) return 'rate unknown'
+  return perSecond > 0 && perSecond < 0.1 ? formatSlowRate(perSecond) : formatRate(perSecond)
+}
 
 export const texts = {
   title: 'Topology',
@@ -47,8 +54,7 @@ export const texts = {
   dynamicSink: { name: 'Dynamic output', note: 'topic chosen per record' },
   partitions: (count: number) => plural(count, 'partition'),
   noChangelog: 'no changelog',
-  rate: (perSecond: number | null) =>
-    perSecond === null ? 'rate unknown' : perSecond > 0 && perSecond < 0.1 ? formatSlowRate(perSecond) : formatRate(perSecond),
+  rate: describeRate,
   lag: (lag: Lag) => `lag ${formatLag(lag, 'short')}`,
   activeTasks: (count: number) => plural(count, 'active task'),
   troubles: { warn: 'lagging', bad: 'source is missing' },

@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useState, type CSSProperties } from 'react'
 import { Database, Shuffle } from 'lucide-react'
-import type { StreamsTopology, Subtopology } from '../../../../src-main/contract/views/topology.ts'
+import type { StateStore, StreamsTopology, Subtopology } from '../../../../src-main/contract/views/topology.ts'
 import { curve, headPx, nodeMinPx } from '../../../charts/flow/flow-layout.ts'
 import { FlowArrows, FlowBox } from '../../../charts/flow/flow.tsx'
 import { openPage } from '../../../navigation/tabs.ts'
@@ -84,16 +84,16 @@ export function TopologyDrawing(props: DrawingProps) {
   )
 }
 
-/** Leads from one box through the gaps between to the other, in either direction. */
-function buildPath(slots: readonly (ColumnBounds & { readonly y: number })[]): string {
+type SlotBounds = ColumnBounds & { readonly y: number }
+
+/** Builds the SVG path of an arrow, which leads from one box through the gaps in the columns between to the other box. */
+function buildPath(slots: readonly SlotBounds[]): string {
   const direction = Math.sign((slots[1]?.leftPx ?? 0) - (slots[0]?.leftPx ?? 0))
-  const points = slots.map(({ leftPx, widthPx, y }, at) => {
-    const neighbor = at === 0 ? slots[1] : at === slots.length - 1 ? slots[at - 1] : undefined
-    const offsetPx = neighbor === undefined ? 0 : neighbor.y < y ? -returnOffsetPx : returnOffsetPx
-    return direction > 0
+  const points = slots.map(({ leftPx, widthPx, y }, at) =>
+    direction > 0
       ? { entry: leftPx, exit: leftPx + widthPx, y }
-      : { entry: leftPx + widthPx, exit: leftPx, y: y + offsetPx }
-  })
+      : { entry: leftPx + widthPx, exit: leftPx, y: y + findReturnOffsetPx(slots, at, y) },
+  )
   const steps = points.map(({ entry, exit, y }, at) => {
     const previous = points[at - 1]
     if (previous === undefined) return `M${exit} ${y}`
@@ -103,43 +103,71 @@ function buildPath(slots: readonly (ColumnBounds & { readonly y: number })[]): s
   return steps.join('')
 }
 
+/** Shifts both ends of an arrow that points left up or down, towards the adjacent slot. The gaps between them are not shifted. */
+function findReturnOffsetPx(slots: readonly SlotBounds[], index: number, y: number): number {
+  const isEnd = index === 0 || index === slots.length - 1
+  const neighbor = slots[index === 0 ? 1 : index - 1]
+  if (!isEnd || neighbor === undefined) return 0
+  return neighbor.y < y ? -returnOffsetPx : returnOffsetPx
+}
+
 function nameNode(node: GraphNode): string {
   if (node.kind === 'subtopology') return texts.subtopology(node.subtopology.id)
   if (node.kind === 'dynamic-sink') return texts.dynamicSink.name
   return node.kind === 'topic' ? `Topic ${node.topic}` : `Store ${node.store.name}`
 }
 
-function describeBox(node: GraphNode, { connection, group, topology, topics, trouble, selected, onSelect }: DrawingProps) {
+/** Returns the props of a node's `FlowBox`. */
+function describeBox(node: GraphNode, props: DrawingProps) {
   const fullName = nameNode(node)
-  if (node.kind === 'subtopology') {
-    const { id } = node.subtopology
-    const tone = trouble?.subtopologies.includes(id) === true ? trouble.tone : undefined
-    const taskCount = topology.tasks.filter(it => it.subtopology === id && it.role === 'active').length
-    return {
-      name: fullName,
-      fullName,
-      note: id === '' ? texts.noSubtopologies : tone === undefined ? texts.activeTasks(taskCount) : texts.troubles[tone],
-      isTopic: false,
-      isSelected: selected === id,
-      tone,
-      onOpen: () => onSelect(selected === id ? undefined : id),
-    } as const
+  switch (node.kind) {
+    case 'subtopology':
+      return { ...describeSubtopologyBox(node.subtopology, props), name: fullName, fullName, isTopic: false }
+    case 'dynamic-sink':
+      return { ...texts.dynamicSink, fullName, isTopic: true, onOpen: undefined }
+    case 'store':
+      return { ...describeStoreBox(node.store, props), fullName, isTopic: true }
+    case 'topic':
+      return { ...describeTopicBox(node.topic, props), fullName, isTopic: true }
   }
-  if (node.kind === 'dynamic-sink') return { ...texts.dynamicSink, fullName, isTopic: true, onOpen: undefined } as const
-  const isStore = node.kind === 'store'
-  const topic = isStore ? node.store.changelog : node.topic
-  const state = topic === null ? undefined : topics.get(topic)
-  const isRepartition = !isStore && topology.repartitionTopics.includes(node.topic)
+}
+
+function describeSubtopologyBox({ id }: Subtopology, { topology, trouble, selected, onSelect }: DrawingProps) {
+  const tone = trouble?.subtopologies.includes(id) === true ? trouble.tone : undefined
+  const taskCount = topology.tasks.filter(task => task.subtopology === id && task.role === 'active').length
+  const status = tone === undefined ? texts.activeTasks(taskCount) : texts.troubles[tone]
   return {
-    name: isStore ? shortenStoreName(node.store.name) : isRepartition ? shortenRepartitionTopic(group, node.topic) : node.topic,
-    fullName,
-    note: topic === null ? texts.noChangelog : describeTopic(topology, state, isStore ? node.store : undefined),
-    icon: isStore ? <Database size={12} aria-hidden /> : isRepartition && <Shuffle size={12} aria-hidden />,
-    isTopic: true,
-    tone: !isStore && trouble?.topics.includes(node.topic) === true ? trouble.tone : undefined,
-    onOpen:
-      state === undefined || state.isMissing
-        ? undefined
-        : () => openPage({ kind: 'topic', connection, topic: state.name, view: isStore ? 'keys' : 'messages' }),
-  } as const
+    note: id === '' ? texts.noSubtopologies : status,
+    isSelected: selected === id,
+    tone,
+    onOpen: () => onSelect(selected === id ? undefined : id),
+  }
+}
+
+function describeStoreBox(store: StateStore, { connection, topology, topics }: DrawingProps) {
+  const changelog = store.changelog === null ? undefined : topics.get(store.changelog)
+  return {
+    name: shortenStoreName(store.name),
+    note: store.changelog === null ? texts.noChangelog : describeTopic(topology, changelog, store),
+    icon: <Database size={12} aria-hidden />,
+    onOpen: createTopicOpener(connection, changelog, 'keys'),
+  }
+}
+
+function describeTopicBox(topic: string, { connection, group, topology, topics, trouble }: DrawingProps) {
+  const state = topics.get(topic)
+  const isRepartition = topology.repartitionTopics.includes(topic)
+  return {
+    name: isRepartition ? shortenRepartitionTopic(group, topic) : topic,
+    note: describeTopic(topology, state),
+    icon: isRepartition && <Shuffle size={12} aria-hidden />,
+    tone: trouble?.topics.includes(topic) === true ? trouble.tone : undefined,
+    onOpen: createTopicOpener(connection, state, 'messages'),
+  }
+}
+
+/** Undefined for a topic that is unknown or does not exist. */
+function createTopicOpener(connection: string, state: TopologyTopicState | undefined, view: 'keys' | 'messages') {
+  if (state === undefined || state.isMissing) return undefined
+  return () => openPage({ kind: 'topic', connection, topic: state.name, view })
 }

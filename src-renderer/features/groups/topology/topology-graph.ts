@@ -29,12 +29,11 @@ const listTopics = ({ sources, sinks }: Subtopology): string[] => [...sources, .
 /** Chooses the subtopologies to draw: the selected one, those nearest to it, and then the following ones. */
 export function chooseDrawn(all: readonly Subtopology[], selected: string | undefined): Subtopology[] {
   const sorted = all.toSorted((one, other) => compareIds(one.id, other.id))
-  const start = Math.max(
-    0,
-    sorted.findIndex(it => it.id === selected),
-  )
+  const selectedIndex = sorted.findIndex(({ id }) => id === selected)
+  const start = Math.max(0, selectedIndex)
   const chosen = new Set<Subtopology>()
-  for (const first of [...sorted.slice(start), ...sorted.slice(0, start).reverse()]) {
+  const candidates = [...sorted.slice(start), ...sorted.slice(0, start).reverse()]
+  for (const first of candidates) {
     // A set's iterator also visits what is added meanwhile, which makes this a breadth-first search.
     const reached = new Set([first])
     for (const next of reached) {
@@ -64,6 +63,7 @@ export function sortByFlow<Step>(steps: readonly Step[], feeds: (from: Step, to:
 /** Builds the boxes and arrows. Each topic appears once, so an arrow that closes a cycle points left. */
 export function buildGraph(subtopologies: readonly Subtopology[], globalStores: readonly StateStore[] = []): Graph {
   const nodes = new Map<string, GraphNode>()
+  // Nodes are compared by identity, so all edges of a topic or global store must use the same object.
   const share = (node: GraphNode): GraphNode => {
     const shared = nodes.get(node.id) ?? node
     nodes.set(node.id, shared)
@@ -72,7 +72,8 @@ export function buildGraph(subtopologies: readonly Subtopology[], globalStores: 
   const shareTopic = (topic: string) => share(toTopicNode(topic))
   const steps: GraphNode[] = []
   const edges: GraphEdge[] = []
-  for (const subtopology of sortByFlow(subtopologies, (from, to) => from.sinks.some(it => to.sources.includes(it.topic)))) {
+  const feeds = (from: Subtopology, to: Subtopology) => from.sinks.some(sink => to.sources.includes(sink.topic))
+  for (const subtopology of sortByFlow(subtopologies, feeds)) {
     const { id, sources, sinks, stores, hasDynamicSink } = subtopology
     const node: GraphNode = { id: `subtopology ${id}`, kind: 'subtopology', subtopology }
     steps.push(node)
@@ -90,29 +91,42 @@ export function buildGraph(subtopologies: readonly Subtopology[], globalStores: 
 
 /** Puts the other boxes between the subtopologies, so that as few arrows as possible point backwards. */
 function sortNodes(steps: readonly GraphNode[], edges: readonly GraphEdge[]): GraphNode[] {
-  const findRank = (node: GraphNode): number => {
-    if (node.kind === 'subtopology') return steps.indexOf(node)
-    const producers = edges.filter(it => it.to === node).map(it => steps.indexOf(it.from))
-    const firstConsumer = Math.min(...edges.filter(it => it.from === node).map(it => steps.indexOf(it.to)))
-    const earlier = producers.filter(it => it < firstConsumer)
-    if (earlier.length > 0) return Math.max(...earlier) + 0.5
-    return firstConsumer + (producers.some(it => it > firstConsumer) ? 0.5 : -0.5)
-  }
   const nodes = new Set([...steps, ...edges.flatMap(it => [it.from, it.to])])
   return [...nodes]
-    .map(node => ({ node, rank: findRank(node) }))
+    .map(node => ({ node, rank: rankNode(node, steps, edges) }))
     .sort((one, other) => one.rank - other.rank)
     .map(it => it.node)
 }
 
-/** Each box is one column right of its earlier neighbors. An input without any moves up to its consumer. */
+/** A subtopology's rank is its index in `steps`. Any other box ranks half a step before or after a subtopology. */
+function rankNode(node: GraphNode, steps: readonly GraphNode[], edges: readonly GraphEdge[]): number {
+  if (node.kind === 'subtopology') return steps.indexOf(node)
+  const producers = edges.filter(({ to }) => to === node).map(({ from }) => steps.indexOf(from))
+  const consumers = edges.filter(({ from }) => from === node).map(({ to }) => steps.indexOf(to))
+  const firstConsumer = Math.min(...consumers)
+  const earlierProducers = producers.filter(rank => rank < firstConsumer)
+  if (earlierProducers.length > 0) return Math.max(...earlierProducers) + 0.5
+  const closesCycle = producers.some(rank => rank > firstConsumer)
+  return closesCycle ? firstConsumer + 0.5 : firstConsumer - 0.5
+}
+
+function listNeighbors(node: GraphNode, edges: readonly GraphEdge[]): GraphNode[] {
+  return edges.filter(({ from, to }) => from === node || to === node).map(({ from, to }) => (from === node ? to : from))
+}
+
+/** Puts each box one column to the right of its earlier neighbors. Then moves each pure input next to its first consumer. */
 function assignColumns(sorted: readonly GraphNode[], edges: readonly GraphEdge[]): Map<GraphNode, number> {
-  const listNeighbors = (node: GraphNode) => edges.flatMap(({ from, to }) => (from === node ? [to] : to === node ? [from] : []))
   const columns = new Map<GraphNode, number>()
-  for (const node of sorted) columns.set(node, 1 + Math.max(-1, ...listNeighbors(node).map(it => columns.get(it) ?? -1)))
-  for (const node of sorted)
-    if (node.kind !== 'subtopology' && columns.get(node) === 0)
-      columns.set(node, Math.min(...listNeighbors(node).map(it => columns.get(it) ?? 1)) - 1)
+  for (const node of sorted) {
+    const earlierColumns = listNeighbors(node, edges).map(neighbor => columns.get(neighbor) ?? -1)
+    columns.set(node, Math.max(-1, ...earlierColumns) + 1)
+  }
+  for (const node of sorted) {
+    const isInput = node.kind !== 'subtopology' && columns.get(node) === 0
+    if (!isInput) continue
+    const consumerColumns = listNeighbors(node, edges).map(neighbor => columns.get(neighbor) ?? 1)
+    columns.set(node, Math.min(...consumerColumns) - 1)
+  }
   return columns
 }
 

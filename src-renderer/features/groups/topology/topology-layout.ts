@@ -20,30 +20,46 @@ export interface TopologyLayout {
 /** Lays out each connected part below the previous one. The layout does not depend on rates or lag, so nothing moves when they change. */
 export function layoutTopology({ columns, edges }: Graph): TopologyLayout {
   const boxes = new Map([...columns].map(([node, column]): [GraphNode, Slot] => [node, { node, column }]))
-  const routes = edges.map(edge => {
-    const from = boxes.get(edge.from) as Slot
-    const to = boxes.get(edge.to) as Slot
-    const gaps = Array.from({ length: Math.abs(to.column - from.column) - 1 }, (_, at) => ({
-      node: undefined,
-      column: from.column + (at + 1) * Math.sign(to.column - from.column),
-    }))
-    return { edge, slots: [from, ...gaps, to] }
-  })
-  const neighbors = new Map<Slot, Slot[]>()
-  for (const { slots } of routes)
-    for (const [at, slot] of slots.entries())
-      neighbors.set(slot, [...(neighbors.get(slot) ?? []), ...slots.filter((_, other) => Math.abs(other - at) === 1)])
+  const routes = edges.map(edge => ({ edge, slots: listSlots(boxes.get(edge.from) as Slot, boxes.get(edge.to) as Slot) }))
+  const neighbors = indexNeighbors(routes)
   const centers = new Map<Slot, number>()
   let topPx = 0
   for (const first of boxes.values()) {
     if (centers.has(first)) continue
-    const part = new Set([first])
-    for (const slot of part) for (const other of neighbors.get(slot) ?? []) part.add(other)
-    const { positions, heightPx } = layoutPart([...part], neighbors)
+    const { positions, heightPx } = layoutPart(findConnected(first, neighbors), neighbors)
     for (const [slot, centerPx] of positions) centers.set(slot, topPx + centerPx)
     topPx += heightPx + gapPx
   }
   return { centers, routes, columnCount: 1 + Math.max(0, ...columns.values()), heightPx: Math.max(0, topPx - gapPx) }
+}
+
+/** Returns the two boxes of an arrow, with a gap in each column between them. */
+function listSlots(from: Slot, to: Slot): Slot[] {
+  const direction = Math.sign(to.column - from.column)
+  const gapCount = Math.abs(to.column - from.column) - 1
+  const gaps = Array.from({ length: gapCount }, (_, at) => ({ node: undefined, column: from.column + (at + 1) * direction }))
+  return [from, ...gaps, to]
+}
+
+type Neighbors = ReadonlyMap<Slot, readonly Slot[]>
+
+/** Maps each slot to the slots directly before and after it on any route. */
+function indexNeighbors(routes: TopologyLayout['routes']): Neighbors {
+  const neighbors = new Map<Slot, Slot[]>()
+  for (const { slots } of routes) {
+    for (const [at, slot] of slots.entries()) {
+      const adjacent = [slots[at - 1], slots[at + 1]].filter(other => other !== undefined)
+      neighbors.set(slot, [...(neighbors.get(slot) ?? []), ...adjacent])
+    }
+  }
+  return neighbors
+}
+
+function findConnected(first: Slot, neighbors: Neighbors): Slot[] {
+  const connected = new Set([first])
+  // A set's iterator also visits what is added meanwhile.
+  for (const slot of connected) for (const other of neighbors.get(slot) ?? []) connected.add(other)
+  return [...connected]
 }
 
 /** A drawing that does not fit with the narrowest boxes scrolls sideways. */
@@ -58,9 +74,10 @@ export interface ColumnBounds {
   readonly widthPx: number
 }
 
-/** Gives the width to the columns of topics and stores, whose names are long. */
+/** Spare width goes to the columns of topics and stores first, because their names are long, and then to the arrows. */
 export function sizeColumns({ centers, columnCount }: TopologyLayout, framePx: number): ColumnBounds[] {
-  const wide = new Set([...centers.keys()].filter(it => it.node && it.node.kind !== 'subtopology').map(it => it.column))
+  const wideSlots = [...centers.keys()].filter(({ node }) => node !== undefined && node.kind !== 'subtopology')
+  const wide = new Set(wideSlots.map(slot => slot.column))
   const freePx = framePx - (columnCount - wide.size) * subtopologyPx
   const clamp = (px: number, minPx: number, maxPx: number) => Math.floor(Math.min(maxPx, Math.max(minPx, px)))
   const boxPx = clamp((freePx - (columnCount - 1) * arrowMinPx) / Math.max(1, wide.size), boxMinPx, boxMaxPx)
@@ -76,7 +93,7 @@ export function sizeColumns({ centers, columnCount }: TopologyLayout, framePx: n
 const heightOf = ({ node }: Slot): number => (node === undefined ? 0 : nodeMinPx)
 
 /** Sweeps right, left and right again, and moves each slot towards the mean of its neighbors in the previous column. */
-function layoutPart(part: readonly Slot[], neighbors: ReadonlyMap<Slot, readonly Slot[]>) {
+function layoutPart(part: readonly Slot[], neighbors: Neighbors) {
   const sorted = part.toSorted((one, other) => one.column - other.column)
   const columns = [...groupedBy(sorted, it => it.column).values()]
   const heightPx = Math.max(...columns.map(column => neededPx(column.map(heightOf))))
@@ -88,8 +105,8 @@ function layoutPart(part: readonly Slot[], neighbors: ReadonlyMap<Slot, readonly
         return previous.length > 0 ? meanOf(previous, positions) : (positions.get(slot) ?? heightPx / 2)
       }
       column.sort((one, other) => idealCenterOf(one) - idealCenterOf(other))
-      for (const it of stackColumn(column, { heightOf, idealCenterOf, heightPx }))
-        positions.set(it.node, it.topPx + it.heightPx / 2)
+      const stacked = stackColumn(column, { heightOf, idealCenterOf, heightPx })
+      for (const box of stacked) positions.set(box.node, box.topPx + box.heightPx / 2)
     }
   return { positions: columns.flat().map(slot => [slot, positions.get(slot) ?? 0] as const), heightPx }
 }

@@ -27,7 +27,10 @@ export function describeTopic(topology: StreamsTopology, state: TopologyTopicSta
   const rate = state.isMissing ? texts.notFound : texts.rate(state.perSecond)
   const candidates = topology.unattributed?.find(it => it.topic === state.name)?.candidates
   if (candidates !== undefined && state.lag === undefined) return `${rate} · ${texts.candidates(candidates)}`
-  if (store !== undefined) return !topology.isInferred && topology.otherStores.includes(store) ? `${state.name} · ${rate}` : rate
+  if (store !== undefined) {
+    const isGlobalStore = !topology.isInferred && topology.otherStores.includes(store)
+    return isGlobalStore ? `${state.name} · ${rate}` : rate
+  }
   if (state.isMissing || state.lag === undefined) return rate
   const count = topology.tasks.length === 0 ? state.partitionCount : null
   return `${count === null ? rate : texts.partitions(count)} · ${texts.lag(state.lag)}`
@@ -71,7 +74,7 @@ export function findMissingSources(topology: StreamsTopology): Trouble | undefin
   return { tone: 'bad', ...texts.missing(topics), topics, subtopologies: findConsumers(topology, topics) }
 }
 
-/** Streams commits every 30 s by default, and the diagnosis needs several commits to learn that. */
+/** A time lag up to this is normal: Streams commits every 30 s by default, which the diagnosis learns only after several commits. */
 const usualLagMs = 35_000
 
 /** A subtopology stands out if its records have waited this many times as long as those of any other. */
@@ -87,12 +90,16 @@ export function findBottleneck(
   keepingUp: readonly string[],
 ): Trouble | undefined {
   const awaitingCommit = new Set(keepingUp)
-  const lagging = partitions.filter(it => it.memberId !== null && (it.lag ?? 0) > 0 && !awaitingCommit.has(partitionName(it)))
-  const overdue = lagging.filter(it => it.lagMs === null || it.lagMs > usualLagMs)
-  const by = overdue.every(it => it.lagMs !== null) ? 'lagMs' : 'lag'
-  const [worst] = overdue.sort((one, other) => (other[by] ?? 0) - (one[by] ?? 0))
+  const isLagging = (partition: GroupPartition) =>
+    partition.memberId !== null && (partition.lag ?? 0) > 0 && !awaitingCommit.has(partitionName(partition))
+  const lagging = partitions.filter(isLagging)
+  const overdue = lagging.filter(({ lagMs }) => lagMs === null || lagMs > usualLagMs)
+  const areAgesKnown = overdue.every(({ lagMs }) => lagMs !== null)
+  const measure = ({ lag, lagMs }: GroupPartition) => (areAgesKnown ? lagMs : lag) ?? 0
+  const [worst] = overdue.sort((one, other) => measure(other) - measure(one))
   if (worst === undefined) return undefined
-  const rivals = (by === 'lag' ? overdue : lagging).filter(it => standOutFactor * (it[by] ?? 0) > (worst[by] ?? 0))
+  const comparable = areAgesKnown ? lagging : overdue
+  const rivals = comparable.filter(partition => standOutFactor * measure(partition) > measure(worst))
   const topics = [...new Set(rivals.map(it => it.topic))]
   const subtopologies = findConsumers(topology, topics)
   const [id] = subtopologies

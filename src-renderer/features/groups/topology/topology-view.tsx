@@ -56,7 +56,8 @@ function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps
   }
   const verdict = diagnosis && { ...diagnosis.verdict, note: diagnosis.verdict.rest }
   // A problem such as a lost member is the cause of the lag, so it must not be hidden behind it.
-  const head = trouble?.tone === 'warn' && verdict?.tone === 'bad' ? verdict : (trouble ?? verdict)
+  const isVerdictWorse = trouble?.tone === 'warn' && verdict?.tone === 'bad'
+  const head = isVerdictWorse ? verdict : (trouble ?? verdict)
   return (
     <Scroll>
       <StableHeight>{head !== undefined && <PageHead tone={head.tone} main={head.main} rest="" note={head.note} />}</StableHeight>
@@ -98,11 +99,12 @@ function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps
 function explainDrawing(topology: StreamsTopology, group: string): string {
   const { subtopologies, repartitionTopics, unattributed = [], isInferred, isObserved = false, rateWindowMs } = topology
   const hasProcessors = subtopologies.some(it => it.processors.length > 0)
+  const processorsNote = hasProcessors ? texts.processorsHint : texts.noProcessors
   return [
     ...unattributed
       .filter(it => repartitionTopics.includes(it.topic))
       .map(it => texts.unknownProducer(shortenRepartitionTopic(group, it.topic), it.candidates)),
-    isInferred ? texts.inferred(isObserved) : hasProcessors ? texts.processorsHint : texts.noProcessors,
+    isInferred ? texts.inferred(isObserved) : processorsNote,
     ...(rateWindowMs === undefined ? [] : [texts.rateWindow(rateWindowMs)]),
   ].join(' ')
 }

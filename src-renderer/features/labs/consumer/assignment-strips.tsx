@@ -3,7 +3,7 @@ import { useLatestValue } from '../../../bridge/use-latest-value.ts'
 import { Sparkline } from '../../../charts/sparkline.tsx'
 import { prefersReducedMotion } from '../../../widgets/layout/reduced-motion.ts'
 import styles from './consumer-lab.module.css'
-import { stripMs, type RunHistory, type Period } from './run-history.ts'
+import { stripMs, type RunHistory, type OwnershipPeriod } from './run-history.ts'
 import { memberColour } from './stage-layout.ts'
 import { labMemberName, texts } from './texts.ts'
 
@@ -81,14 +81,14 @@ const namedGapMs = 3_000
 const namedPx = 22
 
 /** A member's name scrolls out of view with the start of its period, so it is repeated at the left edge. */
-function nameAtEdge(strip: readonly Period[], edgeMs: number): string {
+function nameAtEdge(strip: readonly OwnershipPeriod[], edgeMs: number): string {
   const member = strip.find(
     ({ fromMs, toMs }) => fromMs < edgeMs - namedGapMs && (toMs ?? Infinity) > edgeMs + namedGapMs,
   )?.member
   return member === undefined || member === null ? '' : labMemberName(member)
 }
 
-function labelPeriod({ fromMs, toMs, member }: Period): string {
+function labelPeriod({ fromMs, toMs, member }: OwnershipPeriod): string {
   if (member !== null) return labMemberName(member)
   return toMs !== null && toMs - fromMs >= namedGapMs ? texts.gap(toMs - fromMs) : ''
 }
@@ -99,7 +99,7 @@ const Lane = memo(
     originMs,
     hasNames,
   }: {
-    readonly strip: readonly Period[]
+    readonly strip: readonly OwnershipPeriod[]
     readonly originMs: number
     readonly hasNames: boolean
   }) => (

@@ -7,7 +7,7 @@ const newsMax = 40
 const pointEveryMs = 500
 
 /** A period during which a partition was consumed by one member, or by none. */
-export interface Period {
+export interface OwnershipPeriod {
   readonly fromMs: number
   /** Null while the period is ongoing. */
   readonly toMs: number | null
@@ -19,7 +19,7 @@ export interface RunHistory {
   /** The latest item from the stream. */
   readonly item: ConsumerLabItem
   /** Each partition's periods, in time order. Unchanged strips keep their identity, so that they don't re-render. */
-  readonly strips: readonly (readonly Period[])[]
+  readonly strips: readonly (readonly OwnershipPeriod[])[]
   /** The total lag over the last minute, sampled twice a second. */
   readonly lag: readonly ChartPoint[]
   /** Newest first. */
@@ -43,14 +43,14 @@ function withLag(points: RunHistory['lag'], { atMs, partitions }: ConsumerLabIte
 }
 
 function applyChanges(strips: RunHistory['strips'], changes: readonly OwnerChange[], nowMs: number): RunHistory['strips'] {
-  const isInView = ({ toMs }: Period) => toMs === null || toMs >= nowMs - 2 * stripMs
+  const isInView = ({ toMs }: OwnershipPeriod) => toMs === null || toMs >= nowMs - 2 * stripMs
   return strips.map((strip, partition) => {
     const own = changes.filter(change => change.partition === partition)
     return own.length === 0 ? strip : own.reduce(withChange, strip).filter(isInView)
   })
 }
 
-function withChange(strip: readonly Period[], { atMs, member }: OwnerChange): readonly Period[] {
+function withChange(strip: readonly OwnershipPeriod[], { atMs, member }: OwnerChange): readonly OwnershipPeriod[] {
   const last = strip.at(-1)
   if (last === undefined) return [{ fromMs: atMs, toMs: null, member }]
   if (last.member === member) return strip

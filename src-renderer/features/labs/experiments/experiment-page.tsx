@@ -16,7 +16,7 @@ import { Outcomes } from './outcomes.tsx'
 import { Prediction } from './prediction.tsx'
 import { texts } from './texts.ts'
 import { StepTimeline } from './timeline.tsx'
-import { useRuns, type Run } from './use-runs.ts'
+import { useRuns, type ExperimentRun } from './use-runs.ts'
 
 interface PageProps {
   readonly experiment: ExperimentView
@@ -120,7 +120,7 @@ function usePrediction(
 
 interface HeadProps {
   readonly experiment: ExperimentView
-  readonly latest: Run | undefined
+  readonly latest: ExperimentRun | undefined
   readonly isBusy: boolean
   readonly predicted: string | undefined
   readonly answer: ExperimentOutcome | undefined
@@ -185,7 +185,7 @@ interface Playback {
   skip(): void
 }
 
-function usePlayback(run: Run | undefined): Playback {
+function usePlayback(run: ExperimentRun | undefined): Playback {
   const [{ id, shown }, setShown] = useState({ id: 0, shown: 0 })
   const count = run?.steps.length ?? 0
   const runId = run?.id ?? 0

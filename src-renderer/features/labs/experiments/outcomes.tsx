@@ -4,12 +4,12 @@ import { Button } from '../../../widgets/controls/button.tsx'
 import styles from './experiment-page.module.css'
 import { PictureView } from './picture.tsx'
 import { texts } from './texts.ts'
-import type { Run } from './use-runs.ts'
+import type { ExperimentRun } from './use-runs.ts'
 
 interface OutcomesProps {
   readonly experiment: ExperimentView
   /** Newest last. */
-  readonly runs: readonly Run[]
+  readonly runs: readonly ExperimentRun[]
   /** The variants that are being run one after another. */
   readonly series: readonly number[]
   /** The step of the latest run whose picture is shown. */
@@ -71,7 +71,7 @@ export function Outcomes({ experiment, runs, series, step, isBusy, onRun }: Outc
   )
 }
 
-function describeState(run: Run | undefined, isInSeries: boolean): string {
+function describeState(run: ExperimentRun | undefined, isInSeries: boolean): string {
   if (run === undefined) return isInSeries ? texts.states.waiting : texts.states.none
   if (run.failure !== undefined) return texts.states.failed
   return run.state === 'stopped' ? texts.states.stopped : texts.states.running

@@ -8,7 +8,7 @@ export interface TimedStep extends ExperimentStep {
   readonly atMs: number
 }
 
-export interface Run {
+export interface ExperimentRun {
   readonly id: number
   readonly variant: number
   readonly steps: readonly TimedStep[]
@@ -19,7 +19,7 @@ export interface Run {
 
 /** Tracks the latest run of each variant, newest last. Closing the page stops the active run. */
 export function useRuns(experiment: string) {
-  const [runs, setRuns] = useState<readonly Run[]>([])
+  const [runs, setRuns] = useState<readonly ExperimentRun[]>([])
   /** The variants that are being run one after another; empty in between. */
   const [series, setSeries] = useState<readonly number[]>([])
   const abort = useRef<AbortController | undefined>(undefined)
@@ -35,7 +35,8 @@ export function useRuns(experiment: string) {
       for (const variant of variants) {
         const id = (lastId.current += 1)
         setRuns(all => [...all, { id, variant, steps: [], state: 'running' }])
-        const update = (next: (run: Run) => Run) => setRuns(all => all.map(run => (run.id === id ? next(run) : run)))
+        const update = (next: (run: ExperimentRun) => ExperimentRun) =>
+          setRuns(all => all.map(run => (run.id === id ? next(run) : run)))
         if (!(await followRun({ experiment, variant }, controller.signal, update))) break
       }
       if (abort.current === controller) setSeries([])
@@ -50,7 +51,7 @@ export function useRuns(experiment: string) {
 async function followRun(
   request: InputOf<'labs.runExperiment'>,
   signal: AbortSignal,
-  update: (next: (run: Run) => Run) => void,
+  update: (next: (run: ExperimentRun) => ExperimentRun) => void,
 ): Promise<boolean> {
   try {
     for await (const item of bridge.stream('labs.runExperiment', request, signal)) update(run => withItem(run, item))
@@ -63,7 +64,7 @@ async function followRun(
   }
 }
 
-function withItem(run: Run, item: ExperimentItem): Run {
+function withItem(run: ExperimentRun, item: ExperimentItem): ExperimentRun {
   if (item.kind === 'outcome') return { ...run, state: 'ended', outcome: item }
   return { ...run, steps: [...run.steps, item] }
 }

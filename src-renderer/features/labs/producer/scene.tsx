@@ -219,11 +219,11 @@ function Requests(props: { readonly brokerId: number; readonly inFlight: readonl
   return (
     <g role="img" aria-label={texts.inFlight(brokerId, count)}>
       {Array.from({ length: cells }, (_, index) => {
-        const place = { x: from + index * betweenCells, y: y - cellSize / 2, width: cellSize, height: cellSize, rx: 3 }
+        const bounds = { x: from + index * betweenCells, y: y - cellSize / 2, width: cellSize, height: cellSize, rx: 3 }
         return (
           <g key={`${index}`}>
-            <rect {...place} className={styles.cell} />
-            <rect {...place} className={styles.busy} style={{ opacity: busy[index] ?? 0 }} />
+            <rect {...bounds} className={styles.cell} />
+            <rect {...bounds} className={styles.busy} style={{ opacity: busy[index] ?? 0 }} />
           </g>
         )
       })}

@@ -30,7 +30,7 @@ const busySettings: ProducerLabInput = {
 export const presets = {
   slow: slowSettings,
   hurried: { ...busySettings, lingerMs: 0 },
-  patient: { ...busySettings, lingerMs: 100 },
+  lingering: { ...busySettings, lingerMs: 100 },
   distant: { ...busySettings, recordsPerSecond: 1_000, batchSize: 2_000, inFlightMax: 1, answerDelayMs: 100 },
 } as const satisfies Record<string, ProducerLabInput>
 export type Preset = keyof typeof presets

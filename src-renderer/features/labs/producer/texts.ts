@@ -33,7 +33,7 @@ export const texts = {
       'Send immediately',
       'With linger.ms=0 batches are sent as soon as possible: many requests, with few records in each.',
     ],
-    patient: ['Linger', 'With linger.ms=100 batches have time to fill: fewer, fuller requests.'],
+    lingering: ['Linger', 'With linger.ms=100 batches have time to fill: fewer, fuller requests.'],
     distant: ['High latency', 'With one request in flight to each broker, batches queue up. Allow more.'],
   },
 

@@ -45,7 +45,8 @@ export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDia
   const { failure } = useStream('records.compare', input, onItem, undefined, { whileHidden: true })
   const isRunning = input !== null && failure === undefined
   const isQueryInvalid = filter === null && form.query.text.trim() !== ''
-  const reason = form.topic === '' ? words.needsTopic : isQueryInvalid ? words.badQuery : undefined
+  const queryProblem = isQueryInvalid ? words.badQuery : undefined
+  const reason = form.topic === '' ? words.needsTopic : queryProblem
   function start(chosen: Form): void {
     if (reason !== undefined) return
     const { comparesContent, isSettled } = chosen

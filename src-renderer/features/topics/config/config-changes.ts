@@ -24,7 +24,9 @@ export function listChanges(entries: readonly ConfigEntryView[], changes: Config
 
 /** Setting the value that a topic already inherits counts as a change, because the topic then stops following the inherited value. */
 function isChange(entry: ConfigEntryView, change: string | null): boolean {
-  return change === null ? entry.source === 'topic' : entry.source !== 'topic' || entry.value !== change
+  const isSetOnTopic = entry.source === 'topic'
+  if (change === null) return isSetOnTopic
+  return !isSetOnTopic || entry.value !== change
 }
 
 /** Builds the input for `topics.alterConfig`. */
@@ -36,12 +38,14 @@ export function buildAlterInput(lines: readonly ChangeLine[]): { set: Record<str
 
 /** Returns the properties that don't have their new value yet. */
 export function findUnapplied(entries: readonly ConfigEntryView[], lines: readonly ChangeLine[]): string[] {
-  return lines
-    .filter(line => {
-      const entry = entries.find(one => one.name === line.name)
-      return line.isReset ? entry?.source === 'topic' : entry === undefined || !(entry.sensitive || hasValue(entry, line.after))
-    })
-    .map(line => line.name)
+  const findEntry = (name: string) => entries.find(entry => entry.name === name)
+  return lines.filter(line => !isApplied(line, findEntry(line.name))).map(line => line.name)
+}
+
+/** Brokers hide a sensitive value, so it is assumed to be applied. */
+function isApplied(line: ChangeLine, entry: ConfigEntryView | undefined): boolean {
+  if (line.isReset) return entry?.source !== 'topic'
+  return entry !== undefined && (entry.sensitive || hasValue(entry, line.after))
 }
 
 /** Brokers report the parsed form of a value, such as `1.0E-4` for `0.0001`. */

@@ -102,24 +102,24 @@ export const hasErrors = (errors: FormErrors): boolean =>
   Object.keys(errors.configs).length > 0
 
 /** Presets for common kinds of topics. Each sets only what differs from the cluster's defaults. */
-export const presets = {
+export const topicPresets = {
   events: {},
   table: { 'cleanup.policy': 'compact' },
   // Brokers delete only whole segments, and by default a segment spans seven days.
   brief: { 'cleanup.policy': 'delete', 'retention.ms': '1 hour', 'segment.ms': '10 minutes' },
 } as const satisfies Readonly<Record<string, Readonly<Record<string, string>>>>
-export type Preset = keyof typeof presets
+export type TopicPreset = keyof typeof topicPresets
 const presetProperties = ['cleanup.policy', 'retention.ms', 'segment.ms']
 
-export function applyPreset(form: CreateForm, preset: Preset): CreateForm {
+export function applyPreset(form: CreateForm, preset: TopicPreset): CreateForm {
   const others = Object.entries(form.configs).filter(([name]) => !presetProperties.includes(name))
-  return { ...form, configs: { ...Object.fromEntries(others), ...presets[preset] } }
+  return { ...form, configs: { ...Object.fromEntries(others), ...topicPresets[preset] } }
 }
 
 /** Returns undefined if the user has changed a property that the presets set. */
-export const findPreset = ({ configs }: CreateForm): Preset | undefined =>
-  (Object.keys(presets) as Preset[]).find(preset => {
-    const set: Readonly<Record<string, string>> = presets[preset]
+export const findTopicPreset = ({ configs }: CreateForm): TopicPreset | undefined =>
+  (Object.keys(topicPresets) as TopicPreset[]).find(preset => {
+    const set: Readonly<Record<string, string>> = topicPresets[preset]
     return presetProperties.every(name => configs[name] === set[name])
   })
 

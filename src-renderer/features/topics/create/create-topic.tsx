@@ -20,12 +20,12 @@ import {
   validateCreateForm,
   hasErrors,
   mergeErrors,
-  findPreset,
-  presets,
+  findTopicPreset,
+  topicPresets,
   applyPreset,
   type CreateForm,
   type FormErrors,
-  type Preset,
+  type TopicPreset,
   noErrors,
   checkTopicName,
 } from './create-form.ts'
@@ -298,11 +298,11 @@ const policies = Object.entries(words.policies).map(([value, label]) => ({ value
 
 const Presets = ({ form, onChange }: Pick<ShapeFieldsProps, 'form' | 'onChange'>) => (
   <div role="group" aria-label={words.presets.name} className={styles.presets}>
-    {(Object.keys(presets) as Preset[]).map(preset => (
+    {(Object.keys(topicPresets) as TopicPreset[]).map(preset => (
       <button
         key={preset}
         type="button"
-        aria-pressed={findPreset(form) === preset}
+        aria-pressed={findTopicPreset(form) === preset}
         className={styles.preset}
         onClick={() => onChange(applyPreset(form, preset))}
       >

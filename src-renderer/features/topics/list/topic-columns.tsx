@@ -74,10 +74,10 @@ function recentColumn(rates: TopicRates | undefined): Column<TopicRow> {
   }
 }
 
-const worstLagOf = ({ readers }: TopicRow): number | null => (readers[0] === undefined ? null : knownRecords(readers[0].total))
+const findWorstLag = ({ readers }: TopicRow): number | null => (readers[0] === undefined ? null : knownRecords(readers[0].total))
 
 const lagColumn = (connection: string): Column<TopicRow> => ({
-  ...number('lag', titles.lag, 78, worstLagOf, formatCount),
+  ...numberColumn('lag', titles.lag, 78, findWorstLag, formatCount),
   hint: words.lagHint,
   render: ({ readers: [worst] }) =>
     worst === undefined ? (
@@ -105,19 +105,25 @@ const ConsumerLink = ({ connection, group, total }: GroupLagOnTopic & { readonly
 )
 
 /** Sorts by name, so that the links don't swap places whenever one group's lag overtakes the other's. */
-const namedOf = (readers: readonly GroupLagOnTopic[]) => readers.slice(0, namedMax).sort((a, b) => (a.group < b.group ? -1 : 1))
+const listNamedGroups = (readers: readonly GroupLagOnTopic[]) =>
+  readers.slice(0, namedMax).sort((a, b) => (a.group < b.group ? -1 : 1))
 
-const consumersColumn = ({ connection, mayBeLimited, clients, sampledAtMs }: ColumnOptions): Column<TopicRow> => ({
+function chooseConsumersHint(mayBeLimited: boolean, clients: ObservedClients | undefined): string {
+  if (mayBeLimited) return words.visibleGroupsHint
+  return clients === undefined ? words.groupsHint : clientTexts.readersHint
+}
+
+const consumersColumn = ({ connection, mayBeLimited, clients, sampledAtMs }: TopicColumnOptions): Column<TopicRow> => ({
   id: 'readers',
   title: titles.readers,
-  hint: mayBeLimited ? words.visibleGroupsHint : clients === undefined ? words.groupsHint : clientTexts.readersHint,
+  hint: chooseConsumersHint(mayBeLimited, clients),
   widthPx: 170,
   grows: true,
-  value: ({ topic, readers }) =>
-    [
-      ...readers.map(({ group }) => group),
-      ...(clients?.consumersWithoutGroup.get(topic.name) ?? []).map(({ by }) => by.name),
-    ].join(', ') || null,
+  value({ topic, readers }) {
+    const others = clients?.consumersWithoutGroup.get(topic.name) ?? []
+    const names = [...readers.map(({ group }) => group), ...others.map(({ by }) => by.name)]
+    return names.join(', ') || null
+  },
   render({ topic, groupCount, readers }) {
     if (groupCount === null) return sampledAtMs === undefined ? unknownText : <span className="faint">{words.notChecked}</span>
     const others = clients?.consumersWithoutGroup.get(topic.name) ?? []
@@ -125,7 +131,7 @@ const consumersColumn = ({ connection, mayBeLimited, clients, sampledAtMs }: Col
       return <span className="muted">{mayBeLimited ? words.noVisibleReader : words.noReader}</span>
     return (
       <span className={styles.readers}>
-        {namedOf(readers).map(reader => (
+        {listNamedGroups(readers).map(reader => (
           <ConsumerLink key={reader.group} connection={connection} {...reader} />
         ))}
         {others.slice(0, Math.max(0, namedMax - groupCount)).map(use => (
@@ -203,7 +209,7 @@ const noteColumn = (notes: Marks['notes']): Column<TopicRow> => ({
   render: row => <span className="muted">{notes.get(row.topic.name)}</span>,
 })
 
-export interface ColumnOptions {
+export interface TopicColumnOptions {
   readonly connection: string
   /** The size of the largest topic, which gets the longest bar. */
   readonly largestBytes: number
@@ -217,13 +223,13 @@ export interface ColumnOptions {
   readonly sampledAtMs: number | undefined
 }
 
-export function topicColumns(options: ColumnOptions): readonly Column<TopicRow>[] {
+export function topicColumns(options: TopicColumnOptions): readonly Column<TopicRow>[] {
   const { connection, largestBytes, marks, rates, clients, sampledAtMs } = options
   return [
     nameColumn(connection, marks.favourites),
     ...(marks.notes.size === 0 ? [] : [noteColumn(marks.notes)]),
     recentColumn(rates),
-    { ...number('rate', titles.rate, 76, row => row.topic.recordsInPerSecond, formatRate), hint: words.rateHint, spare: 8 },
+    { ...numberColumn('rate', titles.rate, 76, row => row.topic.recordsInPerSecond, formatRate), hint: words.rateHint, spare: 8 },
     sizeColumn(largestBytes),
     {
       id: 'retention',
@@ -233,7 +239,7 @@ export function topicColumns(options: ColumnOptions): readonly Column<TopicRow>[
       value: row => row.topic.retentionMs,
       render: row => retentionText(row.topic),
     },
-    { ...number('partitions', titles.partitions, 84, row => row.topic.partitionCount, formatCount), spare: 6 },
+    { ...numberColumn('partitions', titles.partitions, 84, row => row.topic.partitionCount, formatCount), spare: 6 },
     ...(clients === undefined ? [] : [producersColumn(connection, clients)]),
     consumersColumn(options),
     ...(sampledAtMs === undefined ? [] : [updatedColumn(sampledAtMs, findOldestMs)]),
@@ -244,11 +250,11 @@ export function topicColumns(options: ColumnOptions): readonly Column<TopicRow>[
 /** Columns that are hidden until the user enables them. */
 const optionalColumns = (connection: string): readonly Column<TopicRow>[] => [
   {
-    ...number('replication', titles.replication, 92, row => row.topic.replicationFactor, formatCount),
+    ...numberColumn('replication', titles.replication, 92, row => row.topic.replicationFactor, formatCount),
     render: row => <ReplicaDots topic={row.topic} />,
   },
   {
-    ...number('records', titles.records, 100, row => row.topic.records, formatCount),
+    ...numberColumn('records', titles.records, 100, row => row.topic.records, formatCount),
     hint: words.recordsHint,
     render: row => recordsCell(row.topic),
   },
@@ -260,11 +266,11 @@ const optionalColumns = (connection: string): readonly Column<TopicRow>[] => [
     value: row => healths[row.topic.health].word,
     render: row => <Health health={row.topic.health} />,
   },
-  { ...number('groups', titles.groups, 72, row => row.groupCount, formatCount), hint: words.groupsHint },
+  { ...numberColumn('groups', titles.groups, 72, row => row.groupCount, formatCount), hint: words.groupsHint },
   lagColumn(connection),
 ]
 
-function number(
+function numberColumn(
   id: string,
   title: string,
   widthPx: number,

@@ -11,19 +11,25 @@ type Sized = Pick<TopicSummary, 'name' | 'sizeBytes'>
 /** Smaller topics share the rest of the bar. */
 const partsMax = 8
 const shareMin = 0.01
-/** While fewer sizes of a large cluster are known, the largest of them says little. */
+/** A large cluster gets a summary only once this share of its sizes is known, since the largest topic may be among the rest. */
 const knownShareMin = 0.9
 
-const bytesOf = (topics: readonly Sized[]): number => topics.reduce((sum, it) => sum + (it.sizeBytes ?? 0), 0)
+const sumBytes = (topics: readonly Sized[]): number => topics.reduce((sum, it) => sum + (it.sizeBytes ?? 0), 0)
+
+interface SpaceSummary {
+  readonly main: string
+  readonly rest: string
+  readonly parts: readonly (Sized & { readonly share: number })[]
+}
 
 /** Summarizes disk usage: a headline, and the largest topics with their share. */
-export function summarizeTopicSpace(topics: readonly Sized[], isSampledInTurns = false) {
+export function summarizeTopicSpace(topics: readonly Sized[], isSampledInTurns = false): SpaceSummary {
   const known = topics.filter(it => it.sizeBytes !== null).sort((a, b) => (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0))
   if (isSampledInTurns && known.length < knownShareMin * topics.length) {
     const rest = `Known for ${formatCount(known.length)} of ${plural(topics.length, 'topic')}.`
     return { main: 'Not all sizes are known yet.', rest, parts: [] }
   }
-  const bytes = bytesOf(known)
+  const bytes = sumBytes(known)
   const shares = known.slice(0, partsMax).map(it => ({ ...it, share: (it.sizeBytes ?? 0) / bytes }))
   const [largest] = shares
   if (largest === undefined || bytes === 0) {
@@ -33,8 +39,9 @@ export function summarizeTopicSpace(topics: readonly Sized[], isSampledInTurns =
   const parts = shares.filter(it => it.share >= shareMin)
   if (known.length === 1) return { main: `${largest.name} uses ${formatBytes(bytes)}.`, rest: 'Replicas are not counted.', parts }
   const all = known.length === topics.length ? 'Total' : `${formatCount(known.length)} known sizes`
+  const percent = largest.share < shareMin ? 'less than 1' : Math.floor(largest.share * 100)
   return {
-    main: `${largest.name} uses ${largest.share < shareMin ? 'less than 1' : Math.floor(largest.share * 100)}% of the space.`,
+    main: `${largest.name} uses ${percent}% of the space.`,
     rest: `${all}: ${formatBytes(bytes)} without replicas.`,
     parts,
   }

@@ -19,7 +19,7 @@ import { Banner, EmptyState, FailureState, MissingBanner, Skeleton, StaleBanner 
 import { DataTable } from '../../../widgets/table/data-table.tsx'
 import { useIsListReady } from '../../../widgets/table/use-list-ready.ts'
 import { texts } from '../texts.ts'
-import { type ColumnOptions, topicColumns } from './topic-columns.tsx'
+import { type TopicColumnOptions, topicColumns } from './topic-columns.tsx'
 import { ActionDialogs, markActions, topicActions, multipleTopicActions, deleteBlockedReason } from '../topic-actions.tsx'
 import type { TopicAction } from '../topic-actions.tsx'
 import { TopicSpace } from './topic-space.tsx'
@@ -64,8 +64,7 @@ function TopicsState({ connection, watched, children }: TopicsStateProps) {
   const retry = () => retryTopics(connection)
   const isReady = useIsListReady(watched?.topics.length ?? 0)
   if (!isReady) return <Skeleton lines={14} />
-  // The names of a long list arrive before the first poll has ended.
-  if (watched === undefined || (watched.asOfMs === 0 && (watched.topics.length === 0 || watched.failure !== undefined)))
+  if (watched === undefined || !hasListToShow(watched))
     return watched?.failure === undefined ? <Skeleton lines={14} /> : <FailureState failure={watched.failure} onRetry={retry} />
   return (
     <>
@@ -74,6 +73,12 @@ function TopicsState({ connection, watched, children }: TopicsStateProps) {
       {children(watched.topics)}
     </>
   )
+}
+
+/** The names of a long list arrive before the first poll has ended. They are shown at once, unless that poll has failed. */
+function hasListToShow({ asOfMs, topics, failure }: WatchedTopics): boolean {
+  const hasBeenPolled = asOfMs !== 0
+  return hasBeenPolled || (topics.length > 0 && failure === undefined)
 }
 
 interface TopicsTableProps {
@@ -122,7 +127,7 @@ function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
         {...words.table}
         rows={rows}
         columns={columns}
-        rowKey={nameOf}
+        rowKey={getTopicName}
         storageKey="topics"
         initialSorting={byName}
         onOpen={({ topic }) => openPage({ kind: 'topic', connection, topic: topic.name, view: 'messages' })}
@@ -152,7 +157,7 @@ function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
 }
 
 function useColumns(
-  { connection, marks, mayBeLimited }: Pick<ColumnOptions, 'connection' | 'marks' | 'mayBeLimited'>,
+  { connection, marks, mayBeLimited }: Pick<TopicColumnOptions, 'connection' | 'marks' | 'mayBeLimited'>,
   rows: readonly TopicRow[],
   lags: TopicsTableProps['lags'],
 ) {
@@ -166,19 +171,19 @@ function useColumns(
   )
 }
 
-/** Has the visible topics sampled first, and the groups that their rows name. */
+/** Tells the sampler to read the visible topics first, and the groups that their rows name. */
 function useVisibleTopics(connection: string): (rows: readonly TopicRow[]) => void {
   const report = useOnScreen(connection)
   return useCallback(
     rows => {
       const groups = new Set(rows.flatMap(row => row.readers.slice(0, namedMax).map(it => it.group)))
-      report({ topics: rows.map(nameOf), groups: [...groups] })
+      report({ topics: rows.map(getTopicName), groups: [...groups] })
     },
     [report],
   )
 }
 
-const nameOf = (row: TopicRow): string => row.topic.name
+const getTopicName = (row: TopicRow): string => row.topic.name
 const byName = { column: 'name', descending: false } as const
 
 interface MarkedToolsProps {

@@ -31,7 +31,7 @@ export function summarizeIsr(row: PartitionView): string {
   return `${row.inSync.length === 0 ? 'none:' : 'all but'} ${exceptions.join(' and ')}`
 }
 
-/** Formats the leader, such as `3`, or `3, standing in for 1` if it is not the preferred leader. */
+/** Formats the leader, such as `3`, or `3 (preferred: 1)` if it is not the preferred leader. */
 export function formatLeader({ leader, replicas, leaderIsPreferred }: PartitionView): string {
   if (leader < 0) return texts.partitions.none
   return leaderIsPreferred || replicas[0] === undefined ? String(leader) : texts.partitions.notPreferred(leader, replicas[0])

@@ -39,7 +39,7 @@ export function PartitionsView({ connection, topic, partition }: PartitionsViewP
   const [open, setOpen] = useState<'add' | 'reassign' | 'edit' | null>(null)
   const [started, setStarted] = useState<StartedReassignment | null>(null)
   const { reload } = state
-  const after = useCallback(() => void reload(), [reload])
+  const refresh = useCallback(() => void reload(), [reload])
   const close = () => setOpen(null)
   const route = { kind: 'topic', connection, topic, view: 'partitions' } as const
   usePageAction(route, 'add-partitions', () => setOpen('add'))
@@ -49,7 +49,7 @@ export function PartitionsView({ connection, topic, partition }: PartitionsViewP
       <Loaded state={state} lines={10}>
         {data => (
           <>
-            <MissingBanner missing={data.missing} onRetry={after} />
+            <MissingBanner missing={data.missing} onRetry={refresh} />
             <NotCompacted connection={connection} topic={topic} />
             <ReassignmentsPanel
               connection={connection}
@@ -57,7 +57,7 @@ export function PartitionsView({ connection, topic, partition }: PartitionsViewP
               detailAsOfMs={state.asOfMs}
               started={started}
               readOnly={readOnly}
-              onReload={after}
+              onReload={refresh}
               onClose={() => setStarted(null)}
             />
             <PartitionTable
@@ -66,7 +66,7 @@ export function PartitionsView({ connection, topic, partition }: PartitionsViewP
               highlighted={partition}
               readOnly={readOnly}
               onEdit={() => setOpen('edit')}
-              tools={<Tools connection={connection} detail={data} readOnly={readOnly} onOpen={setOpen} onDone={after} />}
+              tools={<Tools connection={connection} detail={data} readOnly={readOnly} onOpen={setOpen} onDone={refresh} />}
             />
             {open === 'add' && (
               <AddPartitionsDialog
@@ -74,7 +74,7 @@ export function PartitionsView({ connection, topic, partition }: PartitionsViewP
                 topic={topic}
                 count={data.partitionCount}
                 onClose={close}
-                onDone={after}
+                onDone={refresh}
               />
             )}
             {(open === 'reassign' || open === 'edit') && (
@@ -86,7 +86,7 @@ export function PartitionsView({ connection, topic, partition }: PartitionsViewP
                 onStarted={(moves, throttle) => {
                   setStarted({ atMs: Date.now(), moves, throttle })
                   close()
-                  after()
+                  refresh()
                 }}
               />
             )}
@@ -112,7 +112,7 @@ function PartitionTable({ connection, partitions, highlighted, readOnly, onEdit,
       {...words.table}
       rows={partitions}
       columns={useColumns(connection, partitions)}
-      rowKey={keyOf}
+      rowKey={getRowKey}
       storageKey="partitions"
       highlightedKey={highlighted === undefined ? undefined : String(highlighted)}
       rowMenu={() => [{ label: words.editReplicas, disabledReason: readOnly, run: onEdit }]}
@@ -132,7 +132,7 @@ function useColumns(connection: string, partitions: readonly PartitionView[]) {
   )
 }
 
-const keyOf = (row: PartitionView): string => String(row.partition)
+const getRowKey = (row: PartitionView): string => String(row.partition)
 
 interface ToolsProps {
   readonly connection: string

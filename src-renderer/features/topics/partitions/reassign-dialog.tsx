@@ -13,7 +13,7 @@ import { Select } from '../../../widgets/controls/select.tsx'
 import { FailureText } from '../../../widgets/display/states.tsx'
 import { useAction } from '../../../widgets/use-action.ts'
 import { parseThrottle } from '../../../common/configs/typed-setting.ts'
-import { bytesOf, buildMoveLines, toReassignments, type Move, type MoveLine } from './reassignment-moves.ts'
+import { sumBytesToCopy, buildMoveLines, toReassignments, type Move, type MoveLine } from './reassignment-moves.ts'
 import styles from '../topics.module.css'
 import { texts } from '../texts.ts'
 
@@ -50,7 +50,7 @@ export function ReassignDialog({ connection, detail, byHand, onClose, onStarted 
       limit,
     )
   })
-  const summary = form.isPlanning ? words.planning : summaryOf(moves.length, bytesOf(lines))
+  const summary = form.isPlanning ? words.planning : summarizeMoves(moves.length, sumBytesToCopy(lines))
   return (
     <FormDialog
       title={words.title}
@@ -79,7 +79,7 @@ export function ReassignDialog({ connection, detail, byHand, onClose, onStarted 
           />
         </div>
       )}
-      <MoveTable lines={lines} onType={form.type} />
+      <MoveTable lines={lines} onType={form.setReplicas} />
       <TextField
         label={words.throttle}
         inputMode="decimal"
@@ -121,7 +121,7 @@ function useReassignForm(connection: string, detail: TopicDetail, byHand: boolea
     setStartFrom(next)
     setTyped(new Map())
   }
-  const type = (partition: number, text: string) => setTyped(before => new Map(before).set(partition, text))
+  const setReplicas = (partition: number, text: string) => setTyped(before => new Map(before).set(partition, text))
   return {
     brokers,
     startFrom,
@@ -133,7 +133,7 @@ function useReassignForm(connection: string, detail: TopicDetail, byHand: boolea
     factorError,
     throttle,
     setThrottle,
-    type,
+    setReplicas,
     lines,
     limit,
     moves: toReassignments(detail.name, lines),
@@ -152,7 +152,7 @@ function factorProblem(text: string, brokerCount: number): string | undefined {
   return factor > brokerCount ? words.needsBrokers(factor, brokerCount) : undefined
 }
 
-function summaryOf(count: number, bytes: number | null): string {
+function summarizeMoves(count: number, bytes: number | null): string {
   if (count === 0) return words.alreadyThere
   return bytes === null ? words.sizeUnknown : words.toCopy(formatBytes(bytes))
 }

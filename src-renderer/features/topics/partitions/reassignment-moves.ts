@@ -60,11 +60,10 @@ function bytesToCopy(it: PartitionView, to: readonly number[]): number | null {
 }
 
 /** Sums the bytes to copy for all changed partitions, or returns null if a size is unknown. */
-export const bytesOf = (lines: readonly MoveLine[]): number | null =>
-  lines.reduce<number | null>(
-    (sum, { isChanged, bytes }) => (!isChanged ? sum : sum === null || bytes === null ? null : sum + bytes),
-    0,
-  )
+export function sumBytesToCopy(lines: readonly MoveLine[]): number | null {
+  const sizes = lines.filter(line => line.isChanged).map(line => line.bytes)
+  return sizes.every(bytes => bytes !== null) ? sizes.reduce((sum, bytes) => sum + bytes, 0) : null
+}
 
 export const toReassignments = (topic: string, lines: readonly MoveLine[]) =>
   lines.filter(line => line.isChanged).map(({ partition, to }) => ({ topic, partition, replicas: [...to] }))

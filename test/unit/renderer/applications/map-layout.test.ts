@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { TopicUse } from '../../../../src-main/contract/views/applications.ts'
-import { buildCollapsedMap, nodesMax, type Side } from '../../../../src-renderer/features/applications/map-nodes.ts'
+import { buildCollapsedMap, nodesMax, type MapSide } from '../../../../src-renderer/features/applications/map-nodes.ts'
 import { linePx, type MapLayout, layoutMap } from '../../../../src-renderer/features/applications/map-layout.ts'
 
 type Line = readonly [application: string, does: TopicUse['does'], topic: string]
@@ -13,8 +13,8 @@ function mapOf(lines: readonly Line[], perSecond: (at: number) => number = () =>
   return buildCollapsedMap({ applications, uses })
 }
 
-const column = ({ nodes }: MapLayout, side: Side) => nodes.filter(it => it.node.side === side)
-const names = (lines: readonly Line[], side: Side) =>
+const column = ({ nodes }: MapLayout, side: MapSide) => nodes.filter(it => it.node.side === side)
+const names = (lines: readonly Line[], side: MapSide) =>
   column(layoutMap(mapOf(lines)), side).map(({ node }) => `${node.name} ${node.members.length}`)
 const many = (count: number, lineOf: (at: number) => Line) => Array.from({ length: count }, (_, at) => lineOf(at))
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { TimelineEvent } from '../../../../src-main/contract/views/timeline.ts'
 import type { ChartPoint } from '../../../../src-renderer/charts/series.ts'
 import { mergeLagLines } from '../../../../src-renderer/features/groups/lag/use-lag-lines.ts'
-import { extendToRise, explainLag } from '../../../../src-renderer/features/groups/lag/lag-explanation.ts'
+import { extendToRise, explainLagPeriod } from '../../../../src-renderer/features/groups/lag/lag-explanation.ts'
 
 const second = 1_000
 const stall = (partition: number, fromMs: number, untilMs: number) => ({
@@ -17,7 +17,7 @@ const left = { atMs: 60 * second, text: 'Group g rebalanced (2 → 1 member)', r
 const lags: readonly ChartPoint[] = [0, 10, 900, 7_560, 3_000, 20, 0].map((value, at) => ({ atMs: at * 20 * second, value }))
 
 it('explains a peak in order: who left, how long partitions stalled, and at which record', () => {
-  const story = explainLag({
+  const story = explainLagPeriod({
     group: 'g',
     range: { fromMs: 0, toMs: 120 * second },
     records: lags,
@@ -38,13 +38,13 @@ it('explains a peak in order: who left, how long partitions stalled, and at whic
 it('stays within its period, although stalls and events overlap it', () => {
   const range = { fromMs: 61 * second, toMs: 100 * second }
   const stalls = [stall(1, 0, 60 * second), stall(2, 40 * second, 70 * second)]
-  const { steps, longest } = explainLag({ group: 'g', range, records: lags, events: [left], stalls })
+  const { steps, longest } = explainLagPeriod({ group: 'g', range, records: lags, events: [left], stalls })
   expect(steps.filter(({ atMs }) => atMs < range.fromMs || atMs > range.toMs)).toEqual([])
   expect(longest).toMatchObject({ partition: 2, fromMs: 61 * second, untilMs: 70 * second })
 })
 
 it('reports nothing for a quiet period', () => {
-  const story = explainLag({ group: 'g', range: { fromMs: 0, toMs: second }, records: lags, events: [], stalls: [] })
+  const story = explainLagPeriod({ group: 'g', range: { fromMs: 0, toMs: second }, records: lags, events: [], stalls: [] })
   expect(story).toEqual({
     title: 'g had no lag',
     about: 'No stalled partitions were detected.',
@@ -56,7 +56,7 @@ it('reports nothing for a quiet period', () => {
 it('points out gaps in the data, and does not mistake an offset reset for catching up', () => {
   const reset = { ...left, kind: 'configuration', atMs: 90 * second, text: 'Group g was reset' } as const
   const records = lags.with(1, { atMs: 20 * second, value: null })
-  const story = explainLag({ group: 'g', range: { fromMs: 0, toMs: 120 * second }, records, events: [reset], stalls: [] })
+  const story = explainLagPeriod({ group: 'g', range: { fromMs: 0, toMs: 120 * second }, records, events: [reset], stalls: [] })
   expect(story.about).toContain('No data is available for the gaps in the chart.')
   expect(story.steps.map(({ title }) => title)).toEqual(['Lag of 7,560 records', 'Group g was reset'])
 })

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { BrokerView, ClusterOverview } from '../../../../src-main/contract/views/cluster.ts'
 import type { LocalBrokerView, LocalClusterView } from '../../../../src-main/contract/views/local-cluster.ts'
 import {
-  addressOf,
+  formatBrokerAddress,
   buildBrokerRows,
   formatDelay,
   rememberAddresses,
@@ -126,7 +126,7 @@ describe('broker rows', () => {
   })
 
   it('put IPv6 addresses in brackets', () => {
-    expect(addressOf({ host: '::1', port: 9092 })).toBe('[::1]:9092')
+    expect(formatBrokerAddress({ host: '::1', port: 9092 })).toBe('[::1]:9092')
   })
 
   it('DISK-31, DISK-38: show a recovery in progress and failed directories', () => {

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { flowOf } from '../../../../src-renderer/charts/flow.ts'
+import { buildFlow } from '../../../../src-renderer/charts/flow.ts'
 import { findPeakGroup, findLargestPeak } from '../../../../src-renderer/features/overview/peak-label.tsx'
 import { toLag, unknownLag } from '../../../../src-main/contract/lag.ts'
 
 it('sums the produce rates of all brokers, and leaves gaps where they are unknown', () => {
   const brokers = [1, 2].map(brokerId => ({ brokerId, recordsInPerSecond: 10 * brokerId, bytesInPerSecond: null }))
-  const flow = flowOf([
+  const flow = buildFlow([
     { atMs: 1, brokers, recordsReadPerSecond: 12, lag: toLag(5) },
     { atMs: 2, brokers: [], lag: unknownLag },
   ])
@@ -18,7 +18,7 @@ it('sums the produce rates of all brokers, and leaves gaps where they are unknow
 
 it('smooths the history, but shows the current rate as the status bar does', () => {
   const samples = [0, 10, 80].map((recordsReadPerSecond, atMs) => ({ atMs, brokers: [], lag: unknownLag, recordsReadPerSecond }))
-  expect(flowOf(samples).read.map(({ value }) => value)).toEqual([0, 5, 80])
+  expect(buildFlow(samples).read.map(({ value }) => value)).toEqual([0, 5, 80])
 })
 
 it('finds a peak that stands out from the sawtooth between commits, and the group that caused it', () => {

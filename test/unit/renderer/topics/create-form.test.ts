@@ -6,7 +6,7 @@ import {
   hasErrors,
   mergeErrors,
   buildCreateInput,
-  findPreset,
+  findTopicPreset,
   applyPreset,
 } from '../../../../src-renderer/features/topics/create/create-form.ts'
 
@@ -75,6 +75,6 @@ describe('the presets', () => {
 
   it('leave nothing behind when another one is selected', () => {
     expect(applyPreset(brief, 'table').configs).toEqual({ 'cleanup.policy': 'compact' })
-    expect([findPreset(brief), findPreset(applyPreset(brief, 'events'))]).toEqual(['brief', 'events'])
+    expect([findTopicPreset(brief), findTopicPreset(applyPreset(brief, 'events'))]).toEqual(['brief', 'events'])
   })
 })

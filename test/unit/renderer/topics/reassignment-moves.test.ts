@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { parseThrottle } from '../../../../src-renderer/common/configs/typed-setting.ts'
 import type { PartitionView } from '../../../../src-main/contract/views/topics.ts'
 import {
-  bytesOf,
+  sumBytesToCopy,
   movedFraction,
   buildMoveLines,
   computeMoveProgress,
@@ -55,8 +55,8 @@ describe('manually entered replicas', () => {
 
   it('have the number of bytes to copy, if it is known', () => {
     const lines = buildMoveLines(partitions, undefined, new Map([[0, '1,2,3']]), [1, 2, 3])
-    expect(bytesOf(lines)).toBe(100)
-    expect(bytesOf(buildMoveLines(partitions, undefined, new Map([[1, '1']]), [1, 2, 3]))).toBeNull()
+    expect(sumBytesToCopy(lines)).toBe(100)
+    expect(sumBytesToCopy(buildMoveLines(partitions, undefined, new Map([[1, '1']]), [1, 2, 3]))).toBeNull()
   })
 
   it('are moved with a throttle in megabytes, or in the unit entered', () => {
