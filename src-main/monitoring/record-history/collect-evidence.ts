@@ -8,7 +8,7 @@ import type { PartitionPosition } from '../../contract/views/findings.ts'
 import type { RecordRow } from '../../contract/views/records.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import { collectAtPosition, deadlineMs, type EvidenceSources, type ReadObserved } from './collect-at-position.ts'
-import { findMatchesUpToNow, type RecordSearch } from './find-newest.ts'
+import { findMatchesUpToNow, type NewestMatchQuery } from './find-newest.ts'
 import type { LogStart, RecordEvidence } from './record-evidence.ts'
 import { findRejection } from './record-outcome.ts'
 
@@ -75,7 +75,7 @@ function collectBasis({ topic, record }: Request, { sampler, traffic }: Evidence
 
 interface SearchInput {
   readonly basis: Basis
-  readonly filter: RecordSearch['filter']
+  readonly filter: NewestMatchQuery['filter']
   readonly partitionCount: number
   readonly readObserved: ReadObserved
 }

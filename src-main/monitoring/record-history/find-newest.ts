@@ -17,7 +17,7 @@ export interface SearchSources {
 }
 
 type Request = ParsedOf<'records.explain'>
-export type RecordSearch = Pick<InputOf<'records.scan'>, 'filter' | 'partitions' | 'ranges'> & { readonly hitsMax: number }
+export type NewestMatchQuery = Pick<InputOf<'records.scan'>, 'filter' | 'partitions' | 'ranges'> & { readonly hitsMax: number }
 
 interface Matches {
   readonly rows: readonly RecordRow[]
@@ -36,7 +36,7 @@ const noMatches: Matches = { rows: [], hasMore: false, coverage: fullCoverage, h
 export async function findNewest(
   request: Request,
   { scan, nowMs, signal }: SearchSources,
-  search: RecordSearch,
+  search: NewestMatchQuery,
 ): Promise<Matches & { readonly ranges: readonly OffsetRange[] }> {
   const reading = { isolation: 'read-uncommitted', start: { kind: 'newest' }, batchFacts: true }
   const rows: RecordRow[] = []
@@ -67,7 +67,7 @@ export async function findNewest(
  * A search ends at the offsets that the partitions had when it began. Meanwhile, compaction can replace the newest match by a
  * record after them, so a second search reads what has been appended since.
  */
-export async function findMatchesUpToNow(request: Request, sources: SearchSources, search: RecordSearch): Promise<Matches> {
+export async function findMatchesUpToNow(request: Request, sources: SearchSources, search: NewestMatchQuery): Promise<Matches> {
   const { topic } = request
   const { client, signal } = sources
   const options = { signal, timeoutMs }

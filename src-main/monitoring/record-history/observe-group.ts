@@ -15,7 +15,7 @@ import {
   type SentRecord,
 } from './partition-traffic.ts'
 import { attributeToClient, createEvent, type GroupState } from './record-evidence.ts'
-import { type Crossing, listCrossings, traceOffsets } from './trace-offsets.ts'
+import { type Crossing, listCrossings, describeOffsetChanges } from './offset-changes.ts'
 
 /** What the requests and samples show of one group and the record. */
 export interface GroupObservation extends FetchPosition {
@@ -71,7 +71,7 @@ export function observeGroup(record: ObservedRecord, state: GroupState): GroupOb
   const fetched = own.filter(it => it.hadRecord && !isDropped(it) && !mayBeDroppedByClient(fate, it) && !isAfterExit(it))
   const certain = fetched.filter(it => it.hasArrived || (it === fetched.at(-1) && isConfirmedByCommit(it, crossings, possible)))
   const deliveries = { atLeast: certain.length, atMost: fate.isFullyObserved ? possible.length : null }
-  const offsets = traceOffsets(record, state, { moves, crossings, sent, isUndelivered: deliveries.atMost === 0 })
+  const offsets = describeOffsetChanges(record, state, { moves, crossings, sent, isUndelivered: deliveries.atMost === 0 })
   const position = findPosition(record, state.group, moves, possible.length > 0)
   const interruptions = fate.outcome === 'lost' ? [] : listInterruptions(record, state, fetched)
   const isPast = (state.committedOffset ?? -1) > offset
@@ -134,7 +134,7 @@ function listUncertainDeliveries(
   ]
 }
 
-/** Returns no event for a change of the committed offset, which `traceOffsets` already reports. */
+/** Returns no event for a change of the committed offset, which `describeOffsetChanges` already reports. */
 function describeInterruption({ cause, text, atMs, delivery }: Interruption): HistoryEvent[] {
   if (cause === 'reset' || cause === 'commit-backwards' || atMs === null) return []
   const time = { fromMs: atMs, toMs: atMs }

@@ -26,7 +26,7 @@ interface GroupTraffic {
 }
 
 /** `GroupObservation` explains these fields. */
-interface OffsetTrace {
+interface OffsetChanges {
   readonly events: readonly HistoryEvent[]
   readonly wasReset: boolean
   readonly passedAfterMs: number | null
@@ -41,7 +41,7 @@ export function listCrossings({ evidence, offset }: ObservedRecord, moves: reado
   })
 }
 
-export function traceOffsets(record: ObservedRecord, state: GroupState, traffic: GroupTraffic): OffsetTrace {
+export function describeOffsetChanges(record: ObservedRecord, state: GroupState, traffic: GroupTraffic): OffsetChanges {
   const { offset, fate } = record
   const { moves, crossings, sent } = traffic
   const isReset = (move: OffsetMove) => isMovedByTool(record, move, sent)
