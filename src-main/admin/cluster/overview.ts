@@ -76,19 +76,21 @@ function brokerViews(described: ClusterDescription, context: BrokerViewContext):
       up: broker !== undefined && !broker.isFenced,
       isController: brokerId === context.controllerId,
       ...(context.replicas.get(brokerId) ?? noReplicas),
-      ...diskOf(context.directories.filter(directory => directory.brokerId === brokerId && directory.error === 'NONE')),
-      failedDirectories: failedOf(context.directories, brokerId),
+      ...summarizeDiskUsage(
+        context.directories.filter(directory => directory.brokerId === brokerId && directory.error === 'NONE'),
+      ),
+      failedDirectories: listFailedDirectories(context.directories, brokerId),
       software: null,
     }
   })
 }
 
-const failedOf = (directories: readonly SampledLogDirectory[], brokerId: number): string[] =>
+const listFailedDirectories = (directories: readonly SampledLogDirectory[], brokerId: number): string[] =>
   directories.filter(directory => directory.brokerId === brokerId && directory.error !== 'NONE').map(({ path }) => path)
 
 type DiskUsage = Pick<BrokerView, 'logBytes' | 'logBytesAsOfMs' | 'volumeTotalBytes' | 'volumeFreeBytes'>
 
-function diskOf(directories: readonly SampledLogDirectory[]): DiskUsage {
+function summarizeDiskUsage(directories: readonly SampledLogDirectory[]): DiskUsage {
   const [first] = directories
   if (first === undefined) return { logBytes: null, volumeTotalBytes: null, volumeFreeBytes: null }
   const sum = (of: (directory: SampledLogDirectory) => number) =>
@@ -104,11 +106,11 @@ function diskOf(directories: readonly SampledLogDirectory[]): DiskUsage {
 
 function quorumView(quorum: QuorumDescription): QuorumView {
   const end = Math.max(0, ...quorum.voters.map(voter => voter.logEndOffset))
-  const member = (it: QuorumDescription['voters'][number]) => ({
-    nodeId: it.nodeId,
-    logEndOffset: it.logEndOffset,
-    lag: it.logEndOffset < 0 ? -1 : Math.max(0, end - it.logEndOffset),
-    lastCaughtUpAtMs: it.lastCaughtUpTimestampMs < 0 ? null : it.lastCaughtUpTimestampMs,
+  const member = ({ nodeId, logEndOffset, lastCaughtUpTimestampMs }: QuorumDescription['voters'][number]) => ({
+    nodeId,
+    logEndOffset,
+    lag: logEndOffset < 0 ? -1 : Math.max(0, end - logEndOffset),
+    lastCaughtUpAtMs: lastCaughtUpTimestampMs < 0 ? null : lastCaughtUpTimestampMs,
   })
   const { leaderId, leaderEpoch, highWatermark } = quorum
   return { leaderId, leaderEpoch, highWatermark, voters: quorum.voters.map(member), observers: quorum.observers.map(member) }
@@ -120,8 +122,8 @@ export function computeClusterHealth(topics: Topics, facts: Pick<TopicDetailsCac
   for (const topic of underReplicatedTopics) {
     const minIsr = Number(facts.config(topic.name, 'min.insync.replicas') ?? 1)
     // Brokers cap min.insync.replicas at the replication factor (PROD-08).
-    for (const it of topic.partitions)
-      if (!isElsewhere(it) && it.isr.length < Math.min(minIsr, it.replicas.length)) underMinIsr += 1
+    for (const partition of topic.partitions)
+      if (!isElsewhere(partition) && partition.isr.length < Math.min(minIsr, partition.replicas.length)) underMinIsr += 1
   }
   return { underReplicated, underMinIsr, offline, notPreferred }
 }

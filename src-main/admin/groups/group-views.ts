@@ -92,24 +92,13 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
   const missing: string[] = []
   const named = groupPartitions(description, committed)
   const partitionsOfGroup = groupPartitions(description, [...named, ...(await fetchPartitionsOfTopics(client, named, options))])
-  const offsetsAt = async (at: 'earliest' | 'latest') => {
-    if (partitionsOfGroup.length === 0) return new Map<string, number>()
-    const queries = partitionsOfGroup.map(({ topic, partition }) => ({ topic, partition, at }))
-    const what = `${at === 'latest' ? 'end' : 'start'} offsets`
-    const timeoutMs = 3_000 + Math.round(queries.length * timeoutMsPerPartition)
-    const results = await listOffsets(client, queries, { signal, timeoutMs }).catch((error: unknown) => {
-      missing.push(`${what} (${reasonOf(error)})`)
-      return []
-    })
-    const failed = results.filter(it => it.error !== 'NONE')
-    const names = formatList(failed.map(it => partitionName(it.topic, it.partition)))
-    if (failed[0] !== undefined && at === 'latest') missing.push(`${what} of ${names} (${failed[0].error})`)
-    return new Map(results.filter(it => it.error === 'NONE').map(it => [toPartitionKey(it.topic, it.partition), it.offset]))
-  }
-  const [starts, ends] = await Promise.all([offsetsAt('earliest'), offsetsAt('latest')])
+  const [starts, ends] = await Promise.all([
+    fetchLogOffsets(sources, partitionsOfGroup, 'earliest', missing),
+    fetchLogOffsets(sources, partitionsOfGroup, 'latest', missing),
+  ])
   const offsets = new Map(committed.map(it => [toPartitionKey(it.topic, it.partition), it]))
   const ages = { sample: sources.lagTracker?.now, findHistory: sources.findHistory, nowMs: sources.nowMs() }
-  const owners = ownersOf(description)
+  const owners = indexOwners(description)
   const partitions = partitionsOfGroup.map(({ topic, partition }): GroupPartition => {
     const key = toPartitionKey(topic, partition)
     const found = offsets.get(key)
@@ -121,6 +110,9 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
     const next = nextOffset({ committed: committedOffset, startOffset })
     const unread = committedOffset === null || endOffset === null ? null : endOffset - next
     const lag = unread === null ? null : Math.min(unread, found?.shareLag ?? unread)
+    const hasLag = lag !== null && lag > 0
+    const ageMs = hasLag ? estimateLagMs({ topic, partition, next, endOffset }, ages) : null
+    const isStalled = hasLag && stall !== undefined && stall.offset === committedOffset
     return {
       topic,
       partition,
@@ -128,10 +120,10 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
       startOffset,
       endOffset,
       lag,
-      lagMs: lag === 0 ? 0 : lag === null || lag < 0 ? null : estimateLagMs({ topic, partition, next, endOffset }, ages),
+      lagMs: lag === 0 ? 0 : ageMs,
       memberId: owners.get(key) ?? null,
       metadata: found === undefined || found.metadata === '' ? null : found.metadata,
-      stoodSinceMs: stall !== undefined && stall.offset === committedOffset && (lag ?? 0) > 0 ? stall.fromMs : null,
+      stoodSinceMs: isStalled ? stall.fromMs : null,
     }
   })
   return {
@@ -143,6 +135,27 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
     partitions,
     missing,
   }
+}
+
+/** Returns the start or end offsets by partition key, and adds to `missing` what could not be read. */
+async function fetchLogOffsets(
+  { client, signal }: GroupSources,
+  partitions: readonly TopicPartition[],
+  at: 'earliest' | 'latest',
+  missing: string[],
+): Promise<ReadonlyMap<string, number>> {
+  if (partitions.length === 0) return new Map()
+  const queries = partitions.map(({ topic, partition }) => ({ topic, partition, at }))
+  const what = `${at === 'latest' ? 'end' : 'start'} offsets`
+  const timeoutMs = 3_000 + Math.round(queries.length * timeoutMsPerPartition)
+  const results = await listOffsets(client, queries, { signal, timeoutMs }).catch((error: unknown) => {
+    missing.push(`${what} (${reasonOf(error)})`)
+    return []
+  })
+  const failed = results.filter(it => it.error !== 'NONE')
+  const names = formatList(failed.map(it => partitionName(it.topic, it.partition)))
+  if (failed[0] !== undefined && at === 'latest') missing.push(`${what} of ${names} (${failed[0].error})`)
+  return new Map(results.filter(it => it.error === 'NONE').map(it => [toPartitionKey(it.topic, it.partition), it.offset]))
 }
 
 /** Lists all partitions of these partitions' topics, so that one without a commit is not overlooked. Empty if that fails. */
@@ -158,7 +171,7 @@ async function fetchPartitionsOfTopics(
   return names.flatMap(topic => topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? [])
 }
 
-/** Fetches both in parallel. If the description reveals a share group, its offsets need a different request. */
+/** Fetches the description and the offsets in parallel. If the description reveals a share group, its offsets need a different request. */
 async function describeWithOffsets(
   client: KafkaClient,
   group: string,
@@ -180,7 +193,7 @@ function summarizeFreshGroup(
   const sampled = summarizeGroup({ group: groupId, state, type, protocolType, coordinatorId, topics: [] }, lagTracker)
   const known = partitions.filter(it => it.lag !== null)
   const worst = known.reduce<GroupPartition | undefined>(
-    (most, it) => (nonNegativeLag(it) > (most?.lag ?? -1) ? it : most),
+    (highest, partition) => (nonNegativeLag(partition) > (highest?.lag ?? -1) ? partition : highest),
     undefined,
   )
   const uncommitted = partitions.filter(it => it.committed === null && it.endOffset !== it.startOffset).length
@@ -214,8 +227,8 @@ function groupPartitions(description: GroupDescription, committed: readonly Topi
   return [...distinct.values()].sort(comparePartitions)
 }
 
-/** The members of a share group own no partitions. */
-const ownersOf = (description: GroupDescription): Map<string, string> =>
+/** Returns the member id that owns each partition, by partition key. The members of a share group own none. */
+const indexOwners = (description: GroupDescription): Map<string, string> =>
   new Map(
     (description.type === 'share' ? [] : description.members).flatMap(member =>
       member.assignment.map(it => [toPartitionKey(it.topic, it.partition), member.memberId]),

@@ -15,8 +15,8 @@ import { toPartitionKey } from '../../sampling/polling/probe.ts'
 import { fetchResetPartitions, planResetRows } from './reset-plan.ts'
 
 /** The number of rows whose target record is read to show its time. Further rows have no time. */
-const timesMax = 200
-const timesAtOnce = 16
+const datedRowsMax = 200
+const timeLookupsAtOnce = 16
 
 /** Previews a reset without changing anything. */
 export async function planReset(
@@ -28,14 +28,14 @@ export async function planReset(
   const { blocked, isShare } = await fetchGroupState(client, request.group, signal)
   const committed = await fetchGroupOffsets(client, request.group, isShare, signal)
   const topicPartitions = await partitionsInScope(client, request, committed, signal)
-  const timestampMs = timeOf(request.target, context.nowMs())
+  const timestampMs = findTargetTimeMs(request.target, context.nowMs())
   const partitions = await fetchResetPartitions(client, { topicPartitions, committed, timestampMs }, { signal })
   const planned = planResetRows(partitions, request.target)
-  const dated = await mapConcurrently(planned.slice(0, timesMax), timesAtOnce, row => withTime(client, row, signal))
-  return { group: request.group, asOfMs: context.nowMs(), rows: [...dated, ...planned.slice(timesMax)], blocked }
+  const dated = await mapConcurrently(planned.slice(0, datedRowsMax), timeLookupsAtOnce, row => withTime(client, row, signal))
+  return { group: request.group, asOfMs: context.nowMs(), rows: [...dated, ...planned.slice(datedRowsMax)], blocked }
 }
 
-function timeOf(target: ParsedOf<'groups.planReset'>['target'], nowMs: number): number | undefined {
+function findTargetTimeMs(target: ParsedOf<'groups.planReset'>['target'], nowMs: number): number | undefined {
   if (target.kind === 'time') return target.timestampMs
   return target.kind === 'duration' ? Math.max(0, nowMs - target.beforeMs) : undefined
 }

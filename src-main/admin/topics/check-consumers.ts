@@ -13,7 +13,7 @@ const entriesMax = 50_000
 /** For more partitions than this, it is cheaper to request all offsets of a group. */
 const namedPartitionsMax = 20
 const requestTimeoutMs = 10_000
-/** A sample of this age is as good as a response. Most consumers commit no more often. */
+/** A younger sample counts as up to date, because most consumers commit no more often than this. */
 const currentMs = 5_000
 const deadlineMs = 30_000
 
@@ -65,6 +65,7 @@ async function requestConsumers(
     else for (const { topic } of result) consumers.get(topic)?.add(group)
   }
   const skipped = groups.filter(it => !results.has(it.groupId))
+  // The skipped groups are known only from their last sample.
   const ageMs = skipped.reduce(
     (most, it) => Math.max(most, clock.nowMs() - (sampler.group(it.groupId)?.now.asOfMs ?? Infinity)),
     0,

@@ -38,8 +38,8 @@ export async function* watchTopics(monitor: Monitor, signal: AbortSignal): Async
       continue
     }
     // Cached values are shown immediately, however old they are. Changes follow.
-    const isNew = !isLong && [...topics.keys()].some(name => facts.config(name, 'cleanup.policy') === undefined)
-    if (sample.failure === null && isNew) await facts.refresh(topics, cacheMaxAgeMs, firstLoadTimeoutMs)
+    const lacksDetails = !isLong && [...topics.keys()].some(name => facts.config(name, 'cleanup.policy') === undefined)
+    if (sample.failure === null && lacksDetails) await facts.refresh(topics, cacheMaxAgeMs, firstLoadTimeoutMs)
     yield* changes.take(sample)
     if (sample.failure !== null || signal.aborted) continue
     await facts.refresh(topics, cacheMaxAgeMs, sampler.budget.isLimited ? shownTimeoutMs : refreshTimeoutMs)

@@ -1,3 +1,4 @@
+// Lists transactions, and finds the partitions that they hold: those whose last stable offset is below the end offset.
 import { longestTransactionMs } from '../../../broker-core/client/admin/hanging-transactions.ts'
 import {
   listTransactions,
@@ -17,8 +18,7 @@ import { reasonOf, notFound } from '../../base/failures.ts'
 import type { SampledGroup } from '../../sampling/polling/probe.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { listOffsets, type OffsetAnswer } from '../../../broker-core/client/admin/offsets.ts'
-import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
-import { readPartition } from '../../../broker-core/client/reading/read-partition.ts'
+import { type AnswerBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
@@ -30,6 +30,7 @@ import { TopicTurns } from './topic-turns.ts'
 import { isBlocking } from './blocking.ts'
 import { ProducerActivityTracker } from './producer-activity.ts'
 import { BudgetExhausted } from '../../records/reading/background-reads.ts'
+import { TopicReader } from '../../records/reading/topic-reader.ts'
 
 async function describeRows(
   client: KafkaClient,
@@ -83,6 +84,7 @@ interface PartitionEnds {
   readonly endOffset: number
 }
 
+/** A blocked partition, and the producer whose open transaction blocks it. */
 interface Holder {
   readonly ends: PartitionEnds
   readonly producer: ActiveProducer
@@ -103,33 +105,34 @@ export async function findHeldPartitions(client: KafkaClient, sources: HeldSourc
   const { signal, cluster, nowMs } = sources
   const options = { signal, timeoutMs: requestTimeoutMs }
   const { blocked, failed } = await findBlockedPartitions(client, cluster, signal)
-  const { holders, unanswered } = await findHolders(client, blocked.slice(0, checkedPartitionsMax), cluster, signal)
-  const unreadable = [...failed, ...unanswered].map(it => it.topic)
-  const given = indexByProducer(sources.transactions)
+  const { holders, unreadablePartitions } = await findHolders(client, blocked.slice(0, checkedPartitionsMax), cluster, signal)
+  const unreadable = [...failed, ...unreadablePartitions].map(it => it.topic)
+  const findListed = indexByProducer(sources.transactions)
   // Query the coordinators after the leaders. Otherwise, a transaction that began in between would look unknown to them.
-  const unknown = holders.filter(it => ownerOf(it, given(it)) === undefined)
-  const named = await fetchRowsOfProducers(client, [...new Set(unknown.map(it => it.producer.producerId))], options).catch(
-    (error: unknown) => (isUnsupported(error) ? undefined : Promise.reject(error)),
+  const unknown = holders.filter(it => findOwner(it, findListed(it)) === undefined)
+  const unknownIds = [...new Set(unknown.map(it => it.producer.producerId))]
+  const named = await fetchRowsOfProducers(client, unknownIds, options).catch((error: unknown) =>
+    isUnsupported(error) ? undefined : Promise.reject(error),
   )
   // Kafka 2.8 names the producers, but not their transactions, so all of them would seem to be hanging.
   if (named === undefined) return { held: [], leftOut: 0, unnamed: blocked, unreadable: blocked.map(it => it.topic) }
-  const rowsOf = indexByProducer([...sources.transactions, ...named])
-  const lastWrites = await findLastWrites(client, holders, rowsOf, sources)
+  const findTransactions = indexByProducer([...sources.transactions, ...named])
+  const lastWrites = await findLastWrites(client, holders, findTransactions, sources)
   const commits = indexCommits(sources.groups, holders)
   const held = await mapConcurrently(holders, concurrency, async holder => ({
-    ...describeHolder(holder, rowsOf(holder), nowMs(), lastWrites.get(holder.producer.producerId)),
-    waitingGroups: await waitingGroups(client, holder.ends, commits.get(nameOf(holder.ends)) ?? [], signal),
+    ...describeHolder(holder, findTransactions(holder), nowMs(), lastWrites.get(holder.producer.producerId)),
+    waitingGroups: await findWaitingGroups(client, holder.ends, commits.get(toPartitionName(holder.ends)) ?? [], signal),
   }))
   const explained = new Set(holders.map(it => it.ends))
   const leftOut = Math.max(0, blocked.length - checkedPartitionsMax)
   return { held, leftOut, unnamed: blocked.filter(it => !explained.has(it)), unreadable }
 }
 
-const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
+const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
 
-type RowsOfHolder = (holder: Holder) => readonly TransactionRow[]
+type FindTransactions = (holder: Holder) => readonly TransactionRow[]
 
-function indexByProducer(transactions: readonly TransactionRow[]): RowsOfHolder {
+function indexByProducer(transactions: readonly TransactionRow[]): FindTransactions {
   const byProducer = groupedBy(transactions, it => it.producerId)
   return ({ producer }) => byProducer.get(producer.producerId) ?? []
 }
@@ -142,9 +145,9 @@ interface GroupCommit {
 /** The committed offsets in the blocked partitions, by partition name. */
 function indexCommits(groups: readonly SampledGroup[], holders: readonly Holder[]): ReadonlyMap<string, readonly GroupCommit[]> {
   const topics = new Set(holders.map(it => it.ends.topic))
-  const commits = new Map(holders.map(it => [nameOf(it.ends), [] as GroupCommit[]]))
+  const commits = new Map(holders.map(it => [toPartitionName(it.ends), [] as GroupCommit[]]))
   for (const { group, committed } of groups.filter(it => it.topics.some(topic => topics.has(topic))))
-    for (const it of committed) if (topics.has(it.topic)) commits.get(nameOf(it))?.push({ group, offset: it.offset })
+    for (const it of committed) if (topics.has(it.topic)) commits.get(toPartitionName(it))?.push({ group, offset: it.offset })
   return commits
 }
 
@@ -152,11 +155,11 @@ function indexCommits(groups: readonly SampledGroup[], holders: readonly Holder[
 const activities = new WeakMap<KafkaClient, ProducerActivityTracker>()
 const recheckAfterMs = 1_000
 
-/** Returns when each producer last wrote. One whose pause would make it blocking is polled again, unless it was seen idle. */
+/** Returns when each producer last wrote. A producer that counts as blocking only because it seems idle is polled a second time. */
 async function findLastWrites(
   client: KafkaClient,
   holders: readonly Holder[],
-  rowsOf: RowsOfHolder,
+  findTransactions: FindTransactions,
   { cluster, nowMs, signal }: HeldSources,
 ): Promise<ReadonlyMap<number, number>> {
   const activity = activities.get(client) ?? new ProducerActivityTracker()
@@ -168,11 +171,16 @@ async function findLastWrites(
     lastWrites.set(producer.producerId, Math.max(activeAtMs, lastWrites.get(producer.producerId) ?? 0))
     return isIdle
   }
-  const blocks = (holder: Holder, activeAtMs?: number) => describeHolder(holder, rowsOf(holder), nowMs(), activeAtMs).isBlocking
-  const doubtful = holders
-    .filter(it => !observe(it))
-    .filter(it => blocks(it, lastWrites.get(it.producer.producerId)) && !blocks(it, nowMs()))
-    .map(it => it.ends)
+  const maybeActive: Holder[] = []
+  for (const holder of holders) {
+    const isIdle = observe(holder)
+    if (!isIdle) maybeActive.push(holder)
+  }
+  const blocks = (holder: Holder, activeAtMs?: number) =>
+    describeHolder(holder, findTransactions(holder), nowMs(), activeAtMs).isBlocking
+  const blocksOnlyIfIdle = (holder: Holder) =>
+    blocks(holder, lastWrites.get(holder.producer.producerId)) && !blocks(holder, nowMs())
+  const doubtful = maybeActive.filter(blocksOnlyIfIdle).map(it => it.ends)
   if (doubtful.length === 0) return lastWrites
   await pause(client.env.timers, recheckAfterMs, signal)
   for (const holder of (await findHolders(client, doubtful, cluster, signal)).holders) observe(holder)
@@ -185,23 +193,23 @@ async function findHolders(
   blocked: readonly PartitionEnds[],
   { topics }: ClusterMetadata,
   signal: AbortSignal,
-): Promise<{ readonly holders: readonly Holder[]; readonly unanswered: readonly PartitionEnds[] }> {
-  const unanswered: PartitionEnds[] = []
-  const leaderOf = ({ topic, partition }: PartitionEnds) => topics.get(topic)?.partitions[partition]?.leaderId ?? -1
-  const leaders = [...new Set(blocked.map(leaderOf))].filter(nodeId => nodeId >= 0)
+): Promise<{ readonly holders: readonly Holder[]; readonly unreadablePartitions: readonly PartitionEnds[] }> {
+  const unreadablePartitions: PartitionEnds[] = []
+  const findLeader = ({ topic, partition }: PartitionEnds) => topics.get(topic)?.partitions[partition]?.leaderId ?? -1
+  const leaders = [...new Set(blocked.map(findLeader))].filter(nodeId => nodeId >= 0)
   const responses = await mapConcurrently(leaders, concurrency, async nodeId => {
-    const led = blocked.filter(it => leaderOf(it) === nodeId)
+    const led = blocked.filter(it => findLeader(it) === nodeId)
     const options = { signal, timeoutMs: requestTimeoutMs }
     const response = await describeProducersOn(client, nodeId, led, options).catch(() => [])
     signal.throwIfAborted()
     const producers = new Map(response.map(it => [partitionName(it.topic, it.partition), it.producers]))
     return led.flatMap(ends => {
-      if (!producers.has(nameOf(ends))) unanswered.push(ends)
-      const producer = firstOpen(producers.get(nameOf(ends)) ?? [])
+      if (!producers.has(toPartitionName(ends))) unreadablePartitions.push(ends)
+      const producer = firstOpen(producers.get(toPartitionName(ends)) ?? [])
       return producer === undefined ? [] : [{ ends, producer }]
     })
   })
-  return { holders: responses.flat(), unanswered }
+  return { holders: responses.flat(), unreadablePartitions }
 }
 
 async function findBlockedPartitions(
@@ -226,20 +234,16 @@ async function findBlockedPartitions(
 }
 
 /** The transaction that started first holds back the last stable offset. Undefined if all have ended in the meantime. */
-export const firstOpen = (producers: readonly ActiveProducer[]): ActiveProducer | undefined =>
-  producers
-    .filter(it => it.transactionStartOffset >= 0)
-    .reduce<ActiveProducer | undefined>(
-      (first, it) => (first === undefined || it.transactionStartOffset < first.transactionStartOffset ? it : first),
-      undefined,
-    )
+export function firstOpen(producers: readonly ActiveProducer[]): ActiveProducer | undefined {
+  const open = producers.filter(it => it.transactionStartOffset >= 0)
+  return open.sort((a, b) => a.transactionStartOffset - b.transactionStartOffset)[0]
+}
 
-const ownerOf = ({ ends, producer }: Holder, transactions: readonly TransactionRow[]): TransactionRow | undefined =>
-  transactions.find(
-    it =>
-      it.producerId === producer.producerId &&
-      it.partitions.some(({ topic, partition }) => topic === ends.topic && partition === ends.partition),
-  )
+/** Returns the producer's transaction that includes the blocked partition. */
+function findOwner({ ends, producer }: Holder, transactions: readonly TransactionRow[]): TransactionRow | undefined {
+  const isBlocked = ({ topic, partition }: TopicPartition) => topic === ends.topic && partition === ends.partition
+  return transactions.find(it => it.producerId === producer.producerId && it.partitions.some(isBlocked))
+}
 
 /** Names the transaction to which a producer's open records belong, if any coordinator knows it. `activeAtMs` is its last write to any partition. */
 export function describeHolder(
@@ -249,7 +253,7 @@ export function describeHolder(
   activeAtMs = holder.producer.lastTimestampMs,
 ): Omit<HeldPartition, 'waitingGroups'> {
   const { producerId, producerEpoch, lastTimestampMs } = holder.producer
-  const owner = ownerOf(holder, transactions)
+  const owner = findOwner(holder, transactions)
   // A record's event time may be older than its transaction.
   const lastActiveAtMs = Math.max(owner?.startedAtMs ?? 0, activeAtMs)
   // A producer with a hanging transaction may have moved on to other partitions.
@@ -268,36 +272,34 @@ export function describeHolder(
 }
 
 /** A group with more lag than this is assumed to have real records left, not just markers. */
-const gapMax = 50
+const markerLagMax = 50
 const bytesMax = 65_536
 
 /**
  * The groups that have read everything before an open transaction. Some clients commit the offset after their last record, and
  * leave out the markers and aborted records that follow it.
  */
-async function waitingGroups(
+async function findWaitingGroups(
   client: KafkaClient,
   ends: PartitionEnds,
   commits: readonly GroupCommit[],
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { lastStableOffset } = ends
-  const near = commits.filter(({ offset }) => offset >= lastStableOffset - gapMax && offset <= lastStableOffset)
+  const near = commits.filter(({ offset }) => offset >= lastStableOffset - markerLagMax && offset <= lastStableOffset)
   const first = near.reduce((least, it) => Math.min(least, it.offset), Infinity)
-  const allReadFrom = first < lastStableOffset ? await afterLastRecord(client, ends, first, signal) : lastStableOffset
+  const allReadFrom = first < lastStableOffset ? await findEndOfRecords(client, ends, first, signal) : lastStableOffset
   return near.filter(it => it.offset >= allReadFrom).map(it => it.group)
 }
 
 /** The offset after the last record that read_committed consumers can get, or `from` if there is no such record after it. */
-async function afterLastRecord(client: KafkaClient, ends: PartitionEnds, from: number, signal: AbortSignal): Promise<number> {
+async function findEndOfRecords(client: KafkaClient, ends: PartitionEnds, from: number, signal: AbortSignal): Promise<number> {
   const { topic, partition, lastStableOffset } = ends
   const { batches, nextOffset } = await readCommitted(client, { topic, partition, offset: from }, lastStableOffset, signal)
   if (nextOffset < lastStableOffset) return lastStableOffset
   const last = batches.findLast(hasRecords)
   return last === undefined ? from : last.lastOffset + 1
 }
-
-type Batch = Awaited<ReturnType<typeof readPartition>>['batches'][number]
 
 /** Reads up to `end`, `bytesMax` or the end of the client's budget. A cached response may end earlier than a new one would. */
 async function readCommitted(
@@ -306,11 +308,12 @@ async function readCommitted(
   end: number,
   signal: AbortSignal,
 ) {
-  const batches: Batch[] = []
+  const reader = new TopicReader(client, { topic: from.topic, isolation: 'read-committed' })
+  const batches: AnswerBatch[] = []
   let nextOffset = from.offset
   try {
     for (let bytes = 0; nextOffset < end && bytes < bytesMax; ) {
-      const read = await readPartition(client, { ...from, offset: nextOffset, isolation: 'read_committed', bytesMax, signal })
+      const read = await reader.readBatches(from.partition, nextOffset, { bytesMax, signal })
       if (read.nextOffset === nextOffset) break
       batches.push(...read.batches)
       nextOffset = read.nextOffset
@@ -322,7 +325,8 @@ async function readCommitted(
   return { batches, nextOffset }
 }
 
-const hasRecords = (batch: Batch): boolean => isDamaged(batch) || (!batchIsControl(batch.bytes, 0) && batch.outcome !== 'aborted')
+const hasRecords = (batch: AnswerBatch): boolean =>
+  isDamaged(batch) || (!batchIsControl(batch.bytes, 0) && batch.outcome !== 'aborted')
 
 /**
  * Returns false if only markers and aborted records lie between the offset and `end`, and undefined if `bytesMax` is not enough to decide.
@@ -334,7 +338,8 @@ export async function hasRecordsFrom(
   signal: AbortSignal,
 ): Promise<boolean | undefined> {
   const { batches, nextOffset } = await readCommitted(client, { topic, partition, offset }, end, signal)
-  return batches.some(hasRecords) ? true : nextOffset >= end ? false : undefined
+  if (batches.some(hasRecords)) return true
+  return nextOffset >= end ? false : undefined
 }
 
 /** Writes the abort marker of a hanging transaction, which no coordinator will write. */
@@ -378,6 +383,7 @@ export async function fetchTransactionList(client: KafkaClient, sources: ListSou
 
 const getTopicTurns = oncePer<KafkaClient, TopicTurns>(() => new TopicTurns())
 
+/** Checks the topics whose turn it is, and says what is still unchecked. */
 async function findHeldInTurn(client: KafkaClient, sources: HeldSources) {
   const { cluster, transactions } = sources
   const turns = getTopicTurns(client)

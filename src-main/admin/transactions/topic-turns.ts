@@ -12,17 +12,17 @@ const partitionsPerTurn = 2_000
  * Those with an open transaction, and those that were blocked last time, are always read.
  */
 export class TopicTurns {
-  /** The topics that have been read in this turn. */
+  /** The topics that have had their turn in the current pass over the cluster. */
   readonly #done = new Set<string>()
   #blocked: readonly string[] = []
-  #hasCompletedTurn = false
+  #hasCompletedPass = false
 
   choose(topics: Topics, open: readonly string[]): Topics {
     const all = [...topics.values()]
     if (countPartitions(all) <= allAtOnceMax) return topics
     if (all.every(it => this.#done.has(it.name))) {
       this.#done.clear()
-      this.#hasCompletedTurn = true
+      this.#hasCompletedPass = true
     }
     const urgent = new Set([...open, ...this.#blocked])
     let left = partitionsPerTurn
@@ -40,7 +40,7 @@ export class TopicTurns {
     if (checked === topics) return 0
     for (const name of checked.keys()) this.#done.add(name)
     this.#blocked = blocked
-    return this.#hasCompletedTurn ? 0 : countPartitions([...topics.values()].filter(it => !this.#done.has(it.name)))
+    return this.#hasCompletedPass ? 0 : countPartitions([...topics.values()].filter(it => !this.#done.has(it.name)))
   }
 }
 

@@ -1,12 +1,12 @@
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { isDamaged, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
-import { readPartition } from '../../../broker-core/client/reading/read-partition.ts'
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { TransactionBatch, TransactionBatches } from '../../contract/views/transactions.ts'
 import { mapConcurrently } from '../../base/scheduling/async.ts'
 import { recordsOfBatch } from '../../records/reading/batch-records.ts'
+import { TopicReader } from '../../records/reading/topic-reader.ts'
 
 const partitionsAtOnce = 4
 const bytesAtOnce = 1_048_576
@@ -28,7 +28,7 @@ export async function fetchTransactionBatches(
   const found = await mapConcurrently(starts, partitionsAtOnce, start =>
     start.offset < 0
       ? Promise.resolve({ batches: [], isCut: false })
-      : batchesOf(client, { ...request, ...start, bytesMax: limit }, signal),
+      : fetchProducerBatches(client, { ...request, ...start, bytesMax: limit }, signal),
   )
   const batches = found.flatMap(it => it.batches).toSorted((a, b) => a.atMs - b.atMs || a.baseOffset - b.baseOffset)
   return { batches: batches.slice(0, batchesMax), isCut: batches.length > batchesMax || found.some(it => it.isCut) }
@@ -42,19 +42,17 @@ interface PartitionRequest {
   readonly bytesMax: number
 }
 
-async function batchesOf(client: KafkaClient, request: PartitionRequest, signal: AbortSignal): Promise<TransactionBatches> {
+async function fetchProducerBatches(
+  client: KafkaClient,
+  request: PartitionRequest,
+  signal: AbortSignal,
+): Promise<TransactionBatches> {
   const { topic, partition, producerId } = request
+  const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
   const batches: TransactionBatch[] = []
   let { offset } = request
   for (let bytes = 0; bytes < request.bytesMax; ) {
-    const response = await readPartition(client, {
-      topic,
-      partition,
-      offset,
-      signal,
-      isolation: 'read_uncommitted',
-      bytesMax: bytesAtOnce,
-    })
+    const response = await reader.readBatches(partition, offset, { bytesMax: bytesAtOnce, signal })
     for (const batch of response.batches) {
       if (isDamaged(batch)) continue
       if (batch.header.producerId === producerId) batches.push(batchView(client, { topic, partition }, batch))
@@ -74,7 +72,7 @@ function batchView(
   const { header, bytes } = batch
   return {
     ...at,
-    kind: batchIsControl(bytes, 0) ? markerOf(client, batch) : 'records',
+    kind: batchIsControl(bytes, 0) ? readMarkerType(client, batch) : 'records',
     baseOffset: header.baseOffset,
     records: header.recordCount,
     bytes: bytes.length,
@@ -82,7 +80,7 @@ function batchView(
   }
 }
 
-function markerOf(client: KafkaClient, batch: FetchedBatch): 'commit' | 'abort' {
+function readMarkerType(client: KafkaClient, batch: FetchedBatch): 'commit' | 'abort' {
   for (const [record] of recordsOfBatch(batch, { compression: client.env.compression, from: batch.header.baseOffset }))
     if (record?.control === 'commit') return 'commit'
   return 'abort'
