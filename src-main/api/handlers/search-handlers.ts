@@ -132,7 +132,7 @@ async function* streamScan(
   if (request.filter.kind === 'javascript') checkExpression(request.filter.expression)
   const scan = createResumableScan(request)
   try {
-    for await (const item of workers.stream('records.scan', scan.orderNow, options)) {
+    for await (const item of workers.stream('records.scan', scan.nextRequest, options)) {
       const fresh = scan.take(item)
       if (fresh !== undefined) yield fresh
     }

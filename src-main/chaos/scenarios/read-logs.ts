@@ -10,7 +10,7 @@ import { checksumOf, recordChecksum } from '../../../broker-core/traffic/journal
 import type { ScenarioFieldReader } from './record-fields.ts'
 import type { LoggedRecord, Offsets, TopicLog } from './verdicts/run-evidence.ts'
 import { recordsMax } from './scenario.ts'
-import { lookUpOffsets } from '../../records/reading/offset-lookups.ts'
+import { lookUpTopicOffsets } from '../../records/reading/offset-lookups.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
 import { readRange } from '../../records/search/record-selection.ts'
 
@@ -65,7 +65,7 @@ export async function readLogs(
   for (const [topic, partitions] of groupedBy(await listUserPartitions(client), it => it.topic)) {
     const view = { topic, isolation: 'read-uncommitted' } as const
     const numbers = partitions.map(it => it.partition)
-    const ends = await lookUpOffsets(source, view, numbers, 'latest')
+    const ends = await lookUpTopicOffsets(source, view, numbers, 'latest')
     const topicLogs = partitions.map(({ partition, replicas }, index) => {
       const from = starts.get(partitionName(topic, partition)) ?? 0
       return { topic, partition, replicas, from, end: ends[index] ?? 0, records: [] as LoggedRecord[] }

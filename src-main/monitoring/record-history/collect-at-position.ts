@@ -11,7 +11,7 @@ import type { RecordRow } from '../../contract/views/records.ts'
 import type { HostTraffic } from '../../local-cluster/host-traffic.ts'
 import type { TimelineView } from '../timeline/timeline.ts'
 import { diagnosisTimeoutMs, type GroupStateSources, listGroupStates } from './collect-groups.ts'
-import { findMatchesUpToNow, findNewest, type RecordSearch, type SearchSources } from './find-newest.ts'
+import { findMatchesUpToNow, findNewest, type NewestMatchQuery, type SearchSources } from './find-newest.ts'
 import { findIdenticalRecords } from './identical-records.ts'
 import { readCommits } from './read-commits.ts'
 import { mayHaveTransactions, readLogState, wasTruncatedAt } from './read-log-state.ts'
@@ -195,7 +195,7 @@ async function findLostEpochs(
 async function findNewerOffset({ request, sources, at }: Collection): Promise<number | null> {
   const key = request.record.kind === 'filter' ? undefined : request.record.key
   if (key === undefined) return null
-  const search = { filter: { kind: 'key', text: key }, partitions: [at.partition], hitsMax: 1 } satisfies RecordSearch
+  const search = { filter: { kind: 'key', text: key }, partitions: [at.partition], hitsMax: 1 } satisfies NewestMatchQuery
   const { rows } = await findMatchesUpToNow(request, sources, search)
   return rows.find(it => it.offset > at.offset && it.transaction === null)?.offset ?? null
 }

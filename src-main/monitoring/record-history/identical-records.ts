@@ -1,6 +1,6 @@
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { Preview, RecordRow } from '../../contract/views/records.ts'
-import { findNewest, type RecordSearch, type SearchSources } from './find-newest.ts'
+import { findNewest, type NewestMatchQuery, type SearchSources } from './find-newest.ts'
 import type { IdenticalRecord } from './record-evidence.ts'
 
 /** A retried batch follows soon after the original. The search reads about this much on either side of the record. */
@@ -26,7 +26,7 @@ export async function findIdenticalRecords(
   const distance = Math.max(1, Math.min(recordsMax, recordsWithinBytes))
   const ranges = [{ partition, fromOffset: Math.max(0, offset - distance), toOffset: offset + distance + 1 }]
   // Records without a key often have equal values by design, so they also need the same timestamp.
-  const filter: RecordSearch['filter'] =
+  const filter: NewestMatchQuery['filter'] =
     key === null || key.truncated ? { kind: 'query', text: `timestamp=${timestampMs}` } : { kind: 'key', text: key.text }
   const { rows, hasMore } = await findNewest(request, sources, { filter, partitions: [partition], ranges, hitsMax })
   const records = rows.filter(it => isCopy(it, row)).map(it => describeCopy(it, row))

@@ -9,10 +9,17 @@ import { RecordFields } from '../search/record-fields.ts'
 import { countOffsets, type RecordSelection, resolveSelection } from '../search/record-selection.ts'
 import { findHints, suggestLink } from './comparison-hints.ts'
 import { concludeComparison } from './conclude-comparison.ts'
-import { judgeLinks, ComparisonTally } from './judge-links.ts'
+import { judgeLinks, ComparisonTally, type LinkEvidence } from './judge-links.ts'
 import { LinkHash, toLinkText } from './link-hash.ts'
 import { LinkTable, PositionEncoder } from './link-table.ts'
-import { findHorizonMs, type LinkedTopic, type LinkedTopics, type LinkListener, readLinks } from './linked-topic.ts'
+import {
+  findHorizonMs,
+  type LinkedTopic,
+  type LinkedTopics,
+  type LinkListener,
+  type LinkReading,
+  readLinks,
+} from './linked-topic.ts'
 
 export type TopicSource = Pick<LinkedTopic, 'client' | 'decoding'>
 
@@ -28,13 +35,43 @@ interface CompareContext {
 }
 
 type Topics = Awaited<ReturnType<typeof resolveTopics>>
-type Read = (topic: LinkedTopic, onLink: LinkListener['onLink']) => ReturnType<typeof readLinks>
+type Read = (topic: LinkedTopic, onLink: LinkListener['onLink']) => Promise<LinkReading>
+
+/** What is noted about one topic while it is being read. A position is a partition and an offset, packed into one number. */
+interface Side {
+  readonly positions: PositionEncoder
+  /** Records up to this time may have been deleted from the topic. */
+  readonly horizonMs: number
+  /** By partition: the last position whose counterpart may be older than the other topic's log. Timestamps need not ascend. */
+  readonly lastOldPositions: number[]
+}
+
+/** The records of the first topic that the user has selected. */
+interface SelectedRecords extends LinkReading {
+  readonly has: (position: number) => boolean
+  /** Whether the link that is now in the hash belongs in the table. */
+  readonly isLinkNeeded: () => boolean
+}
+
+interface ComparisonRun {
+  readonly topics: Topics
+  readonly first: Side
+  readonly second: Side
+  /** Holds the link of the record that is being read. */
+  readonly hash: LinkHash
+  readonly read: Read
+  /** Undefined if the whole first topic is compared. */
+  readonly selected: SelectedRecords | undefined
+  readonly table: LinkTable
+}
 
 const defaultRecordsMax = 20_000_000
 /** Positions have 32 bits. */
 const offsetsMax = 4_000_000_000
 /** Below this share of distinct links, the link is taken for a key with many records, rather than for an id. */
 const distinctShareOfIds = 0.99
+/** A cautious estimate of how fast `judgeLinks` is. */
+const judgedEntriesPerMs = 200
 
 /**
  * Compares the selected records of the first topic with the second. Both are read in full, because a counterpart can be anywhere, and
@@ -43,65 +80,104 @@ const distinctShareOfIds = 0.99
 export async function compareTopics(context: CompareContext): Promise<Comparison> {
   const { request, recordsMax = defaultRecordsMax } = context
   const topics = await resolveTopics(context, recordsMax)
-  const [firstHorizonMs, secondHorizonMs] = await Promise.all([findHorizonMs(topics.first), findHorizonMs(topics.second)])
-  const first = new PositionEncoder(topics.first.resolved.ranges)
-  const second = new PositionEncoder(topics.second.resolved.ranges)
+  const [first, second] = await Promise.all([openSide(topics.first), openSide(topics.second)])
   const hash = new LinkHash()
   const read = createReader(context, topics, hash)
   const selected = topics.selected && (await markSelected(topics.selected, topics.first, read, hash))
   const offsets = countOffsets(topics.first.resolved.ranges)
   const table = new LinkTable(Math.min(offsets, recordsMax), selected?.summary.records ?? offsets)
-  // By partition: the last position whose counterpart may be older than the other topic's log. Timestamps need not ascend.
-  const oldInFirst: number[] = []
-  const oldInSecond: number[] = []
-  const whole = await read(topics.first, (partition, { offset, timestampMs }) => {
-    const position = first.toPosition(partition, offset)
-    if (timestampMs <= secondHorizonMs) oldInFirst[partition] = position
-    if (selected?.mayHaveLink() === false) return
-    if (!table.add(hash, position, timestampMs, selected?.has(position) ?? true)) throw tooManyRecords(recordsMax)
-  })
+  const run = { topics, first, second, hash, read, selected, table }
   const tally = new ComparisonTally(request.listMax)
-  const hasFirstGaps = whole.summary.coverage.gaps.length > 0
-  const countsExtra = selected === undefined && !hasFirstGaps && !whole.hasHoles
-  let isLinked = false
-  const other = await read(topics.second, (partition, { offset, timestampMs }, lacksSchema) => {
-    const position = second.toPosition(partition, offset)
-    if (timestampMs <= firstHorizonMs) oldInSecond[partition] = position
-    const isKnown = table.assign(hash, position, timestampMs)
-    isLinked ||= isKnown
-    if (!isKnown && !lacksSchema && countsExtra && timestampMs > firstHorizonMs) tally.add('extra', second, position)
-  })
-  const areKeys = table.linkCount < distinctShareOfIds * table.count
-  const isFirstCompacted = whole.hasHoles && !hasFirstGaps
-  const lacksSources = isFirstCompacted || (areKeys && (hasFirstGaps || firstHorizonMs > -Infinity))
-  const lacksTargets = other.hasHoles || other.summary.coverage.gaps.length > 0
-  context.busy?.(table.count / 200)
-  const mayLackSource = (target: number) => lacksSources || target <= (oldInSecond[second.findPartition(target)] ?? 0)
-  const mayLackTarget = (source: number) => lacksTargets || source <= (oldInFirst[first.findPartition(source)] ?? 0)
-  const paired = judgeLinks({ table, first, second, mayLackSource, mayLackTarget, isSettled: request.isSettled }, tally)
+
+  const firstReading = await indexFirstTopic(run, recordsMax)
+  // A record is only known to be extra if every record of the first topic is in the table.
+  const countsExtra = selected === undefined && !hasGaps(firstReading) && !firstReading.hasHoles
+  const { reading: secondReading, isLinked } = await matchSecondTopic(run, countsExtra ? tally : undefined)
+
+  context.busy?.(table.count / judgedEntriesPerMs)
+  const doubts = findDoubts(run, firstReading, secondReading)
+  const { isSettled } = request
+  const paired = judgeLinks({ table, first: first.positions, second: second.positions, ...doubts, isSettled }, tally)
+
   const { records, oldestInFlightMs } = await readListedRecords(tally.listed, topics)
   const figures = {
-    first: (selected ?? whole).summary,
-    second: other.summary,
+    first: (selected ?? firstReading).summary,
+    second: secondReading.summary,
     counts: { ...tally.counts, extra: countsExtra ? tally.counts.extra : null },
     paired,
     records,
   }
   const result = concludeComparison(figures, {
     delays: table.takeDelays(),
-    hints: (selected ?? whole).hints,
+    hints: (selected ?? firstReading).hints,
     comparesContent: request.comparesContent,
     ranges: { first: topics.first.resolved.ranges, second: topics.second.resolved.ranges },
     inFlightAgeMs: Date.now() - oldestInFlightMs,
   })
   const hints = await findHints(topics, result, {
     isLinked,
-    isSecondCompacted: other.hasHoles && !hasFirstGaps && other.summary.coverage.gaps.length === 0,
-    isSelected: (partition, offset) => selected?.has(first.toPosition(partition, offset)) ?? true,
-    isSettled: request.isSettled,
+    isSecondCompacted: secondReading.hasHoles && !hasGaps(firstReading) && !hasGaps(secondReading),
+    isSelected: (partition, offset) => selected?.has(first.positions.toPosition(partition, offset)) ?? true,
+    isSettled,
   })
   return hints.length === 0 ? result : { ...result, hints }
 }
+
+async function openSide(topic: LinkedTopic): Promise<Side> {
+  const horizonMs = await findHorizonMs(topic)
+  return { positions: new PositionEncoder(topic.resolved.ranges), horizonMs, lastOldPositions: [] }
+}
+
+const hasGaps = ({ summary }: LinkReading): boolean => summary.coverage.gaps.length > 0
+
+/** Adds the records of the first topic to the table. */
+function indexFirstTopic(run: ComparisonRun, recordsMax: number): Promise<LinkReading> {
+  const { topics, first, second, hash, read, selected, table } = run
+  return read(topics.first, (partition, { offset, timestampMs }) => {
+    const position = first.positions.toPosition(partition, offset)
+    if (timestampMs <= second.horizonMs) first.lastOldPositions[partition] = position
+    if (selected?.isLinkNeeded() === false) return
+    const isAdded = table.add(hash, position, timestampMs, selected?.has(position) ?? true)
+    if (!isAdded) throw tooManyRecords(recordsMax)
+  })
+}
+
+/** Assigns the records of the second topic to those in the table, and counts the others in `extras`. `isLinked` is true if any matched. */
+async function matchSecondTopic(
+  { topics, first, second, hash, read, table }: ComparisonRun,
+  extras: ComparisonTally | undefined,
+): Promise<{ readonly reading: LinkReading; readonly isLinked: boolean }> {
+  let isLinked = false
+  const reading = await read(topics.second, (partition, { offset, timestampMs }, lacksSchema) => {
+    const position = second.positions.toPosition(partition, offset)
+    if (timestampMs <= first.horizonMs) second.lastOldPositions[partition] = position
+    const isKnown = table.assign(hash, position, timestampMs)
+    isLinked ||= isKnown
+    const isExtra = !isKnown && !lacksSchema && timestampMs > first.horizonMs
+    if (isExtra) extras?.add('extra', second.positions, position)
+  })
+  return { reading, isLinked }
+}
+
+/** Decides for which records an absent counterpart proves nothing, because it may have been deleted or be unreadable. */
+function findDoubts(
+  { first, second, table }: ComparisonRun,
+  firstReading: LinkReading,
+  secondReading: LinkReading,
+): Pick<LinkEvidence, 'mayLackSource' | 'mayLackTarget'> {
+  const areLinksRepeated = table.linkCount < distinctShareOfIds * table.count
+  const isFirstCompacted = firstReading.hasHoles && !hasGaps(firstReading)
+  const isFirstIncomplete = hasGaps(firstReading) || first.horizonMs > -Infinity
+  const mayLackAnySource = isFirstCompacted || (areLinksRepeated && isFirstIncomplete)
+  const mayLackAnyTarget = secondReading.hasHoles || hasGaps(secondReading)
+  return {
+    mayLackSource: target => mayLackAnySource || isOld(second, target),
+    mayLackTarget: source => mayLackAnyTarget || isOld(first, source),
+  }
+}
+
+const isOld = ({ positions, lastOldPositions }: Side, position: number): boolean =>
+  position <= (lastOldPositions[positions.findPartition(position)] ?? 0)
 
 const tooManyRecords = (recordsMax: number) =>
   badInput(`cannot compare more than ${formatCount(recordsMax)} records at once: select fewer partitions or a shorter time range`)
@@ -121,9 +197,10 @@ async function resolveTopics({ request, first, second, signal }: CompareContext,
     throw badInput(`cannot compare ${to.topic} with itself: name another topic or another cluster`)
   const toLink = to.link ?? link
   const areKeys = [link, toLink].every(field => formatField(parseField(field)) === 'key')
-  const linksBy = request.comparesContent ? 'content' : areKeys ? 'key' : 'field'
+  const linkKind = areKeys ? 'key' : 'field'
+  const linksBy = request.comparesContent ? 'content' : linkKind
   async function resolve(source: TopicSource, field: string, selection: RecordSelection): Promise<LinkedTopic> {
-    // The search still applies the end of a time range. Reading on finds every late record.
+    // Reading continues past the end of a time range, to find late records. The search still leaves out those after it.
     const bounds = typeof selection.newest === 'number' ? selection : { ...selection, untilMs: null }
     const resolved = await resolveSelection(bounds, { ...source, signal })
     if (countOffsets(resolved.ranges) > offsetsMax)
@@ -131,7 +208,8 @@ async function resolveTopics({ request, first, second, signal }: CompareContext,
     return { ...source, signal, selection, resolved, field, linksBy }
   }
   const all = { partitions: null, isolation: 'read-committed', start: { kind: 'oldest' }, untilMs: null } as const
-  const isNarrowed = start.kind !== 'oldest' || (partitions ?? untilMs ?? untilOffset ?? newest ?? filter) !== null
+  const hasLimit = (partitions ?? untilMs ?? untilOffset ?? newest ?? filter) !== null
+  const isNarrowed = start.kind !== 'oldest' || hasLimit
   // The second topic's end is fixed first, so that the source of each of its records is within the first topic's range.
   const topics = {
     second: await resolve(second, toLink, { ...all, topic: to.topic }),
@@ -142,8 +220,9 @@ async function resolveTopics({ request, first, second, signal }: CompareContext,
     throw badInput(
       `cannot compare ${to.topic} with itself: both sides have the same cluster id and topic id; check the addresses`,
     )
-  if ((filter ?? untilMs) === null && (topics.selected ?? topics.first).resolved.recordsAbout > recordsMax)
-    throw tooManyRecords(recordsMax)
+  // With a filter or an end time, the offsets don't tell how many records are selected.
+  const isCountKnown = (filter ?? untilMs) === null
+  if (isCountKnown && (topics.selected ?? topics.first).resolved.recordsAbout > recordsMax) throw tooManyRecords(recordsMax)
   return topics
 }
 
@@ -164,25 +243,39 @@ function createReader({ onProgress }: CompareContext, topics: Topics, hash: Link
   }
 }
 
-const otherLinksAbout = 100_000
-const setBit = (bits: Uint8Array, index: number) => (bits[index >>> 3]! |= 1 << (index & 7))
-const hasBit = (bits: Uint8Array, index: number) => (bits[index >>> 3]! & (1 << (index & 7))) !== 0
+/** About this many unselected links are kept too, because they show which selected records have been overtaken. */
+const sampledLinkCount = 100_000
 
-/** Notes the positions of the selected records, and 27 bits of each link. A link that passes by chance only takes up entries. */
-async function markSelected(selected: LinkedTopic, { resolved }: LinkedTopic, read: Read, hash: LinkHash) {
+function setBit(bits: Uint8Array, index: number): void {
+  bits[index >>> 3]! |= 1 << (index & 7)
+}
+
+const hasBit = (bits: Uint8Array, index: number): boolean => (bits[index >>> 3]! & (1 << (index & 7))) !== 0
+
+/**
+ * Notes the selected records in two bitmaps: one of their positions, and one indexed by 27 bits of their link's hash. Another link with
+ * the same bits does no harm, except that it takes up entries of the table.
+ */
+async function markSelected(
+  selected: LinkedTopic,
+  { resolved }: LinkedTopic,
+  read: Read,
+  hash: LinkHash,
+): Promise<SelectedRecords> {
   const readable = new Set(resolved.ranges.map(({ partition }) => partition))
   if (selected.resolved.ranges.some(({ partition }) => !readable.has(partition)))
     throw refused(`${selected.selection.topic} ${resolved.unreadable}`)
-  const layout = new PositionEncoder(resolved.ranges)
-  const positions = new Uint8Array(Math.floor(countOffsets(resolved.ranges) / 8) + 1)
-  const links = new Uint8Array(2 ** 24)
-  // A sample of all other links shows which records have been overtaken.
-  links.fill(0xff, 0, (links.length * otherLinksAbout) / Math.max(1, countOffsets(resolved.ranges)))
-  const result = await read(selected, (partition, { offset }) => {
-    setBit(positions, layout.toPosition(partition, offset))
-    setBit(links, hash.high >>> 5)
+  const encoder = new PositionEncoder(resolved.ranges)
+  const offsets = countOffsets(resolved.ranges)
+  const positionBits = new Uint8Array(Math.floor(offsets / 8) + 1)
+  const linkBits = new Uint8Array(2 ** 27 / 8)
+  // Hashes are evenly spread, so setting a share of the bits lets the same share of all links pass.
+  linkBits.fill(0xff, 0, (linkBits.length * sampledLinkCount) / Math.max(1, offsets))
+  const reading = await read(selected, (partition, { offset }) => {
+    setBit(positionBits, encoder.toPosition(partition, offset))
+    setBit(linkBits, hash.high >>> 5)
   })
-  return { ...result, has: (position: number) => hasBit(positions, position), mayHaveLink: () => hasBit(links, hash.high >>> 5) }
+  return { ...reading, has: position => hasBit(positionBits, position), isLinkNeeded: () => hasBit(linkBits, hash.high >>> 5) }
 }
 
 /** The table has only hashes, so the listed records are fetched again. */

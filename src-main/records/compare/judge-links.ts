@@ -1,3 +1,5 @@
+// Judges the records that share a link. Those of the first topic are its sources, and those of the second its targets.
+// In the table, the entries of one link form a list that starts at its head.
 import type { ComparedRecord, ComparisonKind } from '../../contract/views/comparison.ts'
 import { entryFlags, type LinkTable, type PositionEncoder } from './link-table.ts'
 
@@ -7,7 +9,7 @@ export interface LinkEvidence {
   readonly second: PositionEncoder
   /** Whether the counterpart of this record of the first topic may have been deleted, or be unreadable. */
   readonly mayLackTarget: (source: number) => boolean
-  /** The same for a record of the second topic. */
+  /** Whether the counterpart of this record of the second topic may have been deleted, or be unreadable. */
   readonly mayLackSource: (target: number) => boolean
   /** The user has stated that nothing is in flight. */
   readonly isSettled: boolean
@@ -26,29 +28,57 @@ export class ComparisonTally {
 
   add(kind: ComparisonKind, topic: PositionEncoder, position: number, link?: LinkState, count = 1): void {
     this.counts[kind] += count
-    if (this.#listedCounts[kind]++ >= this.#listMax) return
+    if (this.#listedCounts[kind] >= this.#listMax) return
+    this.#listedCounts[kind] += 1
     const occurrences = link === undefined ? null : { first: link.sources, second: link.targets }
     this.listed.push({ kind, ...topic.locate(position), occurrences })
   }
 }
 
-type LinkState = ReturnType<typeof inspectLink>
+interface LinkState {
+  readonly head: number
+  /** The number of its records in the first topic. */
+  sources: number
+  /** The number of its records in the second topic. */
+  targets: number
+  /** The number of selected sources. */
+  selected: number
+  /** The position of the last selected source. */
+  lastSelected: number
+  /** The link is in several partitions of one topic, so its records have no order. */
+  isSpread: boolean
+  mayLackSource: boolean
+  mayLackTarget: boolean
+}
 
 /** Counts the differences in `tally`. Returns the number of selected records whose counterpart is certain. */
 export function judgeLinks(evidence: LinkEvidence, tally: ComparisonTally): number {
+  const paired = markPairs(evidence)
+  const overtaken = judgeOrder(evidence, tally)
+  judgeUnpaired(evidence, overtaken, tally)
+  return paired
+}
+
+/** Flags the entries that have an order, and those whose target is certain. Returns how many of the latter are selected. */
+function markPairs(evidence: LinkEvidence): number {
   const { table } = evidence
   let paired = 0
   for (let head = 1; head <= table.count; head += 1) {
     if (!table.has(head, entryFlags.head)) continue
     const link = inspectLink(evidence, head)
     if (link.isSpread || link.mayLackSource || link.targets > link.sources) continue
-    // Otherwise the nth record of one topic need not belong to the nth of the other.
+    // The nth source belongs to the nth target only if no record is absent.
     const isPaired = link.targets === link.sources && (link.sources === 1 || !link.mayLackTarget)
     const flags = entryFlags.ordered | (isPaired ? entryFlags.paired : 0)
     for (let entry = head; entry !== 0; entry = table.next[entry]!) table.flags[entry]! |= flags
     if (isPaired) paired += link.selected
   }
-  const overtaken = judgeOrder(evidence, tally)
+  return paired
+}
+
+/** Counts the links that have fewer or more targets than sources. */
+function judgeUnpaired(evidence: LinkEvidence, overtaken: readonly number[], tally: ComparisonTally): void {
+  const { table } = evidence
   for (let head = 1; head <= table.count; head += 1) {
     if (!table.has(head, entryFlags.head) || table.has(head, entryFlags.paired)) continue
     const link = inspectLink(evidence, head)
@@ -57,17 +87,15 @@ export function judgeLinks(evidence: LinkEvidence, tally: ComparisonTally): numb
     if (surplus < 0) judgeShortfall(evidence, link, overtaken, tally)
     if (surplus > 0) tally.add(link.mayLackSource ? 'unverified' : 'duplicated', evidence.first, link.lastSelected, link, surplus)
   }
-  return paired
 }
 
-function inspectLink({ table, first, second, mayLackSource, mayLackTarget }: LinkEvidence, head: number) {
-  const link = {
+function inspectLink({ table, first, second, mayLackSource, mayLackTarget }: LinkEvidence, head: number): LinkState {
+  const link: LinkState = {
     head,
     sources: 0,
     targets: table.countSurplus(head),
     selected: 0,
     lastSelected: 0,
-    /** The link is in several partitions of one topic, so its records have no order. */
     isSpread: false,
     mayLackSource: false,
     mayLackTarget: false,
@@ -96,6 +124,7 @@ function inspectLink({ table, first, second, mayLackSource, mayLackTarget }: Lin
  */
 function judgeOrder({ table, first, second }: LinkEvidence, tally: ComparisonTally): readonly number[] {
   const overtaken: number[] = []
+  // By source partition and target partition: the earliest target of any later source. The loop runs backwards.
   const earliestTargets: Map<number, number>[] = []
   for (let entry = table.count; entry > 0; entry -= 1) {
     const source = table.sources[entry]!
@@ -103,7 +132,8 @@ function judgeOrder({ table, first, second }: LinkEvidence, tally: ComparisonTal
     if (target === 0 || !table.has(entry, entryFlags.ordered)) continue
     const from = first.findPartition(source)
     const to = second.findPartition(target)
-    const earliest = (earliestTargets[from] ??= new Map())
+    earliestTargets[from] ??= new Map()
+    const earliest = earliestTargets[from]
     if (!earliest.has(to)) {
       overtaken[from] = source
       earliest.set(to, Infinity)
@@ -115,7 +145,7 @@ function judgeOrder({ table, first, second }: LinkEvidence, tally: ComparisonTal
   return overtaken
 }
 
-/** Nobody can tell which records of a repeated link are absent, so the last ones are named. */
+/** Judges a link with fewer targets than sources. Nobody can tell which of its records are absent, so the last ones are named. */
 function judgeShortfall(evidence: LinkEvidence, link: LinkState, overtaken: readonly number[], tally: ComparisonTally): void {
   const { table, first, isSettled } = evidence
   let notOvertaken = 0
@@ -124,12 +154,15 @@ function judgeShortfall(evidence: LinkEvidence, link: LinkState, overtaken: read
     if (source > (overtaken[first.findPartition(source)] ?? 0)) notOvertaken += 1
   }
   const absent = link.sources - link.targets
+  // A record that no later one has overtaken may still be in flight.
   let lost = isSettled ? absent : Math.max(0, absent - notOvertaken)
-  if (link.selected < link.sources && link.targets > 0 && (lost > 0 || link.isSpread))
+  const mayLackOnlyUnselected = link.selected < link.sources && link.targets > 0
+  if (mayLackOnlyUnselected && (lost > 0 || link.isSpread))
     return tally.add('unverified', first, link.lastSelected, link, Math.min(absent, link.selected))
   for (let entry = link.head; entry !== 0; entry = table.next[entry]!) {
     if (table.targets[entry] !== 0) continue
-    const kind = link.mayLackTarget ? 'unverified' : lost > 0 ? 'missing' : 'inFlight'
+    const verdict = lost > 0 ? 'missing' : 'inFlight'
+    const kind = link.mayLackTarget ? 'unverified' : verdict
     lost -= 1
     if (table.has(entry, entryFlags.selected)) tally.add(kind, first, table.sources[entry]!, link)
   }

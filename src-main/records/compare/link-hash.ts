@@ -49,14 +49,14 @@ function scramble(word: number, multiplier: number): number {
 /** Puts the link of a record into the hash. Returns false if the record has none. Throws DecodeError. */
 export type LinkHasher = (partition: number, record: LogRecord, hash: LinkHash) => boolean
 
-export const hashContent: LinkHasher = (_, { key, value, headers }, hash) => {
+export const hashContentLink: LinkHasher = (_, { key, value, headers }, hash) => {
   hash.reset().addBytes(key).addBytes(value)
   for (const header of headers) hash.addText(header.name).addBytes(header.value)
   return true
 }
 
 /** Compares bytes, like Kafka itself. As text, equal keys could differ because each topic's format is detected separately. */
-export const hashKey: LinkHasher = (_, { key }, hash) => {
+export const hashKeyLink: LinkHasher = (_, { key }, hash) => {
   hash.reset().addBytes(key)
   return key !== null
 }

@@ -18,8 +18,9 @@ import {
   type ResolvedSelection,
   type SelectionSource,
 } from '../search/record-selection.ts'
-import { createFieldHasher, hashContent, hashKey, type LinkHash } from './link-hash.ts'
+import { createFieldHasher, hashContentLink, hashKeyLink, type LinkHash } from './link-hash.ts'
 
+/** One side of a comparison. A record's link is what identifies it in both topics: its key, a field or its whole content. */
 export interface LinkedTopic extends SelectionSource {
   readonly decoding: Decoding
   readonly selection: RecordSelection
@@ -40,20 +41,28 @@ export interface LinkListener {
   suggestLink(): Promise<readonly string[]>
 }
 
+export interface LinkReading {
+  readonly summary: ComparedTopic
+  readonly hints: readonly string[]
+  /** Whether some offsets have no record, as after compaction. Offsets that could not be read are the gaps of `summary`. */
+  readonly hasHoles: boolean
+}
+
 /** Reads the link of each selected record. Throws BAD_INPUT if none has one, so that a typo doesn't look like lost records. */
-export async function readLinks(topic: LinkedTopic, listener: LinkListener) {
+export async function readLinks(topic: LinkedTopic, listener: LinkListener): Promise<LinkReading> {
   const { selection, resolved, field, linksBy } = topic
   const fields = linksBy === 'field' ? [parseField(field)] : []
   const search = createSearch(selection, topic, fields.flatMap(listFieldParts), fields)
-  const hashLink =
-    linksBy === 'field' ? createFieldHasher(field, search.filter.reader) : linksBy === 'key' ? hashKey : hashContent
+  const hashBytes = linksBy === 'key' ? hashKeyLink : hashContentLink
+  const hashLink = linksBy === 'field' ? createFieldHasher(field, search.filter.reader) : hashBytes
   const counts = { records: 0, withoutLink: 0, undecodable: 0 }
   let detail: string | undefined
   let offsetsFound = 0
   function onMatch(partition: number, record: LogRecord): void {
     counts.records += 1
     try {
-      if (hashLink(partition, record, listener.hash)) listener.onLink(partition, record, search.filter.lacksSchema(record))
+      const hasLink = hashLink(partition, record, listener.hash)
+      if (hasLink) listener.onLink(partition, record, search.filter.lacksSchema(record))
       else counts.withoutLink += 1
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error

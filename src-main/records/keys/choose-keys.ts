@@ -2,8 +2,8 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { KeyState } from '../../contract/views/keys.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { recordFilter } from '../search/record-filter.ts'
-import { keyStateOf } from './key-table.ts'
-import { recordOfKey } from './key-filter.ts'
+import { getKeyState } from './key-table.ts'
+import { toKeyRecord } from './key-filter.ts'
 import type { TopicKeys } from './read-keys.ts'
 
 export type KeysFilter = Pick<ParsedOf<'keys.page'>, 'find' | 'caseSensitive' | 'states'>
@@ -20,21 +20,21 @@ const keysSampled = 1_000
 
 /** Prepares the decoding for keys that were read without it. */
 export async function prepareKeys({ table }: TopicKeys, decoding: Decoding): Promise<void> {
-  const toRecord = (id: number) => ({ ...recordOfKey(table.key(id)), timestampMs: table.times[id]! })
+  const toRecord = (id: number) => ({ ...toKeyRecord(table.key(id)), timestampMs: table.times[id]! })
   await decoding.prepare(Array.from({ length: Math.min(table.count, keysSampled) }, (_, id) => toRecord(id)))
 }
 
 /** Filters keys by search text and state, preserving their order. */
 export function filterKeys(keys: TopicKeys, all: Uint32Array, choice: KeysFilter, decoding: Decoding): FilteredKeys {
   const { table, changes } = keys
-  const isWanted = textTest(keys, choice, decoding)
+  const isWanted = createTextTest(keys, choice, decoding)
   const states = new Set(choice.states)
   const counts = { present: 0, deleted: 0, added: 0, changed: 0, removed: 0 }
   const ids = new Uint32Array(all.length)
   let count = 0
   for (const id of all) {
     if (table.isMatch[id] === 0 || !isWanted(id)) continue
-    const state = keyStateOf(table, changes, id)
+    const state = getKeyState(table, changes, id)
     counts[state] += 1
     if (states.has(state)) ids[count++] = id
   }
@@ -42,7 +42,7 @@ export function filterKeys(keys: TopicKeys, all: Uint32Array, choice: KeysFilter
 }
 
 /** Returns a predicate that matches text like a search does, but only against the key prefix that the table stores. */
-function textTest(
+function createTextTest(
   { table }: TopicKeys,
   { find, caseSensitive = false }: KeysFilter,
   decoding: Decoding,
@@ -51,7 +51,7 @@ function textTest(
   const { matches } = recordFilter({ kind: 'text', text: find, in: 'key', caseSensitive }, decoding)
   return id => {
     try {
-      return matches(table.partitions[id]!, recordOfKey(table.key(id)))
+      return matches(table.partitions[id]!, toKeyRecord(table.key(id)))
     } catch {
       // An undecodable key doesn't match any text.
       return false
@@ -67,17 +67,17 @@ export function sortKeys(ids: Uint32Array, keys: TopicKeys, { sort, descending }
     if (descending) ids.reverse()
     return
   }
-  const values = sortedValues(sort, ids, keys)
+  const values = getSortColumn(sort, ids, keys)
   const sign = descending ? -1 : 1
   ids.sort((a, b) => sign * (values[a]! - values[b]!))
 }
 
-function sortedValues(sort: Exclude<KeysSorting['sort'], 'key'>, ids: Uint32Array, { table, changes }: TopicKeys) {
+function getSortColumn(sort: Exclude<KeysSorting['sort'], 'key'>, ids: Uint32Array, { table, changes }: TopicKeys) {
   if (sort === 'time') return table.times
   if (sort === 'versions') return table.versions
   if (sort === 'partition') return table.partitions
   if (sort === 'offset') return table.offsets
   const states = new Uint8Array(table.count)
-  for (const id of ids) states[id] = stateOrder.indexOf(keyStateOf(table, changes, id))
+  for (const id of ids) states[id] = stateOrder.indexOf(getKeyState(table, changes, id))
   return states
 }

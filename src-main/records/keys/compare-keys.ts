@@ -1,5 +1,3 @@
-import type { KeyTable } from './key-table.ts'
-
 /**
  * Compares a range of `a` with a range of `b`. It takes bounds instead of subarrays, because sorting a million keys would otherwise
  * allocate an object per comparison.
@@ -51,11 +49,17 @@ const commonBytesMax = 64
 const digitFrom = 0x30
 const digitTo = 0x39
 
+/** What sorting needs of a `KeyTable`. */
+interface KeyPrefixes {
+  readonly count: number
+  copyStart(id: number, out: Uint8Array, isText: boolean): void
+}
+
 /**
  * Returns a comparator for key prefixes, in natural or byte order, which returns 0 if the prefixes are equal. Comparing numbers instead
  * of bytes makes sorting a million keys several times faster.
  */
-export function prefixOrder(table: KeyTable, ids: Uint32Array, isText: boolean): (a: number, b: number) => number {
+export function prefixOrder(table: KeyPrefixes, ids: Uint32Array, isText: boolean): (a: number, b: number) => number {
   const first = new Float64Array(table.count)
   const second = new Float64Array(table.count)
   const common = commonStart(table, ids, isText)
@@ -75,7 +79,7 @@ function numberAt(bytes: Uint8Array, from: number): number {
 }
 
 /** Returns the length of the prefix that all keys share. */
-function commonStart(table: KeyTable, ids: Uint32Array, isText: boolean): number {
+function commonStart(table: KeyPrefixes, ids: Uint32Array, isText: boolean): number {
   const first = new Uint8Array(commonBytesMax)
   let other = new Uint8Array(commonBytesMax)
   if (ids.length > 0) table.copyStart(ids[0]!, first, isText)

@@ -12,7 +12,7 @@ import { RecordSearch } from '../search/record-search.ts'
 /** Applies a filter to records while the keys of a topic are being scanned. */
 export interface KeyFilter {
   /** Whether the filter depends only on the key. If so, keys that don't match need not be stored. */
-  readonly isOfKeys: boolean
+  readonly dependsOnlyOnKey: boolean
   readonly counting: CountingFilter
   /** Returns the offsets of the matching records. */
   findMatches(chunk: FetchedChunk): Promise<ReadonlySet<number>>
@@ -34,24 +34,28 @@ export function createKeyFilter(
   const range = { start: { kind: 'oldest' }, untilMs: null, isolation } as const
   const search = new RecordSearch({ filter: counting, range, clock: env.clock, compression: env.compression })
   return {
-    isOfKeys: isOfKeys(filter) && (filter.kind !== 'query' || skipsOtherKeys === true),
+    dependsOnlyOnKey: testsOnlyKey(filter) && (filter.kind !== 'query' || skipsOtherKeys === true),
     counting,
     async findMatches(chunk) {
       const offsets = new Set<number>()
-      await search.read(chunk, { found: record => record.damage === undefined && offsets.add(record.offset) })
+      await search.read(chunk, {
+        found(record) {
+          if (record.damage === undefined) offsets.add(record.offset)
+        },
+      })
       return offsets
     },
   }
 }
 
-function isOfKeys(filter: Filter): boolean {
+function testsOnlyKey(filter: Filter): boolean {
   if (filter.kind === 'query')
     return listTerms(parseQuery(filter.text).root).every(({ term }) => term.kind === 'condition' && term.field.root === 'key')
   return filter.kind === 'exactKey' || ((filter.kind === 'text' || filter.kind === 'regex') && filter.in === 'key')
 }
 
 /** Creates a record that has only a key, for filters and decoders that need nothing else. */
-export const recordOfKey = (key: Uint8Array | null): LogRecord => ({
+export const toKeyRecord = (key: Uint8Array | null): LogRecord => ({
   offset: 0,
   timestampMs: -1,
   timestampType: 'none',

@@ -11,8 +11,8 @@ import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { recordRow } from '../messages/record-row.ts'
 import { rowColumns } from '../messages/row-columns.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { keyStateOf } from './key-table.ts'
-import { recordOfKey } from './key-filter.ts'
+import { getKeyState } from './key-table.ts'
+import { toKeyRecord } from './key-filter.ts'
 import type { TopicKeys } from './read-keys.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import { comparePartitionOffsets, type PartitionOffset, TopicReader } from '../reading/topic-reader.ts'
@@ -40,21 +40,21 @@ export function createKeyRows({ client, topic, keys, decoding, signal }: RowsSou
   const known = new Map<string, LogRecord>()
   const read = async (positions: readonly PartitionOffset[]): Promise<ReadonlyMap<string, LogRecord>> => {
     const missing = positions.filter(it => !known.has(positionName(it)))
-    const found = await fetchRecords(reader, missing, signal)
-    const all = new Map([...known, ...found])
+    const fetched = await fetchRecords(reader, missing, signal)
+    const all = new Map([...known, ...fetched])
     // Copy the bytes, so that the cache doesn't retain the whole fetch response.
-    for (const [name, record] of found)
+    for (const [name, record] of fetched)
       if ((record.key?.length ?? 0) + (record.value?.length ?? 0) <= cachedRecordBytesMax)
         setNewest(known, name, copyRecord(record), cachedRecordsMax)
     return all
   }
-  const rowOf = (id: number, { now, before }: KeyRecords, toRow: (record: LogRecord) => RecordRow): KeyRow => {
+  const toKeyRow = (id: number, { now, before }: KeyRecords, toRow: (record: LogRecord) => RecordRow): KeyRow => {
     const partition = table.partitions[id]!
-    const fields = now === undefined || before === undefined ? undefined : changedFields(before, now, decoding)
-    const placeholder = { ...recordOfKey(table.key(id)), offset: table.offsets[id]!, timestampMs: table.times[id]! }
+    const fields = now === undefined || before === undefined ? undefined : listChangedFields(before, now, decoding)
+    const placeholder = { ...toKeyRecord(table.key(id)), offset: table.offsets[id]!, timestampMs: table.times[id]! }
     return {
       record: toRow(now ?? placeholder),
-      state: keyStateOf(table, changes, id),
+      state: getKeyState(table, changes, id),
       versions: table.versions[id]!,
       before: before === undefined ? null : toRow(before),
       ...(fields === undefined ? {} : { changes: fields }),
@@ -62,9 +62,9 @@ export function createKeyRows({ client, topic, keys, decoding, signal }: RowsSou
       isGone: now === undefined,
     }
   }
-  const positionsOf = (id: number) => {
+  const findPositions = (id: number) => {
     const partition = table.partitions[id]!
-    const state = keyStateOf(table, changes, id)
+    const state = getKeyState(table, changes, id)
     const before = state === 'changed' || state === 'removed' ? changes?.offsets[id] : undefined
     return {
       now: { partition, offset: table.offsets[id]! },
@@ -73,15 +73,15 @@ export function createKeyRows({ client, topic, keys, decoding, signal }: RowsSou
   }
   return {
     async rows(ids, fields) {
-      const positions = ids.map(positionsOf)
+      const positions = ids.map(findPositions)
       const records = await read(positions.flatMap(({ now, before }) => (before === undefined ? [now] : [now, before])))
       await Promise.all([decoding.prepare(records.values()), decoding.loadUsualFormats()])
       const columns = rowColumns({ fields, batchFacts: false }, decoding)
-      const recordOf = (at: PartitionOffset | undefined) => (at === undefined ? undefined : records.get(positionName(at)))
+      const findRecord = (at: PartitionOffset | undefined) => (at === undefined ? undefined : records.get(positionName(at)))
       return ids.map((id, index) => {
         const { now, before } = positions[index]!
         const toRow = (record: LogRecord) => recordRow(table.partitions[id]!, record, decoding, columns)
-        return rowOf(id, { now: recordOf(now), before: recordOf(before) }, toRow)
+        return toKeyRow(id, { now: findRecord(now), before: findRecord(before) }, toRow)
       })
     },
   }
@@ -107,19 +107,21 @@ const depthMax = 4
 const tokenCharsMax = 80
 
 /** Returns the fields that differ between two values, with their original JSON text. Undefined unless both are JSON objects. */
-function changedFields(before: LogRecord, now: LogRecord, decoding: Decoding): readonly FieldChange[] | undefined {
-  const one = jsonOf(before, decoding)
-  const other = jsonOf(now, decoding)
-  if (one === undefined || other === undefined) return undefined
-  const paths = new Map([...leaves(one.value), ...leaves(other.value)].map(path => [JSON.stringify(path), path]))
-  const requested = [...paths.values()].slice(0, fieldsMax)
-  const tree = buildPathTree(requested)
-  const [left, right] = [one, other].map(({ text }) => findExactValues(text, tree, requested.length))
-  return requested
-    .map((path, index) => ({ path: formatPath(path), before: tokenText(left?.[index]), now: tokenText(right?.[index]) }))
+function listChangedFields(before: LogRecord, now: LogRecord, decoding: Decoding): readonly FieldChange[] | undefined {
+  const oldJson = parseJsonObject(before, decoding)
+  const newJson = parseJsonObject(now, decoding)
+  if (oldJson === undefined || newJson === undefined) return undefined
+  const allPaths = [...listLeafPaths(oldJson.value), ...listLeafPaths(newJson.value)]
+  const distinctPaths = new Map(allPaths.map(path => [JSON.stringify(path), path]))
+  const paths = [...distinctPaths.values()].slice(0, fieldsMax)
+  const tree = buildPathTree(paths)
+  const oldTokens = findExactValues(oldJson.text, tree, paths.length)
+  const newTokens = findExactValues(newJson.text, tree, paths.length)
+  return paths
+    .map((path, index) => ({ path: formatPath(path), before: tokenText(oldTokens[index]), now: tokenText(newTokens[index]) }))
     .filter(field => field.before !== field.now)
     .slice(0, changesMax)
-    .map(({ path, before: old, now: fresh }) => ({ path, before: shortened(old), now: shortened(fresh) }))
+    .map(field => ({ path: field.path, before: shorten(field.before), now: shorten(field.now) }))
 }
 
 interface Json {
@@ -127,7 +129,7 @@ interface Json {
   readonly value: object
 }
 
-function jsonOf(record: LogRecord, decoding: Decoding): Json | undefined {
+function parseJsonObject(record: LogRecord, decoding: Decoding): Json | undefined {
   if (record.value === null || record.value.length > valueBytesMax) return undefined
   try {
     const text = decoding.compact('value', record.value, record)
@@ -140,11 +142,11 @@ function jsonOf(record: LogRecord, decoding: Decoding): Json | undefined {
 }
 
 /** Yields the path of every field. Arrays and empty objects are compared as a whole. */
-function* leaves(value: object, path: readonly string[] = []): Generator<readonly string[]> {
+function* listLeafPaths(value: object, path: readonly string[] = []): Generator<readonly string[]> {
   for (const [name, child] of Object.entries(value)) {
     const here = [...path, name]
     const hasMembers = isObject(child) && Object.keys(child).length > 0
-    if (hasMembers && here.length < depthMax) yield* leaves(child as object, here)
+    if (hasMembers && here.length < depthMax) yield* listLeafPaths(child as object, here)
     else yield here
   }
 }
@@ -152,7 +154,7 @@ function* leaves(value: object, path: readonly string[] = []): Generator<readonl
 const tokenText = (tokens: readonly string[] | undefined): string | null =>
   tokens?.[0] === undefined ? null : minifyJson(tokens[0])
 
-const shortened = (text: string | null): string | null =>
+const shorten = (text: string | null): string | null =>
   text === null || text.length <= tokenCharsMax ? text : `${text.slice(0, tokenCharsMax - 1)}…`
 
 /** Fetches run concurrently, because latency dominates with a remote cluster. */

@@ -63,26 +63,26 @@ export class KeyTable {
 
   /** Returns the id of a key, adding it if it is new, or -1 if the table is full. A `length` of -1 means the null key. */
   take(partition: number, bytes: Uint8Array, at: number, length: number): number {
-    if (length > keptBytesMax) return this.#take(partition, shortened(bytes, at, length), 0, length)
+    if (length > keptBytesMax) return this.#take(partition, shortenKey(bytes, at, length), 0, length)
     return this.#take(partition, bytes, at, length)
   }
 
   /** Like `take`, but never adds the key. */
   has(partition: number, bytes: Uint8Array, at: number, length: number): boolean {
-    if (length > keptBytesMax) return this.#find(partition, shortened(bytes, at, length), 0, length) >= 0
+    if (length > keptBytesMax) return this.#find(partition, shortenKey(bytes, at, length), 0, length) >= 0
     return this.#find(partition, bytes, at, length) >= 0
   }
 
   /** Returns the id of a key, or -1 if it isn't in the table. */
   find(partition: number, key: Uint8Array | null): number {
-    const length = key?.length ?? -1
-    const kept = key === null ? noBytes : length > keptBytesMax ? shortened(key, 0, length) : key
-    return this.#find(partition, kept, 0, length)
+    if (key === null) return this.#find(partition, noBytes, 0, -1)
+    const kept = key.length > keptBytesMax ? shortenKey(key, 0, key.length) : key
+    return this.#find(partition, kept, 0, key.length)
   }
 
   /** Returns the id of the same key in another partition, or -1. */
   findIn(partition: number, id: number): number {
-    return this.#find(partition, this.#chunkOf(id), this.#keyAt[id]! % chunkBytes, this.keyLengths[id]!)
+    return this.#find(partition, this.#findChunk(id), this.#keyAt[id]! % chunkBytes, this.keyLengths[id]!)
   }
 
   /** Returns the stored bytes of a key, or null. For a key longer than `keptBytesMax`, this is only its prefix. */
@@ -90,14 +90,14 @@ export class KeyTable {
     const length = this.keyLengths[id]!
     if (length < 0) return null
     const at = this.#keyAt[id]! % chunkBytes
-    return this.#chunkOf(id).subarray(at, at + (length > keptBytesMax ? keptBytesMax - wholeHashBytes : length))
+    return this.#findChunk(id).subarray(at, at + (length > keptBytesMax ? keptBytesMax - wholeHashBytes : length))
   }
 
   /** Copies a key's sort prefix to `out`. A null key yields zeros. */
   copyStart(id: number, out: Uint8Array, isText: boolean): void {
     const from = this.#keyAt[id]! % chunkBytes
     const length = Math.min(Math.max(this.keyLengths[id]!, 0), keptBytesMax)
-    copyStart(this.#chunkOf(id), from, from + length, out, isText)
+    copyStart(this.#findChunk(id), from, from + length, out, isText)
   }
 
   /** Null keys come first. */
@@ -109,27 +109,29 @@ export class KeyTable {
     const bFrom = this.#keyAt[b]! % chunkBytes
     const aTo = aFrom + Math.min(aLength, keptBytesMax)
     const bTo = bFrom + Math.min(bLength, keptBytesMax)
-    return compare(this.#chunkOf(a), aFrom, aTo, this.#chunkOf(b), bFrom, bTo)
+    return compare(this.#findChunk(a), aFrom, aTo, this.#findChunk(b), bFrom, bTo)
   }
 
   #take(partition: number, bytes: Uint8Array, at: number, length: number): number {
     const known = this.#find(partition, bytes, at, length)
     if (known >= 0) return known
     const kept = Math.min(Math.max(length, 0), keptBytesMax)
-    if (this.#count === this.#limits.keysMax || !this.#hasRoomFor(kept)) return -1
+    if (this.#count === this.#limits.keysMax) return -1
+    const hasRoom = this.#makeRoom(kept)
+    if (!hasRoom) return -1
     const id = this.#count++
     this.#slots[this.#freeSlot] = id + 1
     this.#hashes[id] = this.#hash
     this.partitions[id] = partition
     this.keyLengths[id] = length
     this.#keyAt[id] = this.#usedBytes
-    this.#chunkOf(id).set(bytes.subarray(at, at + kept), this.#usedBytes % chunkBytes)
+    this.#findChunk(id).set(bytes.subarray(at, at + kept), this.#usedBytes % chunkBytes)
     this.#usedBytes += kept
     return id
   }
 
-  /** Starts a new chunk for a key that does not fit into the last one. */
-  #hasRoomFor(length: number): boolean {
+  /** Starts a new chunk for a key that does not fit into the last one. Returns false if that would exceed the limit. */
+  #makeRoom(length: number): boolean {
     const capacity = this.#chunks.length * chunkBytes
     if (this.#chunks.length > 0 && this.#usedBytes + length < capacity) return true
     if (capacity + chunkBytes > this.#limits.keyBytesMax) return false
@@ -138,14 +140,14 @@ export class KeyTable {
     return true
   }
 
-  #chunkOf(id: number): Uint8Array {
+  #findChunk(id: number): Uint8Array {
     return this.#chunks[Math.floor(this.#keyAt[id]! / chunkBytes)]!
   }
 
   /** If the key is missing, remembers its hash and the free slot for a following insert. */
   #find(partition: number, bytes: Uint8Array, at: number, length: number): number {
     const end = at + Math.min(Math.max(length, 0), keptBytesMax)
-    const hash = hashOf(bytes, at, end, this.#seed ^ Math.imul(partition + 1, 0x9e3779b1) ^ length)
+    const hash = hashBytes(bytes, at, end, this.#seed ^ Math.imul(partition + 1, 0x9e3779b1) ^ length)
     const mask = this.#slots.length - 1
     let slot = hash & mask
     for (let id = this.#slots[slot]! - 1; id >= 0; id = this.#slots[slot]! - 1) {
@@ -159,7 +161,7 @@ export class KeyTable {
   }
 
   #hasBytes(id: number, bytes: Uint8Array, from: number, to: number): boolean {
-    const kept = this.#chunkOf(id)
+    const kept = this.#findChunk(id)
     let keptAt = this.#keyAt[id]! % chunkBytes
     for (let at = from; at < to; at++) if (bytes[at] !== kept[keptAt++]) return false
     return true
@@ -168,7 +170,7 @@ export class KeyTable {
 
 const noBytes = new Uint8Array(0)
 
-function shortened(bytes: Uint8Array, at: number, length: number): Uint8Array {
+function shortenKey(bytes: Uint8Array, at: number, length: number): Uint8Array {
   const kept = new Uint8Array(keptBytesMax)
   kept.set(bytes.subarray(at, at + keptBytesMax - wholeHashBytes))
   kept.set(
@@ -181,7 +183,7 @@ function shortened(bytes: Uint8Array, at: number, length: number): Uint8Array {
 }
 
 /** Seeded FNV-1a, with a final mixing step that spreads the result over all bits. */
-function hashOf(bytes: Uint8Array, from: number, to: number, seed: number): number {
+function hashBytes(bytes: Uint8Array, from: number, to: number, seed: number): number {
   let hash = seed ^ 0x811c9dc5
   for (let at = from; at < to; at++) hash = Math.imul(hash ^ bytes[at]!, 0x01000193)
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b)
@@ -207,7 +209,7 @@ export class KeyChanges {
 
   /** Tracks the newest record of a key. `length` is the value's length, or -1 for a tombstone. */
   note(id: number, offset: number, isBefore: boolean, bytes: Uint8Array, at: number, length: number): void {
-    const value = length < 0 ? 0 : hashOf(bytes, at, at + length, this.#seed ^ length)
+    const value = length < 0 ? 0 : hashBytes(bytes, at, at + length, this.#seed ^ length)
     this.#values[id] = value
     if (!isBefore) return
     this.#valuesBefore[id] = value
@@ -216,7 +218,7 @@ export class KeyChanges {
   }
 
   /** A key that was rewritten with the same value counts as unchanged. */
-  stateOf(id: number, isDeleted: boolean): KeyState {
+  getState(id: number, isDeleted: boolean): KeyState {
     const hadValue = this.offsets[id]! >= 0 && this.#wasDeleted[id] === 0
     if (isDeleted) return hadValue ? 'removed' : 'deleted'
     if (!hadValue) return 'added'
@@ -225,8 +227,8 @@ export class KeyChanges {
 }
 
 /** Returns the state of a key. Without an earlier point in time to compare with, it is either present or deleted. */
-export function keyStateOf(table: KeyTable, changes: KeyChanges | undefined, id: number): KeyState {
+export function getKeyState(table: KeyTable, changes: KeyChanges | undefined, id: number): KeyState {
   const isDeleted = table.isDeleted[id] === 1
-  if (changes !== undefined) return changes.stateOf(id, isDeleted)
+  if (changes !== undefined) return changes.getState(id, isDeleted)
   return isDeleted ? 'deleted' : 'present'
 }

@@ -57,7 +57,7 @@ interface KeyCounts {
 export async function openKeys(reading: KeyScanOptions): Promise<TopicKeys> {
   const { client, request, signal, seed, filter } = reading
   const reader = new TopicReader(client, request)
-  const found = await keyRanges(reader, { client, request, signal })
+  const found = await resolveKeyRanges(reader, { client, request, signal })
   const limit = Math.max(1, Math.min(reading.keysMax ?? keysMax, found.offsetsTotal))
   const table = new KeyTable({ keysMax: limit, keyBytesMax }, seed)
   const changes = found.sinceOffsets && new KeyChanges(limit, seed)
@@ -105,12 +105,12 @@ async function scanChunk(fetched: FetchedChunk, scan: KeyScan): Promise<void> {
   for (const batch of chunk.batches) {
     if (isDamaged(batch)) noteDamage(batch, chunk, scan)
     else if (batch.header.baseOffset >= chunk.to) break
-    else if (isRead(batch, reading.request.isolation)) await scanBatch(batch, chunk, scan)
+    else if (isVisible(batch, reading.request.isolation)) await scanBatch(batch, chunk, scan)
   }
   await yieldToEventLoop()
 }
 
-const isRead = ({ bytes, outcome }: FetchedBatch, isolation: KeysRequest['isolation']): boolean =>
+const isVisible = ({ bytes, outcome }: FetchedBatch, isolation: KeysRequest['isolation']): boolean =>
   !batchIsControl(bytes, 0) && (isolation === 'read-uncommitted' || outcome !== 'aborted')
 
 const yieldToEventLoop = () => new Promise<void>(resolve => void setImmediate(resolve))
@@ -151,8 +151,9 @@ function createRecordHandler(batch: FetchedBatch, cursor: RecordCursor, chunk: F
     if (cursor.keyLength < 0) counts.withoutKey += 1
     const timestampMs = isAppendTime ? maxTimestampMs : baseTimestampMs + cursor.timestampDelta
     const isMatch = matches?.has(offset) ?? true
-    // A condition also matches its own text in a value, so a key that has matched once may stop matching.
-    if (!isMatch && filter?.isOfKeys === true && !table.has(partition, bytes, cursor.keyAt, cursor.keyLength)) return
+    const canSkip = !isMatch && filter?.dependsOnlyOnKey === true
+    // A stored key is updated anyway: a condition also matches its own text in a value, so the key may have stopped matching.
+    if (canSkip && !table.has(partition, bytes, cursor.keyAt, cursor.keyLength)) return
     const id = table.take(partition, bytes, cursor.keyAt, cursor.keyLength)
     if (id < 0) {
       counts.leftOut += 1
@@ -191,7 +192,7 @@ interface KeyRanges {
 }
 
 /** Resolves the requested points in time to offset ranges. */
-async function keyRanges(reader: TopicReader, source: Omit<OffsetLookup, 'bounds'>): Promise<KeyRanges> {
+async function resolveKeyRanges(reader: TopicReader, source: Omit<OffsetLookup, 'bounds'>): Promise<KeyRanges> {
   const { request, signal } = source
   const start = await reader.resolveStart({ partitions: request.partitions, start: { kind: 'oldest' }, signal })
   const bounds = start.partitions.filter(({ partition }) => !start.unreadable.has(partition))

@@ -45,8 +45,8 @@ export function createKeyTables({ nowMs, busy }: KeyTablesEnv): KeyTables {
     const filter = request.filter === null ? undefined : createKeyFilter(request.filter, decoding, client, request)
     const keys = await openKeys({ client, request, filter, signal, seed })
     const table = randomUUID()
-    const progress = progressOf(keys, filter, nowMs())
-    const pages = keyPages(reading, keys, busy)
+    const progress = createProgressReader(keys, filter, nowMs())
+    const pages = createPageServer(reading, keys, busy)
     let pendingPage: Promise<unknown> = Promise.resolve()
     open.set(table, async pageRequest => {
       const page = pages(pageRequest)
@@ -65,7 +65,7 @@ export function createKeyTables({ nowMs, busy }: KeyTablesEnv): KeyTables {
         report(false)
       })
       report(true)
-      await aborted(signal)
+      await waitForAbort(signal)
     } finally {
       open.delete(table)
     }
@@ -80,13 +80,13 @@ export function createKeyTables({ nowMs, busy }: KeyTablesEnv): KeyTables {
   }
 }
 
-const aborted = (signal: AbortSignal): Promise<void> =>
+const waitForAbort = (signal: AbortSignal): Promise<void> =>
   new Promise(resolve => {
     if (signal.aborted) resolve()
     signal.addEventListener('abort', () => resolve(), { once: true })
   })
 
-function progressOf(keys: TopicKeys, filter: KeyFilter | undefined, asOfMs: number) {
+function createProgressReader(keys: TopicKeys, filter: KeyFilter | undefined, asOfMs: number) {
   const { table, found, counts } = keys
   const startMs = performance.now()
   return (isDone: boolean): Omit<KeysProgress, 'table'> => {
@@ -115,15 +115,15 @@ function progressOf(keys: TopicKeys, filter: KeyFilter | undefined, asOfMs: numb
 }
 
 /** Returns a function that serves pages of the table. The last sort order is cached until more records are read. */
-function keyPages(
+function createPageServer(
   { client, request: { topic }, decoding, signal }: KeyTableRequest,
   keys: TopicKeys,
   busy: KeyTablesEnv['busy'],
 ): KeyTables['page'] {
   const rows = createKeyRows({ client, topic, keys, decoding, signal })
-  const inOrder = keyOrder(keys.table, decoding)
+  const inOrder = createKeyOrder(keys.table, decoding)
   let last: { readonly name: string; readonly chosen: FilteredKeys } | undefined
-  const chosenFor = ({ find, caseSensitive, states, sort, descending }: ParsedOf<'keys.page'>): FilteredKeys => {
+  const filterAndSort = ({ find, caseSensitive, states, sort, descending }: ParsedOf<'keys.page'>): FilteredKeys => {
     const name = JSON.stringify([find, caseSensitive, states, sort, descending, keys.counts.records])
     if (last?.name === name) return last.chosen
     busy(sortTimeoutMs)
@@ -134,7 +134,7 @@ function keyPages(
   }
   return async (pageRequest: ParsedOf<'keys.page'>): Promise<KeyPage> => {
     await prepareKeys(keys, decoding)
-    const { ids, counts } = chosenFor(pageRequest)
+    const { ids, counts } = filterAndSort(pageRequest)
     const shown = [...ids.subarray(pageRequest.from, pageRequest.from + pageRequest.count)]
     return { rows: await rows.rows(shown, pageRequest.fields), total: ids.length, counts }
   }
@@ -147,7 +147,7 @@ const keysTested = 100
  * Returns a function that lists the key ids in order: null first, then in natural order, or by bytes for binary keys, and ties by
  * partition. Keys added since the previous call are merged in.
  */
-function keyOrder(table: KeyTable, decoding: Decoding): () => Uint32Array {
+function createKeyOrder(table: KeyTable, decoding: Decoding): () => Uint32Array {
   let sorted: Uint32Array = new Uint32Array(0)
   let isText: boolean | undefined
   return () => {

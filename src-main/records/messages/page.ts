@@ -31,7 +31,7 @@ const cachedBytesMax = 268_435_456
 export type CursorPage = Omit<RecordPage, 'missing' | 'coverage' | 'tookMs'> & { readonly gaps: readonly Gap[] }
 
 /** Advances the cursors by one page. The page is limited by count and size, but has at least one row if any records remain. */
-export async function readPage(
+export async function readRecordPage(
   cursors: readonly PartitionCursor[],
   request: PageRequest,
   decoding: Pick<Decoding, 'prepare' | 'findSchemaProblem' | 'preview' | 'loadUsualFormats' | 'checkFormat'>,

@@ -28,7 +28,7 @@ export function createRecordDetails(): RecordDetails {
   /** The field positions of the most recently requested key, value or header. */
   let located: { readonly key: string; readonly spans: PartSpans | string } | undefined
   const read = async (client: KafkaClient, connection: string, position: RecordAddress, signal: AbortSignal) => {
-    const key = keyOf(connection, position)
+    const key = toCacheKey(connection, position)
     const known = cached.get(key)
     if (known !== undefined) return known
     const found = await readOneRecord(client, position, signal)
@@ -38,9 +38,9 @@ export function createRecordDetails(): RecordDetails {
   return {
     async detail(client, request, decoding, signal) {
       // The topic may have been deleted and recreated, so opening a record always reads it again.
-      cached.delete(keyOf(request.connection, request))
+      cached.delete(toCacheKey(request.connection, request))
       located = undefined
-      for (const key of texts.keys()) if (key.startsWith(keyOf(request.connection, request))) texts.delete(key)
+      for (const key of texts.keys()) if (key.startsWith(toCacheKey(request.connection, request))) texts.delete(key)
       const { record, batch } = await read(client, request.connection, request, signal)
       if (record.damage !== undefined) return damagedDetail(request, { record, batch }, record.damage)
       await Promise.all([decoding.prepare([record]), decoding.loadUsualFormats()])
@@ -63,15 +63,15 @@ export function createRecordDetails(): RecordDetails {
     },
     async bytes(client, request, signal) {
       const { record } = await read(client, request.connection, request, signal)
-      const bytes = partOf(record, request.part)
+      const bytes = getPartBytes(record, request.part)
       return { bytes: bytes.slice(request.from, request.from + request.length), from: request.from, totalBytes: bytes.length }
     },
     async field(client, request, decoding, signal) {
-      const key = `${keyOf(request.connection, request)} ${JSON.stringify(request.part)} ${request.decoder}`
+      const key = `${toCacheKey(request.connection, request)} ${JSON.stringify(request.part)} ${request.decoder}`
       if (located?.key !== key) {
         const { record } = await read(client, request.connection, request, signal)
         await decoding.prepare([record])
-        located = { key, spans: spansOf(record, request.part, decoding) }
+        located = { key, spans: locateFields(record, request.part, decoding) }
       }
       const { spans } = located
       return typeof spans === 'string'
@@ -79,16 +79,16 @@ export function createRecordDetails(): RecordDetails {
         : { field: fieldAt(spans, request.at) ?? null, reason: null }
     },
     async text(client, request, decoding, signal) {
-      const key = `${keyOf(request.connection, request)} ${JSON.stringify(request.part)} ${request.decoder}`
+      const key = `${toCacheKey(request.connection, request)} ${JSON.stringify(request.part)} ${request.decoder}`
       let text = texts.get(key)
       if (text === undefined) {
         const { record } = await read(client, request.connection, request, signal)
         await decoding.prepare([record])
-        text = textOf(record, request.part, decoding)
+        text = decodeText(record, request.part, decoding)
         texts.clear()
         texts.set(key, text)
       }
-      return { text: pieceOf(text, request.from, request.length), from: request.from, totalChars: text.length }
+      return { text: sliceText(text, request.from, request.length), from: request.from, totalChars: text.length }
     },
   }
 }
@@ -111,7 +111,7 @@ function damagedDetail({ topic, partition }: RecordAddress, { record, batch }: O
 }
 
 /** Never splits a surrogate pair, because a lone surrogate would be lost in transit to the UI. */
-function pieceOf(text: string, from: number, length: number): string {
+function sliceText(text: string, from: number, length: number): string {
   const piece = text.slice(from, from + length)
   const isHalf = from + length < text.length && isHighSurrogate(piece.charCodeAt(piece.length - 1))
   if (!isHalf) return piece
@@ -120,29 +120,34 @@ function pieceOf(text: string, from: number, length: number): string {
 
 const isHighSurrogate = (code: number): boolean => code >= 0xd800 && code <= 0xdbff
 
-const keyOf = (connection: string, { topic, partition, offset }: RecordAddress): string =>
+const toCacheKey = (connection: string, { topic, partition, offset }: RecordAddress): string =>
   `${connection} ${topic} ${partition} ${offset}`
 
 function addToCache(cached: Map<string, OneRecord>, key: string, found: OneRecord): void {
   cached.set(key, found)
-  const bytesOf = ({ record }: OneRecord) => (record.value?.length ?? 0) + (record.key?.length ?? 0)
-  const total = () => [...cached.values()].reduce((sum, one) => sum + bytesOf(one), 0)
+  const countBytes = ({ record }: OneRecord) => (record.value?.length ?? 0) + (record.key?.length ?? 0)
+  const total = () => [...cached.values()].reduce((sum, one) => sum + countBytes(one), 0)
   for (const oldest of [...cached.keys()]) {
-    if (cached.size <= cachedRecordsMax && (total() <= cachedBytesMax || cached.size === 1)) return
+    const isWithinLimits = cached.size <= cachedRecordsMax && total() <= cachedBytesMax
+    if (isWithinLimits || cached.size === 1) return
     cached.delete(oldest)
   }
 }
 
-function partOf(record: OneRecord['record'], part: ParsedOf<'records.bytes'>['part']): Uint8Array {
+function getPartBytes(record: OneRecord['record'], part: ParsedOf<'records.bytes'>['part']): Uint8Array {
   const bytes = typeof part === 'string' ? record[part] : record.headers[part.header]?.value
   if (bytes === null || bytes === undefined) throw notFound('the message has no such part')
   return bytes
 }
 
 /** Returns the byte positions of the fields, or the reason why they can't be located. */
-function spansOf(record: OneRecord['record'], part: ParsedOf<'records.bytes'>['part'], decoding: Decoding): PartSpans | string {
+function locateFields(
+  record: OneRecord['record'],
+  part: ParsedOf<'records.bytes'>['part'],
+  decoding: Decoding,
+): PartSpans | string {
   try {
-    return decoding.spans(typeof part === 'string' ? part : 'header', partOf(record, part), record)
+    return decoding.spans(typeof part === 'string' ? part : 'header', getPartBytes(record, part), record)
   } catch (error) {
     if (error instanceof DecodeError) return error.message
     if (error instanceof RangeError) return 'it is nested too deeply to locate its fields'
@@ -150,9 +155,9 @@ function spansOf(record: OneRecord['record'], part: ParsedOf<'records.bytes'>['p
   }
 }
 
-function textOf(record: OneRecord['record'], part: ParsedOf<'records.bytes'>['part'], decoding: Decoding): string {
+function decodeText(record: OneRecord['record'], part: ParsedOf<'records.bytes'>['part'], decoding: Decoding): string {
   try {
-    return decoding.text(typeof part === 'string' ? part : 'header', partOf(record, part), record)
+    return decoding.text(typeof part === 'string' ? part : 'header', getPartBytes(record, part), record)
   } catch (error) {
     if (error instanceof DecodeError) throw badInput(error.message)
     throw error

@@ -15,7 +15,7 @@ import {
   type PartitionBounds,
 } from '../reading/partition-cursor.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { readPage } from './page.ts'
+import { readRecordPage } from './page.ts'
 import { type PartitionSource, rangedSource } from '../reading/partition-source.ts'
 import { rowColumns, type RowColumns } from './row-columns.ts'
 import { lookAhead } from '../reading/row-order.ts'
@@ -181,7 +181,7 @@ async function pageOf(
   const bytesMax = Math.min(cursorBytesMax, Math.max(cursorBytesMin, Math.floor(readBytesMax / cursors.length)))
   const { anchor, decoding, columns } = session
   const pageRequest = { ...request, read: { bytesMax, signal }, ...(anchor === undefined ? {} : { anchor }) }
-  const { gaps, ...page } = await readPage(cursors, pageRequest, decoding, columns).finally(() => session.batches.clear())
+  const { gaps, ...page } = await readRecordPage(cursors, pageRequest, decoding, columns).finally(() => session.batches.clear())
   for (const [index, cursor] of cursors.entries()) session.bounds[index] = cursor.bounds
   const cut = request.direction === 'forward' ? page.end : page.start
   session.lastCursors.set(request.direction, { cursors, cut })

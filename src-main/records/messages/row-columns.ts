@@ -27,16 +27,14 @@ interface FieldFormat {
 /** Only this many characters of an object or array are formatted, which is more than a cell shows. */
 const laidOutCharsMax = 2_000
 
+const formatCellToken = (token: string): string =>
+  token.startsWith('"') ? oneLine(unquoted(token)) : minifyJson(token.slice(0, laidOutCharsMax))
+
 const forCell: FieldFormat = {
   // Extracting fields from larger values would take too long for a whole page.
   valueBytesMax: 1_048_576,
   header: (bytes, record, decoding) => truncate(decoding.preview('header', bytes, record).text),
-  text: tokens =>
-    truncate(
-      tokens
-        .map(token => (token.startsWith('"') ? oneLine(unquoted(token)) : minifyJson(token.slice(0, laidOutCharsMax))))
-        .join(', '),
-    ),
+  text: tokens => truncate(tokens.map(formatCellToken).join(', ')),
 }
 
 const forCopy: FieldFormat = {
@@ -47,7 +45,7 @@ const forCopy: FieldFormat = {
 
 /** Reads the fields of records in full, without truncating them to fit a cell. */
 export const createWholeFieldReader = (fields: readonly string[], decoding: Decoding): RowColumns['fields'] =>
-  fieldReader(fields, decoding, forCopy)
+  createColumnReader(fields, decoding, forCopy)
 
 export const wholeFields = (fields: readonly string[], decoding: Decoding, record: LogRecord): readonly (string | null)[] =>
   createWholeFieldReader(fields, decoding)(record)
@@ -59,27 +57,29 @@ export function rowColumns(
   request: { readonly fields: readonly string[]; readonly batchFacts: boolean },
   decoding: Decoding,
 ): RowColumns {
-  const fields = request.fields.length === 0 ? noColumns.fields : fieldReader(request.fields, decoding, forCell)
+  const fields = request.fields.length === 0 ? noColumns.fields : createColumnReader(request.fields, decoding, forCell)
   return { fields, batch: request.batchFacts ? rowBatch : noColumns.batch }
 }
 
-interface Named {
+interface FieldColumn {
+  /** The index among the requested fields. */
   readonly at: number
+  /** The name of a header, or a path. */
   readonly name: string
 }
 
-function fieldReader(fields: readonly string[], decoding: Decoding, form: FieldFormat): RowColumns['fields'] {
-  const headers: Named[] = []
-  const inKey: Named[] = []
-  const inValue: Named[] = []
+function createColumnReader(fields: readonly string[], decoding: Decoding, form: FieldFormat): RowColumns['fields'] {
+  const headers: FieldColumn[] = []
+  const inKey: FieldColumn[] = []
+  const inValue: FieldColumn[] = []
   for (const [at, field] of fields.entries()) {
     if (field.startsWith('header:')) headers.push({ at, name: field.slice('header:'.length) })
     else if (field.startsWith('key:')) inKey.push({ at, name: field.slice('key:'.length) })
     else inValue.push({ at, name: field })
   }
   const reader = new RecordFields(decoding)
-  const keyReader = partReader('key', inKey, reader, form)
-  const valueReader = partReader('value', inValue, reader, form)
+  const keyReader = createPartReader('key', inKey, reader, form)
+  const valueReader = createPartReader('value', inValue, reader, form)
   return record => {
     const texts: (string | null)[] = fields.map(() => null)
     for (const { at, name } of headers) {
@@ -92,7 +92,8 @@ function fieldReader(fields: readonly string[], decoding: Decoding, form: FieldF
   }
 }
 
-function partReader(part: 'key' | 'value', paths: readonly Named[], reader: RecordFields, form: FieldFormat) {
+/** Returns a function that writes the fields of a key or value into the texts of a row. */
+function createPartReader(part: 'key' | 'value', paths: readonly FieldColumn[], reader: RecordFields, form: FieldFormat) {
   if (paths.length === 0) return () => undefined
   const steps = paths.map(({ name }) => parsePath(name))
   const tree = buildPathTree(steps)
@@ -101,18 +102,18 @@ function partReader(part: 'key' | 'value', paths: readonly Named[], reader: Reco
   // Unlike a query, a column also shows the fields of invalid JSON.
   function findTokens(record: LogRecord): readonly (readonly string[])[] {
     if (fields.read(record) && fields.isObject) return slots.map(slot => fields.getValues(slot).map(String))
-    const json = jsonOf(part, record, reader.decoding)
+    const json = decodeJsonContainer(part, record, reader.decoding)
     return json === undefined ? [] : findExactValues(json, tree, paths.length)
   }
   return (record: LogRecord, texts: (string | null)[]): void => {
     if ((record[part]?.length ?? 0) > form.valueBytesMax) return
     for (const [number, tokens] of findTokens(record).entries())
-      texts[(paths[number] as Named).at] = tokens.length === 0 ? null : form.text(tokens)
+      texts[(paths[number] as FieldColumn).at] = tokens.length === 0 ? null : form.text(tokens)
   }
 }
 
 /** Returns undefined unless the key or value is a JSON object or array. */
-function jsonOf(part: 'key' | 'value', record: LogRecord, decoding: Pick<Decoding, 'compact'>): string | undefined {
+function decodeJsonContainer(part: 'key' | 'value', record: LogRecord, decoding: Pick<Decoding, 'compact'>): string | undefined {
   const bytes = record[part]
   if (bytes === null) return undefined
   try {

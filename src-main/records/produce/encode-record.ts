@@ -3,7 +3,7 @@ import type { OtherEncoding } from '../../shared/text/decode-text.ts'
 import { writeEncodedText } from '../../formats/decoders/encoded-text.ts'
 import { writeCbor, writeMessagePack } from '../../formats/decoders/typed-json-write.ts'
 import { badInput } from '../../base/failures.ts'
-import type { PartEncoders } from './part-encoders.ts'
+import type { PartEncoder, RegisteredSchema } from '../../formats/decoders/schemas/schemas.ts'
 import { SchemaMismatch } from '../../formats/decoders/decoder.ts'
 import { declareContentType, isSpringSchemaHeader, springTypesHeader } from '../../formats/decoders/schemas/spring-header.ts'
 import { findEnvelopePart } from '../../contract/envelope.ts'
@@ -19,8 +19,16 @@ export interface EncodedRecord {
   readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[]
 }
 
-/** Throws BAD_INPUT with the name of the field. */
-export const encodeRecord = (request: ProduceRequest, encoders?: PartEncoders): EncodedRecord => ({
+/** The encoders for the parts of one request that use a schema or a custom decoder. */
+export interface PartEncoders {
+  /** `where` is `key`, `value` or `headers.N.value`. */
+  get(where: string): PartEncoder | undefined
+  /** The schema that encodes a part with the encoding `registry`. Generated values must match it. */
+  registeredSchema(part: TypedPart): RegisteredSchema | undefined
+}
+
+/** Encodes a record as the user typed it. Throws BAD_INPUT with the name of the field. */
+export const encodeTypedRecord = (request: ProduceRequest, encoders?: PartEncoders): EncodedRecord => ({
   key: encodePart(request.key, 'key', encoders),
   value: encodePart(request.value, 'value', encoders),
   headers: withEnvelopeHeaders(
@@ -104,21 +112,21 @@ export function encodePart(typed: TypedPart | null, where: string, encoders?: Pa
     case 'uuid':
       return uuidBytes(text, where)
     case 'msgpack':
-      return structured(text, where, writeMessagePack)
+      return encodeStructured(text, where, writeMessagePack)
     case 'cbor':
-      return structured(text, where, writeCbor)
+      return encodeStructured(text, where, writeCbor)
     case 'schema':
-      return encodeWithSchema(text, where, encoders?.get(where)?.encode, `the schema folder has no schema ${schemaNameOf(typed)}`)
+      return encodeWithSchema(text, where, encoders?.get(where)?.encode, `the schema folder has no schema ${toSchemaName(typed)}`)
     case 'registry':
       return encodeWithSchema(text, where, encoders?.get(where)?.encode, 'choose a subject of the schema registry')
     case 'custom':
       return encodeWithSchema(text, where, encoders?.get(where)?.encode, 'choose a custom decoder')
     default:
-      return inEncoding(text, typed.encoding, where)
+      return encodeInCharset(text, typed.encoding, where)
   }
 }
 
-function inEncoding(text: string, encoding: OtherEncoding, where: string): Uint8Array {
+function encodeInCharset(text: string, encoding: OtherEncoding, where: string): Uint8Array {
   try {
     return writeEncodedText(encoding, text)
   } catch (error) {
@@ -126,7 +134,7 @@ function inEncoding(text: string, encoding: OtherEncoding, where: string): Uint8
   }
 }
 
-const schemaNameOf = ({ schema }: TypedPart): string => (schema ?? '').replace(/^schema:/, '')
+const toSchemaName = ({ schema }: TypedPart): string => (schema ?? '').replace(/^schema:/, '')
 
 function encodeWithSchema(text: string, where: string, encode: Encode | undefined, missing: string): Uint8Array {
   if (encode === undefined) throw badInput(`${where}: ${missing}`)
@@ -171,7 +179,7 @@ function uuidBytes(text: string, where: string): Uint8Array {
 }
 
 /** Encodes JSON in a binary format. Integers keep all their digits if the format allows it. */
-function structured(text: string, where: string, encode: Encode): Uint8Array {
+function encodeStructured(text: string, where: string, encode: Encode): Uint8Array {
   checkJson(text, where)
   try {
     return encode(text)

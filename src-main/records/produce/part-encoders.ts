@@ -6,16 +6,9 @@ import type { ChosenDecoder } from '../../formats/decoders/decoding.ts'
 import type { LocalSchemas } from '../../formats/decoders/schemas/local-schemas.ts'
 import type { PartEncoder, RegisteredSchema, Schemas } from '../../formats/decoders/schemas/schemas.ts'
 import { createEnvelopeWriter } from '../../formats/decoders/schemas/write-envelope.ts'
-import { type TypedPart, typedParts } from './encode-record.ts'
+import { keyAndValue } from '../reading/missing-schemas.ts'
+import { type PartEncoders, type TypedPart, typedParts } from './encode-record.ts'
 import { loadRegistryEncoder, type RegistryEncoder } from './registry-encoder.ts'
-
-/** The encoders for the parts of one request that use a schema or a custom decoder. */
-export interface PartEncoders {
-  /** `where` is `key`, `value` or `headers.N.value`. */
-  get(where: string): PartEncoder | undefined
-  /** The schema that encodes a part with the encoding `registry`. Generated values must match it. */
-  registeredSchema(part: TypedPart): RegisteredSchema | undefined
-}
 
 export interface EncoderSources {
   readonly local: LocalSchemas | undefined
@@ -36,14 +29,17 @@ export async function loadRequestEncoders(
   const schemas = new Map<TypedPart, RegisteredSchema | undefined>()
   for (const [index, typed] of typedParts(request).entries()) {
     if (typed === null) continue
-    const part = (['key', 'value'] as const)[index] ?? 'header'
+    // `typedParts` lists the key, the value, and then the headers.
+    const part = keyAndValue[index] ?? 'header'
+    const where = part === 'header' ? `headers.${index - keyAndValue.length}.value` : part
     const encoder = await loadEncoder(typed, { topic: request.topic, part }, sources)
-    if (encoder !== undefined) encoders.set(part === 'header' ? `headers.${index - 2}.value` : part, encoder)
+    if (encoder !== undefined) encoders.set(where, encoder)
     schemas.set(typed, encoder?.schema)
   }
   return { get: where => encoders.get(where), registeredSchema: typed => schemas.get(typed) }
 }
 
+/** Returns undefined if the encoding needs no schema or custom decoder, or if none is available. */
 async function loadEncoder(
   typed: TypedPart,
   at: { readonly topic: string; readonly part: 'key' | 'value' | 'header' },

@@ -59,9 +59,15 @@ export function createProduceRuns({ nowMs, pathOf }: ProduceRunsOptions): Produc
       const run = randomBytes(9).toString('base64url')
       const stop = new AbortController()
       const both = AbortSignal.any([signal, stop.signal])
-      const produceRun = await prepareRun(client, request, { run, path: pathIn(request, pathOf), nowMs, signal: both, check })
+      const produceRun = await prepareRun(client, request, {
+        run,
+        path: resolveFile(request, pathOf),
+        nowMs,
+        signal: both,
+        check,
+      })
       try {
-        yield* progressOf(produceRun, outcome => (outcome === 'ask' ? waitForOutcome(run, both) : Promise.resolve(outcome)))
+        yield* executeRun(produceRun, outcome => (outcome === 'ask' ? waitForOutcome(run, both) : Promise.resolve(outcome)))
       } finally {
         stop.abort()
         // This also aborts an open transaction.
@@ -76,7 +82,7 @@ export function createProduceRuns({ nowMs, pathOf }: ProduceRunsOptions): Produc
   }
 }
 
-function pathIn(request: ProduceManyRequest, pathOf: (path: string) => string): string | null {
+function resolveFile(request: ProduceManyRequest, pathOf: (path: string) => string): string | null {
   if (request.file === null) return null
   if (request.generate.includes('value'))
     throw badInput('values cannot be both generated and read from a file', 'Remove the file, or stop generating values.')
@@ -108,13 +114,12 @@ async function prepareRun(client: KafkaClient, request: ProduceManyRequest, opti
   const encoders = await check.loadEncoders(request)
   const make = createRecordFactory(request, encoders)
   const random = seededRandom(request.seed ?? randomInt(2 ** 32))
-  // A second factory leaves the run's generated values unused.
   const line = path === null ? '' : await readFirstLine(path)
   const isEmptyFile = path !== null && line === ''
-  const first = isEmptyFile
-    ? []
-    : [createRecordFactory(request, encoders)({ index: 0, line, nowMs: nowMs(), random: seededRandom(0) })]
-  const warnings = (await check.findWarnings(first)).map(it => it.text)
+  // The trial record has a factory of its own, so that it does not use up the run's first generated values.
+  const createTrialRecord = () =>
+    createRecordFactory(request, encoders)({ index: 0, line, nowMs: nowMs(), random: seededRandom(0) })
+  const warnings = (await check.findWarnings(isEmptyFile ? [] : [createTrialRecord()])).map(it => it.text)
   const { partitions } = await client.topic(request.topic, { signal })
   if (request.partition !== null && request.partition >= partitions.length)
     throw badInput(`there is no partition ${request.partition}`, `The topic has ${partitions.length} partitions.`)
@@ -124,30 +129,31 @@ async function prepareRun(client: KafkaClient, request: ProduceManyRequest, opti
   return { run, request, producer, counts, warnings, send: () => sendAll(sending) }
 }
 
-async function* progressOf(
+/** Sends the records and ends their transaction, yielding the progress. */
+async function* executeRun(
   { run, request, producer, counts, warnings, send }: ProduceRun,
   decide: (requested: Outcome | 'ask') => Promise<Outcome>,
 ): AsyncGenerator<ProduceProgress, void> {
   // A file may have fewer lines than requested.
   const total = request.file === null ? (request.count ?? 1) : null
-  const progressOf = (state: ProduceProgress['state'], outcome: ProduceProgress['outcome'] = null) => ({
+  const toProgress = (state: ProduceProgress['state'], outcome: ProduceProgress['outcome'] = null) => ({
     ...counts.progress({ run, state, total, outcome }),
     ...(warnings.length > 0 && { warnings }),
   })
   if (request.transaction !== null) producer.beginTransaction()
   const sent = send()
   sent.catch(() => undefined)
-  yield progressOf('sending')
-  while (await isPending(sent, progressEveryMs)) yield progressOf('sending')
+  yield toProgress('sending')
+  while (await isPending(sent, progressEveryMs)) yield toProgress('sending')
   await sent
-  if (request.transaction === null) return yield progressOf('done')
+  if (request.transaction === null) return yield toProgress('done')
   const deciding = decide(request.transaction.outcome)
   // The user decides after seeing this progress. Until then, a rejection caused by cancellation must not count as unhandled.
   deciding.catch(() => undefined)
-  if (request.transaction.outcome === 'ask') yield progressOf('waiting')
+  if (request.transaction.outcome === 'ask') yield toProgress('waiting')
   const outcome = await deciding
   await (outcome === 'commit' ? producer.commitTransaction() : producer.abortTransaction())
-  yield progressOf('done', outcome === 'commit' ? 'committed' : 'aborted')
+  yield toProgress('done', outcome === 'commit' ? 'committed' : 'aborted')
 }
 
 /** Whether the promise is still pending after `withinMs`. A rejection counts as settled. */

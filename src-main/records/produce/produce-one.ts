@@ -5,7 +5,7 @@ import type { ProducerProperties } from '../../../broker-core/client/properties/
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { Produced } from '../../contract/views/records.ts'
 import { badInput } from '../../base/failures.ts'
-import { encodeRecord, isEncodedByFormat, encodePart } from './encode-record.ts'
+import { encodeTypedRecord, isEncodedByFormat, encodePart } from './encode-record.ts'
 import type { WriteCheck } from './write-check/write-check.ts'
 import { createRecordFactory } from './run.ts'
 import { partitionOfKey } from '../../../broker-core/client/producer/partitioners.ts'
@@ -36,14 +36,14 @@ export async function produceOne(
   const nowMs = options.nowMs()
   const content = request.fillPlaceholders
     ? createRecordFactory(request, encoders)({ index: 0, line: '', nowMs, random: Math.random })
-    : encodeRecord(request, encoders)
+    : encodeTypedRecord(request, encoders)
   const record = { ...content, topic, timestamp: request.timestampMs ?? nowMs }
   const { partitions } = await client.topic(topic, { signal: options.signal })
   if (request.partition !== null && request.partition >= partitions.length)
     throw badInput(`there is no partition ${request.partition}`, `The topic has ${partitions.length} partitions.`)
   await check.admit(content)
   const warnings = (await check.findWarnings([content])).map(it => it.text)
-  const about = warnings.length > 0 && { warnings }
+  const warningsField = warnings.length > 0 && { warnings }
   const addressed = request.partition === null ? record : { ...record, partition: request.partition }
   const properties = {
     acks: request.acks,
@@ -54,15 +54,15 @@ export async function produceOne(
   }
   try {
     // Idempotent if possible, so that a retry after a lost response does not duplicate the record.
-    return { ...(await sendWith(client, properties, addressed)), ...about }
+    return { ...(await sendWith(client, properties, addressed)), ...warningsField }
   } catch (error) {
-    if (!(error instanceof KafkaClientError) || !idempotenceRefusals.has(error.code)) throw error
-    return { ...(await sendWith(client, { ...properties, 'enable.idempotence': false }, addressed)), ...about }
+    if (!(error instanceof KafkaClientError) || !idempotenceErrors.has(error.code)) throw error
+    return { ...(await sendWith(client, { ...properties, 'enable.idempotence': false }, addressed)), ...warningsField }
   }
 }
 
 /** Before Kafka 2.8, idempotence requires an extra permission, and old message formats lack it. In both cases nothing was written. */
-const idempotenceRefusals: ReadonlySet<string> = new Set(['CLUSTER_AUTHORIZATION_FAILED', 'UNSUPPORTED_FOR_MESSAGE_FORMAT'])
+const idempotenceErrors: ReadonlySet<string> = new Set(['CLUSTER_AUTHORIZATION_FAILED', 'UNSUPPORTED_FOR_MESSAGE_FORMAT'])
 
 async function sendWith(
   client: KafkaClient,

@@ -1,3 +1,4 @@
+// The parts of a run that produces many records: creating them, pacing them, limiting those in flight, and counting them.
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
@@ -5,9 +6,8 @@ import type { ProducerRecord, RecordMetadata } from '../../../broker-core/client
 import type { ParsedOf } from '../../contract/contract.ts'
 import { badInput } from '../../base/failures.ts'
 import { openTextFile, textLines } from '../../base/files/text-file.ts'
-import { type EncodedRecord, encodePart, type TypedPart, withEnvelopeHeaders } from './encode-record.ts'
+import { type EncodedRecord, encodePart, type PartEncoders, type TypedPart, withEnvelopeHeaders } from './encode-record.ts'
 import { compileTemplate, type TemplateContext, type Template } from './template.ts'
-import type { PartEncoders } from './part-encoders.ts'
 import { startGenerating } from './samples/generated-parts.ts'
 import type { ProduceProgress } from '../../contract/views/records.ts'
 import type { WriteCheck } from './write-check/write-check.ts'

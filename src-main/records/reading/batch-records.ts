@@ -38,12 +38,12 @@ export function* recordsOfBatch(batch: AnswerBatch, reading: BatchReadOptions): 
       yield records
     }
   } catch (error) {
-    yield [damagedRecord(unreadable(batch, next, error))]
+    yield [damagedRecord(toDamagedBatch(batch, next, error))]
   }
 }
 
 /** Describes a batch that has a valid checksum but malformed content. Rethrows all other errors. */
-function unreadable({ lastOffset, bytes }: FetchedBatch, firstOffset: number, error: unknown): DamagedBatch {
+function toDamagedBatch({ lastOffset, bytes }: FetchedBatch, firstOffset: number, error: unknown): DamagedBatch {
   if (error instanceof CompressionError)
     return { firstOffset, lastOffset, damage: `cannot be decompressed: ${error.message}`, bytes }
   if (error instanceof CorruptRecords) return { firstOffset, lastOffset, damage: `malformed records: ${error.message}`, bytes }
@@ -146,7 +146,7 @@ export function createDamageCount(): DamageCount {
     add(partition, record) {
       partitions.add(partition)
       const offsets = endOf(record) - record.offset
-      const first = summary?.first ?? `partition ${partition}, ${offsetsOf(record)}: ${record.damage?.reason}`
+      const first = summary?.first ?? `partition ${partition}, ${formatOffsets(record)}: ${record.damage?.reason}`
       summary = { batches: (summary?.batches ?? 0) + 1, offsets: (summary?.offsets ?? 0) + offsets, first }
     },
     summary: () => summary,
@@ -157,5 +157,5 @@ export function createDamageCount(): DamageCount {
   }
 }
 
-const offsetsOf = (record: LogRecord): string =>
+const formatOffsets = (record: LogRecord): string =>
   endOf(record) - record.offset === 1 ? `offset ${record.offset}` : `offsets ${record.offset} to ${endOf(record) - 1}`

@@ -2,7 +2,7 @@ import { groupValues } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { PartitionCursor } from './partition-cursor.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { ReadLimits } from './partition-source.ts'
-import { sortKeyAt, rowsByTime, shareOf } from './row-order.ts'
+import { sortKeyAt, rowsByTime, countReservedRows } from './row-order.ts'
 
 export interface MergedRecord {
   readonly partition: number
@@ -72,7 +72,7 @@ interface Head {
 }
 
 function setShares(unseen: readonly Head[]): void {
-  for (const head of unseen) head.owed = shareOf(unseen.length)
+  for (const head of unseen) head.owed = countReservedRows(unseen.length)
 }
 
 async function fillCursors(cursors: readonly PartitionCursor[], limits: MergeLimits): Promise<void> {

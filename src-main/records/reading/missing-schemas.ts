@@ -18,7 +18,8 @@ export class MissingSchemas {
   }
 
   async load(records: readonly LogRecord[]): Promise<void> {
-    if (!(await this.#decoding.prepare(records.filter(({ damage }) => damage === undefined)))) this.#isAnyMissing = true
+    const hasAllSchemas = await this.#decoding.prepare(records.filter(({ damage }) => damage === undefined))
+    if (!hasAllSchemas) this.#isAnyMissing = true
   }
 
   /** Counts a loaded record if one of these parts lacks its schema, and returns the reason. */

@@ -14,7 +14,7 @@ interface TopicView {
 }
 
 /** Looks up one offset per partition, or -1 if there is no such record. Waits for leaders, and throws if any partition fails. */
-export async function lookUpOffsets(
+export async function lookUpTopicOffsets(
   { client, signal }: Source,
   { topic, isolation }: TopicView,
   partitions: readonly number[],
@@ -29,15 +29,15 @@ export async function lookUpOffsets(
 
 /** Returns the offset of each partition's first record at or after a time, or Infinity if there is none. */
 export async function findOffsetsAtTime(source: Source, view: TopicView, partitions: readonly number[], timestampMs: number) {
-  const offsets = await lookUpOffsets(source, view, partitions, { timestampMs })
+  const offsets = await lookUpTopicOffsets(source, view, partitions, { timestampMs })
   return offsets.map(offset => (offset < 0 ? Infinity : offset))
 }
 
 /** Returns the last stable offset of each partition that has an open transaction. */
 export async function findOpenTransactions(source: Source, topic: string, partitions: readonly number[]) {
   // In this order, records that are produced in between aren't mistaken for an open transaction.
-  const ends = await lookUpOffsets(source, { topic, isolation: 'read-uncommitted' }, partitions, 'latest')
-  const stable = await lookUpOffsets(source, { topic, isolation: 'read-committed' }, partitions, 'latest')
+  const ends = await lookUpTopicOffsets(source, { topic, isolation: 'read-uncommitted' }, partitions, 'latest')
+  const stable = await lookUpTopicOffsets(source, { topic, isolation: 'read-committed' }, partitions, 'latest')
   return partitions
     .map((partition, index) => ({ partition, offset: stable[index] ?? 0 }))
     .filter((it, index) => it.offset < (ends[index] ?? 0))

@@ -18,7 +18,7 @@ export const rowsByTime = 150
 const reservedRows = 50
 
 /** Returns the number of reserved rows for each partition that hasn't been shown yet. */
-export const shareOf = (unseen: number): number => Math.max(1, Math.floor(reservedRows / Math.max(1, unseen)))
+export const countReservedRows = (unseen: number): number => Math.max(1, Math.floor(reservedRows / Math.max(1, unseen)))
 
 /** The number of following records with which a timestamp is compared. Fewer than half of them may be outliers too. */
 export const lookAhead = 9

@@ -37,7 +37,7 @@ export interface StartOffsets {
   readonly ranges: ReadonlyMap<number, SourceRange>
 }
 
-export interface StartRequest {
+export interface StartOffsetsRequest {
   readonly topic: string
   readonly partitions: readonly number[]
   readonly isolation: Isolation
@@ -50,7 +50,7 @@ export interface StartRequest {
 }
 
 /** Finds the offset at which reading starts in each partition (ListOffsets). Throws if the lookup fails for all of them. */
-export async function resolveStart(client: KafkaClient, request: StartRequest): Promise<StartOffsets> {
+export async function resolveStart(client: KafkaClient, request: StartOffsetsRequest): Promise<StartOffsets> {
   const { start } = request
   const isolation = toIsolationLevel(request.isolation)
   const { topic, signal } = request
@@ -114,7 +114,7 @@ export async function resolveStart(client: KafkaClient, request: StartRequest): 
 type LookUp = (at: OffsetSpec, partitions?: readonly number[], isolation?: IsolationLevel) => Promise<readonly OffsetAnswer[]>
 
 /** Looks up both ends of the logs and of the time range, all at the same time. */
-async function lookUpBounds(client: KafkaClient, request: StartRequest, lookUp: LookUp) {
+async function lookUpBounds(client: KafkaClient, request: StartOffsetsRequest, lookUp: LookUp) {
   const { start, untilMs = null, signal } = request
   const lookUpTimes = () =>
     Promise.all([
@@ -167,7 +167,7 @@ const remainderSamples = 6
  */
 async function findUnorderedPartitions(
   client: KafkaClient,
-  { topic, partitions, untilMs, isThorough, signal }: StartRequest,
+  { topic, partitions, untilMs, isThorough, signal }: StartOffsetsRequest,
   remainders: readonly PartitionPart[],
   lookUp: LookUp,
 ): Promise<number[]> {

@@ -16,7 +16,7 @@ import { findCachedRanges } from './cached-ranges.ts'
 import { kafkaSource } from './kafka-source.ts'
 import { PartitionGaps, toReadGap } from './partition-gaps.ts'
 import { type Isolation, type PartitionSource, type ReadLimits, type SourceRead, toIsolationLevel } from './partition-source.ts'
-import { resolvePartitions, resolveStart, type StartOffsets, type StartRequest } from './start-offsets.ts'
+import { resolvePartitions, resolveStart, type StartOffsets, type StartOffsetsRequest } from './start-offsets.ts'
 
 export interface ReaderOptions {
   readonly topic: string
@@ -25,7 +25,7 @@ export interface ReaderOptions {
   readonly topicId?: string | undefined
 }
 
-type Start = Omit<StartRequest, 'topic' | 'isolation' | 'partitions'> & { readonly partitions: readonly number[] | null }
+type Start = Omit<StartOffsetsRequest, 'topic' | 'isolation' | 'partitions'> & { readonly partitions: readonly number[] | null }
 
 type Following = Pick<TailOptions, 'connectionName' | 'signal' | 'newPartitions'> & {
   readonly positions: readonly { readonly partition: number; readonly offset: number; readonly startsAtEnd: boolean }[]

@@ -115,9 +115,11 @@ export class CountingFilter {
     const fieldHints = this.fields.hints()
     const sources = { watch: this.queries ?? new QueryWatch(), isOnlyQuery: this.#isOnlyQuery, fields: this.fields.known }
     const { terms, hints } = explainQueries({ ...sources, ...stage, fieldHints })
+    const hasOnlyHeaderFields = [...this.fields.known.keys()].every(name => name.startsWith('header.'))
+    const isUndecoded = this.gaps().length > 0 && hasOnlyHeaderFields
     // Undecoded records lack every field and value, and `gaps` has the real reason.
-    const isUndecoded = this.gaps().length > 0 && ![...this.fields.known.keys()].some(name => !name.startsWith('header.'))
-    const explanation = { terms, hints: hints.filter(hint => !isUndecoded || (hint.kind !== 'missing' && hint.kind !== 'term')) }
+    const relevantHints = isUndecoded ? hints.filter(({ kind }) => kind !== 'missing' && kind !== 'term') : hints
+    const explanation = { terms, hints: relevantHints }
     return { explanation, ...(fieldHints.length > 0 && { fieldHints }) }
   }
 

@@ -101,7 +101,7 @@ export interface Decimal {
 }
 
 /** Without an exponent or trailing zeros. */
-export function formatDecimal({ digits, scale }: Decimal): string {
+export function formatExactDecimal({ digits, scale }: Decimal): string {
   const text = String(digits < 0n ? -digits : digits).padStart(scale + 1, '0')
   const fraction = text.slice(text.length - scale).replace(/0+$/, '')
   return `${digits < 0n ? '-' : ''}${text.slice(0, text.length - scale)}${fraction === '' ? '' : '.'}${fraction}`

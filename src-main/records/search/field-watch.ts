@@ -41,9 +41,12 @@ export class FieldWatch {
 
   /** If a record contains the condition as `literal` text, as with `urn:order:7`, it probably was not meant as a condition. */
   add(field: RecordField, literal?: RecordFilter): void {
-    if (field.root !== 'header' && !('steps' in field && field.steps.length > 0))
-      return void this.#reserved.add(formatField(field))
-    const read = (literal === undefined ? createJsonReader : createConditionReader)(field, this.#fields)
+    const isPath = 'steps' in field && field.steps.length > 0
+    if (field.root !== 'header' && !isPath) {
+      this.#reserved.add(formatField(field))
+      return
+    }
+    const read = literal === undefined ? createJsonReader(field, this.#fields) : createConditionReader(field, this.#fields)
     const screen = fieldScreen(field, () => true, false)
     this.#missing.add({
       field,
@@ -65,10 +68,12 @@ export class FieldWatch {
 
   /** Whether further records cannot change the hints. */
   get isSettled(): boolean {
-    return this.#missing.size === 0 && ((this.#reserved.size === 0 && !this.#needsNames) || this.#sampled >= firstRecords)
+    if (this.#missing.size > 0) return false
+    const needsSample = this.#reserved.size > 0 || this.#needsNames
+    return !needsSample || this.#sampled >= firstRecords
   }
 
-  /** Widens the screen of a filter by the records that this still has to see. */
+  /** Extends a filter's screen, so that it also passes the first records, and those that may have a field that is still missing. */
   widen(screen: Screen | undefined): Screen | undefined {
     const isEarly: Screen = { kind: 'position', test: () => this.#sampled < firstRecords && !this.isSettled }
     const candidates = [...this.#missing].map(watched =>
@@ -103,8 +108,9 @@ export class FieldWatch {
 
   #sample(record: LogRecord): void {
     this.#sampled += 1
-    const add = (field: RecordField, json: string) =>
-      this.known.size < knownFieldsMax && this.known.set(formatField(field), json.length > exampleCharsMax ? '' : json)
+    const add = (field: RecordField, json: string) => {
+      if (this.known.size < knownFieldsMax) this.known.set(formatField(field), json.length > exampleCharsMax ? '' : json)
+    }
     for (const { name } of record.headers) add({ root: 'header', name }, '')
     for (const root of ['value', 'key'] as const) {
       const bytes = record[root]
@@ -131,10 +137,12 @@ const describeMissingField = (field: string, suggestion: string | undefined): Fi
   message: `No scanned record has the field ${field}.${suggestion === undefined ? '' : ` Did you mean ${suggestion}?`}`,
 })
 
+/** Returns `city` for `address.city`, and `tags` for `tags[*]`. */
 const lastName = (field: string): string => /[^.[\]"*]+(?=[.[\]"*]*$)/.exec(field)?.[0] ?? field
+/** Makes `value.order_id` and `orderId` equal. */
 const withoutSyntax = (field: string): string => field.toLowerCase().replaceAll(/^value\.|[^\p{L}\p{N}]/gu, '')
 
-/** What ksqlDB, Lenses and kafbat UI call the record's own fields. */
+/** Translates the names that ksqlDB, Lenses and kafbat UI have for the record's own fields, such as `ROWKEY` and `_offset`. */
 function findRecordField(name: string): string | undefined {
   const plain = name
     .toLowerCase()

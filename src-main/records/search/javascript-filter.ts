@@ -35,16 +35,15 @@ export function compileExpression(expression: string, reader: RecordFields): Mat
   const pick = (slot: number) => toExactToken(reader.value.getValues(slot)[0])
   return (partition, record) => {
     const { key, value, headers } = record
-    const fields = slots.length > 0 && reader.value.read(record) && reader.value.isObject ? slots.map(pick) : undefined
+    const canPickFields = slots.length > 0 && reader.value.read(record) && reader.value.isObject
+    const fields = canPickFields ? slots.map(pick) : undefined
     // Parts that the expression does not use are not decoded.
-    const isWhole = fields === undefined && valueFields?.length !== 0
+    const needsWholeValue = fields === undefined && valueFields?.length !== 0
     return evaluate(
-      usesKey ? textOf(decoding, 'key', key, record) : undefined,
-      isWhole ? textOf(decoding, 'value', value, record) : undefined,
+      usesKey ? decodePart(decoding, 'key', key, record) : undefined,
+      needsWholeValue ? decodePart(decoding, 'value', value, record) : undefined,
       fields,
-      !usesHeaders || headers.length === 0
-        ? ''
-        : JSON.stringify(headers.map(it => [it.name, textOf(decoding, 'header', it.value, record) ?? null])),
+      usesHeaders && headers.length > 0 ? formatHeaders(record, decoding) : '',
       record.offset,
       partition,
       record.timestampMs,
@@ -67,14 +66,20 @@ type Evaluate = (
   timestamp: number,
 ) => boolean
 
-const textOf = (
+const decodePart = (
   decoding: Decoding,
   part: 'key' | 'value' | 'header',
   bytes: Uint8Array | null,
   record: LogRecord,
 ): string | undefined => (bytes === null ? undefined : decoding.compact(part, bytes, record))
 
+/** Returns the headers as a JSON array of name and value pairs. */
+const formatHeaders = (record: LogRecord, decoding: Decoding): string =>
+  JSON.stringify(record.headers.map(({ name, value }) => [name, decodePart(decoding, 'header', value, record) ?? null]))
+
 /**
+ * Returns the source of the `Evaluate` function for an expression.
+ *
  * Text that looks like JSON is parsed, with integers beyond 2^53 as BigInts; a missing key and a tombstone are null. If the expression uses
  * only some fields of an object, the object has only these. Their strings and numbers are read without `JSON.parse`, because that keeps
  * every short string in memory.
@@ -83,6 +88,7 @@ const wrapExpression = (expression: string, fields: readonly string[]): string =
 (() => {
   const parse = JSON.parse
   const mark = '\u0000${randomBytes(12).toString('hex')}:'
+  // Long integers pass through JSON.parse as marked strings, and then become BigInts.
   const exactly = text => {
     parse(text)
     const marked = text.replace(
@@ -93,6 +99,7 @@ const wrapExpression = (expression: string, fields: readonly string[]): string =
       typeof value === 'string' && value.startsWith(mark) ? BigInt(value.slice(mark.length)) : value)
   }
   const isLong = /\d{16}/
+  // Parses a key or value that starts with { (123) or [ (91).
   const read = raw => {
     if (raw === undefined) return null
     const text = raw.trimStart()
@@ -104,6 +111,7 @@ const wrapExpression = (expression: string, fields: readonly string[]): string =
     }
     return raw
   }
+  // Parses one field. Strings start with a quote (34), and numbers with a minus (45) or a digit (48 to 57).
   const one = text => {
     if (typeof text !== 'string') return text
     const first = text.charCodeAt(0)
@@ -113,7 +121,7 @@ const wrapExpression = (expression: string, fields: readonly string[]): string =
   }
   const some = fields => ({ ${fields.map((name, index) => `${JSON.stringify(name)}: one(fields[${index}])`).join(', ')} })
   ${exactHelpers}
-  const filter = (key, value, headers, offset, partition, timestamp) => ${exactExpression(expression)}
+  const filter = (key, value, headers, offset, partition, timestamp) => ${makeExact(expression)}
   return (key, value, fields, headers, offset, partition, timestamp) =>
     !!filter(
       read(key),
@@ -144,7 +152,7 @@ const arithmetic: ReadonlySet<string> = new Set(['+', '-', '*', '/', '%', '**', 
  * accept a mix of BigInts and numbers, which JavaScript itself rejects. `==`, `<` and `>` already compare such a mix exactly. An expression
  * that cannot be parsed stays as it is.
  */
-function exactExpression(expression: string): string {
+function makeExact(expression: string): string {
   const source = `(${expression}\n)`
   let program: AstNode
   try {
@@ -158,19 +166,17 @@ function exactExpression(expression: string): string {
 function rewriteNode(node: AstNode, source: string): string {
   const { type, operator = '', left, right, argument } = node
   const text = (part: AstNode) => rewriteNode(part, source)
-  if (type === 'Literal') return literal(node)
+  if (type === 'Literal') return rewriteLiteral(node)
   if (type === 'BinaryExpression' && left !== undefined && right !== undefined) {
     if ((operator === '===' || operator === '!==') && !isNonNumericLiteral(left) && !isNonNumericLiteral(right))
       return `${operator === '!==' ? '!' : ''}${helpers}.same(${text(left)}, ${text(right)})`
     if (arithmetic.has(operator)) return rewriteArithmetic(operator, left, right, text)
   }
-  if (
-    type === 'AssignmentExpression' &&
-    left?.type === 'Identifier' &&
-    right !== undefined &&
-    arithmetic.has(operator.slice(0, -1))
-  )
-    return `${text(left)} = ${rewriteArithmetic(operator.slice(0, -1), left, right, text)}`
+  if (type === 'AssignmentExpression' && left?.type === 'Identifier' && right !== undefined) {
+    // `a += b` becomes `a = a + b`.
+    const binaryOperator = operator.slice(0, -1)
+    if (arithmetic.has(binaryOperator)) return `${text(left)} = ${rewriteArithmetic(binaryOperator, left, right, text)}`
+  }
   if (type === 'UnaryExpression' && operator === '+' && argument !== undefined) return `Number(${text(argument)})`
   return rewriteChildren(node, source)
 }
@@ -190,7 +196,7 @@ function rewriteArithmetic(operator: string, left: AstNode, right: AstNode, text
 function rewriteChildren(node: AstNode, source: string): string {
   let at = node.start
   let text = ''
-  for (const part of childrenOf(node)) {
+  for (const part of listChildren(node)) {
     // In the shorthand `{ id }`, the key and the value cover the same source text.
     if (part.start < at) continue
     text += source.slice(at, part.start) + rewriteNode(part, source)
@@ -202,13 +208,13 @@ function rewriteChildren(node: AstNode, source: string): string {
 const isNode = (value: unknown): value is AstNode =>
   typeof value === 'object' && value !== null && 'type' in value && 'start' in value
 
-const childrenOf = (node: AstNode): AstNode[] =>
+const listChildren = (node: AstNode): AstNode[] =>
   Object.values(node)
     .flat()
     .filter(isNode)
     .sort((one, other) => one.start - other.start)
 
-function literal({ value, raw = '' }: AstNode): string {
+function rewriteLiteral({ value, raw = '' }: AstNode): string {
   const isLong = typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value)
   return isLong && /^(\d[\d_]*|0[xob][\da-f_]+)$/i.test(raw) ? `${raw}n` : raw
 }
@@ -275,15 +281,18 @@ export function analyzeExpression(expression: string): ExpressionUsage {
   return {
     usesKey: /(?<![\w$])key(?![\w$])/.test(expression),
     usesHeaders: /(?<![\w$])headers(?![\w$])/.test(expression),
-    valueFields: fieldsOfValue(expression),
+    valueFields: listValueFields(expression),
   }
 }
 
+/** Such as `value.total` and `value?.total`. */
+const fieldAccess = /^value\s*\??\.\s*(?<field>[\p{ID_Start}$_][\p{ID_Continue}$]*)/u
+
 /** Returns null unless every `value` is followed by a dot and a field name that isn't a built-in property of objects. */
-function fieldsOfValue(expression: string): readonly string[] | null {
+function listValueFields(expression: string): readonly string[] | null {
   const fields = new Set<string>()
   for (const { index } of expression.matchAll(/(?<![\w$])value(?![\w$])/g)) {
-    const field = /^value\s*\??\.\s*([\p{ID_Start}$_][\p{ID_Continue}$]*)/u.exec(expression.slice(index))?.[1]
+    const field = fieldAccess.exec(expression.slice(index))?.groups?.field
     if (field === undefined || field in Object.prototype) return null
     fields.add(field)
   }

@@ -1,3 +1,4 @@
+// Finds a search text (the needle) in the raw bytes of a batch's records (the block).
 import type { Part } from '../../formats/decoders/decoding.ts'
 import { escapeRegExp } from '../../shared/query/query-text.ts'
 
@@ -35,21 +36,17 @@ export function needleSearch({
   caseSensitive,
 }: Pick<Needle, 'bytes' | 'caseSensitive'>): (block: Uint8Array, pieces?: Pieces) => ByteSearch {
   const requested = Buffer.from(bytes)
-  const letters = caseSensitive
-    ? ''
-    : requested
-        .toString('latin1')
-        .replaceAll(/[^a-z]/gi, '')
-        .toLowerCase()
-  const pattern = letters === '' ? undefined : patternOf(requested)
-  const others = likeAscii.filter(({ letter }) => letters.includes(letter))
+  const text = requested.toString('latin1')
+  const caselessLetters = caseSensitive ? '' : text.replaceAll(/[^a-z]/gi, '').toLowerCase()
+  const pattern = caselessLetters === '' ? undefined : toCaselessPattern(requested)
+  const lookalikes = likeAscii.filter(({ letter }) => caselessLetters.includes(letter))
   // A condition such as `total>850` is searched as text too. Its operator is rare, so most blocks can be ruled out at once.
-  const rare = /[<>=!][^a-z]{2,}/i.exec(requested.toString('latin1'))?.[0]
+  const rare = /[<>=!][^a-z]{2,}/i.exec(text)?.[0]
   return (block, pieces = []) => {
     const buffer = Buffer.from(block.buffer, block.byteOffset, block.length)
     if (rare !== undefined && !buffer.includes(rare, 0, 'latin1')) return () => none
     const own = pattern === undefined ? exactSearch(buffer, requested) : patternSearch(buffer, pattern, requested.length, pieces)
-    const searches = [own, ...others.map(it => exactSearch(buffer, it.bytes))].map(memoize)
+    const searches = [own, ...lookalikes.map(it => exactSearch(buffer, it.bytes))].map(memoize)
     if (searches.length === 1) return own
     return from => searches.reduce((first, search) => Math.min(first, search(from)), none)
   }
@@ -72,7 +69,10 @@ const likeAscii = [
 /** Reuses the last result, so that each part of the block is searched once. `from` must never decrease. */
 function memoize(search: ByteSearch): ByteSearch {
   let found = -1
-  return from => (found < from ? (found = search(from)) : found)
+  return from => {
+    if (found < from) found = search(from)
+    return found
+  }
 }
 
 function exactSearch(buffer: Buffer, requested: Buffer): ByteSearch {
@@ -82,7 +82,7 @@ function exactSearch(buffer: Buffer, requested: Buffer): ByteSearch {
   }
 }
 
-function patternOf(requested: Buffer): RegExp {
+function toCaselessPattern(requested: Buffer): RegExp {
   const plain = escapeRegExp(requested.toString('latin1'))
   // The flag `i` cannot be used: it would also treat bytes from 0xC0 on as letters with two cases.
   return new RegExp(
@@ -98,11 +98,16 @@ function patternOf(requested: Buffer): RegExp {
 function patternSearch(buffer: Buffer, pattern: RegExp, length: number, shared: Pieces): ByteSearch {
   const step = Math.max(pieceBytes, length * 2)
   const read = (at: number) => buffer.toString('latin1', at, at + step + Math.max(overlapBytes, length))
-  const isShared = (at: number) => length <= overlapBytes && at / step < sharedPiecesMax
+  function getPiece(at: number): string {
+    const index = at / step
+    if (length > overlapBytes || index >= sharedPiecesMax) return read(at)
+    shared[index] ??= read(at)
+    return shared[index]
+  }
   let piece = { at: -1, text: '' }
   return from => {
     for (let at = from - (from % step); at < buffer.length; at += step) {
-      if (piece.at !== at) piece = { at, text: isShared(at) ? (shared[at / step] ??= read(at)) : read(at) }
+      if (piece.at !== at) piece = { at, text: getPiece(at) }
       pattern.lastIndex = Math.max(0, from - at)
       if (pattern.test(piece.text)) return at + pattern.lastIndex - length
     }

@@ -1,3 +1,4 @@
+// A record is plain if decoding it cannot reveal a search text that its raw bytes lack. Only plain records can be ruled out by their bytes.
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { CorruptRecords, VarintReader } from '../../../broker-core/kafka/records/record-varint.ts'
 import { withoutEscapes } from '../../shared/text/text-search.ts'
@@ -9,14 +10,12 @@ import { hasBytes } from '../../formats/json/json-bytes.ts'
 import type { Needle } from './needle-search.ts'
 import type { RecordFields } from './record-fields.ts'
 
-/** Tells, without decoding a record, whether its text is in its bytes. */
-
 type IsPlain = (from: number, to: number) => boolean
 
 /** Matches search texts that could be found in decoded binary data although the raw bytes do not contain them, such as hex digits. */
 const mayBeBinary = /^[\da-f+-]*$|[^!-~]|\./i
 
-/** Its size is not that of a number. */
+/** For testing whether the chosen decoder shows text as text. Five bytes are never taken for a number. */
 const someText = new TextEncoder().encode('plain')
 
 /** Creates a check that the decoded parts of the record at the cursor can show the needle only if their bytes contain it. */
@@ -24,46 +23,49 @@ export function plainRecords(needle: Needle, fields: RecordFields): (cursor: Rec
   const { bytes, decodedParts, isName = false } = needle
   if (decodedParts.length === 0) return () => () => true
   const { decoding } = fields
-  const hasKey = decodedParts.includes('key')
-  const hasValue = decodedParts.includes('value')
+  const checksKey = decodedParts.includes('key')
+  const checksValue = decodedParts.includes('value')
   // A header that names the schema of a key or value is never text.
-  const hasHeaders = decoding.needsSchemas || decodedParts.includes('header')
+  const checksHeaders = decoding.needsSchemas || decodedParts.includes('header')
   const text = Buffer.from(bytes).toString('latin1')
   const isWord = isName || !mayBeBinary.test(text)
   const mayBeNumber = !isName && /^[\de.+-]*$/i.test(text)
   const mayKeyBeText = !decoding.isBinary('key', someText)
   const mayValueBeText = !decoding.isBinary('value', someText)
-  const keyBit = hasKey && !isName ? fields.key.addNeedle(Buffer.from(bytes).toString()) : 0
-  const valueBit = hasValue && !isName ? fields.value.addNeedle(Buffer.from(bytes).toString()) : 0
+  const keyBit = checksKey && !isName ? fields.key.addNeedle(Buffer.from(bytes).toString()) : 0
+  const valueBit = checksValue && !isName ? fields.value.addNeedle(Buffer.from(bytes).toString()) : 0
   const listSilentHeaders = createSilentHeaders(needle, decoding)
   return cursor => {
     const isPlain = createPlainTextTest(cursor.bytes)
-    const isValuePlain = isWord ? plainJson(cursor.bytes, isPlain, text.includes('/')) : isPlain
+    const isPlainInValue = isWord ? plainJson(cursor.bytes, isPlain, text.includes('/')) : isPlain
     const numbers = new VarintReader(cursor.bytes, 0, cursor.bytes.length)
     // The bytes of a number may be printable by chance.
-    const keySizes = hasKey && mayBeNumber ? decoding.numberSizes('key') : 0
-    const valueSizes = hasValue && mayBeNumber ? decoding.numberSizes('value') : 0
-    const isKeyPlain = ({ keyAt, keyLength }: RecordCursor) =>
-      fields.key.findEnvelope(cursor) === undefined
-        ? mayKeyBeText && !hasSize(keySizes, keyLength) && (keyLength === 0 || isPlain(keyAt, keyAt + keyLength))
-        : fields.key.readEnveloped(cursor) && !fields.key.mayShow(keyBit) && needle.isKey?.(cursor.key()) !== true
-    const isWholeValuePlain = ({ valueAt, valueLength }: RecordCursor) =>
-      fields.value.findEnvelope(cursor) === undefined
-        ? mayValueBeText &&
-          !hasSize(valueSizes, valueLength) &&
-          (valueLength === 0 || isValuePlain(valueAt, valueAt + valueLength))
-        : fields.value.readEnveloped(cursor) && !fields.value.mayShow(valueBit)
+    const keySizes = checksKey && mayBeNumber ? decoding.numberSizes('key') : 0
+    const valueSizes = checksValue && mayBeNumber ? decoding.numberSizes('value') : 0
+    function isKeyPlain({ keyAt, keyLength }: RecordCursor): boolean {
+      if (fields.key.findEnvelope(cursor) !== undefined)
+        return fields.key.readEnveloped(cursor) && !fields.key.mayShow(keyBit) && needle.isKey?.(cursor.key()) !== true
+      if (!mayKeyBeText || hasSize(keySizes, keyLength)) return false
+      return keyLength === 0 || isPlain(keyAt, keyAt + keyLength)
+    }
+    function isValuePlain({ valueAt, valueLength }: RecordCursor): boolean {
+      if (fields.value.findEnvelope(cursor) !== undefined)
+        return fields.value.readEnveloped(cursor) && !fields.value.mayShow(valueBit)
+      if (!mayValueBeText || hasSize(valueSizes, valueLength)) return false
+      return valueLength === 0 || isPlainInValue(valueAt, valueAt + valueLength)
+    }
     const isSilent: IsSilent = (nameAt, nameEnd, from, to) =>
       hasHeader(listSilentHeaders(fields.value.findEnvelope(cursor)), cursor.bytes, nameAt, nameEnd, from, to) ||
       hasHeader(listSilentHeaders(fields.key.findEnvelope(cursor)), cursor.bytes, nameAt, nameEnd, from, to)
     return () => {
-      if (hasKey && cursor.keyLength >= 0 && !isKeyPlain(cursor)) return false
-      if (hasValue && cursor.valueLength >= 0 && !isWholeValuePlain(cursor)) return false
-      return !hasHeaders || cursor.headerCount === 0 || areHeadersPlain(cursor, numbers, isPlain, isSilent)
+      if (checksKey && cursor.keyLength >= 0 && !isKeyPlain(cursor)) return false
+      if (checksValue && cursor.valueLength >= 0 && !isValuePlain(cursor)) return false
+      return !checksHeaders || cursor.headerCount === 0 || areHeadersPlain(cursor, numbers, isPlain, isSilent)
     }
   }
 }
 
+/** Whether the header with this name and value is known not to show the needle once it is decoded. */
 type IsSilent = (nameAt: number, nameEnd: number, from: number, to: number) => boolean
 
 interface RawHeader {
@@ -104,6 +106,7 @@ function hasHeader(headers: readonly RawHeader[], bytes: Uint8Array, nameAt: num
   return false
 }
 
+/** `sizes` has one bit for each length, in bytes, at which a part may be decoded as a number. */
 const hasSize = (sizes: number, length: number): boolean => length <= 8 && ((sizes >> length) & 1) === 1
 
 function areHeadersPlain(cursor: RecordCursor, numbers: VarintReader, isPlain: IsPlain, isSilent: IsSilent): boolean {
@@ -151,9 +154,10 @@ function plainJson(bytes: Uint8Array, isPlain: IsPlain, hasSlash: boolean): IsPl
     if ((first !== openBrace && first !== openBracket) || to - from < startBytes) return isPlain(from, to)
     if (escapeAt < from) escapeAt = escapeFrom(from)
     for (; escapeAt < to; escapeAt = escapeFrom(escapeAt + 1)) {
+      // The escapes `\/` and `\uXXXX` may hide a character of the needle.
       const kind = bytes[escapeAt + 1]
-      if (kind === slash ? hasSlash : kind === letterU && mayBeAscii.test(buffer.toString('latin1', escapeAt + 2, escapeAt + 6)))
-        return false
+      if (kind === slash && hasSlash) return false
+      if (kind === letterU && mayBeAscii.test(buffer.toString('latin1', escapeAt + 2, escapeAt + 6))) return false
     }
     return isPlain(from, from + startBytes)
   }

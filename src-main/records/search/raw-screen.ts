@@ -32,7 +32,7 @@ interface MemberScreen {
 /** Reports whether the record at the cursor may match. */
 type MayMatch = (partition: number, offset: number, timestampMs: number) => boolean
 
-/** Prepares a batch. */
+/** Called once per batch. Returns the test for its records. */
 export type ScreenCheck = (cursor: RecordCursor, pieces: Pieces) => MayMatch
 
 const needleLength = (screen: Screen): number => (screen.kind === 'needle' ? screen.bytes.length : 0)
@@ -43,6 +43,7 @@ export function everyScreen(given: readonly (Screen | undefined)[]): Screen | un
   return screens.length > 1 ? { kind: 'every', screens } : screens[0]
 }
 
+/** An undefined screen passes every record, so the result is then undefined too. */
 export function anyScreen(given: readonly (Screen | undefined)[]): Screen | undefined {
   const screens = given.filter(it => it !== undefined)
   if (screens.length < given.length) return undefined
@@ -99,7 +100,9 @@ export function compileScreen(screen: Screen | undefined, fields: RecordFields):
     case 'any': {
       const checks = screen.screens.flatMap(it => compileScreen(it, fields) ?? [])
       const isAny = screen.kind === 'any'
-      return (isAny ? checks.length < screen.screens.length : checks.length === 0) ? undefined : combineChecks(checks, isAny)
+      // One alternative without a check lets every record pass.
+      const passesAll = isAny ? checks.length < screen.screens.length : checks.length === 0
+      return passesAll ? undefined : combineChecks(checks, isAny)
     }
   }
 }
@@ -157,14 +160,17 @@ function checkMember(screen: MemberScreen, fields: RecordFields): ScreenCheck {
       if (length < 0) return false
       if (part.findEnvelope(cursor) !== undefined) return !part.readEnveloped(cursor) || hasPassingValue()
       if (foundAt < from) foundAt = find(from)
-      for (; foundAt < from + length; foundAt = find(foundAt + 1))
-        if ((bytes[foundAt - 1] === quote || bytes[foundAt - 1] === dot) && mayPass(bytes, foundAt + name.length, screen))
-          return true
+      for (; foundAt < from + length; foundAt = find(foundAt + 1)) {
+        // After a dot, it may be the last part of a flattened name such as "http.status".
+        const startsName = bytes[foundAt - 1] === quote || bytes[foundAt - 1] === dot
+        if (startsName && mayPass(bytes, foundAt + name.length, screen)) return true
+      }
       return !isPlain()
     }
   }
 }
 
+/** Whether the name that ends here may be that of a member whose value passes. */
 function mayPass(bytes: Uint8Array, nameEnd: number, { passes, needsDigits, isLast }: MemberScreen): boolean {
   // In JSON inside a string, the closing quote is escaped.
   if (bytes[nameEnd] !== quote) return bytes[nameEnd] === backslash

@@ -13,7 +13,7 @@ export async function readMatches(
   source: Pick<ResolvedSelection, 'ranges' | 'read'>,
   search: RecordSearch,
   listener: MatchListener,
-) {
+): Promise<void> {
   const offsetsTotal = countOffsets(source.ranges)
   let offsetsDone = 0
   for (const group of rangeGroups(source.ranges)) {
@@ -22,7 +22,9 @@ export async function readMatches(
       listener.onProgress(ranges.reduce((sum, { from, done }) => sum + done - from, offsetsDone) / offsetsTotal)
     await source.read(ranges, async chunk => {
       await search.read(chunk, {
-        found: record => record.damage === undefined && listener.onMatch(chunk.partition, record),
+        found(record) {
+          if (record.damage === undefined) listener.onMatch(chunk.partition, record)
+        },
         visit: record => listener.onMatch(chunk.partition, record),
         pausing: report,
       })

@@ -7,7 +7,7 @@ import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { buildPathTree, findExactValues, type JsonToken } from '../../formats/json/json-path.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
-import { decimalOf, decimalOrder, formatDecimal } from './exact-compare.ts'
+import { decimalOf, decimalOrder, formatExactDecimal } from './exact-compare.ts'
 import type { RecordFields } from './record-fields.ts'
 import { keyAndValue, type PayloadPart } from '../reading/missing-schemas.ts'
 
@@ -137,7 +137,7 @@ const fromString = (text: string): string => JSON.stringify(shorten(text))
 
 export function fromJson(token: JsonToken): CanonicalValue {
   if (typeof token === 'number') return token
-  switch (typeOf(token)) {
+  switch (getValueType(token)) {
     case 'string':
       return token.length <= charsMax && !token.includes('\\') ? token : fromString(JSON.parse(token) as string)
     case 'number':
@@ -154,11 +154,11 @@ export function parseNumber(token: string): CanonicalValue {
   const decimal = token.length <= charsMax ? decimalOf(token) : undefined
   if (decimal === undefined) return shorten(token)
   if (decimalOrder(String(number), token) === 0) return number
-  const digits = formatDecimal(decimal)
+  const digits = formatExactDecimal(decimal)
   return digits.length <= charsMax ? digits : token
 }
 
-export function typeOf(value: CanonicalValue): ValueType {
+export function getValueType(value: CanonicalValue): ValueType {
   if (typeof value === 'number') return 'number'
   switch (value[0]) {
     case '"':
@@ -178,10 +178,13 @@ export function typeOf(value: CanonicalValue): ValueType {
 }
 
 export function toFieldValue(value: CanonicalValue): FieldValue {
-  const type = typeOf(value)
+  const type = getValueType(value)
   return { type, value: type === 'string' ? (JSON.parse(value as string) as string) : String(value) }
 }
 
 /** The inverse of `toFieldValue`. */
-export const fromFieldValue = ({ type, value }: FieldValue): CanonicalValue =>
-  type === 'string' ? JSON.stringify(value) : type === 'number' && !value.includes('…') ? parseNumber(value) : value
+export function fromFieldValue({ type, value }: FieldValue): CanonicalValue {
+  if (type === 'string') return JSON.stringify(value)
+  const isShortened = value.includes('…')
+  return type === 'number' && !isShortened ? parseNumber(value) : value
+}

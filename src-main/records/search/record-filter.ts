@@ -92,10 +92,10 @@ export function compileFilter(filter: Filter, fields: RecordFields, watches: Wat
 }
 
 /** Whether the filter needs `loadUsualFormats`. */
-export const hasPoisonTerm = (filter: Filter): boolean =>
-  filter.kind === 'all'
-    ? filter.filters.some(hasPoisonTerm)
-    : filter.kind === 'query' && listTerms(parseQuery(filter.text).root).some(({ term }) => term.kind === 'poison')
+export function hasPoisonTerm(filter: Filter): boolean {
+  if (filter.kind === 'all') return filter.filters.some(hasPoisonTerm)
+  return filter.kind === 'query' && listTerms(parseQuery(filter.text).root).some(({ term }) => term.kind === 'poison')
+}
 
 /** A query may come from a link, so it never contains code. `queryToFilter` turns a typed `js:` into a filter of its own. */
 function parseFilterText(text: string): QueryNode {
@@ -160,15 +160,21 @@ function compileTerm(condition: Condition, context: QueryContext): Record<'filte
   return { filter: { ...filter, screen }, literal }
 }
 
+/** A piece between wildcards that is spelled the same in the bytes of a record. */
+const verbatimPiece = /^[\w-]{2,}$/
+/** A whole operand that is spelled the same in the bytes of a record: a word, but no number or date. */
+const verbatimWord = /^(?!today|yesterday)[a-z][\w-]+$/i
+
 /** A word such as `Lyon` is in the bytes of every match, whether in the field or as text. Numbers and dates have other spellings. */
 function operandScreen({ field, test, literals }: Condition, { caseSensitive }: QueryContext): Screen | undefined {
   const pieces = listRequiredTexts(test)
-  const verbatim = pieces.length > 1 ? /^[\w-]{2,}$/ : /^(?!today|yesterday)[a-z][\w-]+$/i
+  const verbatim = pieces.length > 1 ? verbatimPiece : verbatimWord
   const isInLiterals = (piece: string) => literals.every(words => words.length === 1 && words[0]?.includes(piece))
   const word = pieces.find(piece => verbatim.test(piece) && isInLiterals(piece))
+  if (word === undefined) return undefined
   const isInBytes = field.root === 'key' || field.root === 'value' || field.root === 'header'
   // The length of an array, and the value of a header that has none, are not spelled out.
-  const isComputed = word === undefined || /^null$/i.test(word) || ('steps' in field && field.steps.at(-1) === 'length')
+  const isComputed = /^null$/i.test(word) || ('steps' in field && field.steps.at(-1) === 'length')
   return isInBytes && !isComputed ? textScreen(word, { in: 'any', caseSensitive }) : undefined
 }
 
@@ -191,14 +197,14 @@ function compileCondition({ field, test }: Condition, context: QueryContext, rea
   const read = createConditionReader(field, context.fields)
   const name = 'steps' in field ? field.steps.findLast(step => typeof step === 'string') : undefined
   const passes = compileValueTest(test, field, context)
-  const needsEvery = test.kind === 'none'
-  const isText = (field.root === 'key' || field.root === 'value') && field.steps.length === 0
+  const isExclusion = test.kind === 'none'
+  const isWholePart = (field.root === 'key' || field.root === 'value') && field.steps.length === 0
   const isKey = isWholeKey(field)
   const isOrder = test.kind === 'compare' && /[<>]/.test(test.operator)
   const isAbsence = test.kind === 'absent'
   function decide(values: readonly JsonToken[]): boolean {
     if (isAbsence) return values.every(passes)
-    return needsEvery ? values.length > 0 && values.every(passes) : values.some(passes)
+    return isExclusion ? values.length > 0 && values.every(passes) : values.some(passes)
   }
   return {
     // A screen runs without a timeout.
@@ -206,22 +212,23 @@ function compileCondition({ field, test }: Condition, context: QueryContext, rea
     parts: listFieldParts(field),
     matches(partition, record) {
       // A key that has the named reading passes every test except an exclusion.
-      if (readings.matches(record.key)) return !needsEvery
+      if (readings.matches(record.key)) return !isExclusion
       const found = read(partition, record)
       // Plain text has no fields, but broken JSON may hide a match.
       if (found === notJson && isJsonWithName(field.root === 'key' ? record.key : record.value, name))
         throw new DecodeError(`the ${field.root} is not valid JSON`)
-      if (!isText && field.root !== 'header') return decide(found)
+      if (!isWholePart && field.root !== 'header') return decide(found)
       const shown = found.map(value => removeByteOrderMark(String(value)))
       const forms = isKey && record.key !== null ? context.decoding.listKeyForms(record.key, record) : undefined
       let texts = shown
       // A key of Kafka Streams is ordered by its inner key alone.
       if (forms !== undefined) texts = isOrder ? [JSON.stringify(forms[0])] : [...forms.map(it => JSON.stringify(it)), ...shown]
-      return decide(isText ? texts.flatMap(withOtherForms) : texts)
+      return decide(isWholePart ? texts.flatMap(withOtherForms) : texts)
     },
   }
 }
 
+/** Whether the bytes start like a JSON object, and contain the name of a member. */
 function isJsonWithName(bytes: Uint8Array | null, name = ''): boolean {
   if (bytes === null || !/^\s*\{\s*"/.test(String.fromCharCode(...bytes.subarray(0, 16)))) return false
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(`${name}"`)

@@ -52,7 +52,7 @@ export class RecordSearch {
   readonly #check: ScreenCheck | undefined
   /** Also lets through the records that may have a field that is still missing. */
   readonly #wideCheck: ScreenCheck | undefined
-  readonly #run: RunWithTimeout
+  readonly #runWithTimeout: RunWithTimeout
   readonly #pause: EventLoopPause
   #materialized = 0
 
@@ -61,7 +61,7 @@ export class RecordSearch {
     this.#pause = newEventLoopPause(options.clock)
     this.filter = options.filter
     const { screen, fields, hasRegex, reader } = options.filter
-    this.#run = hasRegex ? createRegexTimeout(options.regexTimeoutMs) : work => work()
+    this.#runWithTimeout = hasRegex ? createRegexTimeout(options.regexTimeoutMs) : work => work()
     this.#check = compileScreen(screen, reader)
     this.#wideCheck = compileScreen(fields.widen(screen), reader)
   }
@@ -71,7 +71,7 @@ export class RecordSearch {
     // Yield between chunks, so that this process can respond to liveness pings.
     await this.#pause.take()
     const group = { isEmpty: true }
-    const select = this.#selection(chunk, listener, group)
+    const select = this.#createSelector(chunk, listener, group)
     const batches = chunk.batches.filter(batch => (isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset) < chunk.to)
     const ahead = new DecompressAhead(batches, this.#options.compression)
     for (const batch of batches) {
@@ -83,7 +83,8 @@ export class RecordSearch {
       for (const records of recordsOfBatch(batch, { compression, from: chunk.from, select })) {
         await this.#matchAll(chunk.partition, records, listener)
         group.isEmpty = true
-        if ((await listener.flush?.()) === false) return false
+        const continues = await listener.flush?.()
+        if (continues === false) return false
       }
     }
     return true
@@ -111,8 +112,11 @@ export class RecordSearch {
     return batchIsControl(batch.bytes, 0) || (this.#options.range.isolation === 'read-committed' && batch.outcome === 'aborted')
   }
 
-  /** Once `group` has a record, the following ones must wait for their turn. */
-  #selection(
+  /**
+   * Decides for each record whether it is materialized for the filter, visited at the cursor, or ruled out by its raw bytes. While `group`
+   * holds materialized records, none is visited, so that the listener gets all in order.
+   */
+  #createSelector(
     { partition, to }: FetchedChunk,
     { visit }: SearchListener,
     group: { isEmpty: boolean },
@@ -140,6 +144,7 @@ export class RecordSearch {
           this.#materialized += 1
           return true
         } else if (queries?.isClaimDue() === true && cursor.valueLength <= sampledBytesMax) {
+          // The record cannot match, but the explanation of the query samples it.
           queries.claim(partition, offset, cursor.valueLength)
           group.isEmpty = false
           return true
@@ -174,7 +179,7 @@ export class RecordSearch {
       }
     }
     for (; next < records.length; next += 1) {
-      this.#run(matchUntilPause)
+      this.#runWithTimeout(matchUntilPause)
       const last = records[next]
       if (last === undefined) return
       listener.pausing?.(last)
@@ -190,7 +195,7 @@ export class RecordSearch {
 
 const pauseIntervalMs = 50
 /** The clock isn't read for every record, because that takes longer than a fast filter. */
-const countBetween = 32
+const recordsPerClockRead = 32
 
 interface EventLoopPause {
   /** Call this once per record. */
@@ -207,7 +212,7 @@ function newEventLoopPause(clock: Clock): EventLoopPause {
     isDue() {
       count += 1
       // The time is checked for each of the first records after a pause, to notice a slow filter early.
-      if (count % countBetween !== 0 && count > countBetween) return false
+      if (count % recordsPerClockRead !== 0 && count > recordsPerClockRead) return false
       return clock.monotonicMs() - atMs >= pauseIntervalMs
     },
     async take() {

@@ -10,7 +10,7 @@ type ParsedScan = ParsedOf<'records.scan'>
 /** Combines the scans of successive workers, each resuming after a crashed one. Removes duplicate hits and adds up the counts. */
 export interface ResumableScan {
   /** Returns the request for the next worker, which covers what earlier workers haven't read. */
-  orderNow(): ParsedScan
+  nextRequest(): ParsedScan
   /** Converts an item from the current worker into an item of the whole scan. Returns undefined for a duplicate. */
   take(item: ScanItem): ScanItem | undefined
   progress(): Omit<ScanProgress, 'kind'>
@@ -46,22 +46,31 @@ export function endScan(progress: Progress, reason: ScanEnd, message: string | n
 }
 
 export function createResumableScan(request: ParsedScan): ResumableScan {
+  /** The progress of all earlier workers. */
   let before: Progress | undefined
   let last: Progress | undefined
   /** Positions of the hits sent so far, limited by `hitsMax` of the request. */
   const sent = new Set<string>()
   /** Excludes damaged rows, which are sent too but aren't matches. */
   let matched = 0
-  const isNew = ({ partition, offset }: RecordRow): boolean => sent.size < sent.add(`${partition} ${offset}`).size
+  function takeNewRows(rows: readonly RecordRow[]): RecordRow[] {
+    const newRows: RecordRow[] = []
+    for (const row of rows) {
+      const position = `${row.partition} ${row.offset}`
+      if (!sent.has(position)) newRows.push(row)
+      sent.add(position)
+    }
+    return newRows
+  }
   return {
-    orderNow() {
+    nextRequest() {
       before = last
       if (before === undefined) return request
       return { ...request, ranges: [...before.remaining], hitsMax: Math.max(1, request.hitsMax - before.matched) }
     },
     take(item) {
       if (item.kind === 'hits') {
-        const rows = item.rows.filter(isNew)
+        const rows = takeNewRows(item.rows)
         matched += rows.filter(({ damage }) => damage === undefined).length
         return rows.length === 0 ? undefined : { kind: 'hits', rows }
       }
@@ -76,7 +85,7 @@ export function createResumableScan(request: ParsedScan): ResumableScan {
 function combineProgress(before: Progress, now: Progress, matched: number): Progress {
   const left = now.remaining.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
   const offsetsDone = before.offsetsTotal - left
-  const damaged = allDamage(before.damaged, now.damaged)
+  const damaged = combineDamage(before.damaged, now.damaged)
   return {
     partitions: before.partitions.map(range => ({
       ...range,
@@ -97,14 +106,14 @@ function combineProgress(before: Progress, now: Progress, matched: number): Prog
   }
 }
 
-function allDamage(before: DamageSummary | undefined, now: DamageSummary | undefined): DamageSummary | undefined {
+function combineDamage(before: DamageSummary | undefined, now: DamageSummary | undefined): DamageSummary | undefined {
   if (before === undefined || now === undefined) return before ?? now
   return { batches: before.batches + now.batches, offsets: before.offsets + now.offsets, first: before.first }
 }
 
 /** Combines the tails of successive workers, each resuming after a crashed one. */
 interface ResumableTail {
-  /** The offsets at which the next worker starts, or null to start with new records. */
+  /** Call it when a worker starts. Returns the offsets at which it does, or null to start with new records. */
   from(): Cut | null
   /** Converts an item from the current worker into an item of the whole tail. Returns undefined for a duplicate. */
   take(item: TailItem): TailItem | undefined

@@ -41,11 +41,14 @@ interface ScanState {
   rounds: SearchRounds<Hit>
   /** The ranges to read after those of the current rounds. */
   later: readonly OffsetRange[]
+  /** The ranges of the current round. */
   reading: readonly ReadRange[]
+  /** All ranges of the scan. */
   whole: readonly OffsetRange[]
   offsetsTotal: number
   readonly search: RecordSearch
-  coverage: ResolvedSelection['coverage']
+  /** Undefined until the offsets have been looked up. */
+  coverage: ResolvedSelection['coverage'] | undefined
   /** The number of matches sent. */
   matched: number
   bytes: number
@@ -70,7 +73,7 @@ export async function scan(context: ScanContext): Promise<void> {
     state.offsetsTotal = countOffsets(state.whole)
     state.later = state.whole
     // Let the UI show the range before the first record is read.
-    context.emit(progressOf(state))
+    context.emit(toProgress(state))
     const onChunk = async (chunk: FetchedChunk) => {
       await sampling
       return await scanChunk(chunk, columns, context, state)
@@ -89,8 +92,8 @@ export async function scan(context: ScanContext): Promise<void> {
     signal.throwIfAborted()
     const { code, message } = toFailure(error)
     if (code === 'BUG' || code === 'BAD_INPUT') throw error
-    // The lookup of offsets has failed, so nothing is known about any partition.
-    if (state.coverage === toCoverage) state.coverage = () => toCoverage([toReadGap(error, request.partitions ?? [])])
+    // If the lookup of offsets has failed, nothing is known about any partition.
+    state.coverage ??= () => toCoverage([toReadGap(error, request.partitions ?? [])])
     finish(context, state, 'cluster-failed', message)
   }
 }
@@ -104,7 +107,7 @@ const newState = (search: RecordSearch, nowMs: () => number): ScanState => ({
   whole: [],
   offsetsTotal: 0,
   search,
-  coverage: toCoverage,
+  coverage: undefined,
   matched: 0,
   bytes: 0,
   rows: [],
@@ -153,7 +156,7 @@ function reportIfDue(context: ScanContext, state: ScanState): void {
   if (state.nowMs() - state.reportedAtMs < progressIntervalMs) return
   state.reportedAtMs = state.nowMs()
   sendRows(context, state)
-  context.emit(progressOf(state))
+  context.emit(toProgress(state))
 }
 
 function sendRows({ emit }: ScanContext, state: ScanState): void {
@@ -162,7 +165,7 @@ function sendRows({ emit }: ScanContext, state: ScanState): void {
   for (let at = 0; at < rows.length; at += hitsAtOnce) emit({ kind: 'hits', rows: rows.slice(at, at + hitsAtOnce) })
 }
 
-function progressOf(state: ScanState, isDone = false): ScanProgress {
+function toProgress(state: ScanState, isDone = false): ScanProgress {
   const { offsetsTotal, matched, bytes, later, search } = state
   const { scanned } = search
   const { undecodable, firstProblem } = search.filter
@@ -185,11 +188,11 @@ function progressOf(state: ScanState, isDone = false): ScanProgress {
     ...search.explain(isDone),
     bytes,
     tookMs: state.nowMs() - state.startMs,
-    coverage: state.coverage(search.gaps()),
+    coverage: state.coverage?.(search.gaps()) ?? toCoverage(search.gaps()),
   }
 }
 
 function finish(context: ScanContext, state: ScanState, reason: ScanEnd, message: string | null): void {
   sendRows(context, state)
-  context.emit(endScan(progressOf(state, reason !== 'cluster-failed'), reason, message))
+  context.emit(endScan(toProgress(state, reason !== 'cluster-failed'), reason, message))
 }

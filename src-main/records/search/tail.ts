@@ -47,11 +47,13 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
   for (const partition of partitions) reader.ignoreFailedLookup(partition)
   // Partitions that were added after an earlier worker was lost are read from their beginning.
   const anchor = from === null ? start.anchor : partitions.map((_, index) => from[index] ?? 0)
+  // These partitions have no known end offset yet, so they start wherever their log ends when the leader responds.
   const late = from === null ? [...start.unreadable.keys()] : []
   const unstarted = new Set(late)
   yield { kind: 'ready', partitions, from: anchor }
   let known: Pick<TailSnapshot, 'partitions' | 'next'> = { partitions, next: anchor }
-  const state = newTailState(partitions, anchor, Math.max(1, Math.ceil((request.rowsPerSecondMax * sendIntervalMs) / 1_000)))
+  const rowsPerItemMax = Math.max(1, Math.ceil((request.rowsPerSecondMax * sendIntervalMs) / 1_000))
+  const state = newTailState(partitions, anchor, rowsPerItemMax)
   const stop = new AbortController()
   const both = AbortSignal.any([signal, stop.signal])
   setMaxListeners(0, both)
@@ -63,7 +65,7 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
     },
   )
   let notShown = 0
-  let sentGaps = ''
+  let sentNotices = ''
   try {
     while (!signal.aborted) {
       await state.changed(signal)
@@ -79,13 +81,14 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
       const started = late.filter(partition => !unstarted.has(partition))
       const coverage = reader.coverage(search.gaps(), describeLimits(notShown, started))
       const hints = search.explain(false)
-      const gaps = [
+      // Even without new rows, an item is sent if a gap or a hint has changed.
+      const notices = [
         ...listGaps(coverage),
         ...listHintMessages(hints.explanation),
         ...hints.explanation.terms.map(formatShare),
       ].join()
-      if (seen > 0 || settled.length > 0 || gaps !== sentGaps) {
-        sentGaps = gaps
+      if (seen > 0 || settled.length > 0 || notices !== sentNotices) {
+        sentNotices = notices
         if (shown.length > 0) await decoding.loadUsualFormats()
         const rows = shown.map(({ partition, record }) => recordRow(partition, record, decoding, columns)).sort(byTime)
         yield { kind: 'rows', rows, seen, seenTotal, next, heldBytes, settled, coverage, ...hints }

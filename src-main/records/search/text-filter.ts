@@ -34,7 +34,7 @@ export const listWordFilters = (search: TextSearch & Scope, fields: RecordFields
 function termFilter(term: SearchTerm, search: TextSearch & Scope, fields: RecordFields): RecordFilter {
   const { decoding } = fields
   const { matchesText, matchesPosition, matchesTraits } = term
-  const dependsOnLayout = search.isWhole === true || layout.test(term.text)
+  const dependsOnLayout = search.isWhole === true || jsonLayout.test(term.text)
   const inText = textScreen(term.text, search)
   const inPayload = inShownText(search.in, decoding, {
     test: matchesText,
@@ -42,10 +42,10 @@ function termFilter(term: SearchTerm, search: TextSearch & Scope, fields: Record
     lacks: createAbsenceTest(inText, fields),
   })
   // A row shows a header as `name=value`, which its bytes don't contain.
-  const spansHeader = search.byWords === true && partsOf[search.in].includes('header') && /[=∅]/.test(term.text)
+  const spansHeader = search.byWords === true && partsByScope[search.in].includes('header') && /[=∅]/.test(term.text)
   const inHeader = ({ name, value }: LogHeader, record: LogRecord) =>
     matchesText(formatHeader(name, value === null ? undefined : decoding.preview('header', value, record).text))
-  const readings = compileKeyReadings(partsOf[search.in].includes('key') ? [term.text] : [], decoding, search.caseSensitive)
+  const readings = compileKeyReadings(partsByScope[search.in].includes('key') ? [term.text] : [], decoding, search.caseSensitive)
   // A word that may be anywhere in a record is no reason to read a text key as a number.
   const isKey = (record: LogRecord) =>
     record.key !== null && readings.matches(record.key) && (search.in === 'key' || decoding.isBinary('key', record.key, record))
@@ -66,25 +66,27 @@ function termFilter(term: SearchTerm, search: TextSearch & Scope, fields: Record
 }
 
 /** White space, and the characters around which JSON may have white space. A colon after a letter can only be inside a string. */
-const layout = /[\s{}[\],"]|(?<![^\s{}[\],:"\\]):/
-const separator = new RegExp(`${layout.source}|\\\\`)
+const jsonLayout = /[\s{}[\],"]|(?<![^\s{}[\],:"\\]):/
+const separator = new RegExp(`${jsonLayout.source}|\\\\`)
 const separatorOrNonAscii = new RegExp(`${separator.source}|[\\u0080-\\uffff]`)
 
-const partsOf: Readonly<Record<SearchScope, readonly Part[]>> = {
+const partsByScope: Readonly<Record<SearchScope, readonly Part[]>> = {
   key: ['key'],
   value: ['value'],
   headers: ['header'],
   any: ['key', 'value', 'header'],
 }
 
-const listParts = (scope: SearchScope) => partsOf[scope].filter(part => part !== 'header')
+const listParts = (scope: SearchScope) => partsByScope[scope].filter(part => part !== 'header')
 
-/** Uses the longest part of the text whose bytes don't depend on JSON formatting. Non-ASCII letters vary with case and Unicode form. */
+/** Creates a screen from the longest part of the text whose bytes don't depend on JSON formatting. Non-ASCII letters vary with case and Unicode form. */
 export function textScreen(text: string, { caseSensitive, in: scope }: Scope): Extract<Screen, { kind: 'needle' }> | undefined {
   const isExact = caseSensitive && !hasTwoForms(text)
   const pieces = isExact ? text.split(separator) : text.normalize('NFC').split(separatorOrNonAscii)
   const longest = pieces.reduce((a, b) => (b.length > a.length ? b : a), '')
-  return longest === '' ? undefined : { kind: 'needle', bytes: Buffer.from(longest), caseSensitive, decodedParts: partsOf[scope] }
+  return longest === ''
+    ? undefined
+    : { kind: 'needle', bytes: Buffer.from(longest), caseSensitive, decodedParts: partsByScope[scope] }
 }
 
 function headerScreen(text: string, caseSensitive: boolean): Screen | undefined {
@@ -169,11 +171,8 @@ function inShownText(where: SearchScope, decoding: Decoding, requested: TextTest
     }
     if ((where === 'value' || where === 'any') && found('value', record.value)) return true
     if ((where === 'key' || where === 'any') && found('key', record.key)) return true
-    if (
-      (where === 'headers' || where === 'any') &&
-      record.headers.some(({ name, value }) => requested.test(name) || found('header', value))
-    )
-      return true
+    const searchesHeaders = where === 'headers' || where === 'any'
+    if (searchesHeaders && record.headers.some(({ name, value }) => requested.test(name) || found('header', value))) return true
     if (problem !== undefined) throw problem
     return false
   }
@@ -190,7 +189,8 @@ function isShown(
   if (bytes === null || bytes.length === 0) return false
   const raw = utf8Decoder.decode(bytes)
   if (test(raw)) return true
-  if (!dependsOnLayout && !decoding.isBinary(part, bytes, record) && createPlainTextTest(bytes)(0, bytes.length)) return false
+  const isShownAsIs = !dependsOnLayout && !decoding.isBinary(part, bytes, record) && createPlainTextTest(bytes)(0, bytes.length)
+  if (isShownAsIs) return false
   if (part !== 'header' && lacks?.(part, record, raw) === true) return false
   if (matchesPreview(test, decoding.preview(part, bytes, record).text)) return true
   const text = decoding.text(part, bytes, record)
@@ -201,19 +201,21 @@ function isShown(
 }
 
 /** Tokenizes a regular expression with the `u` flag into escapes, character classes, quantifiers and single characters. */
-const tokens = /\\[pPu]\{[^}]*\}|\\u....|\\x..|\\c.|\\k<[^>]*>|\\\d+|\\.|\[(?:\\.|[^\]\\])*\]|\{[^}]*\}|./gsu
+const regexTokens = /\\[pPu]\{[^}]*\}|\\u....|\\x..|\\c.|\\k<[^>]*>|\\\d+|\\.|\[(?:\\.|[^\]\\])*\]|\{[^}]*\}|./gsu
 
 /** Returns the longest run of ASCII letters, digits, `_` and `-` that every match of a valid pattern contains, or an empty string. */
 export function requiredText(pattern: string): string {
-  const parts = pattern.match(tokens) ?? []
+  const parts = pattern.match(regexTokens) ?? []
   let longest = ''
   let run = ''
   let depth = 0
   for (const [at, part] of parts.entries()) {
     if (part === '|' && depth === 0) return ''
-    if (part === '(' || part === ')') depth += part === '(' ? 1 : -1
+    if (part === '(') depth += 1
+    if (part === ')') depth -= 1
     const isOptional = /^[?*{]/.test(parts[at + 1] ?? '')
-    run = depth === 0 && !isOptional && /^[\w-]$/.test(part) ? run + part : ''
+    const isRequiredCharacter = depth === 0 && !isOptional && /^[\w-]$/.test(part)
+    run = isRequiredCharacter ? run + part : ''
     if (run.length > longest.length) longest = run
   }
   return longest

@@ -70,6 +70,7 @@ function compileTest(test: ValueTest, field: RecordField, settings: QuerySetting
       const tests = test.tests.map(it => compileTest(it, field, settings))
       const isAny = test.kind === 'any'
       return value => {
+        // `any` is decided by the first test that passes, and `all` by the first that fails.
         for (const passes of tests) if (passes(value) === isAny) return isAny
         return !isAny
       }
@@ -89,8 +90,9 @@ export function toText(value: Value): string {
 /** Returns a function that compares a number, or the text of one, with the operand. Undefined if the operand is not a number. */
 function compileNumberOrder(operand: string): ((number: string | number) => number | undefined) | undefined {
   if (decimalOf(operand) === undefined) return undefined
-  const short = losesDigits(operand) || /e/i.test(operand) ? undefined : Number(operand)
-  return number => (typeof number === 'number' && short !== undefined ? number - short : decimalOrder(String(number), operand))
+  const exactDouble = losesDigits(operand) || /e/i.test(operand) ? undefined : Number(operand)
+  return number =>
+    typeof number === 'number' && exactDouble !== undefined ? number - exactDouble : decimalOrder(String(number), operand)
 }
 
 /** A number equals another in any notation, but the string `007` is not 7. */
@@ -139,7 +141,8 @@ const timeCharsMax = 80
 /** Finds the pieces from left to right, which never backtracks. */
 function compileWildcards(given: readonly string[], { caseSensitive }: QuerySettings): Passes {
   const fold = createFolding(given.join(''), caseSensitive)
-  const [first = '', ...middle] = given.map(fold)
+  const middle = given.map(fold)
+  const first = middle.shift() ?? ''
   const last = middle.pop() ?? ''
   return value => {
     if (value === 'null') return false
@@ -155,14 +158,13 @@ function compileWildcards(given: readonly string[], { caseSensitive }: QuerySett
   }
 }
 
-/** The patterns have no quantifiers, so they never backtrack. */
+/** Compiles each piece of a LIKE pattern separately. The patterns have no quantifiers, so they never backtrack. */
 function compileLike(pieces: readonly (readonly (string | null)[])[], { caseSensitive }: QuerySettings): Passes {
   const patterns = pieces.map((characters, index) => {
     const source = characters.map(it => (it === null ? '.' : escapeRegExp(it))).join('')
-    return new RegExp(
-      `${index === 0 ? '^' : ''}${source}${index === pieces.length - 1 ? '$' : ''}`,
-      caseSensitive ? 'gsu' : 'gisu',
-    )
+    const start = index === 0 ? '^' : ''
+    const end = index === pieces.length - 1 ? '$' : ''
+    return new RegExp(start + source + end, caseSensitive ? 'gsu' : 'gisu')
   })
   return value => {
     if (value === 'null') return false
@@ -180,13 +182,15 @@ function compileLike(pieces: readonly (readonly (string | null)[])[], { caseSens
 const clockPattern = /^\d\d:\d\d/
 /** The start of an ISO 8601 date, such as `2026-01`, is in alphabetical order with whole ones. */
 const isoPrefix = /^\d{4}-\d\d(?:-\d\d(?:[T ][\d:]*)?)?$/
+/** Such as `2026-01-31` and `31.01.2026`. */
 const numericDate = /^\d{4}[-/]\d\d[-/]\d\d|^\d\d?[./]\d\d?[./]\d{4}/
+/** Such as `Sat, 31 Jan 2026` and `Jan 31, 2026`. */
 const namedDate = /^(?:[a-z]{3},? )?(?:\d\d?[ /][a-z]{3}[ /]|[a-z]{3} \d\d?,? )\d\d/i
 
 /** Much faster than parsing the text as a date. */
 export const looksLikeDate = (text: string): boolean => numericDate.test(text) || namedDate.test(text)
 
-/** At the end of a range, a date includes its day. */
+/** Returns the time that a bound stands for, or undefined if it is no time. After `<=`, a date includes its whole day. */
 export function parseBound(operator: ComparisonOperator, operand: string, settings: QuerySettings): number | undefined {
   const startMs = toMs(parseTime(operand, settings))
   const endMs = operator === '<=' ? toMs(parseEndTime(operand, settings)) : startMs
@@ -211,7 +215,8 @@ function compileOrder(operator: ComparisonOperator, operand: string, field: Reco
     if (timeMs !== undefined && operandMs !== undefined) return timeMs - operandMs
     if (!isString(value)) return undefined
     const text = fold(toText(value))
-    if (!isTextOperand && !(isClock && clockPattern.test(text))) return undefined
+    const areComparable = isTextOperand || (isClock && clockPattern.test(text))
+    if (!areComparable) return undefined
     if (skipsDates && looksLikeDate(text)) return undefined
     // At the end of a range, 2026-01 includes that month.
     if (operator === '<=' && isDatePrefix && text.startsWith(folded)) return 0

@@ -23,7 +23,7 @@ import { createGroupReader } from './group-reader.ts'
 import { StatsGroupSummary } from './group-summary.ts'
 import { LatestRecords } from './latest-records.ts'
 
-/** A report sorts samples of every group. Slow reports come less often, so that they take a small share of the time. */
+/** A progress report sorts samples of every group, which can be slow. The next one is due after `factor` times its duration. */
 const progressIntervalMs = { min: 200, max: 1_000, factor: 30 }
 
 interface StatsContext extends SelectionSource {
@@ -82,9 +82,12 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
   }
 
   try {
+    // With `latest`, the topic is read twice, and each pass is half of the progress.
     const ranges = latest ? await findLatest(context, selection, latest, share => reportIfDue(share / 2)) : selection.ranges
     await readMatches({ ranges, read: selection.read }, search, {
-      onMatch: (partition, record) => (latest?.has(partition, record) ?? true) && summary.add(partition, record),
+      onMatch(partition, record) {
+        if (latest === undefined || latest.has(partition, record)) summary.add(partition, record)
+      },
       onProgress: share => reportIfDue(latest ? (1 + share) / 2 : share),
     })
   } catch (error) {

@@ -1,4 +1,4 @@
-import { type Decimal, decimalOf, formatDecimal } from '../search/exact-compare.ts'
+import { type Decimal, decimalOf, formatExactDecimal } from '../search/exact-compare.ts'
 import type { CanonicalValue } from '../search/record-field.ts'
 
 const powersOfTen = [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000]
@@ -18,7 +18,8 @@ export class DecimalSum {
 
   add(value: CanonicalValue): void {
     this.count += 1
-    if (typeof value !== 'number' || !this.#addShort(value)) this.#addDecimal(decimalOf(String(value)) as Decimal)
+    const isAdded = typeof value === 'number' && this.#tryAddToPartial(value)
+    if (!isAdded) this.#addDecimal(decimalOf(String(value)) as Decimal)
   }
 
   merge(other: DecimalSum): void {
@@ -27,18 +28,20 @@ export class DecimalSum {
   }
 
   sum(): string {
-    return formatDecimal(this.#flush())
+    return formatExactDecimal(this.#flush())
   }
 
   /** Rounds half away from zero. There must be at least one number. */
   mean(): string {
     const { digits, scale } = decimalOf(this.sum()) ?? this.#total
     const doubled = (digits * 2n * 10n ** BigInt(meanExtraDecimals)) / BigInt(this.count)
-    return formatDecimal({ digits: (doubled + (digits < 0n ? -1n : 1n)) / 2n, scale: scale + meanExtraDecimals })
+    return formatExactDecimal({ digits: (doubled + (digits < 0n ? -1n : 1n)) / 2n, scale: scale + meanExtraDecimals })
   }
 
-  #addShort(value: number): boolean {
-    if (this.#addWithScale(value, this.#lastScale)) return true
+  /** Returns false if the number has too many digits for a partial sum. */
+  #tryAddToPartial(value: number): boolean {
+    const isAdded = this.#addWithScale(value, this.#lastScale)
+    if (isAdded) return true
     this.#lastScale = findScale(value)
     return this.#addWithScale(value, this.#lastScale)
   }
@@ -68,7 +71,7 @@ export class DecimalSum {
   }
 }
 
-/** Returns 0 if the number has too many decimals. */
+/** Returns the number of decimals, or 0 if there are too many. */
 const findScale = (value: number): number =>
   Math.max(
     0,

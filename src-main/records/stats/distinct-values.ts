@@ -5,7 +5,8 @@ import { detach, toCountKey } from './value-counts.ts'
 const bitmapFromSize = 2_048
 const bitCount = 262_144
 
-const hasBit = (key: CanonicalValue): key is number => typeof key === 'number' && (key & (bitCount - 1)) === key
+/** Whether the key is an integer from 0 to `bitCount - 1`. */
+const fitsBitmap = (key: CanonicalValue): key is number => typeof key === 'number' && (key & (bitCount - 1)) === key
 
 /** A set of values. Looking one up in a large Set misses the CPU cache several times, so small amounts are also kept as bits. */
 export class DistinctValues {
@@ -18,7 +19,7 @@ export class DistinctValues {
 
   has(value: CanonicalValue): boolean {
     const key = toCountKey(value)
-    if (this.#bits === undefined || !hasBit(key)) return this.#keys.has(key)
+    if (this.#bits === undefined || !fitsBitmap(key)) return this.#keys.has(key)
     return ((this.#bits[key >> 3] as number) & (1 << (key & 7))) !== 0
   }
 
@@ -33,5 +34,5 @@ export class DistinctValues {
 }
 
 function setBit(bits: Uint8Array, key: CanonicalValue): void {
-  if (hasBit(key)) bits[key >> 3] = (bits[key >> 3] as number) | (1 << (key & 7))
+  if (fitsBitmap(key)) bits[key >> 3] = (bits[key >> 3] as number) | (1 << (key & 7))
 }

@@ -3,7 +3,7 @@ import { detectOddTime, isPlausibleTime } from '../../shared/time/record-time.ts
 import type { FieldStats, ValueType } from '../../contract/views/stats.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { type CanonicalValue, type FieldReader, typeOf } from '../search/record-field.ts'
+import { type CanonicalValue, type FieldReader, getValueType } from '../search/record-field.ts'
 import { DateRange } from './date-range.ts'
 import { DecimalSum } from './decimal-sum.ts'
 import type { StatsGroupSummary } from './group-summary.ts'
@@ -31,7 +31,7 @@ export class FieldSummary {
   #records = 0
   #missing = 0
   #undecodable = 0
-  /** The search reports their gap. */
+  /** Records whose schema is missing. They are not in `gaps`, because the search reports them. */
   #withoutSchema = 0
   #withoutTime = 0
   #firstProblem: string | undefined
@@ -107,11 +107,12 @@ export class FieldSummary {
     else bucket.count += 1
     for (let index = 0; index < values.length; index += 1) {
       const value = values[index] as CanonicalValue
-      const type = typeOf(value)
+      const type = getValueType(value)
       this.#counts.add(value)
       this.#types[type] += 1
       const amount = toAmount(value)
-      if (type === 'number' && this.#types.number === 1 && this.#types.string > 0) this.#clearNumbers()
+      const isFirstNumber = type === 'number' && this.#types.number === 1
+      if (isFirstNumber && this.#types.string > 0) this.#clearNumbers()
       if (amount === undefined) {
         if (type === 'string') this.#dates.add(value as string)
         continue

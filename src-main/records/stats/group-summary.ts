@@ -2,14 +2,14 @@ import { createGap, type Gap } from '../../contract/coverage.ts'
 import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { Grouping, GroupStats } from '../../contract/views/stats.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { type CanonicalValue, toFieldValue, typeOf } from '../search/record-field.ts'
+import { type CanonicalValue, toFieldValue, getValueType } from '../search/record-field.ts'
 import { DateRange } from './date-range.ts'
 import { DistinctValues } from './distinct-values.ts'
 import type { GroupReader } from './group-reader.ts'
 import { NumberSummary, toAmount } from './number-summary.ts'
 import { compareValues, detach } from './value-counts.ts'
 
-/** For all groups together. */
+/** The limits apply to all groups together. */
 const defaultLimits = { groupsMax: 100_000, sampledMax: 2_000_000, distinctMax: 300_000 }
 /** A group that appears after the others have used up `sampledMax` still needs a sample. */
 const sampleSizeMin = 100
@@ -18,9 +18,10 @@ interface Group {
   /** Undefined for the records without the field. */
   readonly value: CanonicalValue | undefined
   records: number
+  /** The number of the last record that was added, so that a record with several values counts once. */
   lastRecord: number
   values: number
-  /** Only for sorting. */
+  /** A floating-point sum, which is only used to sort the groups. */
   roundedSum: number
   readonly numbers: NumberSummary
   readonly dates: DateRange
@@ -57,12 +58,7 @@ export class StatsGroupSummary {
 
   summarize(count: number, isFinal: boolean): Grouping {
     const all = [...this.#groups.values()]
-    all.sort(
-      (a, b) =>
-        b.roundedSum - a.roundedSum ||
-        b.records - a.records ||
-        compareValues(a.value as CanonicalValue, b.value as CanonicalValue),
-    )
+    all.sort(largestFirst)
     const listed = [...all.slice(0, count), ...(this.#missing.records === 0 ? [] : [this.#missing])]
     const groups = listed.map(group => summarizeGroup(group, isFinal))
     return { by: this.#by, groups, otherGroups: Math.max(0, all.length - count), overlaps: this.#overlaps }
@@ -104,7 +100,7 @@ export class StatsGroupSummary {
       if (amount !== undefined) {
         group.numbers.add(amount)
         group.roundedSum += Number(amount)
-      } else if (typeOf(value) === 'string') group.dates.add(value as string)
+      } else if (getValueType(value) === 'string') group.dates.add(value as string)
       if (group.hasMoreDistinct || group.distinct.has(value)) continue
       if (group.distinct.size > 0 && this.#distinct >= this.#limits.distinctMax) group.hasMoreDistinct = true
       else group.distinct.add(value)
@@ -112,7 +108,10 @@ export class StatsGroupSummary {
     }
   }
 
-  readonly #mayGrowSample = (size: number): boolean => ++this.#sampled <= this.#limits.sampledMax || size < sampleSizeMin
+  readonly #mayGrowSample = (size: number): boolean => {
+    this.#sampled += 1
+    return this.#sampled <= this.#limits.sampledMax || size < sampleSizeMin
+  }
 
   #createGroup(value: CanonicalValue | undefined): Group {
     return {
@@ -128,6 +127,9 @@ export class StatsGroupSummary {
     }
   }
 }
+
+const largestFirst = (a: Group, b: Group): number =>
+  b.roundedSum - a.roundedSum || b.records - a.records || compareValues(a.value as CanonicalValue, b.value as CanonicalValue)
 
 function summarizeGroup(group: Group, isFinal: boolean): GroupStats {
   const { numbers, hasExactPercentiles } = group.numbers.summarize(isFinal)

@@ -1,6 +1,6 @@
 import type { NumberStats } from '../../contract/views/stats.ts'
-import { type Decimal, decimalOf, decimalOrder, formatDecimal } from '../search/exact-compare.ts'
-import { type CanonicalValue, parseNumber, typeOf } from '../search/record-field.ts'
+import { type Decimal, decimalOf, decimalOrder, formatExactDecimal } from '../search/exact-compare.ts'
+import { type CanonicalValue, parseNumber, getValueType } from '../search/record-field.ts'
 import { DecimalSum } from './decimal-sum.ts'
 
 /** Sorting all numbers for every progress report would slow down the scan. */
@@ -8,14 +8,16 @@ const progressSampleSize = 10_000
 
 /** Leading zeros mark a code, such as a postcode, rather than an amount. */
 const numericString = /^"-?(?:0|[1-9]\d*)(?:\.\d+)?"$/
+const digitNine = 0x39
 
 /** Returns the number that a value stands for. Keys, headers and the 64-bit integers of Protobuf are strings even if they hold numbers. */
 export function toAmount(value: CanonicalValue): CanonicalValue | undefined {
   if (typeof value === 'number') return value
   // A number such as 1e999 is valid JSON, but too large to calculate with.
-  if (typeOf(value) === 'number') return Number.isFinite(Number(value)) && decimalOf(value) !== undefined ? value : undefined
-  // Most strings start with a letter.
-  return value.charCodeAt(1) <= 0x39 && numericString.test(value) ? parseNumber(value.slice(1, -1)) : undefined
+  if (getValueType(value) === 'number')
+    return Number.isFinite(Number(value)) && decimalOf(value) !== undefined ? value : undefined
+  // Most strings have a letter after their quote, which is faster to check than the pattern.
+  return value.charCodeAt(1) <= digitNine && numericString.test(value) ? parseNumber(value.slice(1, -1)) : undefined
 }
 
 /** The exact sum and extremes of numbers. Percentiles are exact while `mayGrow` allows it, and then come from a uniform sample. */
@@ -65,7 +67,8 @@ export class NumberSummary {
 
   /** The sample holds doubles, so a long number may have been rounded to beyond the extremes. */
   #clamp(value: number): CanonicalValue {
-    return isLess(value, this.#min) ? this.#min : isLess(this.#max, value) ? this.#max : value
+    if (isLess(value, this.#min)) return this.#min
+    return isLess(this.#max, value) ? this.#max : value
   }
 
   /** Xorshift32, from 0 up to 1. */
@@ -118,7 +121,9 @@ function partition(numbers: Float64Array, low: number, high: number): number {
 function isLess(a: CanonicalValue, b: CanonicalValue): boolean {
   if (typeof a === 'number' && typeof b === 'number') return a < b
   const difference = Number(a) - Number(b)
-  return difference !== 0 || a === b ? difference < 0 : (decimalOrder(String(a), String(b)) ?? 0) < 0
+  if (difference !== 0 || a === b) return difference < 0
+  // Long numbers may be equal as doubles, and still differ in their last digits.
+  return (decimalOrder(String(a), String(b)) ?? 0) < 0
 }
 
-const toText = (value: CanonicalValue): string => formatDecimal(decimalOf(String(value)) as Decimal)
+const toText = (value: CanonicalValue): string => formatExactDecimal(decimalOf(String(value)) as Decimal)

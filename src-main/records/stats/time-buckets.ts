@@ -26,17 +26,17 @@ export class TimeBuckets {
     const sinceMs = timestampMs - this.#lastFromMs
     if (this.#last !== undefined && sinceMs >= 0 && sinceMs < this.#bucketMs) return this.#last
     this.#last = this.#find(timestampMs)
-    this.#lastFromMs = this.#indexOf(timestampMs) * this.#bucketMs
+    this.#lastFromMs = this.#toIndex(timestampMs) * this.#bucketMs
     return this.#last
   }
 
   #find(timestampMs: number): Bucket {
-    const known = this.#buckets.get(this.#indexOf(timestampMs))
+    const known = this.#buckets.get(this.#toIndex(timestampMs))
     if (known !== undefined) return known
     this.#fromMs = Math.min(this.#fromMs, timestampMs)
     this.#toMs = Math.max(this.#toMs, timestampMs)
-    while (this.#length() > bucketsMax) this.#lengthen()
-    return getOrCreate(this.#buckets, this.#indexOf(timestampMs))
+    while (this.#countBuckets() > bucketsMax) this.#lengthen()
+    return getOrCreate(this.#buckets, this.#toIndex(timestampMs))
   }
 
   clearSums(): void {
@@ -44,21 +44,22 @@ export class TimeBuckets {
   }
 
   summarize(): FieldStats['overTime'] {
-    const buckets = Array.from({ length: this.#buckets.size === 0 ? 0 : this.#length() }, (_, position) => {
-      const index = this.#indexOf(this.#fromMs) + position
-      const { count = 0, sum } = this.#buckets.get(index) ?? {}
+    const buckets = Array.from({ length: this.#buckets.size === 0 ? 0 : this.#countBuckets() }, (_, position) => {
+      const index = this.#toIndex(this.#fromMs) + position
+      const bucket = this.#buckets.get(index)
+      const sum = bucket?.sum
       const numbers = sum === undefined || sum.count === 0 ? { sum: null, mean: null } : { sum: sum.sum(), mean: sum.mean() }
-      return { fromMs: index * this.#bucketMs, count, ...numbers }
+      return { fromMs: index * this.#bucketMs, count: bucket?.count ?? 0, ...numbers }
     })
     return { bucketMs: this.#bucketMs, buckets }
   }
 
-  #indexOf(timestampMs: number): number {
+  #toIndex(timestampMs: number): number {
     return Math.floor(timestampMs / this.#bucketMs)
   }
 
-  #length(): number {
-    return this.#indexOf(this.#toMs) - this.#indexOf(this.#fromMs) + 1
+  #countBuckets(): number {
+    return this.#toIndex(this.#toMs) - this.#toIndex(this.#fromMs) + 1
   }
 
   #lengthen(): void {

@@ -49,7 +49,8 @@ export class ValueCounts {
     let worst: Counter | undefined
     for (const counter of this.#counters.values()) {
       if (worst !== undefined && byFrequency(counter, worst) > 0) continue
-      if (best.push(counter) < count * 2) continue
+      best.push(counter)
+      if (best.length < count * 2) continue
       best = best.sort(byFrequency).slice(0, count)
       worst = best.at(-1)
     }

@@ -29,6 +29,7 @@ export interface TraceContext {
 /** Searches the topics of the request for its text, and reports matches as they are found. */
 export async function traceTopics(context: TraceContext): Promise<void> {
   const { request, signal, emit } = context
+  // Aborts once `recordsMax` records have been found.
   const full = new AbortController()
   const both = AbortSignal.any([signal, full.signal])
   const waiting = listTopicsToScan({ ...context, signal: both })
@@ -54,7 +55,9 @@ async function* listTopicsToScan({ client, request, decodingOf, signal, emit }: 
   const topics = request.topics ?? []
   // Invalid input must fail even if no topic is scanned.
   if (fromMs !== null && untilMs !== null && fromMs >= untilMs) throw badInput('the end of the time range is before its start')
-  for (const topic of topics.slice(0, 1)) createSearch(scanOf(topic, request), { client, decoding: decodingOf(topic) }, [])
+  const [firstTopic] = topics
+  // Compiling the search validates the filter.
+  if (firstTopic !== undefined) createSearch(toScanRequest(firstTopic, request), { client, decoding: decodingOf(firstTopic) }, [])
   for (let at = 0; at < topics.length; at += topicsPerLookup) {
     const batch = topics.slice(at, at + topicsPerLookup)
     const empty = await findEmptyTopics(client, batch, fromMs, signal)
@@ -78,10 +81,17 @@ async function searchTopic(
       emit({ kind: 'read', topic, records, problem, coverage, explanation, ...(fieldHints && { fieldHints }) })
     }
   }
-  await scan({ client, request: scanOf(topic, request), decoding: decodingOf(topic), signal, emit: onItem, skipsSample: true })
+  await scan({
+    client,
+    request: toScanRequest(topic, request),
+    decoding: decodingOf(topic),
+    signal,
+    emit: onItem,
+    skipsSample: true,
+  })
 }
 
-const scanOf = (
+const toScanRequest = (
   topic: string,
   { connection, filter, text = '', in: where, fromMs, untilMs, recordsMax }: TraceRequest,
 ): ParsedOf<'records.scan'> => ({

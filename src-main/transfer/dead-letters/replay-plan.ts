@@ -20,7 +20,7 @@ import {
 import type { ReplayJournal } from './replay-journal.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import { readRange } from '../../records/search/record-selection.ts'
-import { encodeRecord } from '../../records/produce/encode-record.ts'
+import { encodeTypedRecord } from '../../records/produce/encode-record.ts'
 import type { WriteTarget } from '../../records/produce/write-check/topic-usage.ts'
 import type { WriteWarning } from '../../contract/views/records.ts'
 import { checkedRecordsMax, summarizeWarnings, WriteCheck } from '../../records/produce/write-check/write-check.ts'
@@ -83,7 +83,7 @@ export class ReplayPlanner {
   /** Builds the records to produce to the topic of `check`. Throws if one of them cannot be encoded, or would skip a rule. */
   async *records(ids: readonly string[], check: WriteCheck): AsyncGenerator<ReplayRecord> {
     const { edited, encode } = this.#selection
-    this.#edited = edited === null ? undefined : encodeRecord(edited, await check.loadEncoders(edited))
+    this.#edited = edited === null ? undefined : encodeTypedRecord(edited, await check.loadEncoders(edited))
     for await (const { id, record: found } of this.#findRecords(ids)) {
       const record = encode === true ? await check.encode(found) : found
       await check.admit(record)

@@ -8,7 +8,7 @@ import type { SchemaSources } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
 import { sampleNewestByPartition } from '../../records/reading/newest-records.ts'
-import { lookUpOffsets } from '../../records/reading/offset-lookups.ts'
+import { lookUpTopicOffsets } from '../../records/reading/offset-lookups.ts'
 import { formatRuleName, Masker } from './masker.ts'
 import { DistinctValueBudget } from './survey/distinct-sample.ts'
 import { appliesTo, copyRecord, TopicSurvey } from './survey/survey.ts'
@@ -72,7 +72,7 @@ async function sampleWholeTopic(
 ): Promise<SurveyedRecord[]> {
   const partitions = Array.from({ length: partitionCount }, (_, partition) => partition)
   const lookUp = (at: 'earliest' | 'latest') =>
-    lookUpOffsets({ client, signal }, { topic, isolation: 'read-uncommitted' }, partitions, at)
+    lookUpTopicOffsets({ client, signal }, { topic, isolation: 'read-uncommitted' }, partitions, at)
   const [starts, ends] = await Promise.all([lookUp('earliest'), lookUp('latest')])
   const ranges = partitions
     .map(partition => ({ partition, from: starts[partition] ?? 0, size: (ends[partition] ?? 0) - (starts[partition] ?? 0) }))

@@ -4,7 +4,7 @@ import { formatCount } from '../../shared/text/numbers.ts'
 import { type SliceContext, createNotes, type SliceSource } from './slice-source.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
-import { findOpenTransactions, lookUpOffsets } from '../../records/reading/offset-lookups.ts'
+import { findOpenTransactions, lookUpTopicOffsets } from '../../records/reading/offset-lookups.ts'
 import { parseHexKey, type SingleFilter } from '../../records/search/record-filter.ts'
 import { type RecordSelection, resolveSelection } from '../../records/search/record-selection.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -131,7 +131,7 @@ async function planTopic(context: SliceContext, name: string, sliceSelection: Sl
       note(`${name}-${partition} ends before offset ${formatCount(offset)}, where a transaction begins that is still open.`)
   // The other partitions are empty, but keep their end offsets.
   const others = all.filter(partition => !planned.has(partition) && hasLeader(partition))
-  const ends = await lookUpOffsets(context, selection, others, 'latest')
+  const ends = await lookUpTopicOffsets(context, selection, others, 'latest')
   for (const [index, partition] of others.entries())
     planned.set(partition, { partition, from: ends[index] ?? 0, to: ends[index] ?? 0 })
   return { name, topicId: known.id, ranges: all.map(partition => planned.get(partition) ?? { partition, from: 0, to: 0 }) }

@@ -14,7 +14,7 @@ import type { SlicedTopic } from '../../contract/slice-contents.ts'
 import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { PlannedRange, PlannedTopic } from './plan-slice.ts'
 import type { SliceContext } from './slice-source.ts'
-import { lookUpOffsets } from '../../records/reading/offset-lookups.ts'
+import { lookUpTopicOffsets } from '../../records/reading/offset-lookups.ts'
 import type { RecordSearch } from '../../records/search/record-search.ts'
 import { CompressionError } from '../../../broker-core/kafka/env/codec.ts'
 import type { BatchCodecs } from '../../../broker-core/kafka/records/batch-writer.ts'
@@ -124,7 +124,7 @@ async function selectBatches(chunk: FetchedChunk, topic: string, state: Partitio
 }
 
 const lookUpEdge = async (context: SliceContext, topic: string, partition: number, at: 'earliest' | 'latest'): Promise<number> =>
-  (await lookUpOffsets(context, { topic, isolation: 'read-committed' }, [partition], at))[0] ?? 0
+  (await lookUpTopicOffsets(context, { topic, isolation: 'read-committed' }, [partition], at))[0] ?? 0
 
 /** Called when a fetch skipped offsets, which is harmless only if compaction removed them. */
 async function assertNotDeleted(context: SliceContext, topic: string, { range, next }: PartitionState): Promise<void> {

@@ -1,7 +1,6 @@
 import { badInput } from '../../../base/failures.ts'
 import { seededRandom } from '../../../base/random.ts'
-import type { TypedPart } from '../encode-record.ts'
-import type { PartEncoders } from '../part-encoders.ts'
+import type { PartEncoders, TypedPart } from '../encode-record.ts'
 import { SampleValues } from './sample-values.ts'
 import { createSampleGenerator, type SampleGenerator } from './schema-sample.ts'
 

@@ -94,12 +94,14 @@ export class SampleValues {
   text(name: string): string {
     const { words, text, isTimestamp, isId } = describeName(name)
     const id = this.options.findId?.(name)
+    // A field that must identify its record gets its number, unless it has to be a UUID.
     if (text !== undefined && (id === undefined || text.example === exampleUuid)) return this.fill(text.example, text.template)
     if (isTimestamp) return this.instant()
     if (/\b(date|day)$/.test(words)) return this.instant().slice(0, 10)
     if (!isId && id === undefined) return this.fill(words || 'text', '{{word}} {{word}}')
     // For example, `customer-1` for `customerId`.
-    return `${words.replace(/ ?\bid$/, '').replaceAll(' ', '-') || 'id'}-${id ?? this.between(1, 1, idMax)}`
+    const prefix = words.replace(/ ?\bid$/, '').replaceAll(' ', '-') || 'id'
+    return `${prefix}-${id ?? this.between(1, 1, idMax)}`
   }
 
   integer(name: string): number {

@@ -2,7 +2,7 @@ import { seededRandom } from '../../../base/random.ts'
 import type { ParsedOf } from '../../../contract/contract.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import type { WriteVerdict } from '../../../contract/views/records.ts'
-import { encodeRecord } from '../encode-record.ts'
+import { encodeTypedRecord } from '../encode-record.ts'
 import { createRecordFactory, readFirstLine } from '../run.ts'
 import type { WriteCheck } from './write-check.ts'
 
@@ -17,7 +17,7 @@ export async function checkRequest(
     const line = request.file === null ? '' : await readFirstLine(request.file)
     const record = request.fillPlaceholders
       ? createRecordFactory({ ...request, partition: null }, encoders)({ index: 0, line, nowMs, random: seededRandom(0) })
-      : encodeRecord(request, encoders)
+      : encodeTypedRecord(request, encoders)
     await check.admit(record)
     const warnings = await check.findWarnings([record])
     // Until a file is chosen, `{{line}}` is empty, so a warning about that part would mislead.

@@ -27,7 +27,7 @@ export interface MismatchContext {
  * Says why a key or value does not fit the topic, completing "the value…". Undefined if it fits. JSON, text and schema ids are judged as in
  * the list of records. The other checks cover what the list does not mark.
  */
-export function findMismatch(record: WrittenBytes, context: MismatchContext): string | undefined {
+export function findTopicMismatch(record: WrittenBytes, context: MismatchContext): string | undefined {
   const { part, usage, decoding } = context
   const bytes = record[part]
   const format = describePart(decoding, part, record)

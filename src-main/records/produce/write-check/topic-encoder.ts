@@ -13,8 +13,8 @@ import { parseRegisteredAvro, type RegisteredSchema } from '../../../formats/dec
 import { messageNames } from '../../../formats/decoders/protobuf/protobuf-typed.ts'
 import { toSimpleName } from '../../../formats/decoders/schemas/write-envelope.ts'
 import { hasControlBytes } from '../../../formats/decoders/text.ts'
-import { type EncodedRecord, encodePart, withEnvelopeHeaders } from '../encode-record.ts'
-import { type EncoderSources, loadRequestEncoders, type PartEncoders } from '../part-encoders.ts'
+import { type EncodedRecord, encodePart, type PartEncoders, withEnvelopeHeaders } from '../encode-record.ts'
+import { type EncoderSources, loadRequestEncoders } from '../part-encoders.ts'
 import type { TopicUsage } from './topic-usage.ts'
 
 const olderVersionsMax = 10

@@ -5,9 +5,9 @@ import { hasEnvelopeHeader } from '../../../formats/decoders/schemas/framings.ts
 import { recordParts } from '../../../formats/decoders/schemas/schema-ids.ts'
 import { rejectForRules, type WriteRule } from '../../../formats/decoders/schemas/schema-rules.ts'
 import { isSchema, type RegisteredSchema } from '../../../formats/decoders/schemas/schemas.ts'
-import type { EncodedRecord } from '../encode-record.ts'
-import { type EncoderSources, loadRequestEncoders, type PartEncoders } from '../part-encoders.ts'
-import { findMismatch, type MismatchContext } from './find-mismatch.ts'
+import type { EncodedRecord, PartEncoders } from '../encode-record.ts'
+import { type EncoderSources, loadRequestEncoders } from '../part-encoders.ts'
+import { findTopicMismatch, type MismatchContext } from './find-mismatch.ts'
 import type { WrittenBytes } from './part-format.ts'
 import { readEncodable, type TextRecord, TopicEncoder } from './topic-encoder.ts'
 import { type PartRules, readRules } from './topic-rules.ts'
@@ -127,7 +127,7 @@ export class WriteCheck {
     if (this.#partsWithAssumedFraming.has(part))
       return { part, text: `The ${part} is in Confluent’s wire format, but no record shows what the consumers expect.` }
     for (const [index, record] of records.entries()) {
-      const mismatch = findMismatch(record, context)
+      const mismatch = findTopicMismatch(record, context)
       if (mismatch === undefined) continue
       const location = locate === undefined ? '' : ` ${locate(index)}`
       const text = `The ${part}${location} ${mismatch.replace(/\.$/, '')}.`

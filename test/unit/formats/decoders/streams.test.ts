@@ -11,7 +11,7 @@ import type { Schemas } from '../../../../src-main/formats/decoders/schemas/sche
 import { withoutWindow } from '../../../../src-main/formats/decoders/streams/streams-key.ts'
 import { createTopicFormat } from '../../../../src-main/formats/decoders/topic-format/topic-format.ts'
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
-import { recordOfKey } from '../../../../src-main/records/keys/key-filter.ts'
+import { toKeyRecord } from '../../../../src-main/records/keys/key-filter.ts'
 import { type Filter, recordFilter } from '../../../../src-main/records/search/record-filter.ts'
 import { formatWindow } from '../../../../src-renderer/common/records/key-text.ts'
 
@@ -32,7 +32,7 @@ const recorded = String(fixture)
   .map(text => JSON.parse(text) as Line)
   .map(line => {
     const key = Buffer.from(line.key, 'hex')
-    return { ...recordOfKey(key), ...line, key, value: line.value === null ? null : Buffer.from(line.value, 'hex') }
+    return { ...toKeyRecord(key), ...line, key, value: line.value === null ? null : Buffer.from(line.value, 'hex') }
   })
 const topics = groupedBy(recorded, it => it.topic)
 const recordsOf = (topic: string) => topics.get(topic) ?? []
@@ -177,7 +177,7 @@ describe('other keys', () => {
   ])('%s does not become a window', async (_, key) => {
     const names = fc.constantFrom('orders', 'shop-totals-changelog')
     const property = fc.asyncProperty(names, fc.array(key, { minLength: 1 }), async (topic, keys) => {
-      const decoding = await prepare(topic, keys.map(recordOfKey), { schemas: schemas() })
+      const decoding = await prepare(topic, keys.map(toKeyRecord), { schemas: schemas() })
       expect(keys.map(it => decoding.preview('key', it).decoder)).not.toContain('streams')
     })
     await fc.assert(property, { numRuns: 30 })

@@ -4,7 +4,7 @@ import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { backwardCursor, forwardCursor, tolerantCursor } from '../../../../src-main/records/reading/partition-cursor.ts'
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
-import { readPage } from '../../../../src-main/records/messages/page.ts'
+import { readRecordPage } from '../../../../src-main/records/messages/page.ts'
 import type { PartitionSource } from '../../../../src-main/records/reading/partition-source.ts'
 
 /** A partition as a broker stores it: batches of records, gaps between offsets, and an end that may be after the last record. */
@@ -79,7 +79,7 @@ async function readAll(partitions: readonly FakePartition[], direction: 'forward
   const toCome: number[] = []
   let cut: readonly number[] = from
   for (;;) {
-    const page = await readPage(cursors, { direction, from: cut, anchor: from, count, bytesMax: 1e6, read }, decoding)
+    const page = await readRecordPage(cursors, { direction, from: cut, anchor: from, count, bytesMax: 1e6, read }, decoding)
     pages.push([...page.rows])
     toCome.push(page.partitionsToCome ?? 0)
     expect(page.rows.length).toBeLessThanOrEqual(count)
@@ -174,12 +174,12 @@ describe('pages of records', () => {
     const partitions = [partitionOf(Array.from({ length: 50 }, (_, index) => ({ gap: index % 3, step: 1 })))]
     const before = (partitions[0] as FakePartition).endOffset
     const options = { partition: 0, source: source(partitions), bounds: partitions[0] as FakePartition, include: () => true }
-    const back = await readPage(
+    const back = await readRecordPage(
       [backwardCursor(options, before, 2)],
       { direction: 'backward', from: [before], count: 7, bytesMax: 1e6, read },
       decoding,
     )
-    const forth = await readPage(
+    const forth = await readRecordPage(
       [forwardCursor(options, back.start[0] ?? 0)],
       { direction: 'forward', from: back.start, count: 7, bytesMax: 1e6, read },
       decoding,
@@ -209,7 +209,7 @@ describe('pages of records', () => {
       const options = { partition, source: from, bounds: partitions[partition] as FakePartition, include: () => true }
       return tolerantCursor(forwardCursor(options, 10), failed => missing.push(failed))
     })
-    const page = await readPage(cursors, { direction: 'forward', from: [10, 10], count: 9, bytesMax: 1e6, read }, decoding)
+    const page = await readRecordPage(cursors, { direction: 'forward', from: [10, 10], count: 9, bytesMax: 1e6, read }, decoding)
     expect(missing).toEqual([0])
     expect(positionsOf(page.rows)).toEqual(['1-11'])
   })

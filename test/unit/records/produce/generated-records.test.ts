@@ -10,7 +10,7 @@ import { framedEncoder, type RegisteredSchema } from '../../../../src-main/forma
 import { createNumberedSamples } from '../../../../src-main/records/produce/samples/numbered-samples.ts'
 import { createSampleGenerator, createSchemaSample } from '../../../../src-main/records/produce/samples/schema-sample.ts'
 import { startGenerating } from '../../../../src-main/records/produce/samples/generated-parts.ts'
-import type { PartEncoders } from '../../../../src-main/records/produce/part-encoders.ts'
+import type { PartEncoders } from '../../../../src-main/records/produce/encode-record.ts'
 
 const nowMs = Date.UTC(2026, 0, 31, 9, 30)
 const register = (type: RegisteredSchema['type'], schema: unknown): RegisteredSchema => ({

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { registrySchemas } from '../../../../src-main/connections/registry/registry-schemas.ts'
-import { encodeRecord, type TypedPart } from '../../../../src-main/records/produce/encode-record.ts'
+import { encodeTypedRecord, type TypedPart } from '../../../../src-main/records/produce/encode-record.ts'
 import type { WrittenBytes } from '../../../../src-main/records/produce/write-check/part-format.ts'
 import { toEncodedRecord, WriteCheck } from '../../../../src-main/records/produce/write-check/write-check.ts'
 import { writingTools } from '../../../../src-main/cli/mcp/mcp-writing.ts'
@@ -23,13 +23,13 @@ const withValue = (value: string | Uint8Array | null) => ({
   value: value === null ? null : Buffer.from(value),
   headers: [],
 })
-const toHex = ({ value, headers }: ReturnType<typeof encodeRecord>) => ({
+const toHex = ({ value, headers }: ReturnType<typeof encodeTypedRecord>) => ({
   value: Buffer.from(value ?? []).toString('hex'),
   headers: headers.map(it => [it.key, Buffer.from(it.value ?? []).toString('hex')]),
 })
 async function encode(check: WriteCheck, value: TypedPart) {
   const request = { key: null, value, headers: [] }
-  return encodeRecord(request, await check.loadEncoders(request))
+  return encodeTypedRecord(request, await check.loadEncoders(request))
 }
 
 const registryRows = rows.filter(it => it.library !== 'glue' && it.library !== 'spring' && !it.topic.includes('json'))

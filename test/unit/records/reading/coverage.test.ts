@@ -5,7 +5,7 @@ import { createGap, listGaps, toCoverage } from '../../../../src-main/contract/c
 import type { ScanProgress } from '../../../../src-main/contract/views/search.ts'
 import { type ChosenDecoder, newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import type { SchemaLookup } from '../../../../src-main/formats/decoders/schemas/schemas.ts'
-import { recordOfKey } from '../../../../src-main/records/keys/key-filter.ts'
+import { toKeyRecord } from '../../../../src-main/records/keys/key-filter.ts'
 import { findEndOffsets } from '../../../../src-main/records/reading/end-offsets.ts'
 import { PartitionGaps } from '../../../../src-main/records/reading/partition-gaps.ts'
 import { CountingFilter } from '../../../../src-main/records/search/counting-filter.ts'
@@ -120,7 +120,7 @@ describe('a value whose schema is not available', () => {
   ])('%s', async (_, filter, lookup, hex, expected, value = 'auto') => {
     const schemas = lookup === 'no registry' ? undefined : { get: () => lookup, load: async () => undefined }
     const counting = new CountingFilter(filter, newDecoding({ topic: 't', key: 'auto', value, schemas }), ['value'])
-    const record = { ...recordOfKey(null), value: Buffer.from(hex, 'hex') }
+    const record = { ...toKeyRecord(null), value: Buffer.from(hex, 'hex') }
     await counting.loadSchemas([record])
     expect(counting.matches(0, record)).toBe(filter === null)
     expect(listGaps({ gaps: counting.gaps() })).toEqual(expected)

@@ -31,12 +31,12 @@ describe('a scan that is resumed by another worker', () => {
 
   it('continues after the last progress report, sends each hit once, and counts everything', () => {
     const scan = createResumableScan(order)
-    expect(scan.orderNow()).toBe(order)
+    expect(scan.nextRequest()).toBe(order)
     expect(scan.take(hits(3, 7))).toEqual(hits(3, 7))
     scan.take(progress(0, 10, 2))
     // These were sent, but the worker was lost before it reported its progress.
     scan.take(hits(12))
-    expect(scan.orderNow()).toMatchObject({ ranges: range(10), hitsMax: 3 })
+    expect(scan.nextRequest()).toMatchObject({ ranges: range(10), hitsMax: 3 })
     expect(scan.take(hits(12))).toBeUndefined()
     expect(scan.take(hits(12, 15))).toEqual(hits(15))
     expect(scan.take(progress(10, 20, 2))).toEqual({
@@ -65,7 +65,7 @@ describe('a scan that is resumed by another worker', () => {
     })
     scan.take({ kind: 'hits', rows: [damagedRow(1), row(7)] })
     scan.take({ ...progress(0, 10, 1), ...damaged(1, 'the first') })
-    scan.orderNow()
+    scan.nextRequest()
     scan.take({ kind: 'hits', rows: [damagedRow(12)] })
     const received = scan.take({ ...progress(10, 20, 0), ...damaged(2, 'the second') })
     expect(received).toMatchObject({ matched: 1, damaged: { batches: 3, offsets: 15, first: 'the first' } })
@@ -74,14 +74,14 @@ describe('a scan that is resumed by another worker', () => {
   it('does not report a field as missing that an earlier worker has seen', () => {
     const scan = createResumableScan(order)
     scan.take(progress(0, 10, 0))
-    scan.orderNow()
+    scan.nextRequest()
     expect(scan.take({ ...progress(10, 20, 0), ...missing })).toMatchObject({ fieldHints: [] })
   })
 
   it('starts again if there was no progress report', () => {
     const scan = createResumableScan(order)
-    scan.orderNow()
-    expect(scan.orderNow()).toBe(order)
+    scan.nextRequest()
+    expect(scan.nextRequest()).toBe(order)
   })
 })
 

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
 import { type ChosenDecoder, newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
-import { recordOfKey } from '../../../../src-main/records/keys/key-filter.ts'
+import { toKeyRecord } from '../../../../src-main/records/keys/key-filter.ts'
 import { type Filter, recordFilter } from '../../../../src-main/records/search/record-filter.ts'
 
 const query = (text: string): Filter => ({ kind: 'query', text })
 const compile = (filter: Filter, key: ChosenDecoder = 'auto') =>
   recordFilter(filter, newDecoding({ topic: 't', key, value: 'auto' }))
 const matches = (filter: Filter, digits: string, key?: ChosenDecoder) =>
-  compile(filter, key).matches(0, recordOfKey(Buffer.from(digits, 'hex')))
+  compile(filter, key).matches(0, toKeyRecord(Buffer.from(digits, 'hex')))
 
 it.each([
   ['1123412186', '42f5e8da', true],

@@ -6,7 +6,7 @@ import { idIn } from '../../../../src-main/formats/decoders/schemas/schema-keys.
 import type { RegisteredSchema, Schemas } from '../../../../src-main/formats/decoders/schemas/schemas.ts'
 import { createTopicFormat } from '../../../../src-main/formats/decoders/topic-format/topic-format.ts'
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
-import { recordOfKey } from '../../../../src-main/records/keys/key-filter.ts'
+import { toKeyRecord } from '../../../../src-main/records/keys/key-filter.ts'
 import { describePoison } from '../../../../src-main/records/messages/find-poison.ts'
 import { recordRow } from '../../../../src-main/records/messages/record-row.ts'
 import { createTopicFormats } from '../../../../src-main/records/reading/topic-formats.ts'
@@ -33,7 +33,7 @@ const protobuf = frame(2, '\x00\x08\x01\x12\x04Lyon')
 const json = '{"n":1}'
 const latin1 = Buffer.from('{"city":"Köln"}', 'latin1')
 const repeat = (count: number, ...values: Value[]) => Array.from({ length: count }, () => values).flat()
-const toRecord = (value: Value): LogRecord => ({ ...recordOfKey(null), value: value === null ? null : Buffer.from(value) })
+const toRecord = (value: Value): LogRecord => ({ ...toKeyRecord(null), value: value === null ? null : Buffer.from(value) })
 
 /** Checks that the rows and the query agree, and returns the distinct problems and the number of unchecked records. */
 async function judge(values: readonly (Value | LogRecord)[], choice: Partial<DecodingChoice> = {}) {
@@ -82,7 +82,7 @@ describe('a record is poison', () => {
   ])('in a burst that fills %s', async (_, values) => expect((await judge(values)).problems).toHaveLength(1))
 
   it('if its key is broken', async () => {
-    const records = [...repeat(9, json), '{"n"'].map(key => recordOfKey(Buffer.from(key ?? '')))
+    const records = [...repeat(9, json), '{"n"'].map(key => toKeyRecord(Buffer.from(key ?? '')))
     expect((await judge(records)).problems).toEqual([expect.stringMatching(/^The key is not valid JSON/)])
   })
 

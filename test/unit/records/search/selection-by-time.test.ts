@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { errorCode } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { listOffsets } from '../../../../broker-core/kafka/protocol/messages/02-list-offsets.ts'
 import { findOffsetsAtTime, findOpenTransactions } from '../../../../src-main/records/reading/offset-lookups.ts'
-import { resolveStart, type StartRequest } from '../../../../src-main/records/reading/start-offsets.ts'
+import { resolveStart, type StartOffsetsRequest } from '../../../../src-main/records/reading/start-offsets.ts'
 import { inTimeRange, lateOffsets } from '../../../../src-main/records/reading/time-range.ts'
 import { type RecordSelection, resolveSelection } from '../../../../src-main/records/search/record-selection.ts'
 import { scriptedCluster, zeroTopicId } from '../../client/scripted-cluster.ts'
@@ -140,7 +140,7 @@ describe('resolveSelection', () => {
 describe('resolveStart', () => {
   const nothingAfter = 'no records at or after this time; the last record is from 1970-01-01T00:00:00.070Z'
 
-  it.each<[Partial<StartRequest>, Timestamps, number[], string, string | null]>([
+  it.each<[Partial<StartOffsetsRequest>, Timestamps, number[], string, string | null]>([
     [{}, ordered, [0, 0], 'forward', null],
     [{ start: { kind: 'newest' } }, ordered, [4, 2], 'backward', null],
     [{ start: { kind: 'offsets', offsets: [{ partition: 1, offset: 1 }] } }, ordered, [0, 1], 'forward', null],

@@ -9,7 +9,7 @@ import type { RegisteredSchema, Schemas } from '../../../../src-main/formats/dec
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
 import { rowColumns, wholeFields } from '../../../../src-main/records/messages/row-columns.ts'
 import { recordRow } from '../../../../src-main/records/messages/record-row.ts'
-import { encodeRecord } from '../../../../src-main/records/produce/encode-record.ts'
+import { encodeTypedRecord } from '../../../../src-main/records/produce/encode-record.ts'
 import { loadRequestEncoders } from '../../../../src-main/records/produce/part-encoders.ts'
 import { LineBuffer } from '../../../../src-main/transfer/export/line-buffer.ts'
 import { writeRecordLine } from '../../../../src-main/transfer/export/record-line.ts'
@@ -79,7 +79,7 @@ function expectExactResend(
   const draft = recordDraft(bytes, shown(bytes, choice, sources).detail, { key: choice, value: choice })
   for (const form of [formFromRecord(draft), applyDraft(emptyProduceForm, draft)]) {
     const value = isEdited ? ({ ...form.value, encoding: 'text', text: 'new', isNull: false } as const) : form.value
-    expect(encodeRecord(recordInput({ ...form, value }))).toEqual({
+    expect(encodeTypedRecord(recordInput({ ...form, value }))).toEqual({
       key: bytes.key,
       value: isEdited ? utf8('new') : bytes.value,
       headers: bytes.headers.map(header => ({ key: header.name, value: header.value })),
@@ -146,7 +146,7 @@ it("passes an edited value to its custom decoder's `encode`, as the type that `d
   const form = formFromRecord(recordDraft(bytes, shown(bytes, choice, sources).detail, { key: choice, value: choice }))
   const edit = (field: typeof form.key) => ({ ...field, text: field.text.replace(/\d/, '7') })
   const input = { ...recordInput({ ...form, key: edit(form.key), value: edit(form.value) }), topic: 't' }
-  const sent = encodeRecord(input, await loadRequestEncoders(input, { ...sources, local: undefined, registry: null }))
+  const sent = encodeTypedRecord(input, await loadRequestEncoders(input, { ...sources, local: undefined, registry: null }))
   expect(sent).toMatchObject({ key: utf8('encoded "7"'), value: utf8('encoded {"id":7}') })
 })
 
