@@ -134,7 +134,9 @@ export function openApi(options: ApiOptions): ControlApi {
       const workbench = context.state.hasUi ? undefined : await context.workbench.started
       await Promise.all([workbench?.clusters.forget('local'), options.host?.traffic.forget()])
     },
-    attachTestCluster: hooks => void (testCluster = hooks),
+    attachTestCluster(hooks) {
+      testCluster = hooks
+    },
     get workbench() {
       return context.workbench.started
     },
@@ -160,13 +162,11 @@ async function guardWrite(context: ApiContext, write: WriteOperation, hook: Hook
   const workbench = write.connection === 'local' ? undefined : await context.workbench()
   const connectionName = workbench?.connections.writable(write.connection).name ?? 'Local'
   const beginOperation = () => workbench?.writeGuards.beginOperation(write.connection) ?? (() => undefined)
-  return (handler: AnyHandler) =>
-    withHook(
-      log === undefined
-        ? handler
-        : auditHandler(handler, write, { log, connectionName, nowMs: () => context.clock.nowMs(), beginOperation }),
-      hook,
-    )
+  return (handler: AnyHandler) => {
+    if (log === undefined) return withHook(handler, hook)
+    const audited = auditHandler(handler, write, { log, connectionName, nowMs: () => context.clock.nowMs(), beginOperation })
+    return withHook(audited, hook)
+  }
 }
 
 function createApiContext(options: ApiOptions): ApiContext {

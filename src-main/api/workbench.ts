@@ -109,7 +109,9 @@ export async function openWorkbench(context: ApiContext): Promise<Workbench> {
     connections.localMoved(context.requireHost().bootstrap)
     void clusters.replace(localConnection, event)
     // A window may have started the new monitor while the brokers were still starting.
-    void event.started.then(() => isClosed || monitors.of(localConnection).sampler.sampleNow())
+    void event.started.then(() => {
+      if (!isClosed) monitors.of(localConnection).sampler.sampleNow()
+    })
   }
   return {
     ...context,
@@ -118,7 +120,10 @@ export async function openWorkbench(context: ApiContext): Promise<Workbench> {
     monitors,
     throttles,
     nowMs: () => context.clock.nowMs(),
-    onClose: (close: () => unknown): void => void (isClosed ? close() : closers.push(close)),
+    onClose(close: () => unknown): void {
+      if (isClosed) close()
+      else closers.push(close)
+    },
     async close(): Promise<void> {
       isClosed = true
       clients.stopFollowing()
@@ -180,10 +185,10 @@ function watchClusters(
     leases,
     onBegin(connection, monitor) {
       timelines.begin(connection, monitor)
-      if (connection === localConnection && cluster !== undefined)
-        monitor.sampler.stopped.addEventListener('abort', cluster.faults.watch(monitor.sampler.sampleNow))
-      if (connection === localConnection && cluster !== undefined && state.hasUi)
-        void rebalanceLeadersAfterStart(cluster, monitor)
+      if (connection !== localConnection || cluster === undefined) return
+      const stopWatchingFaults = cluster.faults.watch(monitor.sampler.sampleNow)
+      monitor.sampler.stopped.addEventListener('abort', stopWatchingFaults)
+      if (state.hasUi) void rebalanceLeadersAfterStart(cluster, monitor)
     },
   })
   return { timelines, monitors }
@@ -243,8 +248,10 @@ function clientEnvs(
 ): (connection: string) => ClientEnv {
   if (given !== undefined) return () => given
   const env = nodeEnv()
-  return connection =>
-    (connection === openedConnection ? directory : undefined) ?? { ...env, network: tunnels.network(connection) }
+  return connection => {
+    if (connection === openedConnection && directory !== undefined) return directory
+    return { ...env, network: tunnels.network(connection) }
+  }
 }
 
 /** Instances of the app that show different targets store their tabs separately. */

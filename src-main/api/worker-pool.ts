@@ -92,31 +92,31 @@ function resolveUserPath(path: string, folder: string): string {
 }
 
 /** Describes a connection so that a worker process can read its records by itself. */
-function recordSources(parts: Workbench, folder: SchemaFolder): (connection: string) => RecordSource {
-  const { clusters, connections, settings, open: opened, host: cluster } = parts
+function recordSources(workbench: Workbench, folder: SchemaFolder): (connection: string) => RecordSource {
+  const { clusters, connections, settings, open: opened, host: cluster } = workbench
   const editionOf = connectionEditions(clusters, cluster)
-  const glueOf = (connection: string) => {
+  const findGlueAddress = (connection: string) => {
     const { glue } = connections.get(connection)
-    return glue ? glueAddress(glue, parts.securityOf(connection)) : null
+    return glue ? glueAddress(glue, workbench.securityOf(connection)) : null
   }
   return connection => ({
     name: connections.get(connection).name,
     edition: editionOf(connection),
     bootstrap: connections.get(connection).bootstrap.join(','),
-    pin: pinSnapshot(parts.pins.of(connection)),
-    security: parts.securityOf(connection),
-    route: parts.tunnels.of(connection),
+    pin: pinSnapshot(workbench.pins.of(connection)),
+    security: workbench.securityOf(connection),
+    route: workbench.tunnels.of(connection),
     directory: connection === openedConnection && opened?.kind === 'directory' ? opened.path : null,
-    localData: parts.hostOf(connection)?.shape.dataDirectory ?? null,
-    isWritable: parts.writeGuards.mayWorkersWrite(connection),
-    registry: findPlainRegistryAddress(parts, connection),
-    glue: glueOf(connection),
+    localData: workbench.hostOf(connection)?.shape.dataDirectory ?? null,
+    isWritable: workbench.writeGuards.mayWorkersWrite(connection),
+    registry: findPlainRegistryAddress(workbench, connection),
+    glue: findGlueAddress(connection),
     schemaFolder: settings.preferences().schemaFolder,
-    maskingSecretFile: maskingSecretFile(parts.dataDirectory),
+    maskingSecretFile: maskingSecretFile(workbench.dataDirectory),
     schemasEdition: folder.view.value.asOfMs,
-    decoders: parts.decoders.list.value,
-    sentLetters: join(parts.dataDirectory, 'dead-letters'),
-    timeZone: zoneOf(settings),
+    decoders: workbench.decoders.list.value,
+    sentLetters: join(workbench.dataDirectory, 'dead-letters'),
+    timeZone: resolveTimeZone(settings),
   })
 }
 
@@ -136,7 +136,10 @@ function findPlainRegistryAddress({ connections, tunnels, host }: Workbench, id:
 
 export const getRegistries = oncePer((workbench: Workbench) => cachedRegistries(id => findRegistryAddress(workbench, id)))
 
-/** Counts how often workers had to replace the client of a connection, because its settings, its cluster or its credentials changed. */
+/**
+ * Returns a function that gives the edition of a connection: a counter that goes up when its settings, its cluster or its credentials
+ * change, so that workers replace their clients.
+ */
 function connectionEditions(clusters: Clusters, cluster: Workbench['host']): (connection: string) => number {
   const editions = new Map<string, number>()
   const editionOf = (connection: string) => editions.get(connection) ?? 0
@@ -151,7 +154,7 @@ function connectionEditions(clusters: Clusters, cluster: Workbench['host']): (co
   }
 }
 
-const zoneOf = (settings: Settings): string => {
+const resolveTimeZone = (settings: Settings): string => {
   const { timeZone } = settings.preferences()
   return timeZone === 'system' ? Intl.DateTimeFormat().resolvedOptions().timeZone : timeZone
 }

@@ -251,7 +251,10 @@ interface ToClose {
 export async function closeAll({ workbench, cluster }: ToClose): Promise<void> {
   let closing: Promise<unknown> | undefined
   const closed = workbench
-    ?.then(loaded => (closing = Promise.resolve(loaded.close()).catch(() => undefined)))
+    ?.then(loaded => {
+      closing = Promise.resolve(loaded.close()).catch(() => undefined)
+      return closing
+    })
     .catch(() => undefined)
   // A workbench that is already loaded starts closing before the brokers do. If it is still loading, `setImmediate` wins this
   // race.

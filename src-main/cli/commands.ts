@@ -2,6 +2,7 @@ import { ownCommands } from '../setup/flags.mjs'
 import { dataOption } from './connection/default-cluster.ts'
 import { command, type Command, sharedOptions } from './shell/command.ts'
 import { CommandFailure } from './shell/failure.ts'
+import type { Options } from './shell/options.ts'
 
 /** Kafka's commands, by their names without `kafka-` and `.sh`. Each is loaded on demand. */
 const kafka = {
@@ -192,7 +193,7 @@ export const commandNames: Readonly<Record<'kafka' | 'ours' | 'absent', readonly
 export const findsRunningApp = (name: string, command: Command): boolean => Object.hasOwn(ours, name) && command.isLocal !== true
 
 /** All options that a command accepts. Its own take precedence. */
-export const listOptions = (name: string, command: Command) => ({
+export const listOptions = (name: string, command: Command): typeof sharedOptions & Options => ({
   ...sharedOptions,
   ...(findsRunningApp(name, command) ? dataOption : {}),
   ...command.options,

@@ -46,7 +46,8 @@ interface Opened {
 async function runLoaded(name: string, command: Command, words: readonly string[], processIo: CommandIo, opened: Opened) {
   const options = listOptions(name, command)
   const parsesArguments = command.takesWords !== true
-  if ((parsesArguments ? words : words.slice(0, 1)).some(word => word === '--help' || word === '-h')) {
+  const ownWords = parsesArguments ? words : words.slice(0, 1)
+  if (ownWords.some(word => word === '--help' || word === '-h')) {
     const { formatCommandHelp } = await import('./help.ts')
     await processIo.write(formatCommandHelp(name, command, processIo.columns))
     return 0
@@ -91,14 +92,17 @@ async function runLoaded(name: string, command: Command, words: readonly string[
     },
   }
   const running = command.run(context)
+  if (command.isServer === true) return (await running) ?? 0
   // Like Kafka's tools, many commands print a failed write and carry on, or exit with 0. A rejected write always ends them.
-  return (await (command.isServer === true ? running : Promise.race([guards.rejected, running]))) ?? 0
+  return (await Promise.race([guards.rejected, running])) ?? 0
 }
 
 /** The write guards of a command's connections. `rejected` fails as soon as one of them has rejected a write. */
 function createCommandGuards(io: CommandIo) {
   let reject: (error: unknown) => void = () => undefined
-  const rejected = new Promise<never>((_, fail) => (reject = fail))
+  const rejected = new Promise<never>((_, fail) => {
+    reject = fail
+  })
   rejected.catch(() => undefined)
   async function load(saved: string | undefined): Promise<WriteGuard> {
     if (saved === undefined) return allowWrites
@@ -133,7 +137,8 @@ function reportFailure(name: string, command: Command, error: unknown, io: Comma
     return error.status ?? usageStatus
   }
   if (error instanceof KafkaClientError)
-    for (const line of [`${prefix}${oneLine(textOf(error))}`, ...permissionNotes(error.code, error.context)]) io.printError(line)
+    for (const line of [`${prefix}${oneLine(describeClientError(error))}`, ...permissionNotes(error.code, error.context)])
+      io.printError(line)
   else if (error instanceof CommandFailure || error instanceof FailureError) io.printError(`${prefix}${oneLine(error.message)}`)
   else io.printError(`${name}: internal error: ${oneLine(error instanceof Error ? error.message : String(error))}`)
   // Scripts parse the error output, so only a terminal gets this line.
@@ -153,7 +158,7 @@ function findManualCommand(error: unknown): string | undefined {
 /**
  * Returns the error message, adding the topic, group or broker if it is missing. The API name is omitted, since it would not help users.
  */
-function textOf({ code, detail, context }: KafkaClientError): string {
+function describeClientError({ code, detail, context }: KafkaClientError): string {
   const { broker, group, partition, topic, transactionalId } = context
   const named = topic === undefined || partition === undefined ? topic : `${topic}-${partition}`
   const about = [named, group, transactionalId].filter(name => name !== undefined && !detail.includes(name))

@@ -4,7 +4,7 @@ import { formatCount } from '../shared/text/numbers.ts'
 import type { ConnectionView } from '../contract/views/app.ts'
 import type { AuditLog } from './audit-log.ts'
 
-export interface GuardPorts {
+export interface ConnectionGuardPorts {
   /** Called for every write, so that making a connection read-only also stops the clients that are already running. */
   readonly getConnection: () => Pick<ConnectionView, 'id' | 'name' | 'readOnly'>
   readonly log: Pick<AuditLog, 'add'>
@@ -28,7 +28,7 @@ const rememberedWritesMax = 10_000
 const namedResourcesMax = 10
 
 /** Rejects the writes of a read-only connection, and adds those of any other connection to the audit log. */
-export function createConnectionGuard({ getConnection, log, nowMs, isInOperation }: GuardPorts): WriteGuard {
+export function createConnectionGuard({ getConnection, log, nowMs, isInOperation }: ConnectionGuardPorts): WriteGuard {
   const isRepeated = createRepeatDetector(nowMs)
   return {
     isReadOnly: () => getConnection().readOnly,

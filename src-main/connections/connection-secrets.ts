@@ -12,7 +12,8 @@ import type { SecretStore } from '../settings/secret-store.ts'
 import { tidyPem } from '../../broker-core/kafka/env/node/certificates/pem-text.ts'
 import { isEncrypted } from '../../broker-core/kafka/env/node/certificates/private-key.ts'
 import { decryptPemKey } from './key-store.ts'
-import type { ClientSecurity, OauthCredentials, SaslSettings } from './authentication/credentials.ts'
+import type { ClientSecurity, SaslSettings } from './authentication/credentials.ts'
+import type { OauthCredentials } from './authentication/token-endpoint.ts'
 
 /** The secrets of one connection, stored as JSON in the secret store. */
 const storedSecrets = z.object({

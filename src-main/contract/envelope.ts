@@ -1,4 +1,3 @@
-import type { ProtobufMessage } from './views/records.ts'
 import type { SchemaType } from './views/registry.ts'
 
 export const framings = [
@@ -38,6 +37,14 @@ export interface Envelope {
   readonly messageNaming?: (typeof messageNamings)[number] | undefined
   /** The text headers that accompany an id in Apicurio's headers. */
   readonly headers?: readonly { readonly name: string; readonly text: string }[] | undefined
+}
+
+/** A message of a Protobuf schema. */
+export interface ProtobufMessage {
+  /** The full name: `shop.Order.Line`. */
+  readonly name: string
+  /** The message indexes as written in the value. Clients number nested messages in two different ways. */
+  readonly indexes?: readonly number[] | undefined
 }
 
 export interface EnvelopeId {

@@ -3,6 +3,9 @@ import { formatCount, formatCountShort, plural } from '../shared/text/numbers.ts
 /** A number of unconsumed records. It is a lower bound if the lag of some partitions or groups could not be determined. */
 export type Lag = { readonly kind: 'exact' | 'at-least'; readonly records: number } | { readonly kind: 'unknown' }
 
+/** `keeping-up`: the lag consists of records that are merely awaiting the next commit. */
+export type LagTrend = 'caught-up' | 'keeping-up' | 'steady' | 'growing' | 'shrinking' | 'unknown'
+
 export const unknownLag: Lag = { kind: 'unknown' }
 
 /** The lag of one partition. A negative number means that the committed offset is past the end, so the consumer may resume anywhere. */

@@ -1,4 +1,5 @@
-/** Limits that the UI and the main process share. */
+// Limits that the UI and the main process share.
+
 export const previewCharsMax = 400
 export const headersShownMax = 8
 export const detailCharsMax = 262_144
@@ -46,6 +47,7 @@ export const practiceConnectionPrefix = 'opened-practice-'
 /** The most groups, and the most topics, that one list reports as visible. */
 export const shownNamesMax = 500
 
-/** The page of a group with more partitions than the first number lists only as many as the second. */
+/** The page of a group with more partitions than this is abridged. */
 export const wholePartitionsMax = 2_000
+/** How many partitions an abridged page of a group lists. */
 export const abridgedPartitionsMax = 500

@@ -4,9 +4,13 @@ import { topicName } from './calls/common.ts'
 import { pseudonymKinds, timeChoices, unmaskableChoices } from './views/masking.ts'
 
 /** After a dot, any text is accepted, since it may be the literal name of a field. */
-const isField = (text: string): boolean =>
-  /^(?:(?:key|value)(?:\[\])*(?:\..+)?|header\..+)$/s.test(text) ||
-  (/^(?:key\[|value\[|header\[["'])/.test(text) && typeof tryParsePath(text) !== 'number')
+const dottedField = /^(?:(?:key|value)(?:\[\])*(?:\..+)?|header\..+)$/s
+const bracketedFieldStart = /^(?:key\[|value\[|header\[["'])/
+
+/** `tryParsePath` returns a number, the position of the error, for an invalid path. */
+const isValidPath = (text: string): boolean => typeof tryParsePath(text) !== 'number'
+
+const isField = (text: string): boolean => dottedField.test(text) || (bracketedFieldStart.test(text) && isValidPath(text))
 
 /** Field statistics and links write `headers.NAME`. Masking accepts that too, but stores and reports `header.NAME`. */
 const normalizeHeaderPath = (text: string): string => text.replace(/^headers(?=[.[])/, 'header')
@@ -85,9 +89,9 @@ const name = z.string().max(50_000)
 export const maskingState = z.object({
   /** The domains of joined fields. */
   joins: z.array(z.tuple([name, name])).max(100_000),
-  /** The JSON objects whose names are data. Only release 6bd4add3 filled it. */
+  /** The JSON objects whose names are data. Only the later 0.2.0 filled it. */
   maps: z.array(name).max(100_000),
-  /** The paths of the unreviewed names in JSON that stay. Missing in the state of that release. */
+  /** The paths of the unreviewed names in JSON that stay. Missing in the state of the later 0.2.0. */
   fields: z.array(name).max(200_000).optional(),
   /** The domains whose values are hexadecimal. 0.3.0 and earlier releases stored neither this nor the options below. */
   hexDomains: z.array(name).max(100_000).optional(),

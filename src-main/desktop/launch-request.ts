@@ -37,6 +37,7 @@ interface LaunchContext {
 const isCommand = (word: string): boolean =>
   [...commands, 'open', 'help'].some(command => command === word) || Object.hasOwn(clusterCommands, word)
 
+/** Whether a word looks like a link, an address with a port, or a path. */
 const isTarget = (word: string, isFolder: LaunchContext['isFolder']): boolean =>
   /^(kafka|file):|:\d+$|[/\\]|^[.~]/.test(word) || isFolder(word)
 
@@ -58,18 +59,17 @@ function rejectMistypedOptions(args: readonly string[]): void {
  */
 export function parseLaunchRequest(args: readonly string[], { hasAppPath, isFolder }: LaunchContext): LaunchRequest {
   if (isStartedByLink(args)) return parseLinkRequest(args.slice(args.indexOf('--') + 1))
-  const { words, options } = readLine(args)
+  const { words, options } = splitArguments(args)
   if (hasAppPath) words.shift()
   // `brokerbench DIR` and `brokerbench HOST:PORT` mean `brokerbench open …`, as do links and folders that a file manager passes.
   if (words[0] !== undefined && !isCommand(words[0].text) && isTarget(words[0].text, isFolder))
     words.unshift({ text: 'open', at: -1 })
-  const [first, target, ...others] = words
+  const [first] = words
   // Everything after the name belongs to the command, including --help.
   if (first !== undefined && Object.hasOwn(clusterCommands, first.text))
     return { kind: 'command', name: 'kafka-commands', args: [first.text, ...argumentsAfter(args, first.at)] }
   const name = commands.find(command => command === first?.text)
-  // What follows `--` belongs to the application of a scenario. A launcher puts another one before the command.
-  const own = name === 'scenario' ? args.slice(0, [...args, '--'].indexOf('--', first?.at)) : args
+  const own = name === 'scenario' ? withoutApplication(args, first?.at) : args
   if (first?.text === 'help') return parseHelpRequest(words.slice(1).map(word => word.text))
   if (own.some(argument => ['--help', '-h'].includes(argument)))
     return { kind: 'help', of: first?.text === 'open' ? 'open' : name }
@@ -78,18 +78,29 @@ export function parseLaunchRequest(args: readonly string[], { hasAppPath, isFold
     return { kind: 'command', name, args: [...argumentsAfter(own, first.at), ...args.slice(own.length)] }
   // Check this first, because the value of a mistyped option looks like a command.
   rejectMistypedOptions(args)
-  if (first !== undefined && first.text !== 'open')
-    throw new UsageFailure(
-      `there is no ${/^[\w-]{1,40}$/.test(first.text) ? `command ${first.text}` : 'such command'}; --help lists the commands`,
-    )
+  return parseWindowRequest(words, options)
+}
+
+/** What follows `--` belongs to the application of a scenario. The search starts at the command, because a launcher puts `--` before it. */
+function withoutApplication(args: readonly string[], commandIndex: number | undefined): readonly string[] {
+  const end = args.indexOf('--', commandIndex)
+  return end === -1 ? args : args.slice(0, end)
+}
+
+/** The words are either none, or `open` and its target. */
+function parseWindowRequest([first, target, ...others]: readonly Word[], options: readonly Option[]): WindowRequest {
+  if (first !== undefined && first.text !== 'open') {
+    const isQuotable = /^[\w-]{1,40}$/.test(first.text)
+    throw new UsageFailure(`there is no ${isQuotable ? `command ${first.text}` : 'such command'}; --help lists the commands`)
+  }
   if (first !== undefined && target === undefined) throw new UsageFailure('open needs a DIR or HOST:PORT')
   if (others[0] !== undefined)
     throw new UsageFailure(`open takes one DIR or HOST:PORT; what is ${JSON.stringify(others[0].text)}?`)
   return {
     kind: 'window',
     args: options.filter(({ name: option }) => isAboutCluster(option)).flatMap(({ written }) => written),
-    open: target?.text ?? valueOf(options, '--open'),
-    connection: valueOf(options, '--connection'),
+    open: target?.text ?? findOptionValue(options, '--open'),
+    connection: findOptionValue(options, '--connection'),
   }
 }
 
@@ -115,7 +126,7 @@ export const isClusterLink = (text: string): boolean => /^kafka:\/\//i.test(text
 export function findHiddenSwitches(args: readonly string[]): (readonly [name: string, value: string])[] {
   if (isStartedByLink(args) || !args.includes('--')) return []
   return args.slice(args.indexOf('--')).flatMap(argument => {
-    const [, name, value = ''] = /^--([^=]+)(?:=(.*))?$/.exec(argument) ?? []
+    const { name, value = '' } = /^--(?<name>[^=]+)(?:=(?<value>.*))?$/.exec(argument)?.groups ?? {}
     return name === undefined || windowFlags.has(`--${name}`) ? [] : [[name, value] as const]
   })
 }
@@ -131,8 +142,16 @@ interface Option {
   readonly written: readonly string[]
 }
 
-function readLine(args: readonly string[]) {
-  const words: { readonly text: string; readonly at: number }[] = []
+/** An argument that is neither an option nor its value. */
+interface Word {
+  readonly text: string
+  /** Its index in the arguments. */
+  readonly at: number
+}
+
+/** Returns the words, and the options of the window. Other options are skipped. */
+function splitArguments(args: readonly string[]): { readonly words: Word[]; readonly options: readonly Option[] } {
+  const words: Word[] = []
   const options: Option[] = []
   for (let at = 0; at < args.length; at += 1) {
     const text = args[at] as string
@@ -149,7 +168,7 @@ function readLine(args: readonly string[]) {
   return { words, options }
 }
 
-function valueOf(options: readonly Option[], name: string): string | undefined {
+function findOptionValue(options: readonly Option[], name: string): string | undefined {
   const option = options.findLast(candidate => candidate.name === name)
   if (option !== undefined && !option.value) throw new UsageFailure(`${name} needs a value`)
   return option?.value

@@ -19,7 +19,10 @@ export function reopenInput(input: Readable, open: () => Readable = standardInpu
   const read = () => {
     // Windows reports the end of a pipe as an error.
     source ??= open()
-      .on('data', chunk => input.push(chunk) || source?.pause())
+      .on('data', chunk => {
+        const hasRoom = input.push(chunk)
+        if (!hasRoom) source?.pause()
+      })
       .once('end', end)
       .once('error', end)
     source.resume()

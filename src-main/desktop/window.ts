@@ -9,7 +9,7 @@ import { openPositionStore, type PositionStore, type WindowName, openingArea, mi
 const background = { dark: '#0b0d11', light: '#f2f3f5' }
 
 /**
- * By default, the page's memory grows to several times what is in use before V8 collects garbage. Live discards DOM nodes constantly,
+ * By default, the page's memory grows to several times what is in use before V8 collects garbage. The live view discards DOM nodes constantly,
  * which would cost over 100 MB.
  */
 const smallHeapSwitch = '--js-flags=--optimize-for-size'
@@ -51,7 +51,9 @@ export function openWindow({ files, memory, program, number, open, hash }: Windo
   })
   if (before?.isMaximized) window.maximize()
   if (before?.isFullScreen) window.setFullScreen(true)
-  window.webContents.once('dom-ready', () => window.isDestroyed() || window.show())
+  window.webContents.once('dom-ready', () => {
+    if (!window.isDestroyed()) window.show()
+  })
   rememberPosition(window, position)
   window.on('closed', closeManualIfAlone)
   window.webContents.on('render-process-gone', (_event, details) => {
@@ -76,11 +78,16 @@ function rememberPosition(window: BrowserWindow, position: PositionStore): void 
     clearTimeout(timer)
     position.remember({ ...window.getNormalBounds(), isMaximized: window.isMaximized(), isFullScreen: window.isFullScreen() })
   }
-  const soon = () => {
+  const rememberSoon = () => {
     clearTimeout(timer)
     timer = setTimeout(remember, rememberAfterMs)
   }
-  window.on('show', soon).on('resize', soon).on('move', soon).on('maximize', soon).on('unmaximize', soon)
+  window
+    .on('show', rememberSoon)
+    .on('resize', rememberSoon)
+    .on('move', rememberSoon)
+    .on('maximize', rememberSoon)
+    .on('unmaximize', rememberSoon)
   window
     .on('close', remember)
     .on('hide', remember)

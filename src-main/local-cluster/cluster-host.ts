@@ -81,10 +81,10 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
   let members: ClusterMembers = clusterMembers(options, publish)
   const gate = replacementGate()
   let readyAfterMs: number | null = null
-  const view = watched(viewOf(members, log, readyAfterMs))
+  const view = watched(buildView(members, log, readyAfterMs))
 
   function publish(): void {
-    view.set(viewOf(members, log, readyAfterMs))
+    view.set(buildView(members, log, readyAfterMs))
     log.compare(view.value)
   }
   const openMembers = (): ClusterMembers => {
@@ -181,7 +181,7 @@ const withEventLog = (options: HostOptions, log: HostEvents, publish: () => void
   },
 })
 
-function viewOf(members: ClusterMembers, log: HostEvents, readyAfterMs: number | null): LocalClusterView {
+function buildView(members: ClusterMembers, log: HostEvents, readyAfterMs: number | null): LocalClusterView {
   const views = members.all().map(broker => broker.view)
   const secured = securedBootstrapOf(members.shape)
   return {

@@ -70,7 +70,7 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
     change = result.catch(() => undefined)
     return result
   }
-  const brokerOf = (brokerId: number): LocalBroker => {
+  const requireBroker = (brokerId: number): LocalBroker => {
     const broker = brokers.get(brokerId)
     if (broker === undefined)
       throw new FailureError({ code: 'NOT_FOUND', message: `the local cluster has no broker ${brokerId}` })
@@ -82,7 +82,7 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
     if (shape.security !== undefined) shape = { ...shape, security: await options.secure(shape, {}) }
   }
   async function join(requestedId: number | null): Promise<LocalBroker> {
-    const running = shape.ports.filter((_, index) => brokerOf(index + 1).view.state === 'running')
+    const running = shape.ports.filter((_, index) => requireBroker(index + 1).view.state === 'running')
     if (running.length * 2 <= shape.ports.length)
       throw refusal('a broker can only be added while a majority of the controllers is running', 'Start the cluster first.')
     const brokerId = newBrokerId(shape, files, requestedId)
@@ -101,7 +101,7 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
       shape = { ...shape, ...change }
     },
     brokersToRestart: () => [...brokers].flatMap(([brokerId, broker]) => (broker.needsRestart() ? brokerId : [])),
-    broker: brokerOf,
+    broker: requireBroker,
     async add(requestedId) {
       const broker = await serialize(() => join(requestedId))
       await broker.start().catch((error: Error) => {
@@ -111,9 +111,9 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
     },
     remove: brokerId =>
       serialize(async () => {
-        refuseUnlessStopped(brokerOf(brokerId))
+        refuseUnlessStopped(requireBroker(brokerId))
         if (isVoter(shape, brokerId)) throw refusal(`broker ${brokerId} is a controller of the cluster and cannot be removed`)
-        await cancelRestart(brokerOf(brokerId))
+        await cancelRestart(requireBroker(brokerId))
         await setAdded(shape.added.filter(broker => broker.brokerId !== brokerId))
         brokers.delete(brokerId)
         onChange()
@@ -121,14 +121,14 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
       }),
     empty: brokerId =>
       serialize(async () => {
-        refuseUnlessStopped(brokerOf(brokerId))
-        await cancelRestart(brokerOf(brokerId))
+        refuseUnlessStopped(requireBroker(brokerId))
+        await cancelRestart(requireBroker(brokerId))
         await files.remove(brokerId, isVoter(shape, brokerId) ? 'replicas' : 'all')
       }),
   }
 }
 
-/** Gives each starting broker the addresses of all nodes. They are not among its other properties, whose change calls for a restart. */
+/** Gives each starting broker the addresses of all nodes. They are added only at the start, so that a new node does not make the others need a restart. */
 function createBrokerFactory(options: MembersOptions, shapeNow: () => ClusterShape, onChange: () => void) {
   const runId = createRunId(uuidFromRandom(randomBytes(16)))
   const run: RunBroker = (properties, ...rest) => {

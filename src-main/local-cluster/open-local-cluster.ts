@@ -26,7 +26,7 @@ import {
   explainFullDisk,
   openDataDirectory,
   type DataDirectory,
-  type Lock,
+  type DataDirectoryLock,
   newIdentity,
 } from './data/data-directory.ts'
 import { firstFormat, fitFirstFormat, formatForNewLevels, hasSecuredFormat } from './data/directory-format.ts'
@@ -69,7 +69,7 @@ export interface LocalClusterEnv {
   readonly prepare?: (brokers: number) => void
   /** For tests. Defaults to the real file system. */
   readonly volume?: Volume | undefined
-  readonly lock: (path: string) => Lock | undefined
+  readonly lock: (path: string) => DataDirectoryLock | undefined
   readonly notice: (level: 'info' | 'warning', title: string, detail: string) => void
   readonly onEvent: (brokerId: number, event: BrokerEvent) => void
   readonly nowMs: () => number
@@ -102,10 +102,8 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
       nowMs: env.nowMs,
       warn: problem => env.notice('warning', 'Data directory', problem),
     }
-    const shape = withCheckedProperties(
-      await withSecurity(await decideShape(request, directory, reservations, env), request, securing),
-      env,
-    )
+    const plainShape = await decideShape(request, directory, reservations, env)
+    const shape = withCheckedProperties(await withSecurity(plainShape, request, securing), env)
     reservations.keepOnly(listPorts(shape))
     directory.remember({ ports: [...shape.ports], controllerPorts: [...shape.controllerPorts], added: [...shape.added] })
     if (!directory.file.isFormatted) formatVoters(shape, directory)
@@ -125,7 +123,7 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
       secure: (shape, change) => secureDirectory(shape, change, securing),
       createUsers,
       renew: shape => resetShape(shape, directory),
-      snapshotStore: () => snapshotStoreOf(directory, reservations.reserve, env),
+      snapshotStore: () => openSnapshotStore(directory, reservations.reserve, env),
       prepare: env.prepare,
       createFaultInjector: env.createFaultInjector,
       saveProperties: shape => saveProperties(shape, directory),
@@ -144,7 +142,7 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
   }
 }
 
-async function snapshotStoreOf(directory: DataDirectory, isFree: IsPortFree, { nowMs, volume = realVolume }: LocalClusterEnv) {
+async function openSnapshotStore(directory: DataDirectory, isFree: IsPortFree, { nowMs, volume = realVolume }: LocalClusterEnv) {
   const { SnapshotStore } = await import('./snapshots/snapshot-store.ts')
   return new SnapshotStore(directory, nowMs, volume, isFree)
 }

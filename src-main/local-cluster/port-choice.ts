@@ -89,7 +89,8 @@ export async function chooseAddedPorts(
     const taken = [...fixed, ...chosen]
     const isAvailable: IsPortFree = async (address, port) => !taken.includes(port) && (await isFree(address, port))
     const isStillFree = preferred !== undefined && (await isAvailable(host, preferred))
-    chosen.push(isStillFree ? preferred : ((await nextFreePorts(host, Math.max(0, ...taken) + 1, 1, isAvailable))[0] as number))
+    const ports = isStillFree ? [preferred] : await nextFreePorts(host, Math.max(0, ...taken) + 1, 1, isAvailable)
+    chosen.push(...ports)
   }
   return chosen
 }
@@ -152,8 +153,10 @@ export function createPortReservations(): PortReservations {
     })
   const reserveIf =
     (isFree: IsPortFree): IsPortFree =>
-    async (host, port) =>
-      (sockets.has(port) || (await bind(port))) && (await isFree(host, port))
+    async (host, port) => {
+      const isReserved = sockets.has(port) || (await bind(port))
+      return isReserved && (await isFree(host, port))
+    }
   function keepOnly(ports: readonly number[]): void {
     for (const [port, socket] of sockets) {
       if (ports.includes(port)) continue
@@ -167,9 +170,9 @@ export function createPortReservations(): PortReservations {
 function acceptsConnections(host: string, port: number): Promise<boolean> {
   return new Promise(resolve => {
     const socket = connect({ host, port, timeout: 500 })
-    const done = (answer: boolean) => {
+    const done = (isAccepted: boolean) => {
       socket.destroy()
-      resolve(answer)
+      resolve(isAccepted)
     }
     socket.once('connect', () => done(true))
     socket.once('error', () => done(false))

@@ -1,4 +1,4 @@
-import { type RegistryClient, findResponseError } from '../../src-main/connections/registry/client.ts'
+import { type RegistryClient, findRegistryError } from '../../src-main/connections/registry/client.ts'
 import { registryInMemory } from '../unit/schema-registry/registry-in-memory.ts'
 
 /** Our own registry behind the client of the workbench, without a network. */
@@ -12,7 +12,7 @@ export function registryHere() {
       const isRefusal = typeof answer === 'number' && answer >= 10_000
       if (!isRefusal) return typeof answer === 'string' ? answer : JSON.stringify(answer)
       const text = JSON.stringify({ error_code: answer, message: `error ${answer}` })
-      throw findResponseError({ status: Number(String(answer).slice(0, 3)), location: undefined, text }, 'http://registry', false)
+      throw findRegistryError({ status: Number(String(answer).slice(0, 3)), location: undefined, text }, 'http://registry', false)
     },
   }
   return { client, asked, ask: registry.ask }

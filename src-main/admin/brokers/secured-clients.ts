@@ -7,8 +7,8 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { ClusterShape } from '../../local-cluster/cluster-shape.ts'
 import { securedListenerOf } from '../../local-cluster/security/secured-listener.ts'
 import { notFound } from '../../base/failures.ts'
-import { clientSnippets, type SnippetTarget } from '../../local-cluster/snippets/client-snippets.ts'
-import { securityFiles } from '../../local-cluster/snippets/security-settings.ts'
+import { clientSnippets } from '../../local-cluster/snippets/client-snippets.ts'
+import { securityFiles, type SnippetTarget } from '../../local-cluster/snippets/security-settings.ts'
 
 type ClientSettingsRequest = ParsedOf<'local.clientSettings'>
 

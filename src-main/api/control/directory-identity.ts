@@ -8,7 +8,7 @@ export interface DirectoryIdentity {
 }
 
 /** Returns undefined if the directory cannot be read. */
-export function identifyDirectory(path: string): DirectoryIdentity | undefined {
+export function readDirectoryIdentity(path: string): DirectoryIdentity | undefined {
   try {
     const { dev, ino } = statSync(path, { bigint: true })
     return { realPath: realpathSync(path), ...(ino === 0n ? {} : { fileId: `${dev}:${ino}` }) }
@@ -19,6 +19,6 @@ export function identifyDirectory(path: string): DirectoryIdentity | undefined {
 
 /** Either match is enough, because Node versions disagree about device numbers on Windows. */
 export function isSameDirectory(path: string, { fileId, realPath }: Partial<Record<keyof DirectoryIdentity, unknown>>): boolean {
-  const own = identifyDirectory(path)
+  const own = readDirectoryIdentity(path)
   return own !== undefined && (own.realPath === realPath || (own.fileId !== undefined && own.fileId === fileId))
 }

@@ -42,7 +42,7 @@ import { countReplicas } from '../../sampling/topics/replica-counts.ts'
 import { mayBeLarge } from '../../sampling/topics/topic-details-cache.ts'
 import type { Workbench } from '../workbench.ts'
 
-/** A broker may learn of a change late, and a list of all topics that was already on its way may undo it. */
+/** A changed topic is fetched again later, because a broker may learn of the change late, or an older response may overwrite it. */
 const recheckDelaysMs = [1_000, 3_000, 10_000]
 /** How long a single call waits for the sampler to read every group. */
 const readTimeoutMs = 5_000
@@ -127,8 +127,10 @@ async function changeTopics<T>(
   if (sampler.budget.isLimited || mayBeLarge(client.cluster().topics)) {
     const refresh = () => client.refresh(topics, { signal: sampler.stopped, timeoutMs: 3_000 }).catch(() => undefined)
     await refresh()
-    for (const delayMs of recheckDelaysMs)
-      client.env.timers.after(delayMs, () => void (sampler.stopped.aborted || refresh()), inBackground)
+    const recheck = () => {
+      if (!sampler.stopped.aborted) void refresh()
+    }
+    for (const delayMs of recheckDelaysMs) client.env.timers.after(delayMs, recheck, inBackground)
   }
   sampler.show({ topics, isListed: true })
   facts.expire()
@@ -142,7 +144,7 @@ export async function loadConsumersSample({ sampler }: ConnectionMonitor): Promi
   return { asOfMs: sampler.now.value.asOfMs, sample: selectConsumers(sampler) }
 }
 
-/** Has a topic sampled first, and as many of its consumers as a screen can list. */
+/** Tells the sampler that a topic and its first consumer groups are on screen, so that it samples them before the others. */
 export function showConsumers(
   { sampler }: ConnectionMonitor,
   topic: string,

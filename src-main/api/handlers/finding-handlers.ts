@@ -14,7 +14,7 @@ import { pauseUnlessAborted } from '../../base/scheduling/time.ts'
 import { getProxies } from './proxy-handlers.ts'
 import { fetchConnectors } from './connect-handlers.ts'
 
-const everyMs = 1_000
+const watchIntervalMs = 1_000
 
 /** The findings that the reset of a test cluster causes in a group that keeps running. */
 const causedByReset = new Set(['deleted-unread', 'offset-past-end'])
@@ -55,26 +55,28 @@ const recordSources = (workbench: Workbench, connection: string, { client, sampl
 })
 
 export function findingHandlers(workbench: Workbench): HandlersOf<'findings'> {
-  const of = getDiagnoses(workbench)
-  const isRelevant = ({ id, about }: Finding) =>
-    !(causedByReset.has(id) && about.kind === 'group' && workbench.state.emptiedGroups.has(about.group))
+  const getFindings = getDiagnoses(workbench)
+  const isRelevant = ({ id, about }: Finding) => {
+    const isAboutEmptiedGroup = about.kind === 'group' && workbench.state.emptiedGroups.has(about.group)
+    return !(isAboutEmptiedGroup && causedByReset.has(id))
+  }
   return {
-    'findings.all': async ({ connection }) => (await of(connection).all()).filter(isRelevant),
-    'findings.recent': async ({ connection }) => (await of(connection).now()).findings.filter(isRelevant),
-    'findings.coverage': ({ connection }) => of(connection).coverage(),
+    'findings.all': async ({ connection }) => (await getFindings(connection).all()).filter(isRelevant),
+    'findings.recent': async ({ connection }) => (await getFindings(connection).now()).findings.filter(isRelevant),
+    'findings.coverage': ({ connection }) => getFindings(connection).coverage(),
     async 'findings.group'({ connection, group, isAbridged }) {
-      const diagnosis = await of(connection).ofGroup(group)
+      const diagnosis = await getFindings(connection).ofGroup(group)
       const large = isAbridged === true ? await describeLargeGroup(workbench.monitors.of(connection), group) : undefined
       return diagnosis === null || large === undefined ? diagnosis : abridgeDiagnosis(diagnosis, large.partitions)
     },
-    'findings.topic': ({ connection, topic }) => of(connection).ofTopic(topic),
+    'findings.topic': ({ connection, topic }) => getFindings(connection).ofTopic(topic),
     async *'findings.watch'({ connection, groupFindingsMax }, { signal }) {
       const toUpdate = groupFindingsMax === undefined ? undefined : createDiagnosisUpdates(groupFindingsMax)
       while (!signal.aborted) {
-        const diagnosis = await of(connection).now()
+        const diagnosis = await getFindings(connection).now()
         const item = toUpdate === undefined ? diagnosis : toUpdate(diagnosis)
         if (item !== undefined) yield item
-        await pauseUnlessAborted(workbench.timers, everyMs, signal)
+        await pauseUnlessAborted(workbench.timers, watchIntervalMs, signal)
       }
     },
   }

@@ -20,7 +20,7 @@ import { countReplicas } from '../../sampling/topics/replica-counts.ts'
 import { describePollFailure } from '../../sampling/polling/poll-failure.ts'
 import { pauseUnlessAborted } from '../../base/scheduling/time.ts'
 
-const everyMs = 5_000
+const pollIntervalMs = 5_000
 const timeoutMs = 8_000
 /** How many samples are averaged into one point of the rate chart. */
 const samplesPerPoint = 10
@@ -39,14 +39,21 @@ interface HealthSources {
  */
 export function healthHandlers(sources: HealthSources): Pick<Handlers, 'health.watch'> {
   return {
-    'health.watch': ({ connections }, { signal }) =>
-      emitted<readonly ConnectionHealth[]>(
-        signal,
-        async (emit, stop) =>
-          void (await Promise.all(connections.map(id => pollHealth(id, sources, health => emit([health]), stop)))),
-        (before, next) => [...new Map([...before, ...next].map(it => [it.connection, it])).values()],
-      ),
+    'health.watch'({ connections }, { signal }) {
+      const pollAll = async (emit: (item: HealthItem) => void, stop: AbortSignal) => {
+        await Promise.all(connections.map(id => pollHealth(id, sources, health => emit([health]), stop)))
+      }
+      return emitted(signal, pollAll, mergeUnreadItems)
+    },
   }
+}
+
+type HealthItem = readonly ConnectionHealth[]
+
+/** Keeps only the newest health of each connection. */
+function mergeUnreadItems(before: HealthItem, next: HealthItem): HealthItem {
+  const byConnection = new Map([...before, ...next].map(it => [it.connection, it]))
+  return [...byConnection.values()]
 }
 
 async function pollHealth(
@@ -60,7 +67,7 @@ async function pollHealth(
     report(health)
     // Retrying a wrong password could lock the account.
     if (health.failure?.kafkaError === 'SASL_AUTHENTICATION_FAILED') return
-    await pauseUnlessAborted(sources.timers, everyMs, signal)
+    await pauseUnlessAborted(sources.timers, pollIntervalMs, signal)
   }
 }
 
@@ -72,38 +79,43 @@ async function checkHealth(
   try {
     const cluster = await fetchAllTopics(clusters.client(connection), { signal, timeoutMs })
     const monitor = monitors.find(connection)
-    const figures = figuresOf(cluster, monitor)
+    const figures = computeFigures(cluster, monitor)
     const local = connection === localConnection ? host?.view.value : undefined
     const brief = listedBrief({ figures, local, diagnosis: monitor && (await findingsOf(connection).now()) })
     return { connection, failure: null, figures: { ...figures, brief } }
   } catch (error) {
-    return { connection, failure: shortFailure(error), figures: null }
+    return { connection, failure: toShortFailure(error), figures: null }
   }
 }
 
 /** The failure as the list of connections shows it: a timeout does not name the request. */
-function shortFailure(error: unknown): Failure {
+function toShortFailure(error: unknown): Failure {
   const last = error instanceof KafkaClientError && error.cause instanceof KafkaClientError ? error.cause : error
   const isSilent = last instanceof KafkaClientError && last.code === 'TIMED_OUT'
   return { ...describePollFailure(error), ...(isSilent ? { message: 'does not answer' } : {}) }
 }
 
-function figuresOf({ brokers, topics }: ClusterMetadata, monitor: ConnectionMonitor | undefined): Omit<ClusterFigures, 'brief'> {
+function computeFigures(
+  { brokers, topics }: ClusterMetadata,
+  monitor: ConnectionMonitor | undefined,
+): Omit<ClusterFigures, 'brief'> {
   const counts = countReplicas(topics)
   return {
     brokersUp: brokers.size,
     brokersTotal: new Set([...brokers.keys(), ...counts.brokers.keys()]).size,
     topicCount: counts.topicCount,
     health: computeClusterHealth(topics, monitor?.facts ?? { config: () => undefined }),
-    sampled: monitor === undefined || monitor.sampler.now.value.asOfMs === 0 ? null : sampledOf(monitor),
+    sampled: monitor === undefined || monitor.sampler.now.value.asOfMs === 0 ? null : summarizeSamples(monitor),
   }
 }
 
-function sampledOf({ sampler }: ConnectionMonitor): ClusterFigures['sampled'] {
+function summarizeSamples({ sampler }: ConnectionMonitor): ClusterFigures['sampled'] {
   const { groups, recordsInPerSecond } = sampler.now.value
+  // A group without lag scores 0, which leaves it out. Any other scores at least 1, even if the age of its lag is unknown.
   const [slowest] = takeHighest(groups, 1, ({ group }) => {
     const now = sampler.group(group)?.now
-    return now !== undefined && (knownRecords(now.lag) ?? 0) > 0 ? 1 + (now.lagMs ?? 0) : 0
+    const hasLag = now !== undefined && (knownRecords(now.lag) ?? 0) > 0
+    return hasLag ? 1 + (now.lagMs ?? 0) : 0
   })
   const samples = sampler.rates.items
   const rates = Array.from({ length: Math.ceil(samples.length / samplesPerPoint) }, (_, point) => {

@@ -26,7 +26,7 @@ export function keyHandlers(workbench: Workbench): HandlersOf<'keys'> {
       const id = randomUUID()
       const table = openTable()
       const [oldest] = tables.values()
-      if (tables.size >= tablesMax) oldest?.close(tooMany())
+      if (tables.size >= tablesMax) oldest?.close(evictedError())
       tables.set(id, table)
       const options = {
         ...scanOptions(request, context),
@@ -42,20 +42,20 @@ export function keyHandlers(workbench: Workbench): HandlersOf<'keys'> {
         throw toFilterError(error)
       } finally {
         tables.delete(id)
-        table.close(closed())
+        table.close(expiredError())
       }
     },
     async 'keys.page'(request, { signal }) {
       const table = tables.get(request.table)
-      if (table === undefined) throw closed()
+      if (table === undefined) throw expiredError()
       setNewest(tables, request.table, table, tablesMax)
       return await table.page(request, signal)
     },
   }
 }
 
-const closed = () => notFound('this table has expired: refresh the keys')
-const tooMany = () =>
+const expiredError = () => notFound('this table has expired: refresh the keys')
+const evictedError = () =>
   refused(`${tablesMax} other key tables have been opened, so this one was closed`, 'Refresh to see the keys again.')
 
 interface OpenTable {
@@ -74,10 +74,10 @@ function openTable(): OpenTable {
   const closing = new AbortController()
   let worker: WorkerPort | undefined
   let ready = deferred<{ readonly worker: WorkerPort; readonly name: string }>()
-  const isClosed = new Promise<never>((_resolve, reject) =>
+  const whenClosed = new Promise<never>((_resolve, reject) =>
     closing.signal.addEventListener('abort', () => reject(cancelled(closing.signal)), { once: true }),
   )
-  isClosed.catch(() => undefined)
+  whenClosed.catch(() => undefined)
   return {
     signal: closing.signal,
     setWorker(next) {
@@ -90,11 +90,12 @@ function openTable(): OpenTable {
     async page(request, signal) {
       for (;;) {
         const current = ready
-        const { worker: port, name } = await Promise.race([current.promise, isClosed])
+        const { worker: port, name } = await Promise.race([current.promise, whenClosed])
         try {
           return valueOf(await port.call('keys.page', { ...request, table: name }, signal))
         } catch (error) {
           if (!(error instanceof WorkerLost)) throw error
+          // Wait for the replacement, unless `setWorker` has already announced it.
           if (ready === current) ready = deferred()
         }
       }

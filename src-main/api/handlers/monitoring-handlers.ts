@@ -127,7 +127,7 @@ function requestsHandlers(timers: Timers, trafficOf: (connection: string) => Hos
 }
 
 function timelineHandlers({ monitors, timelines }: Workbench): HandlersOf<'timeline'> {
-  const of = (connection: string): { readonly timeline: TimelineView; readonly stopped: AbortSignal } => {
+  const openTimeline = (connection: string): { readonly timeline: TimelineView; readonly stopped: AbortSignal } => {
     // The first use of a connection starts its timeline.
     const { stopped } = monitors.of(connection).sampler
     const timeline = timelines.of(connection)
@@ -135,10 +135,10 @@ function timelineHandlers({ monitors, timelines }: Workbench): HandlersOf<'timel
     return { timeline, stopped }
   }
   return {
-    'timeline.window': async ({ connection, ...request }) => await of(connection).timeline.window(request),
-    'timeline.gaps': async ({ connection }) => of(connection).timeline.listGaps(),
+    'timeline.window': async ({ connection, ...request }) => await openTimeline(connection).timeline.window(request),
+    'timeline.gaps': async ({ connection }) => openTimeline(connection).timeline.listGaps(),
     'timeline.follow': ({ connection, ...filter }, { signal }) => {
-      const { timeline, stopped } = of(connection)
+      const { timeline, stopped } = openTimeline(connection)
       return timeline.follow(filter, AbortSignal.any([signal, stopped]))
     },
     async 'timeline.lag'({ connection, fromMs, toMs, group, max }) {

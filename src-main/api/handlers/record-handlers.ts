@@ -50,7 +50,8 @@ export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'tr
     'records.location': (request, { signal }) =>
       locateRecord(clusters.client(request.connection), request, { files: filesOf(request.connection), signal }),
     async 'records.produce'(request, context) {
-      // A write is never repeated, but a check is, until the worker skips the values that crash it. The write reports any other failure.
+      // A write is not retried after a crash, so the check runs first, which is retried until the worker skips the values that crash it.
+      // Its errors are ignored, because the write repeats the check and reports them.
       await worker.call('records.checkWrite', { ...request, file: null }, context).catch(() => undefined)
       context.signal.throwIfAborted()
       return await worker.callOnce('records.produce', request, context)
@@ -70,7 +71,7 @@ function traceHandlers(clusters: Clusters, workers: DedicatedWorkers): Pick<Hand
     async *'trace.follow'(request, { signal }) {
       const leave = enter()
       try {
-        const topics = request.topics ?? (await topicNames(clusters, request.connection))
+        const topics = request.topics ?? (await fetchTopicNames(clusters, request.connection))
         yield { kind: 'started', topics: topics.length }
         yield* streamTrace({ ...request, topics }, workers, signal)
       } finally {
@@ -94,7 +95,7 @@ async function* streamTrace(
 }
 
 /** A search of all topics must not miss a new one, so the list is requested anew, however large it is. */
-async function topicNames(clusters: Clusters, connection: string): Promise<readonly string[]> {
+async function fetchTopicNames(clusters: Clusters, connection: string): Promise<readonly string[]> {
   const { topics } = await clusters.client(connection).refresh(null)
   return [...topics.values()].filter(topic => !isInternal(topic)).map(topic => topic.name)
 }
@@ -117,7 +118,10 @@ function produceHandlers(workbench: Workbench): ProduceHandlers {
       let run = ''
       const leave = enter()
       try {
-        const options = { signal: both, writes: true, onWorker: (port: WorkerPort) => void (worker = port) }
+        const onWorker = (port: WorkerPort) => {
+          worker = port
+        }
+        const options = { signal: both, writes: true, onWorker }
         for await (const progress of workers.stream('records.produceMany', () => input, options)) {
           run = progress.run
           if (worker !== undefined) runs.set(run, worker)

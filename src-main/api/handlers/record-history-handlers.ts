@@ -36,7 +36,9 @@ export function recordHistoryHandlers(workbench: Workbench, scan: Handlers['reco
       signal.throwIfAborted()
       const history = buildRecordHistory(evidence)
       if (host === undefined) return history
-      const replicas = client.cluster().topics.get(history.topic)?.partitions[history.position?.partition ?? -1]?.replicas ?? []
+      const { topic, position } = history
+      const partition = position === null ? undefined : client.cluster().topics.get(topic)?.partitions[position.partition]
+      const replicas = partition?.replicas ?? []
       return { ...history, storedCopies: findStoredCopies(history, replicas, localReplicas(host.shape.dataDirectory)) }
     },
   }

@@ -57,16 +57,16 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
       // Report the markers that the histogram finds: leaders forget transactions after a day, but their markers still take up
       // offsets.
       const { facts, histogramClient } = monitors.of(request.connection)
-      const answer = await computeHistogram(histogramClient, request, signal, facts.noteMarker, histograms)
+      const histogram = await computeHistogram(histogramClient, request, signal, facts.noteMarker, histograms)
       // A scan is likely to follow.
       workers.prepare()
-      return answer
+      return histogram
     },
     async *'transfer.export'(request, { signal }) {
       if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
       const path = pathOf(request.path)
-      const written = () => workers.stream('transfer.export', () => ({ ...request, path }), { signal })
-      yield* streamWithinLimit(enterJob, () => withUnfinishedFile(path, written))
+      const runExport = () => workers.stream('transfer.export', () => ({ ...request, path }), { signal })
+      yield* streamWithinLimit(enterJob, () => withUnfinishedFile(path, runExport))
     },
     'transfer.upload': piece => files.upload(piece),
     'transfer.download': piece => files.download({ ...piece, path: pathOf(piece.path) }),
@@ -77,8 +77,8 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
     async *'transfer.import'(request, { signal }) {
       const input = { ...request, path: pathOf(request.path) }
       const options = { signal: AbortSignal.any([signal, connections.whileWritable(request.connection)]), writes: true }
-      const written = () => workers.stream('transfer.import', () => input, options)
-      yield* streamWithinLimit(enterJob, written, error => toWriteError(error, 'the import'))
+      const runImport = () => workers.stream('transfer.import', () => input, options)
+      yield* streamWithinLimit(enterJob, runImport, error => toWriteError(error, 'the import'))
     },
     async 'transfer.previewCopy'(request, { signal }) {
       if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
@@ -182,7 +182,7 @@ function trackCopies(connections: Pick<Connections, 'whileWritable'>, workers: D
           isDone = progress.done
           yield progress
         }
-        // READ_ONLY would imply that nothing was sent.
+        // The code is REFUSED, because READ_ONLY would imply that nothing was written.
         if (writable.aborted && !isDone) throw refused(`the copy was stopped: ${cancelled(writable).message}`)
       } finally {
         writable.removeEventListener('abort', onReadOnly)

@@ -17,10 +17,9 @@ export function transactionHandlers({ clusters, monitors, nowMs }: Workbench): H
       if (sampler.now.value.asOfMs === 0) await sampler.nextRound(firstSampleMs)
       const { groups, cluster, progress } = sampler.now.value
       const list = await fetchTransactionList(polling, { groups, cluster, nowMs, signal })
-      const unread = list.held.length === 0 ? 0 : (progress?.unreadGroups ?? 0)
-      return unread === 0
-        ? list
-        : { ...list, missing: [...list.missing, `${plural(unread, 'group')} not checked yet may be waiting too`] }
+      const unreadGroups = progress?.unreadGroups ?? 0
+      if (list.held.length === 0 || unreadGroups === 0) return list
+      return { ...list, missing: [...list.missing, `${plural(unreadGroups, 'group')} not checked yet may be waiting too`] }
     },
     'transactions.steps': ({ connection, fromMs }, { signal }) => {
       const both = AbortSignal.any([signal, monitors.of(connection).sampler.stopped])

@@ -4,7 +4,7 @@ import { valueOf } from '../../contract/encoded-json.ts'
 import type { CacheLease } from '../../records/reading/scan-cache.ts'
 import { noGuard, type CrashingValues, type DecodeGuard } from './decode-guard.ts'
 import type { RecordSource } from './messages.ts'
-import { connectionsOf, workerLink, type LinkOptions, type WorkerPort } from './worker-link.ts'
+import { listCallConnections, workerLink, type LinkOptions, type WorkerPort } from './worker-link.ts'
 import type { WorkerStore } from './worker-process.ts'
 import { loadScaledLimits, fixedLimits, WorkerLost, type WatchLimits } from './worker-watch.ts'
 import { parseQuery } from '../../shared/query/parse-query.ts'
@@ -74,16 +74,18 @@ async function* retryAfterCrash<Item>(
   crashing: CrashingValues,
   run: (guard: DecodeGuard) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void> {
-  let hasLost = false
+  let hasCrashed = false
   for (;;) {
-    const guard = crashing.guard(hasLost)
+    const guard = crashing.guard(hasCrashed)
     try {
       yield* run(guard)
       return
     } catch (error) {
-      // The first worker takes no notes, so the cause is not known yet.
-      if (!(error instanceof WorkerLost) || (!crashing.learn(guard) && hasLost)) throw error
-      hasLost = true
+      if (!(error instanceof WorkerLost)) throw error
+      const hasFoundBadValue = crashing.learn(guard)
+      // Only a replacement worker records which value it is decoding, so the first crash is always retried.
+      if (hasCrashed && !hasFoundBadValue) throw error
+      hasCrashed = true
     } finally {
       crashing.discard(guard)
     }
@@ -116,7 +118,7 @@ async function* withWorker<Item>(
   })
   const port = link.port('run')
   onWorker?.(port)
-  const replaced = AbortSignal.any(connectionsOf(input).flatMap(connection => untilReplaced?.(connection) ?? []))
+  const replaced = AbortSignal.any(listCallConnections(input).flatMap(connection => untilReplaced?.(connection) ?? []))
   // A cancelled producer would still retry its last batches, and write them to the new cluster.
   const kill = () => void worker.end()
   replaced.addEventListener('abort', kill)
@@ -126,11 +128,11 @@ async function* withWorker<Item>(
     throw replaced.aborted ? cancelled(replaced) : error
   } finally {
     replaced.removeEventListener('abort', kill)
-    const isDone = !replaced.aborted && !runsExpression(input) && (await link.idle(finishTimeoutMs))
+    const isReusable = !replaced.aborted && !runsExpression(input) && (await link.idle(finishTimeoutMs))
     link.closePort('run')
     link.leave()
     lease?.release()
-    if (isDone) workers.giveBack(worker)
+    if (isReusable) workers.giveBack(worker)
     else {
       await worker.end()
       workers.prepare()
@@ -157,10 +159,10 @@ export const limitsFor = (input: unknown): WatchLimits =>
   listFilters(input).some(mayNeverReturn) ? fixedLimits : loadScaledLimits
 
 /** Limits the number of concurrent runs. The returned function acquires a slot, and returns a function that releases it. */
-export function limitConcurrency(max: number, refusal: string): () => () => void {
+export function limitConcurrency(max: number, limitMessage: string): () => () => void {
   let running = 0
   return () => {
-    if (running >= max) throw refused(refusal, 'Wait until one has finished, or cancel one.')
+    if (running >= max) throw refused(limitMessage, 'Wait until one has finished, or cancel one.')
     running += 1
     return () => {
       running -= 1
@@ -168,7 +170,7 @@ export function limitConcurrency(max: number, refusal: string): () => () => void
   }
 }
 
-/** Explains two crashes that no value caused. */
+/** If a worker has crashed twice and no decoded value caused it, the user's filter must be the cause. */
 export const describeFilterCrash = ({ isStuck }: WorkerLost): string =>
   isStuck ? 'the filter took more than 3 s for one record' : 'the filter ran out of memory on one record'
 

@@ -13,34 +13,36 @@ import { createRequestDecoding, openSource, type WorkerContext } from './worker-
 type OpenRequest = ParsedOf<'records.open'>
 
 /** Handlers for pages of records and single records. They must not write, because the main process retries them if the worker crashes. */
-export const pageCalls = (context: WorkerContext) => {
+export function pageCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
   const sessions = createRecordSessions(Date.now)
   const details = createRecordDetails()
-  const opened = async (request: Pick<OpenRequest, 'connection' | 'topic' | 'inBackground'>) => {
+  const openTopic = async (request: Pick<OpenRequest, 'connection' | 'topic' | 'inBackground'>) => {
     const { client, schemas, files } = await openSource(sources, request)
     /** Adds the file names and positions of damaged records. */
-    const located = <T extends Parameters<typeof withDamagedFiles>[0][number]>(items: readonly T[]) =>
+    const withFileLocations = <T extends Parameters<typeof withDamagedFiles>[0][number]>(items: readonly T[]) =>
       withDamagedFiles(items, damagedFileLocator(client, request.topic, files))
-    return { client, schemas: request.inBackground === true ? withoutSample(schemas) : schemas, located }
+    return { client, schemas: request.inBackground === true ? withoutSample(schemas) : schemas, withFileLocations }
   }
-  const open = async (request: OpenRequest, calling: CallContext, name?: string): Promise<RecordSession> => {
-    const { client, schemas } = await opened(request)
-    return await sessions.open(client, request, createRequestDecoding(context, request, schemas), calling, name)
+  const openSession = async (request: OpenRequest, callContext: CallContext, name?: string): Promise<RecordSession> => {
+    const { client, schemas } = await openTopic(request)
+    return await sessions.open(client, request, createRequestDecoding(context, request, schemas), callContext, name)
   }
   /** Sessions of a previous worker that are being reopened. */
   const reopening = new Map<string, Promise<unknown>>()
-  const page = async (pageRequest: ParsedOf<'records.page'>, calling: CallContext): Promise<RecordPage> => {
+  const page = async (pageRequest: ParsedOf<'records.page'>, callContext: CallContext): Promise<RecordPage> => {
     const { session } = pageRequest
     const request = context.memory.get(session) as OpenRequest | undefined
     if (request === undefined) throw notFound('this view has expired: open the topic again')
     if (!sessions.has(session)) {
-      const again = reopening.get(session) ?? open(request, calling, session).finally(() => reopening.delete(session))
-      reopening.set(session, again)
-      await again
+      const reopened =
+        reopening.get(session) ?? openSession(request, callContext, session).finally(() => reopening.delete(session))
+      reopening.set(session, reopened)
+      await reopened
     }
-    const found = await sessions.page(pageRequest, calling.signal)
-    return { ...found, rows: (await opened(request)).located(found.rows) }
+    const found = await sessions.page(pageRequest, callContext.signal)
+    const { withFileLocations } = await openTopic(request)
+    return { ...found, rows: withFileLocations(found.rows) }
   }
   const withPartDecoder = (request: ParsedOf<'records.text' | 'records.field'>) => ({
     ...request,
@@ -48,15 +50,15 @@ export const pageCalls = (context: WorkerContext) => {
     valueDecoder: request.decoder,
   })
   return {
-    async 'records.open'(request, calling) {
+    async 'records.open'(request, callContext) {
       const { formats } = await sources.open(request.connection)
       formats.forget(request.topic)
-      const session = await open(request, calling)
+      const session = await openSession(request, callContext)
       context.memory.set(session.session, pinRequest(request, session))
       if (request.firstRows === null) return session
       const { anchor: from, firstDirection: direction } = session
       const first = pageOfRecords.parse({ session: session.session, from, direction, count: request.firstRows })
-      const firstPage = await page(first, calling).catch(() => undefined)
+      const firstPage = await page(first, callContext).catch(() => undefined)
       return firstPage === undefined ? session : { ...session, firstPage }
     },
     'records.page': page,
@@ -66,25 +68,25 @@ export const pageCalls = (context: WorkerContext) => {
       return await Promise.resolve(null)
     },
     async 'records.detail'(request, { signal }) {
-      const { client, schemas, located } = await opened(request)
+      const { client, schemas, withFileLocations } = await openTopic(request)
       const detail = await details.detail(client, request, createRequestDecoding(context, request, schemas), signal)
-      return located([detail])[0] ?? detail
+      return withFileLocations([detail])[0] ?? detail
     },
     async 'records.bytes'(request, { signal }) {
-      return await details.bytes((await opened(request)).client, request, signal)
+      return await details.bytes((await openTopic(request)).client, request, signal)
     },
     async 'records.text'(request, { signal }) {
-      const { client, schemas } = await opened(request)
+      const { client, schemas } = await openTopic(request)
       return await details.text(client, request, createRequestDecoding(context, withPartDecoder(request), schemas), signal)
     },
     async 'records.field'(request, { signal }) {
-      const { client, schemas } = await opened(request)
+      const { client, schemas } = await openTopic(request)
       return await details.field(client, request, createRequestDecoding(context, withPartDecoder(request), schemas), signal)
     },
-  } satisfies Partial<Handlers>
+  }
 }
 
-/** Automatic reads have a budget, and don't show which records are poison. */
+/** Background reads do not sample the topic's usual format: they have a download budget, and never mark records as poison. */
 function withoutSample(schemas: SchemaSources): SchemaSources {
   const { topicFormat } = schemas
   return { ...schemas, topicFormat: topicFormat && (topic => ({ ...topicFormat(topic), usual: new UsualFormatCache() })) }

@@ -20,22 +20,22 @@ import { autoDecoders, createRequestDecoding, openSource, type SourceRequest, ty
 /** Enough records to see which schema producers are currently using. */
 const recordsForSubject = 20
 
-const outlineOf = (type: SchemaType, text: string): SchemaOutline => ({ text, fields: schemaFields(type, text) })
+const toOutline = (type: SchemaType, text: string): SchemaOutline => ({ text, fields: schemaFields(type, text) })
 
 /** Handlers for records and their schemas. They must not write, because the main process retries them if the worker crashes. */
-export const schemaCalls = (context: WorkerContext) => {
+export function schemaCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
-  const registryOf = (connection: string) => {
+  const requireRegistry = (connection: string) => {
     const { registry } = sources.get(connection)
     if (registry === null) throw badInput('the connection has no schema registry', 'Add one in the connection settings.')
     return registry
   }
-  const checkSources = async (request: SourceRequest): Promise<CheckSources> => {
+  const openCheckSources = async (request: SourceRequest): Promise<CheckSources> => {
     const { client, schemas } = await openSource(sources, request)
-    const address = registryOf(request.connection)
+    const address = requireRegistry(request.connection)
     return { client, schemas: schemas.schemas ?? registrySchemas(address), registry: registryClient(address) }
   }
-  const newestTexts = async (request: ParsedOf<'records.inferSchemas'> & SourceRequest, signal: AbortSignal) => {
+  const readNewestTexts = async (request: ParsedOf<'records.inferSchemas'> & SourceRequest, signal: AbortSignal) => {
     const { topic, part, records } = request
     const { client, schemas } = await openSource(sources, request)
     const newest = await sampleNewestRecords(client, topic, { count: records, signal })
@@ -53,13 +53,13 @@ export const schemaCalls = (context: WorkerContext) => {
       })
     },
     'records.inferSchemas': async (request, { signal }) =>
-      inferSchemas(await newestTexts(request, signal), request.topic) ?? null,
+      inferSchemas(await readNewestTexts(request, signal), request.topic) ?? null,
     'records.usualTypes': async (request, { signal }) =>
-      usualTypes(await newestTexts({ ...request, inBackground: true }, signal)),
-    'records.sample': async request => await createSubjectSample(registryOf(request.connection), request, Date.now()),
+      usualTypes(await readNewestTexts({ ...request, inBackground: true }, signal)),
+    'records.sample': async request => await createSubjectSample(requireRegistry(request.connection), request, Date.now()),
     async 'records.previewGenerated'({ connection, topic, count, ...part }) {
       const request = { topic, key: null, value: null, headers: [], [part.name]: part.typed }
-      const encoders = await loadRequestEncoders(request, { local: undefined, registry: registryOf(connection) })
+      const encoders = await loadRequestEncoders(request, { local: undefined, registry: requireRegistry(connection) })
       return previewGenerated(part, encoders, count, Date.now())
     },
     // The schema checks are loaded on first use.
@@ -70,16 +70,16 @@ export const schemaCalls = (context: WorkerContext) => {
         autoDecoders(request.topic),
         (await sources.open(request.connection)).schemas,
       )
-      return await checkRecords({ ...(await checkSources(request)), decoding }, request, signal)
+      return await checkRecords({ ...(await openCheckSources(request)), decoding }, request, signal)
     },
     async 'registry.outlines'({ connection, subject, versions }, { signal }) {
-      const client = registryClient(registryOf(connection))
+      const client = registryClient(requireRegistry(connection))
       const read = (version: number) => orFailure(`read ${subject}`, () => schemaVersion(client, { subject, version }, signal))
       const found = await Promise.all(versions.map(read))
-      return found.map(it => ({ ...it, ...outlineOf(it.type, formatSchema(it.type, it.schema)) }))
+      return found.map(it => ({ ...it, ...toOutline(it.type, formatSchema(it.type, it.schema)) }))
     },
     'registry.outline': async ({ type, schema, isFormatted }) =>
-      outlineOf(type, isFormatted ? formatSchema(type, schema) : schema),
+      toOutline(type, isFormatted ? formatSchema(type, schema) : schema),
     async 'registry.addField'({ type, schema, field }) {
       try {
         return withOptionalField(type, schema, field)
@@ -89,7 +89,7 @@ export const schemaCalls = (context: WorkerContext) => {
     },
     async 'registry.uses'(request, { signal }) {
       const { findSchemaUses } = await import('../../records/schema-check/schema-uses.ts')
-      return await findSchemaUses(await checkSources(request), request, signal)
+      return await findSchemaUses(await openCheckSources(request), request, signal)
     },
-  } satisfies Partial<Handlers>
+  }
 }

@@ -64,18 +64,18 @@ export function serveWorker(parent: ParentPort): void {
   }
   // The main process has already checked the caller's transport and the permission to write.
   const dispatcher = createDispatcher({ transport: 'ui', loadHandlers: () => handlers })
-  const ports = new Map<string, WorkerPort>()
-  const portOf = (name: string): WorkerPort => {
+  const ports = new Map<string, CallerPort>()
+  const getPort = (name: string): CallerPort => {
     const known = ports.get(name)
     if (known !== undefined) return known
-    const port = newPort(name, send, () => ports.delete(name))
+    const port = createCallerPort(name, send, () => ports.delete(name))
     ports.set(name, port)
     servePort(port, { dispatcher, appVersion: '', toFailure: withDetails, report: () => undefined })
     return port
   }
   parent.onMessage(raw => {
     const message = raw as ToWorker
-    if (message.kind === 'port') portOf(message.port).take(message.message)
+    if (message.kind === 'port') getPort(message.port).take(message.message)
     else if (message.kind === 'closed') ports.get(message.port)?.close()
     else if (message.kind === 'ping') send({ kind: 'pong' })
     else if (message.kind === 'guard') run = message
@@ -118,11 +118,13 @@ function withDetails(error: unknown): Failure {
   return { ...failure, message: error instanceof Error ? (error.stack ?? error.message) : String(error) }
 }
 
-interface WorkerPort extends Port<unknown, ToWindow> {
+/** The worker's end of one caller's port. All ports share the channel to the main process. */
+interface CallerPort extends Port<unknown, ToWindow> {
+  /** Passes a message from the caller to the port's listener. */
   take(message: ToMain): void
 }
 
-function newPort(name: string, send: (message: FromWorker) => void, closed: () => void): WorkerPort {
+function createCallerPort(name: string, send: (message: FromWorker) => void, closed: () => void): CallerPort {
   const onClosed = new Set<() => void>([closed])
   let take: (message: unknown) => void = () => undefined
   return {

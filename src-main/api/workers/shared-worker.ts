@@ -10,7 +10,7 @@ import { loadScaledLimits, WorkerLost, type WatchLimits } from './worker-watch.t
 import type { CancelTimer, Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { repeatEvery } from '../../base/scheduling/time.ts'
 
-/** While a list of records is open, its reader may scroll on at any moment, so the worker is kept for this many idle periods. */
+/** While a list of records is open, the user may scroll on at any moment, so the worker is kept for this many idle periods. */
 const idlePeriodsWithSessions = 5
 /** How many workers one call may crash before it fails, if no single value caused the crashes. */
 const lossesMax = 2
@@ -60,7 +60,7 @@ export function sharedWorker({
       if (current?.link === link) current = undefined
       hasLost = true
       void end()
-      return new Lost(error, crashing.learn(guard))
+      return new SharedWorkerLost(error, crashing.learn(guard))
     }
     const link: WorkerLink = workerLink(worker, { timers, guard, sourceOf, pinOf, onThrottle, named, memory, limits, lost })
     return { link, end: () => void end().then(() => crashing.discard(guard)) }
@@ -87,7 +87,7 @@ export function sharedWorker({
         try {
           return await callOnce(name, input, context)
         } catch (error) {
-          if (!(error instanceof Lost)) throw error
+          if (!(error instanceof SharedWorkerLost)) throw error
           if (!error.hasLearned) losses += 1
           if (losses >= lossesMax) throw refused(`reading these records took too much time or memory: ${error.message}`)
         }
@@ -119,7 +119,7 @@ function createIdleTimer(timers: Timers, onPeriod: (idlePeriods: number) => void
 }
 
 /** `hasLearned` is true if the value that caused the crash is now known, and will not be decoded again. */
-class Lost extends WorkerLost {
+class SharedWorkerLost extends WorkerLost {
   readonly hasLearned: boolean
 
   constructor({ message, isStuck }: WorkerLost, hasLearned: boolean) {

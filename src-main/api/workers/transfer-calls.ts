@@ -33,7 +33,7 @@ import type { OpenSource } from './sources.ts'
 import { autoDecoders, createRequestDecoding, newSeed, scanClientId, openSource, type WorkerContext } from './worker-context.ts'
 
 /** Handlers that write records or files. The main process checks whether that is allowed, and passes absolute paths. */
-export const transferWorkerCalls = (context: WorkerContext) => {
+export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
   const runs = createProduceRuns({ nowMs: Date.now, pathOf: path => path })
   const openCheck = ({ connection, topic }: { readonly connection: string; readonly topic: string }, source: OpenSource) =>
@@ -82,23 +82,23 @@ export const transferWorkerCalls = (context: WorkerContext) => {
         const about = { client: source.client, request, path: request.path, timeZone, check: await openCheck(request, source) }
         yield* emitted(signal, (emit, runSignal) => importRecords({ ...about, signal: runSignal, emit }), newest)
       }),
-  } satisfies Partial<Handlers>
+  }
 }
 
 /** Handlers for copying records. The main process checks whether the target is writable. */
-export function copyWorkerCalls(context: WorkerContext) {
+export function copyWorkerCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
   const stops = new Map<string | undefined, AbortController>()
   /** Runs `work` with dedicated clients for both connections. */
   const withBothClients = <Item>(
     request: ParsedOf<'transfer.copy'>,
-    work: (copying: (signal: AbortSignal, isPreview?: boolean) => Promise<CopyContext>) => AsyncIterable<Item>,
+    work: (openCopy: (signal: AbortSignal, isPreview?: boolean) => Promise<CopyContext>) => AsyncIterable<Item>,
   ) => {
-    const sideOf = (source: OpenSource, connection: string) => describeWriteSide(context, connection, source)
+    const describeSide = (source: OpenSource, connection: string) => describeWriteSide(context, connection, source)
     return sources.run(request.connection, scanClientId, source =>
       sources.run(request.to.connection, scanClientId, target => {
         const decoding = createRequestDecoding(context, request, source.schemas)
-        const sides = { source: sideOf(source, request.connection), target: sideOf(target, request.to.connection) }
+        const sides = { source: describeSide(source, request.connection), target: describeSide(target, request.to.connection) }
         const secret = () => loadSourceSecret(context, request.connection)
         return work((signal, isPreview = false) =>
           withMasking({ ...sides, request, decoding, signal }, source.schemas, { secret, isPreview }),
@@ -108,8 +108,8 @@ export function copyWorkerCalls(context: WorkerContext) {
   }
   return {
     async 'transfer.previewCopy'(request, { signal }) {
-      const previews = withBothClients({ ...request, ratePerSecond: null }, async function* (copying) {
-        yield await previewCopy(await copying(signal, true))
+      const previews = withBothClients({ ...request, ratePerSecond: null }, async function* (openCopy) {
+        yield await previewCopy(await openCopy(signal, true))
       })
       for await (const preview of previews) return preview
       throw new Error('the preview ended without a response')
@@ -118,10 +118,10 @@ export function copyWorkerCalls(context: WorkerContext) {
       const stop = new AbortController()
       stops.set(request.run, stop)
       try {
-        yield* withBothClients(request, copying =>
+        yield* withBothClients(request, openCopy =>
           emitted<CopyProgress>(
             signal,
-            async (emit, runSignal) => await copyRecords(await copying(withAnyListeners(runSignal, stop.signal)), { emit }),
+            async (emit, runSignal) => await copyRecords(await openCopy(combineSignals(runSignal, stop.signal)), { emit }),
             newest,
           ),
         )
@@ -133,87 +133,95 @@ export function copyWorkerCalls(context: WorkerContext) {
       stops.get(run)?.abort()
       return await Promise.resolve(null)
     },
-  } satisfies Partial<Handlers>
+  }
 }
 
-/** Each request to a broker adds a listener, which Node would report as a leak. */
-function withAnyListeners(...signals: AbortSignal[]): AbortSignal {
+/** The combined signal has no limit on listeners, because each request to a broker adds one, which Node would report as a leak. */
+function combineSignals(...signals: AbortSignal[]): AbortSignal {
   const any = AbortSignal.any(signals)
   setMaxListeners(0, any)
   return any
 }
 
 /** Handlers that read slices. The main process passes absolute paths, and imports the staged files. */
-export const sliceCalls = (context: WorkerContext) => {
+export function sliceCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
-  const sourceOf = (connection: string, { client }: OpenSource): SliceSource => {
+  const toSliceSource = (connection: string, { client }: OpenSource): SliceSource => {
     const { name, registry, directory } = sources.get(connection)
     // The full path of a directory would reveal details of this computer to the recipient of the bundle.
     return { name: isAbsolute(name) ? basename(name) : name, client, registry, directory }
   }
   return {
     'slices.preview': async (request, { signal }) =>
-      await previewSlice(toSliceSelection(request), sourceOf(request.connection, await sources.open(request.connection)), signal),
+      await previewSlice(
+        toSliceSelection(request),
+        toSliceSource(request.connection, await sources.open(request.connection)),
+        signal,
+      ),
     'slices.take': (request, { signal }) =>
       sources.run(request.connection, 'brokerbench-slice', opened => {
         const { target, masking, stagingFolder = '' } = request
         const files = target.kind === 'bundle' ? target : { stagingFolder }
-        const shown = (topic: string) => createRequestDecoding(context, autoDecoders(topic), opened.schemas)
+        const createDecoding = (topic: string) => createRequestDecoding(context, autoDecoders(topic), opened.schemas)
         const take = async (emit: (progress: SliceProgress) => void, runSignal: AbortSignal) => {
-          const source = sourceOf(request.connection, opened)
+          const source = toSliceSource(request.connection, opened)
           const maskFor: TakeOptions['maskFor'] = async scan => {
             if (masking === null) return undefined
             const maskRequest = { masking, secret: loadSourceSecret(context, request.connection) }
             return await createSliceMask(await openMaskSource(source, runSignal, opened.schemas), maskRequest, scan)
           }
-          const options = { signal: runSignal, onProgress: emit, decodingOf: shown, maskFor }
+          const options = { signal: runSignal, onProgress: emit, decodingOf: createDecoding, maskFor }
           const { groups, bytesPerSecond } = request
           emit(await writeSlice({ ...toSliceSelection(request), groups, bytesPerSecond }, source, files, options))
         }
         return emitted(signal, take, newest)
       }),
-  } satisfies Partial<Handlers>
+  }
 }
 
 /** Handlers for dead-letter records. The shared worker serves the short calls; reading, planning and replaying get a dedicated one. */
-export const deadLetterCalls = (context: WorkerContext) => {
+export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
-  const opened = async ({ connection, topic }: { readonly connection: string; readonly topic: string }, signal: AbortSignal) => ({
+  const openReader = async (
+    { connection, topic }: { readonly connection: string; readonly topic: string },
+    signal: AbortSignal,
+  ) => ({
     client: (await sources.open(connection)).client,
     topic,
     signal,
   })
-  const journalOf = async (connection: string, reading: DeadLetterReader) =>
+  const openJournal = async (connection: string, reading: DeadLetterReader) =>
     new ReplayJournal(await journalPath(sources.get(connection).sentLetters, reading))
   return {
     'deadLetters.probe': async ({ connection, topic }, { signal }) =>
       await probeDeadLetters({ client: (await openSource(sources, { connection, inBackground: true })).client, topic, signal }),
-    'deadLetters.detail': async (request, { signal }) => await describeDeadLetter(await opened(request, signal), request.letter),
+    'deadLetters.detail': async (request, { signal }) =>
+      await describeDeadLetter(await openReader(request, signal), request.letter),
     'deadLetters.sent': async (request, { signal }) =>
-      (await journalOf(request.connection, await opened(request, signal))).entries(),
+      (await openJournal(request.connection, await openReader(request, signal))).entries(),
     'deadLetters.read': (request, { signal }) =>
       sources.run(request.connection, scanClientId, ({ client, schemas }) => {
         const decoding = createRequestDecoding(context, request, schemas)
         return emitted(signal, async (emit, runSignal) => {
           const reading = { ...request, client, signal: runSignal }
           // `deadLetters.sent` reports a journal that cannot be read.
-          const replays = (await journalOf(request.connection, reading).catch(() => undefined))?.entries() ?? []
+          const replays = (await openJournal(request.connection, reading).catch(() => undefined))?.entries() ?? []
           const firstReplayAtMs = replays.reduce((first, it) => Math.min(first, it.atMs), Number.POSITIVE_INFINITY)
           await readDeadLetters({ ...reading, decoding, emit, firstReplayAtMs })
         })
       }),
     async 'deadLetters.plan'(request, { signal }) {
-      const reading = await opened(request, signal)
+      const reading = await openReader(request, signal)
       const writeSide = describeWriteSide(context, request.connection, await sources.open(request.connection))
-      return await planReplay({ ...request, ...reading, writeSide, journal: await journalOf(request.connection, reading) })
+      return await planReplay({ ...request, ...reading, writeSide, journal: await openJournal(request.connection, reading) })
     },
     'deadLetters.send': (request, { signal }) =>
       sources.run(request.connection, scanClientId, async function* (source) {
         const { connection, topic } = request
         const { client } = source
         const writeSide = describeWriteSide(context, connection, source)
-        const sending = { ...request, client, writeSide, journal: await journalOf(connection, { client, topic, signal }) }
+        const sending = { ...request, client, writeSide, journal: await openJournal(connection, { client, topic, signal }) }
         yield* emitted(signal, (emit, runSignal) => replayDeadLetters({ ...sending, signal: runSignal, emit }), newest)
       }),
-  } satisfies Partial<Handlers>
+  }
 }

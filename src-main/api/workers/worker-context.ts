@@ -50,24 +50,24 @@ export function createRequestDecoding(
     guard(),
   )
   let checkedBytes = 0
-  const announce = ({ length }: Pick<Uint8Array, 'length'>) => {
+  const announceIfLarge = ({ length }: Pick<Uint8Array, 'length'>) => {
     if (length >= largeBytes) busy(Math.ceil((length / largeBytes) * msPerMebibyte))
   }
   return {
     ...decoding,
     whole(...args) {
-      announce(args[1])
+      announceIfLarge(args[1])
       return decoding.whole(...args)
     },
     checkFormat(...args) {
       // A page checks all its values in one step, so smaller ones add up.
       checkedBytes += args[1].length
-      announce({ length: checkedBytes })
+      announceIfLarge({ length: checkedBytes })
       if (checkedBytes >= largeBytes) checkedBytes = 0
       return decoding.checkFormat(...args)
     },
     text(...args) {
-      announce(args[1])
+      announceIfLarge(args[1])
       return decoding.text(...args)
     },
   }
@@ -130,7 +130,7 @@ function guardedDecoding(choice: DecodingChoice, guard: DecodeGuard): Decoding {
     work: () => T,
     decoder = part === 'header' ? 'auto' : choice[part],
   ): { readonly result: T } | undefined {
-    const name = valueName(`${choice.topic} ${part} ${decoder}`, bytes)
+    const name = identifyValue(`${choice.topic} ${part} ${decoder}`, bytes)
     if (known.has(name)) return undefined
     note(name)
     try {
@@ -139,7 +139,7 @@ function guardedDecoding(choice: DecodingChoice, guard: DecodeGuard): Decoding {
       note('')
     }
   }
-  function orThrow<T>(input: readonly [Part, Uint8Array, ...unknown[]], work: () => T): T {
+  function runGuardedOrThrow<T>(input: readonly [Part, Uint8Array, ...unknown[]], work: () => T): T {
     const found = runGuarded(input, work)
     if (found === undefined) throw new DecodeError(skippedReason)
     return found.result
@@ -152,20 +152,20 @@ function guardedDecoding(choice: DecodingChoice, guard: DecodeGuard): Decoding {
       runGuarded(input, () => decoding.preview(...input))?.result ?? { ...decodePreview(input[1], 'hex'), reason: skippedReason },
     whole: (...input) =>
       runGuarded(input, () => decoding.whole(...input))?.result ?? { ...decodePart(input[1], 'hex'), reason: skippedReason },
-    text: (...input) => orThrow(input, () => decoding.text(...input)),
+    text: (...input) => runGuardedOrThrow(input, () => decoding.text(...input)),
     checkFormat: (...input) => (runGuarded(input, () => decoding.checkFormat(...input)) ?? skippedCheck).result,
     classify: (...input) => runGuarded(input, () => decoding.classify(...input))?.result ?? { kind: 'other' },
-    listKeyForms: (bytes, context) => orThrow(['key', bytes], () => decoding.listKeyForms(bytes, context)),
-    spans: (...input) => orThrow(input, () => decoding.spans(...input)),
-    compact: (...input) => orThrow(input, () => decoding.compact(...input)),
+    listKeyForms: (bytes, context) => runGuardedOrThrow(['key', bytes], () => decoding.listKeyForms(bytes, context)),
+    spans: (...input) => runGuardedOrThrow(input, () => decoding.spans(...input)),
+    compact: (...input) => runGuardedOrThrow(input, () => decoding.compact(...input)),
     isBinary: (...input) => runGuarded(input, () => decoding.isBinary(...input))?.result ?? true,
     isUnreadable: (...input) => runGuarded(input, () => decoding.isUnreadable(...input))?.result ?? true,
   }
 }
 
 /** Identifies a value by its bytes and by how they are decoded, wherever it occurs. */
-const valueName = (reader: string, bytes: Uint8Array): string =>
-  `${bytes.length} ${createHash('sha256').update(reader).update(bytes).digest('hex')}`
+const identifyValue = (decodedAs: string, bytes: Uint8Array): string =>
+  `${bytes.length} ${createHash('sha256').update(decodedAs).update(bytes).digest('hex')}`
 
 /** Notes the value being decoded, or an empty line. The write is synchronous, so that it survives a crash of this process. */
 function openNoteFile(path: string): (name: string) => void {

@@ -59,16 +59,17 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
   const named = options.named ?? new Set<string>()
   const clients = new Map<string, BridgeClient>()
   const post = (message: ToWorker) => worker.post(message)
-  const open = openCalls(worker)
+  const pending = trackPendingCalls(worker)
   const receive = (port: string, message: ToWindow) => {
-    if (message.kind !== 'hello' && message.kind !== 'item') open.change(-1)
+    const endsCall = message.kind !== 'hello' && message.kind !== 'item'
+    if (endsCall) pending.change(-1)
     clients.get(port)?.receive(message)
   }
   let failure: Error | undefined
   const fail = (error: WorkerLost) => {
     failure = lost(error)
     for (const client of clients.values()) client.disconnected(failure)
-    open.giveUp()
+    pending.giveUp()
   }
   const stops = [
     worker.onMessage(raw => {
@@ -82,7 +83,7 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
       // A busy worker responds to pings, which keeps the credentials and mismatches of a long run up to date.
       else if (message.kind === 'pong' && [...named].some(it => needsUpdates(it, options))) sendSources({})
     }),
-    watchWorker(worker, fail, { timers: options.timers, limits: options.limits, isBusy: open.isBusy }),
+    watchWorker(worker, fail, { timers: options.timers, limits: options.limits, isBusy: pending.isBusy }),
   ]
   if (options.cache !== undefined) stops.push(serveCache(worker, options.cache))
   post({ kind: 'guard', guard, hasCache: options.cache !== undefined })
@@ -90,10 +91,10 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
   const sendSources = createSourceSender(options.sourceOf, named, post)
   const newClient = (port: string) =>
     bridgeClient(message => {
-      if (message.kind === 'call' || message.kind === 'open') open.change(1)
+      if (message.kind === 'call' || message.kind === 'open') pending.change(1)
       post({ kind: 'port', port, message })
     }, options.credits)
-  const clientOf = (port: string, input: unknown): BridgeClient => {
+  const prepareClient = (port: string, input: unknown): BridgeClient => {
     if (failure !== undefined) throw failure
     sendSources(input)
     const client = clients.get(port) ?? newClient(port)
@@ -101,19 +102,19 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
     return client
   }
   return {
-    port: name => portOf(input => clientOf(name, input)),
+    port: name => createPort(input => prepareClient(name, input)),
     closePort(name) {
       if (clients.delete(name)) post({ kind: 'closed', port: name })
     },
-    isBusy: open.isBusy,
-    idle: open.idle,
+    isBusy: pending.isBusy,
+    idle: pending.idle,
     leave() {
       for (const stop of stops) stop()
     },
   }
 }
 
-const portOf = (clientFor: (input: unknown) => BridgeClient): WorkerPort => ({
+const createPort = (clientFor: (input: unknown) => BridgeClient): WorkerPort => ({
   async call(name, input, signal) {
     if (signal.aborted) throw cancelled(signal)
     return await unlessAborted(clientFor(input).call(name, input as never, signal), signal)
@@ -125,7 +126,7 @@ const portOf = (clientFor: (input: unknown) => BridgeClient): WorkerPort => ({
 })
 
 /** Counts the pending calls and streams. The worker keeps the app alive only while there are any. */
-function openCalls(worker: WorkerProcess) {
+function trackPendingCalls(worker: WorkerProcess) {
   let count = 0
   let isLost = false
   let settled = () => {}
@@ -154,7 +155,7 @@ function openCalls(worker: WorkerProcess) {
 }
 
 /** The connections that a call reads from or writes to. */
-export function connectionsOf(input: unknown): string[] {
+export function listCallConnections(input: unknown): string[] {
   const { connection, to } = input as { readonly connection?: string; readonly to?: { readonly connection?: string } | null }
   return [connection, to?.connection].filter(it => it !== undefined)
 }
@@ -172,7 +173,7 @@ function createSourceSender(
     sent.set(connection, text)
   }
   return input => {
-    const used = connectionsOf(input)
+    const used = listCallConnections(input)
     for (const one of used) {
       send(one, sourceOf(one))
       named.add(one)

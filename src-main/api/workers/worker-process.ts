@@ -42,10 +42,14 @@ export const startNodeWorker: StartWorker = entryPath => {
     child.once('exit', (code, signal) => resolve(`its process ended unexpectedly (${signal ?? `exit status ${code}`})`))
     // An error without a process id means that the process could not be started. Failing to send a message is an error, too, but
     // then `exit` follows.
-    child.on('error', error => child.pid === undefined && resolve(error.message))
+    child.on('error', error => {
+      if (child.pid === undefined) resolve(error.message)
+    })
   })
   return {
-    post: message => void (child.connected && child.send(message as object)),
+    post(message) {
+      if (child.connected) child.send(message as object)
+    },
     onMessage(listener) {
       child.on('message', listener)
       return () => child.off('message', listener)
@@ -66,7 +70,9 @@ export const startNodeWorker: StartWorker = entryPath => {
 /** Calls the listener with the result of the promise, unless it has been removed. */
 export function whenGone(gone: Promise<string>, listener: (why: string) => void): () => void {
   let isListening = true
-  void gone.then(why => isListening && listener(why))
+  void gone.then(why => {
+    if (isListening) listener(why)
+  })
   return () => {
     isListening = false
   }
@@ -91,16 +97,16 @@ export interface WorkerStore {
 export function workerStore(entryPath: string, start: StartWorker, timers: Timers): WorkerStore {
   let ready: { readonly worker: WorkerProcess; readonly forget: () => void } | undefined
   let isClosed = false
-  const drop = () => {
-    const dropped = ready
+  const takeReady = () => {
+    const taken = ready
     ready = undefined
-    dropped?.forget()
-    return dropped?.worker
+    taken?.forget()
+    return taken?.worker
   }
   const keep = (worker: WorkerProcess) => {
-    const cancelTimer = timers.after(workerIdleMs, () => void drop()?.end(), inBackground)
+    const cancelTimer = timers.after(workerIdleMs, () => void takeReady()?.end(), inBackground)
     // Ignore the error: the next job starts its own worker and reports the same problem.
-    const stop = worker.onGone(() => void drop())
+    const stop = worker.onGone(() => void takeReady())
     const forget = () => {
       cancelTimer()
       stop()
@@ -111,7 +117,7 @@ export function workerStore(entryPath: string, start: StartWorker, timers: Timer
   return {
     timers,
     take() {
-      const worker = drop() ?? start(entryPath)
+      const worker = takeReady() ?? start(entryPath)
       worker.hold(true)
       return worker
     },
@@ -120,11 +126,11 @@ export function workerStore(entryPath: string, start: StartWorker, timers: Timer
       else keep(worker)
     },
     prepare() {
-      if (!isClosed) keep(drop() ?? start(entryPath))
+      if (!isClosed) keep(takeReady() ?? start(entryPath))
     },
     close() {
       isClosed = true
-      void drop()?.end()
+      void takeReady()?.end()
     },
   }
 }

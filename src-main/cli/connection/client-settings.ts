@@ -144,7 +144,7 @@ interface PlainSettings {
 /** Like `settingsOf`, but returns plain data that can be sent to another thread. */
 export async function plainSettingsOf(choice: SettingsChoice, io: CommandIo): Promise<PlainSettings> {
   const saved = choice.saved === undefined ? undefined : savedConnection(choice.saved, io)
-  const read = await readProperties(choice, io)
+  const read = await readCommandConfig(choice, io)
   const given: ConnectionSecurity = {
     ...noSecurity,
     // A saved connection without AWS settings has always meant a profile.
@@ -166,7 +166,7 @@ export async function plainSettingsOf(choice: SettingsChoice, io: CommandIo): Pr
 }
 
 /** Reads the properties file, followed by the single properties. Undefined if there are no settings. */
-export async function readProperties(
+export async function readCommandConfig(
   { configFile, properties }: Pick<ConnectionChoice, 'configFile' | 'properties'>,
   io: CommandIo,
 ): Promise<PastedConnection | undefined> {

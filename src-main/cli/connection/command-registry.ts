@@ -83,13 +83,15 @@ async function findSavedRegistry(name: string | undefined, io: CommandIo): Promi
 
 /** The credentials in a properties file go only to the registry that the file itself names. */
 async function readLogin(address: HttpAddress, configFile: string, io: CommandIo): Promise<Partial<HttpAddress>> {
-  const { readProperties, warnOnce } = await import('./client-settings.ts')
-  const read = await readProperties({ configFile, properties: {} }, io)
-  const { registryPassword: password = null, registryToken: token, registryClientSecret: clientSecret } = read?.secrets ?? {}
-  if (read === undefined || (password ?? token ?? clientSecret) === undefined) return {}
-  const { url = '', username = null, oauth, ...ids } = read.registry
-  if (serviceUrls(address.url).every(it => serviceUrls(url).includes(it)))
-    return { ...ids, username, password, token, oauth, clientSecret }
+  const { readCommandConfig, warnOnce } = await import('./client-settings.ts')
+  const settings = await readCommandConfig({ configFile, properties: {} }, io)
+  if (settings === undefined) return {}
+  const { registryPassword: password = null, registryToken: token, registryClientSecret: clientSecret } = settings.secrets
+  const hasSecret = (password ?? token ?? clientSecret) !== undefined
+  if (!hasSecret) return {}
+  const { url = '', username = null, oauth, ...ids } = settings.registry
+  const isNamedByFile = serviceUrls(address.url).every(it => serviceUrls(url).includes(it))
+  if (isNamedByFile) return { ...ids, username, password, token, oauth, clientSecret }
   warnOnce(
     `${configFile}: its registry credentials are not sent to ${address.url}, because schema.registry.url does not name it.`,
     io,

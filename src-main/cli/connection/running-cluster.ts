@@ -6,7 +6,7 @@ import { describeLogDirectories } from '../../../broker-core/client/admin/log-di
 import { parseBootstrap } from '../../../broker-core/client/client-options.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { lockFile } from '../../../broker-core/kafka/env/node/disk/disk-lock.ts'
-import { identifyDirectory } from '../../api/control/directory-identity.ts'
+import { readDirectoryIdentity } from '../../api/control/directory-identity.ts'
 import { loopback } from '../../base/process/listen-on-loopback.ts'
 import { messageOf } from '../../base/process/process-end.ts'
 import { temporaryClusterPrefix } from '../../settings/directories.ts'
@@ -52,10 +52,11 @@ interface LookupOptions {
   readonly transport?: ControlRequest['transport']
 }
 
+/** The parts of the error messages for a cluster on another machine, and for one that Brokerbench did not start. */
 const purposeTexts = {
-  findings: ['findings can be read', 'its clients cannot be seen'],
-  faults: ['faults can be added', 'it cannot have faults'],
-  snapshots: ['snapshots can be used', 'it cannot have snapshots'],
+  findings: { possible: 'findings can be read', impossible: 'its clients cannot be seen' },
+  faults: { possible: 'faults can be added', impossible: 'it cannot have faults' },
+  snapshots: { possible: 'snapshots can be used', impossible: 'it cannot have snapshots' },
 } as const
 
 type Context = Pick<CommandContext<Options>, 'given' | 'io' | 'connect'>
@@ -103,7 +104,8 @@ function readRunningFile(folder: string, advice?: string): RunningFile {
   try {
     return runningFile.parse(JSON.parse(readFileSync(runningFileOf(folder), 'utf8')))
   } catch (error) {
-    if (!['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw notRunning(folder, advice)
+    const isDenied = ['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')
+    if (!isDenied) throw notRunning(folder, advice)
     throw new CommandFailure(`the cluster in ${folder} belongs to another user, and only its owner may use it without an address`)
   }
 }
@@ -111,20 +113,26 @@ function readRunningFile(folder: string, advice?: string): RunningFile {
 /** Tries the usual directories first, which needs neither credentials nor a running broker. Otherwise, a broker reports its log directory. */
 async function findFolderByAddress({ given, io, connect: newClient }: Context, options: LookupOptions): Promise<string> {
   let { client } = options
-  const [isPossible, isNot] = purposeTexts[options.purpose ?? 'findings']
-  const connected = async () => (client ??= await newClient())
+  const { possible, impossible } = purposeTexts[options.purpose ?? 'findings']
+  const getClient = async () => {
+    client ??= await newClient()
+    return client
+  }
   const written = given['bootstrap-server']
-  const addresses = written === undefined ? (await connected()).settings.bootstrap : parseAddresses(written)
+  const addresses = written === undefined ? (await getClient()).settings.bootstrap : parseAddresses(written)
   const named = addresses.map(({ host, port }) => `${host}:${port}`).join(',')
   if (!addresses.every(({ host }) => /^(localhost|127\.0\.0\.1|::1)$/i.test(host)))
-    throw new CommandFailure(`${isPossible} only where the cluster runs: write localhost there, in place of ${named}`)
-  const hasPort = (folder: string) =>
-    attempt(() => addresses.some(it => readRunningFile(folder).brokerPorts.includes(it.port))) === true
-  for (const folder of usualFolders(io).filter(hasPort)) if (await isResponding(folder)) return folder
-  const folder = await fetchBrokerFolder(await connected())
+    throw new CommandFailure(`${possible} only where the cluster runs: write localhost there, in place of ${named}`)
+  const hasPort = (folder: string) => {
+    const brokerPorts = undefinedOnError(() => readRunningFile(folder).brokerPorts) ?? []
+    return addresses.some(({ port }) => brokerPorts.includes(port))
+  }
+  for (const folder of listUsualFolders(io).filter(hasPort)) if (await isResponding(folder)) return folder
+  const folder = await fetchBrokerFolder(await getClient())
   if (folder !== undefined && hasPort(folder)) return folder
+  const proxyAdvice = options.purpose === 'snapshots' ? '' : '; if not, put brokerbench proxy in front of it'
   throw new CommandFailure(
-    `${named} is not a cluster that you started with the app, brokerbench serve or startCluster, so ${isNot}. If it is, name its directory with --data${options.purpose === 'snapshots' ? '' : '; if not, put brokerbench proxy in front of it'}`,
+    `${named} is not a cluster that you started with the app, brokerbench serve or startCluster, so ${impossible}. If it is, name its directory with --data${proxyAdvice}`,
   )
 }
 
@@ -137,9 +145,10 @@ function parseAddresses(written: string) {
 }
 
 /** Any user can create a temporary directory that claims a port, so only this user's directories count. */
-function usualFolders(io: CommandIo): string[] {
-  const names = attempt(() => readdirSync(tmpdir()))?.filter(name => name.startsWith(temporaryClusterPrefix)) ?? []
-  const isOwn = (folder: string) => process.getuid === undefined || attempt(() => statSync(folder).uid) === process.getuid()
+function listUsualFolders(io: CommandIo): string[] {
+  const names = undefinedOnError(() => readdirSync(tmpdir()))?.filter(name => name.startsWith(temporaryClusterPrefix)) ?? []
+  const isOwn = (folder: string) =>
+    process.getuid === undefined || undefinedOnError(() => statSync(folder).uid) === process.getuid()
   return [defaultFolder(io), ...names.map(name => join(tmpdir(), name)).filter(isOwn)]
 }
 
@@ -170,13 +179,13 @@ interface Endpoint {
 
 async function send({ folder, file, advice }: Endpoint, message: object, options: RequestOptions): Promise<unknown> {
   const { timeoutMs = 30_000, signal = AbortSignal.timeout(timeoutMs), onItem } = options
-  const directory = identifyDirectory(folder)
+  const directory = readDirectoryIdentity(folder)
   const checksDirectory = (file.protocolVersion ?? 1) >= directoryCheckVersion
   if (directory === undefined || (!checksDirectory && isUnlocked(folder))) throw notRunning(folder, advice)
   const socket = connect({ host: loopback, port: file.port, signal })
   socket.write(`${JSON.stringify({ token: file.token, directory, ...message })}\n`)
   for await (const line of readLines(socket)) {
-    const response = attempt(() => JSON.parse(line) as ControlResponse | null)
+    const response = undefinedOnError(() => JSON.parse(line) as ControlResponse | null)
     if (response?.proof !== file.proof) break
     if (response.servedDirectory !== undefined)
       throw notRunning(`${folder} (its running.json is from the one in ${response.servedDirectory})`, advice)
@@ -189,9 +198,9 @@ async function send({ folder, file, advice }: Endpoint, message: object, options
   throw notRunning(folder, advice)
 }
 
-/** An older server cannot confirm its directory. But it holds the lock there, and nobody holds the lock of a copy. */
+/** Detects a copied data directory for servers that are too old to check it: a running server holds the lock only of its own. */
 function isUnlocked(folder: string): boolean {
-  const lock = attempt(() => lockFile(join(folder, '.lock')))
+  const lock = undefinedOnError(() => lockFile(join(folder, '.lock')))
   lock?.release()
   return lock !== undefined
 }
@@ -211,7 +220,7 @@ async function* readLines(socket: Socket): AsyncGenerator<string, void> {
   }
 }
 
-function attempt<T>(action: () => T): T | undefined {
+function undefinedOnError<T>(action: () => T): T | undefined {
   try {
     return action()
   } catch {

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ComparisonHint } from '../../contract/views/comparison.ts'
 import { readComparison } from '../own/records/compare.ts'
 import { parseSelection } from '../own/records/selection-options.ts'
@@ -27,10 +28,14 @@ export const compareTopicsTool = tool({
   effect: 'reads',
   async run({ topic, toTopic, link, toLink, content, settled, ...given }, context) {
     const client = context.usesRunningApp === true ? undefined : await context.client()
-    const [first, second] = [topic, toTopic].map(
-      name => client && { client, decoding: context.decoders.decoding({ topic: name, client: () => client }) },
-    )
-    const source = first && second ? { first, second } : { app: await context.running() }
+    const openTopic = (name: string, connected: KafkaClient) => ({
+      client: connected,
+      decoding: context.decoders.decoding({ topic: name, client: () => connected }),
+    })
+    const source =
+      client === undefined
+        ? { app: await context.running() }
+        : { first: openTopic(topic, client), second: openTopic(toTopic, client) }
     const to = { connection: 'local', topic: toTopic, link: toLink }
     const input = { connection: 'local', topic, to, link, comparesContent: content, isSettled: settled, ...parseSelection(given) }
     const { records, ...figures } = await readComparison(input, source, context.signal)

@@ -73,7 +73,7 @@ export function formatToolResult({ about = {}, rows, rowsAre = 'rows' }: ToolRes
   return `{${head.join('')}${JSON.stringify(rowsAre)}: [\n${texts.join(',\n')}\n]}`
 }
 
-export const truncateText = (text: string | null, charactersMax = 2_000): string | null =>
+export const truncateForResponse = (text: string | null, charactersMax = 2_000): string | null =>
   text === null || text.length <= charactersMax
     ? text
     : `${text.slice(0, charactersMax)}… (${text.length - charactersMax} more characters)`

@@ -1,13 +1,11 @@
 import { z } from 'zod'
-import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { alterGroupOffsets, committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import { CommandFailure, expectDone } from '../shell/failure.ts'
-import { planOffsets } from '../kafka/groups/groups-reset.ts'
+import { fetchGroupState, planOffsets } from '../kafka/groups/groups-reset.ts'
 import { tool, type Tool } from './mcp-tool.ts'
 import { parseResetTimestamp } from '../kafka/groups/reset-target.ts'
-import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { WriteCheck } from '../../records/produce/write-check/write-check.ts'
 
 const produce = tool({
@@ -69,13 +67,7 @@ const resetOffsets = tool({
   effect: 'replaces',
   async run({ group, topic, to, execute }, context) {
     const client = await context.client()
-    const state = await describeGroup(client, group).then(
-      it => it.state,
-      (error: unknown) => {
-        if (error instanceof KafkaClientError && error.code === 'GROUP_ID_NOT_FOUND') return 'Dead'
-        throw error
-      },
-    )
+    const state = await fetchGroupState(client, group)
     if (state !== 'Empty' && state !== 'Dead') throw new CommandFailure(`group ${group} has members (${state}): stop them first`)
     const { partitions } = await client.topic(topic)
     const topicPartitions = partitions.map(it => ({ topic, partition: it.partition }))
@@ -84,7 +76,7 @@ const resetOffsets = tool({
         ? ({ kind: to } as const)
         : ({ kind: 'time', timestampMs: parseResetTimestamp(to) } as const)
     const committed = await committedOffsets(client, group, { partitions: topicPartitions })
-    const planned = await planOffsets(client, { group, topicPartitions: topicPartitions, target, committed })
+    const planned = await planOffsets(client, { group, topicPartitions, target, committed })
     const plan = planned.map(({ partition, offset }) => {
       const before = committed.find(it => it.partition === partition)?.offset ?? -1
       return { topic, partition, before, offset }

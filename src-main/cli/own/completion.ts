@@ -34,8 +34,10 @@ export const completion = command({
   examples: ['bash > ~/.local/share/bash-completion/completions/brokerbench'],
   async run(context) {
     const [shell = '', ...words] = context.words
-    if (shell === 'candidates')
-      return context.io.write((await candidates(joinedAddresses(words), context)).map(it => `${it}\n`).join(''))
+    if (shell === 'candidates') {
+      const candidates = await listCandidates(joinedAddresses(words), context)
+      return context.io.write(candidates.map(it => `${it}\n`).join(''))
+    }
     const script = Object.hasOwn(scripts, shell) ? scripts[shell] : undefined
     if (script === undefined) throw new UsageFailure(`name a shell: ${Object.keys(scripts).join(', ')}`)
     await context.io.write(script)
@@ -44,16 +46,17 @@ export const completion = command({
 
 /** Bash splits `localhost:9092` into three words. This joins them again. */
 export function joinedAddresses(words: readonly string[]): readonly string[] {
+  const isSeparator = (word: string | undefined) => word === ':' || word === '='
   const joined: string[] = []
   for (const [index, word] of words.entries()) {
-    const isRest = joined.length > 0 && (word === ':' || word === '=' || words[index - 1] === ':' || words[index - 1] === '=')
-    if (isRest) joined.push(`${joined.pop()}${word}`)
+    const continuesPrevious = joined.length > 0 && (isSeparator(word) || isSeparator(words[index - 1]))
+    if (continuesPrevious) joined.push(`${joined.pop()}${word}`)
     else joined.push(word)
   }
   return joined
 }
 
-async function candidates(words: readonly string[], context: CommandContext<{}>): Promise<readonly string[]> {
+async function listCandidates(words: readonly string[], context: CommandContext<{}>): Promise<readonly string[]> {
   const [name = '', ...others] = words
   const prefix = words.at(-1) ?? ''
   const matching = (all: readonly string[]) => all.filter(it => it.startsWith(prefix))
@@ -64,19 +67,21 @@ async function candidates(words: readonly string[], context: CommandContext<{}>)
   const { flags, actions = {} } = description
   const before = others.at(-2)
   const isAboutCluster = (before === '--topic' || before === '--group') && Object.hasOwn(flags, 'bootstrap-server')
-  if (isAboutCluster) return matching(await namesOf(before, words, context))
+  if (isAboutCluster) return matching(await fetchNames(before, words, context))
   return matching([...Object.keys(actions), ...Object.keys(flags).map(option => `--${option}`)])
 }
 
 /** Names of topics or groups in the cluster that the command line refers to. */
-async function namesOf(option: string, words: readonly string[], { connect }: CommandContext<{}>): Promise<readonly string[]> {
-  const valueOf = (...names: readonly string[]) => words[words.findIndex(word => names.includes(word)) + 1]
+async function fetchNames(option: string, words: readonly string[], { connect }: CommandContext<{}>): Promise<readonly string[]> {
   const has = (...names: readonly string[]) => words.some(word => names.includes(word))
+  const findValue = (...names: readonly string[]) =>
+    has(...names) ? words[words.findIndex(word => names.includes(word)) + 1] : undefined
   const mayUseApp = commandNames.ours.includes(words[0] ?? '') && !has('--bootstrap-server', '-b', '--command-config', '--data')
+  const defaultConnection = mayUseApp ? 'local' : undefined
   const client = await connect({
-    bootstrap: has('--bootstrap-server', '-b') ? valueOf('--bootstrap-server', '-b') : undefined,
-    saved: has('--connection', '-c') ? valueOf('--connection', '-c') : mayUseApp ? 'local' : undefined,
-    configFile: has('--command-config') ? valueOf('--command-config') : undefined,
+    bootstrap: findValue('--bootstrap-server', '-b'),
+    saved: has('--connection', '-c') ? findValue('--connection', '-c') : defaultConnection,
+    configFile: findValue('--command-config'),
     topics: option === '--topic' ? null : [],
   })
   if (option === '--topic') return [...client.cluster().topics.keys()].sort()

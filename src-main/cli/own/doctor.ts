@@ -27,8 +27,9 @@ export const doctor = command({
   usageStatus: 2,
   async run(context) {
     const { given, io, rest } = context
-    const failing = levels.slice(0, levels.findIndex(it => it === (given['fail-on'] ?? 'problem')) + 1)
-    if (failing.length === 0) throw new UsageFailure(`--fail-on takes problem, risk or hint, not ${given['fail-on']}`)
+    const lowestFailing = levels.findIndex(it => it === (given['fail-on'] ?? 'problem'))
+    if (lowestFailing === -1) throw new UsageFailure(`--fail-on takes problem, risk or hint, not ${given['fail-on']}`)
+    const failing = levels.slice(0, lowestFailing + 1)
     if (rest.length > 0) throw new UsageFailure(`write --bootstrap-server or --data before ${rest[0]}`)
     const isKept = parseIgnored(given.ignore)
     const cluster = await runningCluster(context)

@@ -67,22 +67,24 @@ export const faults = command({
   async run(context) {
     const { given, io } = context
     const named = Object.entries(given).filter(([name, value]) => name in faultOptions && value !== undefined && value !== false)
-    const { action, id } = parseAction(context.rest, named[0]?.[0])
+    const [firstFaultOption] = named.map(([name]) => name)
+    const { action, id } = parseAction(context.rest, firstFaultOption)
     const cluster = await runningCluster(context, { purpose: 'faults' })
     const print = (value: unknown, lines: readonly string[]) =>
       io.write((given.json ? [JSON.stringify(value)] : lines).map(line => `${withoutControls(line)}\n`).join(''))
     const connection = 'local'
     if (action === 'remove') return void (await cluster.call('faults.remove', { connection, id }))
     if (action === 'clear') return void (await cluster.call('faults.clear', { connection }))
-    const fault = Object.fromEntries(named.map(([name, value]) => [name, parseValue(name, value)]))
-    // For `url`, this proves that the cluster is still running.
-    const result = await (action === 'add'
-      ? cluster.call('faults.add', { connection, fault })
-      : cluster.call('faults.list', { connection }))
+    if (action === 'add') {
+      const fault = Object.fromEntries(named.map(([name, value]) => [name, parseValue(name, value)]))
+      const added = await cluster.call('faults.add', { connection, fault })
+      if (added.warning !== undefined) io.printError(`Warning: ${withoutControls(added.warning)}`)
+      return await print(added, [formatFault(added)])
+    }
+    // For `url`, this call only proves that the cluster is still running.
+    const listed = await cluster.call('faults.list', { connection })
     if (action === 'url') return await print(cluster.faultsUrl, [cluster.faultsUrl])
-    if ('id' in result && result.warning !== undefined) io.printError(`Warning: ${withoutControls(result.warning)}`)
-    const lines = [result].flat().map(lineOf)
-    return await print(result, lines.length === 0 ? ['No faults.'] : lines)
+    return await print(listed, listed.length === 0 ? ['No faults.'] : listed.map(formatFault))
   },
 })
 
@@ -103,7 +105,7 @@ function parseValue(name: string, value: unknown): unknown {
 
 const endings = { time: 'Expired', count: 'Count reached', removal: 'Removed' }
 
-function lineOf({ id, sentence, hits, leftMs, ended }: FaultView): string {
+function formatFault({ id, sentence, hits, leftMs, ended }: FaultView): string {
   const state = ended === null ? `${formatDuration(Math.ceil(leftMs / 1_000) * 1_000)} left` : endings[ended.by]
   return `${id}  ${sentence} ${state}${hits === null ? '' : `, ${plural(hits, 'hit')}`}.`
 }

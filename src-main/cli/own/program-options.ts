@@ -44,7 +44,10 @@ function parseSecurity(flags: ParsedFlags): ServeOptions['security'] {
   const names = flags.all('secure-name')
   const invalidName = names.find(name => !isHostName(name))
   if (invalidName !== undefined) throw invalidValue('secure-name', 'be a host name or an address', invalidName)
-  if (!listenerFlags.some(flags.has)) return flags.has('secure') || names.length > 0 ? { names } : undefined
+  const choosesListener = listenerFlags.some(flags.has)
+  const isSecured = choosesListener || flags.has('secure') || names.length > 0
+  if (!isSecured) return undefined
+  if (!choosesListener) return { names }
   const given = { protocol: flags.last('secure-protocol'), mechanism: flags.last('secure-mechanism') }
   const listener = parseListenerOptions(given, (name, requirement, value) => invalidValue(`secure-${name}`, requirement, value))
   return { names, listener }
@@ -144,18 +147,23 @@ export function parseScenarioOptions(args: readonly string[]) {
   return { action, file, command, restarts: flags.has('restart'), startTimeoutMs, ...outputs, ...parseApplicationOptions(flags) }
 }
 
+const applicationTopicName = /^(?!_|\.{1,2}$)[\w.-]{1,249}$/
+
 /** The options that adapt a scenario to the user's application. */
 function parseApplicationOptions({ last }: ParsedFlags) {
-  const guarantee = guarantees.find(it => it === last('guarantee'))
-  if (guarantee === undefined && last('guarantee') !== undefined)
-    throw invalidValue('guarantee', `be ${guarantees.join(' or ')}`, last('guarantee') ?? '')
+  const guaranteeText = last('guarantee')
+  const guarantee = guarantees.find(it => it === guaranteeText)
+  if (guarantee === undefined && guaranteeText !== undefined)
+    throw invalidValue('guarantee', `be ${guarantees.join(' or ')}`, guaranteeText)
   const linkText = last('link')
   const link = linkText === undefined ? undefined : parseLink(linkText)
   if (link === undefined && linkText !== undefined) throw invalidValue('link', `be ${linkSyntax}`, linkText)
   const names = { input: last('input'), output: last('output'), group: last('group') }
-  for (const option of ['input', 'output'] as const)
-    if (!/^(?!_|\.{1,2}$)[\w.-]{1,249}$/.test(names[option] ?? 'topic'))
-      throw invalidValue(option, 'be a topic name that does not start with an underscore', names[option] ?? '')
+  for (const option of ['input', 'output'] as const) {
+    const topic = names[option]
+    if (topic !== undefined && !applicationTopicName.test(topic))
+      throw invalidValue(option, 'be a topic name that does not start with an underscore', topic)
+  }
   if ((names.input ?? 'orders') === (names.output ?? 'payments'))
     throw new UsageFailure('--input and --output must be different topics')
   const input = { recordsFile: last('records'), subject: last('schema'), registryUrl: last('registry') }

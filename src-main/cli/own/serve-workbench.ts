@@ -44,21 +44,22 @@ export async function serveWorkbench(
   limitHeapGrowthWhenLarge()
   try {
     const requested = parse()
-    const place = requested.bundle === undefined ? undefined : await placerOf(requested.bundle)
-    if (requested.isEphemeral || (place !== undefined && requested.dataDirectory === undefined)) temporary = temporaryData()
+    const importBundle = requested.bundle === undefined ? undefined : await prepareImport(requested.bundle)
+    const isBundleWithoutDirectory = importBundle !== undefined && requested.dataDirectory === undefined
+    if (requested.isEphemeral || isBundleWithoutDirectory) temporary = temporaryData()
     if (requested.isEphemeral) watchParent(() => ending.end(0), process.stdin)
     const options = temporary === undefined ? requested : withTemporary(requested, temporary.folder)
     const runtime = `Node ${process.versions.node}`
     const version = versionOf(mainFolder)
     const program = { door: 'browser', version, runtime, mainFolder, secrets: sessionSecrets(), threads } as const
-    app = await openApp({ ...options, ...program, registryPorts: await registryPortsOf(options) })
+    app = await openApp({ ...options, ...program, registryPorts: await listRegistryPorts(options) })
     const opening = options.ui ? openWebServer(options.uiPort, mainFolder, app) : undefined
     // The server and the cluster start concurrently. If one fails, both are stopped.
     const starting = app.startCluster()
     starting.catch(() => undefined)
     server = await opening
     await starting
-    await place?.(app)
+    await importBundle?.(app)
     process.stdout.write(formatReady({ app, server, dataDirectory: options.dataDirectory }, options.readyJson))
     if (temporary !== undefined) void removeOrphanedData()
     if (options.ui) await app.api.startMonitoring()
@@ -75,7 +76,9 @@ function waitForFailure({ view }: ClusterHost): Promise<string> {
   return new Promise(resolve => {
     const report = () => resolve(`the cluster has stopped: ${view.value.failure}`)
     // Only the brokers keep this process alive, so it would end with status 0.
-    process.once('beforeExit', () => view.value.failure !== null && report())
+    process.once('beforeExit', () => {
+      if (view.value.failure !== null) report()
+    })
     void (async () => {
       for await (const { brokers } of view.read(new AbortController().signal)) if (hasFailedForGood(brokers)) return report()
     })()
@@ -95,7 +98,7 @@ const withTemporary = (options: ServedWorkbenchOptions, dataDirectory: string): 
 })
 
 /** Validates the bundle now, and returns a function that imports it once the cluster is running. */
-async function placerOf(path: string): Promise<(app: RunningApp) => Promise<void>> {
+async function prepareImport(path: string): Promise<(app: RunningApp) => Promise<void>> {
   const { readBundleContents, importBundle } = await import('../../app/import-bundle.ts')
   await readBundleContents(path)
   return async ({ cluster, registryUrl }) => {
@@ -103,7 +106,7 @@ async function placerOf(path: string): Promise<(app: RunningApp) => Promise<void
   }
 }
 
-async function registryPortsOf(options: ServedWorkbenchOptions): Promise<readonly number[]> {
+async function listRegistryPorts(options: ServedWorkbenchOptions): Promise<readonly number[]> {
   if (!options.hasRegistry) return []
   if (options.isEphemeral) return [0]
   const { registryPorts } = await import('../../settings/registry-ports.ts')

@@ -81,10 +81,10 @@ export async function runAction<O extends Options>(
 ): Promise<number | void> {
   const [name = '', ...others] = context.rest
   const action = Object.hasOwn(actions, name) ? actions[name] : undefined
-  if (action === undefined || others.length > 0)
-    throw new UsageFailure(
-      `${name === '' ? 'too few arguments' : `no action ${context.rest.join(' ')}`}: choose one of ${Object.keys(actions).join(', ')}`,
-    )
+  if (action === undefined || others.length > 0) {
+    const problem = name === '' ? 'too few arguments' : `no action ${context.rest.join(' ')}`
+    throw new UsageFailure(`${problem}: choose one of ${Object.keys(actions).join(', ')}`)
+  }
   return action(context)
 }
 

@@ -3,8 +3,8 @@ import { SignJWT } from 'jose'
 import { z } from 'zod'
 import { type AssertionSettings, defaultAssertionSettings } from '../../contract/views/app.ts'
 import { decryptPemKey } from '../key-store.ts'
-import type { OauthCredentials } from './credentials.ts'
 import { readCredentialFile } from './credential-file.ts'
+import type { OauthCredentials } from './token-endpoint.ts'
 
 const isJwt = (text: string): boolean => /^[\w-]+\.[\w-]+\.[\w-]*$/.test(text)
 

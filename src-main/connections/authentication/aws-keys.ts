@@ -1,6 +1,13 @@
 import type { FromIniInit } from '@aws-sdk/credential-provider-ini'
-import type { AwsKeys } from './aws-msk.ts'
 import type { AwsCredentials } from './credentials.ts'
+
+export interface AwsKeys {
+  readonly accessKeyId: string
+  readonly secretAccessKey: string
+  readonly sessionToken?: string
+  /** When temporary keys expire, if their provider reports it. */
+  readonly expiration?: Date
+}
 
 type Environment = Readonly<Record<string, string | undefined>>
 

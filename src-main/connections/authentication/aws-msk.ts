@@ -1,15 +1,7 @@
 import { createHash, createHmac, type Hash, type Hmac } from 'node:crypto'
 import { SignatureV4 } from '@smithy/signature-v4'
 import type { AwsCredentials } from './credentials.ts'
-import { loadAwsKeys, cacheUntilExpiry, resolveRegion } from './aws-keys.ts'
-
-export interface AwsKeys {
-  readonly accessKeyId: string
-  readonly secretAccessKey: string
-  readonly sessionToken?: string
-  /** When temporary keys expire, if their provider reports it. */
-  readonly expiration?: Date
-}
+import { loadAwsKeys, cacheUntilExpiry, resolveRegion, type AwsKeys } from './aws-keys.ts'
 
 const payloadVersion = '2020_10_22'
 const expiresInSeconds = 900

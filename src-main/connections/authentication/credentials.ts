@@ -1,17 +1,11 @@
 import type { Endpoint, TlsOptions } from '../../../broker-core/kafka/env/network.ts'
 import type { PasswordCredentials, SaslCredentials } from '../../../broker-core/kafka/wire/sasl-client.ts'
-import type { AwsSettings, KerberosSettings, OauthSettings } from '../../contract/views/app.ts'
+import type { AwsSettings, KerberosSettings } from '../../contract/views/app.ts'
 import { tokenSource } from './token-source.ts'
+import type { OauthCredentials } from './token-endpoint.ts'
 
 /** How a client authenticates. Plain data, because it is also sent to worker processes. */
 export type SaslSettings = PasswordCredentials | OauthCredentials | AwsCredentials | KerberosCredentials
-
-export interface OauthCredentials extends OauthSettings {
-  readonly mechanism: 'OAUTHBEARER'
-  readonly clientId: string | null
-  readonly clientSecret: string | null
-  readonly oauthSecret?: string | null
-}
 
 export interface AwsCredentials extends AwsSettings {
   readonly mechanism: 'AWS_MSK_IAM'

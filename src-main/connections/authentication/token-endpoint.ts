@@ -3,8 +3,15 @@ import { secureContextOf } from '../../../broker-core/kafka/env/node/security/tl
 import { boundedText, describeRequestError } from '../http/http-error.ts'
 import { environmentProxy, isLoopback, type ProxyVariables } from '../http/http-targets.ts'
 import { tokenFromFile } from './credential-file.ts'
-import type { OauthCredentials } from './credentials.ts'
 import { type FreshToken, parseToken } from './token-command.ts'
+import type { OauthSettings } from '../../contract/views/app.ts'
+
+export interface OauthCredentials extends OauthSettings {
+  readonly mechanism: 'OAUTHBEARER'
+  readonly clientId: string | null
+  readonly clientSecret: string | null
+  readonly oauthSecret?: string | null
+}
 
 const timeoutMs = 10_000
 const responseBytesMax = 1024 * 1024

@@ -1,8 +1,7 @@
 import { TokenUnavailable } from '../../../broker-core/kafka/wire/connection-errors.ts'
 import { tokenFromFile } from './credential-file.ts'
-import type { OauthCredentials } from './credentials.ts'
 import { type FreshToken, tokenFromCommand } from './token-command.ts'
-import { ProviderUnavailable, tokenFromEndpoint, tokenFromManagedIdentity } from './token-endpoint.ts'
+import { ProviderUnavailable, tokenFromEndpoint, tokenFromManagedIdentity, type OauthCredentials } from './token-endpoint.ts'
 
 /** A token is renewed after this fraction of its lifetime, as in Kafka's clients. */
 const renewAfter = 0.8

@@ -41,13 +41,13 @@ export const redirectError = ({ location }: HttpResponse, url: string): HttpErro
   new HttpError('outage', describeRedirect(location, url))
 
 function describeRedirect(location: string | undefined, url: string): string {
-  const to = originOf(location, url)
+  const to = resolveOrigin(location, url)
   if (to === undefined) return 'it redirects the request, but does not say where to'
   if (to === new URL(url).origin.replace(/^http:/, 'https:')) return `it redirects to ${to}: use this URL`
   return `it redirects to ${to}, which may be a login page`
 }
 
-function originOf(location: string | undefined, url: string): string | undefined {
+function resolveOrigin(location: string | undefined, url: string): string | undefined {
   try {
     return location === undefined ? undefined : new URL(location, url).origin
   } catch {
@@ -63,7 +63,7 @@ interface Cause {
 }
 
 /** Returns the innermost cause of a failed request. After several attempts, the cause of the first one. */
-function innermost(error: unknown): { readonly code: string; readonly message: string } {
+function findInnermostCause(error: unknown): { readonly code: string; readonly message: string } {
   let at = error as Cause
   for (let depth = 0; depth < 10; depth += 1) {
     const next = (at.cause ?? at.errors?.[0]) as Cause | undefined
@@ -105,14 +105,14 @@ const byCode: Readonly<Record<string, string>> = {
 
 /** Explains why a request got no response. */
 export function describeRequestError(error: unknown, url: string): string {
-  const { code, message } = innermost(error)
+  const { code, message } = findInnermostCause(error)
   const known = byCode[code]
   if (known !== undefined) return known
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return `its certificate is for another host name (${message.replace(/^.*?altnames: /, '')})`
   if ((error as Error | undefined)?.name === 'TimeoutError') return 'it did not respond in time'
-  const proxyStatus = /Proxy response \((\d+)\)|Proxy Authentication Required \((\d+)\)/.exec(message)
-  if (proxyStatus !== null) return describeProxyError(Number(proxyStatus[1] ?? proxyStatus[2]))
+  const proxyStatus = /Proxy (?:response|Authentication Required) \((?<status>\d+)\)/.exec(message)?.groups?.['status']
+  if (proxyStatus !== undefined) return describeProxyError(Number(proxyStatus))
   if (['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE'].includes(code))
     return url.startsWith('https:')
       ? 'it closed the connection without responding: it may require a client certificate'

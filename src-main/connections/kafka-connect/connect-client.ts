@@ -57,7 +57,8 @@ const workerError = z.object({ error_code: z.number(), message: z.string().nulli
 /** The worker's own error message may quote settings, so it is only in `response`, never in the message of the error. */
 function workerProblem(response: HttpResponse, url: string, hasCredentials: boolean): HttpError | undefined {
   const { status, text } = response
-  if (status < 300 && !/^\s*</.test(text)) return undefined
+  const isHtml = /^\s*</.test(text)
+  if (status < 300 && !isHtml) return undefined
   if (status >= 300 && status < 400) return redirectError(response, url)
   if (status === 401) return authenticationError(hasCredentials, { status, code: undefined, message: undefined })
   const workerMessage = workerError.safeParse(tryParseJson(text)).data
@@ -92,13 +93,13 @@ export async function orConnectFailure<T>(what: string, request: () => Promise<T
   try {
     return await request()
   } catch (error) {
-    throw error instanceof HttpError ? new FailureError(failureOf(error, what, hide)) : error
+    throw error instanceof HttpError ? new FailureError(toConnectFailure(error, what, hide)) : error
   }
 }
 
 const workerMessageCharsMax = 1_000
 
-function failureOf({ kind, response, message }: HttpError, what: string, hide: (text: string) => string): Failure {
+function toConnectFailure({ kind, response, message }: HttpError, what: string, hide: (text: string) => string): Failure {
   const errorParts = { message: `cannot ${what}: ${message}` }
   if (response?.status === 401 || response?.status === 403)
     return { ...errorParts, code: 'REFUSED', hint: 'Check the Kafka Connect credentials in the connection settings.' }

@@ -12,7 +12,9 @@ import {
 } from './connection-draft.ts'
 import { applyJaas } from './sasl-settings.ts'
 
+/** A comment that is never closed runs to the end of the text. */
 const blockComment = String.raw`\/\*(?:[^*]|\*(?!\/))*(?:\*\/|(?![\s\S]))`
+/** Quoted values, comments, single slashes, and any other text without braces. */
 const sectionBody = String.raw`(?:"(?:[^"\\\n]|\\.)*"|${blockComment}|\/\/[^\n]*\n|\/(?![*/])|[^"{}/])*`
 /** A comment or a section, at the start of a line or after another one. A comment has no `sectionName`. */
 const jaasPart = new RegExp(

@@ -223,26 +223,29 @@ function resolveCloud(draft: ConnectionDraft, host: string): void {
     resolveAzure(draft, host)
 }
 
+/** Prefers a client secret to a managed identity, and falls back on the Azure CLI. */
 function resolveAzure({ security, secrets, oauth, oauthOptions: options, problems }: ConnectionDraft, host: string): void {
   const clientId = options.get('azure.credential.client.id')
   const secret = options.get('azure.credential.client.secret')
   const tenant = options.get('azure.profile.tenant.id')
   const authority = eventHubsAuthority(host)
   const isManaged = options.get('azure.credential.managed.identity.enabled')?.toLowerCase() === 'true'
-  if (secret === undefined && isManaged && authority !== undefined) {
-    const query = { 'api-version': '2018-02-01', resource: `https://${host}`, ...(clientId ? { client_id: clientId } : {}) }
-    oauth.method = 'managed-identity'
-    oauth.tokenUrl = `${imdsUrl}?${new URLSearchParams(query)}`
-  } else if (secret === undefined) {
-    oauth.method = 'az'
-    if (options.has('azure.credential.client.certificate.path'))
-      problems.push('The client certificate is not used directly: pass it to “az login”, and get the token from the Azure CLI.')
-  } else if (clientId === undefined || tenant === undefined || authority === undefined)
-    problems.push('An Azure client secret also needs the client id, the tenant id and the address of the Event Hubs namespace.')
-  else {
+  if (secret !== undefined) {
+    if (clientId === undefined || tenant === undefined || authority === undefined) {
+      problems.push('An Azure client secret also needs the client id, the tenant id and the address of the Event Hubs namespace.')
+      return
+    }
     security.username = clientId
     secrets.password = secret
     oauth.tokenUrl = `https://${authority}/${encodeURIComponent(tenant)}/oauth2/v2.0/token`
     oauth.scope = `https://${host}/.default`
+  } else if (isManaged && authority !== undefined) {
+    const query = { 'api-version': '2018-02-01', resource: `https://${host}`, ...(clientId ? { client_id: clientId } : {}) }
+    oauth.method = 'managed-identity'
+    oauth.tokenUrl = `${imdsUrl}?${new URLSearchParams(query)}`
+  } else {
+    oauth.method = 'az'
+    if (options.has('azure.credential.client.certificate.path'))
+      problems.push('The client certificate is not used directly: pass it to “az login”, and get the token from the Azure CLI.')
   }
 }

@@ -13,6 +13,7 @@ export function findUnreadable(settings: readonly Setting[], text: string): Read
   const isUnreadable = ({ name, value, isBare }: Setting): boolean => {
     if (!isPlausibleName(name)) return true
     if (possibleSecrets.has(name) || possibleSecrets.has(name.split('.').at(-1))) return true
+    // Only the lines of a properties file have `isBare`.
     const isProperty = isBare !== undefined
     if (!isProperty) return false
     // As a property, a password on a line of its own is a name without a value, or with the padding of Base64.
@@ -41,5 +42,7 @@ const publicName =
 /** Whether the preview may show a value. A URL may have a token in its query, or a password before an at sign. */
 export function isPublic(knownName: string, value: string): boolean {
   const isShortLineWithoutQuery = /^[^?\n]{0,200}$/.test(value)
-  return publicName.test(knownName) && isShortLineWithoutQuery && !/:.*@|@.*:/.test(value)
+  if (!publicName.test(knownName) || !isShortLineWithoutQuery) return false
+  const mayHaveLogin = /:.*@|@.*:/.test(value)
+  return !mayHaveLogin
 }

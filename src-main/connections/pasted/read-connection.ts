@@ -63,11 +63,12 @@ export async function readConnection(
   // Select one cluster.
   const withoutRepeats = isOneFile ? removeOverridden(all) : separateRepeatedAddresses(all)
   const clusters = splitByCluster(resolveVariables(withoutRepeats, followsJavaRules))
-  const wanted = chosen ?? (isOneFile ? findMainCluster(clusters) : undefined)
+  const mainCluster = chosen === undefined && isOneFile ? findMainCluster(clusters) : undefined
+  const wanted = chosen ?? mainCluster
   const { name: cluster, settings } = clusters.find(({ name }) => name === wanted) ?? (clusters[0] as PastedClusterSettings)
-  const offersChoice = clusters.length > 1 && wanted === chosen
+  const offersChoice = clusters.length > 1 && mainCluster === undefined
   const draft = createDraft()
-  // Commands stop at any problem, and Kafka's tools accept such a file as properties.
+  // A command would stop at this problem, although Kafka's tools read the same file as properties.
   if (syntaxProblem !== undefined && !isOneFile) draft.problems.push(syntaxProblem)
   const others = clusters.filter(({ name }) => name !== cluster).map(({ name }) => name)
   if (others.length > 0 && wanted === undefined)

@@ -14,7 +14,7 @@ import {
 import { type KnownSetting, lookUpSetting, splitSettingName } from './setting-names.ts'
 import { applyTlsSwitch, isSwitchedOn } from './tls-settings.ts'
 
-export interface Scope {
+export interface ScopedSettings {
   /** The settings to apply. */
   readonly settings: readonly KnownSetting[]
   readonly withoutEffect: readonly Setting[]
@@ -55,7 +55,7 @@ interface ScopeContext {
 const anchorsMax = 200
 
 /** Sorts the settings of one cluster by whether they are meant for Kafka. Outside of sections, one that `followsJavaRules` always is. */
-export function selectInScope(all: readonly Setting[], followsJavaRules: (setting: Setting) => boolean): Scope {
+export function selectInScope(all: readonly Setting[], followsJavaRules: (setting: Setting) => boolean): ScopedSettings {
   const known = all.flatMap(setting => lookUpSetting(setting) ?? [])
   const unknown = all.filter(setting => lookUpSetting(setting) === undefined)
   const context = createContext(known, all, followsJavaRules)
@@ -69,7 +69,8 @@ export function selectInScope(all: readonly Setting[], followsJavaRules: (settin
   const outOfScope = effective.filter(it => !inScope.has(it))
 
   const appliedNames = [...inScope].map(it => it.knownName)
-  const misplaced = all.some(followsJavaRules) ? [] : outOfScope.filter(it => isMisplacedLogin(it, appliedNames))
+  const isJavaFile = all.some(followsJavaRules)
+  const misplaced = isJavaFile ? [] : outOfScope.filter(it => isMisplacedLogin(it, appliedNames))
   const ambiguous = findAmbiguousLogin(outOfScope, appliedNames, context)
   const remaining = outOfScope.filter(it => it.kind === 'client' && !misplaced.includes(it) && !context.ambiguous.has(it))
   return {

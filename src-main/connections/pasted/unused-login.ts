@@ -21,17 +21,20 @@ export function reportUnusedLogin(draft: ConnectionDraft, evidence: LoginEvidenc
   const missing = listMissingParts(draft)
   for (const { setting, reason } of evidence.unused) {
     const subject = evidence.unreadable.has(setting) ? `Line ${setting.line ?? 1}` : describeSetting(setting)
-    const part = findLoginPart(setting.name)
-    // A variable of any name may have supplied the value.
-    const isApplied = [draft.security.username, draft.secrets.password].includes(setting.value)
     if (reason === 'misplaced')
       draft.problems.push(`${subject} was not used, because it is not in the prefix or section of the Kafka address.`)
     else if (reason === 'ambiguous')
       draft.problems.push(
         `${subject} was not used, because a separate host or port suggests a second service. If it is for Kafka, start its name with “kafka”.`,
       )
-    else if (part !== undefined && !isApplied && (reason === 'adjacent' || missing.includes(part)))
-      draft.warnings.push(`${subject} ${advice}: check the ${part}.`)
+    else {
+      const part = findLoginPart(setting.name)
+      // The login may refer to this setting as a variable, whatever its name.
+      const isApplied = [draft.security.username, draft.secrets.password].includes(setting.value)
+      if (part === undefined || isApplied) continue
+      // A nested setting may be another service's, so it only matters if Kafka's login lacks that part.
+      if (reason === 'adjacent' || missing.includes(part)) draft.warnings.push(`${subject} ${advice}: check the ${part}.`)
+    }
   }
   for (const part of missing) {
     const line = findUnreadLine(part, evidence)

@@ -56,7 +56,7 @@ export function addressInUrl(text: string): HttpAddress {
 }
 
 /** Returns what is wrong with a response, judging by its status and content. Undefined if it is a valid response. */
-export function findResponseError(response: HttpResponse, url: string, hasCredentials: boolean): HttpError | undefined {
+export function findRegistryError(response: HttpResponse, url: string, hasCredentials: boolean): HttpError | undefined {
   const { status } = response
   const errorOptions = { response: parseErrorBody(response) }
   if (status >= 300 && status < 400) return redirectError(response, url)
@@ -123,7 +123,7 @@ export interface RegistryClient {
 const schemaRegistry = {
   contentType: 'application/vnd.schemaregistry.v1+json',
   responseBytesMax: 4_194_304,
-  problemOf: findResponseError,
+  problemOf: findRegistryError,
 }
 
 /**

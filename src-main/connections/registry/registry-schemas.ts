@@ -25,7 +25,7 @@ import type { SubjectVersion } from '../../contract/views/registry.ts'
 import { fetchSubjectNames, fetchWholeList } from './paged-list.ts'
 
 /** Finds a subject that contains the schema, preferably the one named after the topic. Undefined if the registry reports none. */
-async function registeredAs(client: RegistryClient, key: SchemaKey, usual: string): Promise<SubjectVersion | undefined> {
+async function findSubject(client: RegistryClient, key: SchemaKey, usual: string): Promise<SubjectVersion | undefined> {
   try {
     const path = versionsPath(isGuidKey(key) ? idKey(await readIdOfGuid(client, key), usual) : key)
     return path === undefined ? undefined : chooseSubject(await fetchWholeList(client, path, versionsResponse), usual)
@@ -45,17 +45,17 @@ export function chooseSubject(found: readonly SubjectVersion[], usual: string): 
 export function registrySchemas(address: HttpAddress, nowMs = (): number => performance.now()): Schemas {
   const client = registryClient(address)
   const reader = schemaReader(client)
-  const contexts = otherContexts(client, nowMs)
+  const contexts = createContextLookup(client, nowMs)
   const readInAnyContext = async (key: SchemaKey): Promise<RegisteredSchema> => {
     const readNamed = async (own: SchemaKey): Promise<RegisteredSchema> => {
       const found = await reader.read(pathIn(own))
-      return { ...found, registeredAs: found.registeredAs ?? (await registeredAs(client, own, subjectIn(key))) }
+      return { ...found, registeredAs: found.registeredAs ?? (await findSubject(client, own, subjectIn(key))) }
     }
     try {
       return await readNamed(key)
     } catch (error) {
       if (!(error instanceof HttpError) || error.kind !== 'missing' || !hasContexts(key)) throw error
-      return await firstOf(await contexts(), context => readNamed(keyInContext(key, context)), error)
+      return await readFromFirstContext(await contexts(), context => readNamed(keyInContext(key, context)), error)
     }
   }
   const read = (key: SchemaKey): Promise<RegisteredSchema> => {
@@ -72,7 +72,11 @@ export function registrySchemas(address: HttpAddress, nowMs = (): number => perf
   return { ...schemaStore(read, nowMs), hasGlobalIds: isApicurio(address) }
 }
 
-async function firstOf<T>(contexts: readonly string[], read: (context: string) => Promise<T>, missing: Error): Promise<T> {
+async function readFromFirstContext<T>(
+  contexts: readonly string[],
+  read: (context: string) => Promise<T>,
+  missing: Error,
+): Promise<T> {
   for (const context of contexts) {
     try {
       return await read(context)
@@ -87,7 +91,7 @@ const contextsMax = 5
 const contextsForMs = 60_000
 
 /** Returns the contexts other than the default one, which is called `.`. Empty if the registry does not support contexts. */
-function otherContexts(client: RegistryClient, nowMs: () => number): () => Promise<readonly string[]> {
+function createContextLookup(client: RegistryClient, nowMs: () => number): () => Promise<readonly string[]> {
   let known: { readonly names: Promise<readonly string[]>; readonly untilMs: number } | undefined
   const request = async (): Promise<readonly string[]> => {
     try {
@@ -131,7 +135,7 @@ const outageMaxMs = 60_000
 const concurrentRequestsMax = 20
 
 interface CacheEntry {
-  readonly answer: Exclude<SchemaLookup, undefined>
+  readonly result: Exclude<SchemaLookup, undefined>
   readonly untilMs: number
 }
 
@@ -143,61 +147,59 @@ export function schemaStore(read: (key: SchemaKey) => Promise<RegisteredSchema>,
   const schemas = new Map<SchemaKey, CacheEntry>()
   const missing = new Map<SchemaKey, CacheEntry>()
   const inFlight = new Map<SchemaKey, Promise<void>>()
-  const budgets = lookupLimits(nowMs)
-  let outage: { readonly answer: SchemaProblem; readonly untilMs: number; readonly lastsMs: number } | undefined
-  const isOut = () => outage !== undefined && outage.untilMs > nowMs()
-  const known = (key: SchemaKey) => {
+  const budgets = createLookupBudgets(nowMs)
+  let outage: { readonly problem: SchemaProblem; readonly untilMs: number; readonly backoffMs: number } | undefined
+  const isInOutage = () => outage !== undefined && outage.untilMs > nowMs()
+  const findFresh = (key: SchemaKey) => {
     const found = schemas.get(key) ?? missing.get(key)
-    return found !== undefined && found.untilMs > nowMs() ? found.answer : undefined
+    return found !== undefined && found.untilMs > nowMs() ? found.result : undefined
   }
-  const failed = (key: SchemaKey, error: unknown) => {
+  /** Concurrent requests that fail during one backoff double it only once. */
+  const nextBackoffMs = (): number => {
+    if (outage === undefined) return outageMinMs
+    return isInOutage() ? outage.backoffMs : Math.min(outageMaxMs, outage.backoffMs * 2)
+  }
+  const recordFailure = (key: SchemaKey, error: unknown) => {
     const kind = error instanceof HttpError ? error.kind : undefined
-    const response = { problem: (error as Error).message, isRegistered: kind === undefined }
+    const problem = { problem: (error as Error).message, isRegistered: kind === undefined }
     if (kind === 'outage') {
-      const lastsMs = isOut() ? (outage?.lastsMs ?? outageMinMs) : Math.min(outageMaxMs, (outage?.lastsMs ?? outageMinMs / 2) * 2)
-      outage = { answer: response, untilMs: nowMs() + lastsMs, lastsMs }
+      const backoffMs = nextBackoffMs()
+      outage = { problem, untilMs: nowMs() + backoffMs, backoffMs }
       return
     }
     schemas.delete(key)
     if (kind !== undefined) budgets.spend(familyOf(key))
-    setNewest(
-      missing,
-      key,
-      {
-        answer: kind === 'missing' ? 'missing' : response,
-        untilMs: nowMs() + (kind === 'missing' ? missingForMs : refusedForMs),
-      },
-      missingMax,
-    )
+    const entry: CacheEntry =
+      kind === 'missing'
+        ? { result: 'missing', untilMs: nowMs() + missingForMs }
+        : { result: problem, untilMs: nowMs() + refusedForMs }
+    setNewest(missing, key, entry, missingMax)
   }
   const loadOne = async (key: SchemaKey): Promise<void> => {
     try {
-      setNewest(
-        schemas,
-        key,
-        { answer: await read(key), untilMs: nowMs() + (isLatestKey(key) ? latestForMs : Infinity) },
-        schemasMax,
-      )
+      const result = await read(key)
+      const lifetimeMs = isLatestKey(key) ? latestForMs : Infinity
+      setNewest(schemas, key, { result, untilMs: nowMs() + lifetimeMs }, schemasMax)
       missing.delete(key)
       outage = undefined
     } catch (error) {
-      failed(key, error)
+      recordFailure(key, error)
     }
   }
+  const loadShared = (key: SchemaKey): Promise<void> => {
+    const loading = inFlight.get(key) ?? loadOne(key).finally(() => inFlight.delete(key))
+    inFlight.set(key, loading)
+    return loading
+  }
   return {
-    get: key => known(key) ?? schemas.get(key)?.answer ?? outage?.answer,
+    get: key => findFresh(key) ?? schemas.get(key)?.result ?? outage?.problem,
     async load(keys) {
-      const pending = mostFrequentFirst(keys, key => known(key) === undefined)
-      while (pending.length > 0 && !isOut()) {
-        const now = budgets.affordable(pending, outage === undefined ? concurrentRequestsMax : 1)
-        if (now.length === 0) return
-        await Promise.all(
-          now.map(key => {
-            const loading = inFlight.get(key) ?? loadOne(key).finally(() => inFlight.delete(key))
-            inFlight.set(key, loading)
-            return loading
-          }),
-        )
+      const pending = mostFrequentFirst(keys, key => findFresh(key) === undefined)
+      while (pending.length > 0 && !isInOutage()) {
+        // After an outage, a single request tests whether the registry is back.
+        const batch = budgets.takeAffordable(pending, outage === undefined ? concurrentRequestsMax : 1)
+        if (batch.length === 0) return
+        await Promise.all(batch.map(loadShared))
       }
     },
   }
@@ -223,9 +225,9 @@ const familiesMax = 10_000
  * Limits requests for schemas that turn out not to exist. Without a limit, a topic whose keys are binary ids would cause a
  * request for every record. Successful requests are not counted, however many schemas a topic uses.
  */
-function lookupLimits(nowMs: () => number) {
+function createLookupBudgets(nowMs: () => number) {
   const budgets = new Map<string, { left: number; asOfMs: number }>()
-  const leftOf = (family: string): number => {
+  const remainingBudget = (family: string): number => {
     const budget = budgets.get(family)
     return budget === undefined
       ? failedLookupsMax
@@ -233,14 +235,14 @@ function lookupLimits(nowMs: () => number) {
   }
   return {
     /** Removes the keys that may be requested now from `pending` and returns them, at most `countMax`. */
-    affordable(pending: SchemaKey[], countMax: number): SchemaKey[] {
+    takeAffordable(pending: SchemaKey[], countMax: number): SchemaKey[] {
       const taken = new Map<string, number>()
       const now: SchemaKey[] = []
       for (let at = 0; at < pending.length && now.length < countMax; ) {
         const key = pending[at] as SchemaKey
         const family = familyOf(key)
         const count = (taken.get(family) ?? 0) + 1
-        if (count > leftOf(family)) {
+        if (count > remainingBudget(family)) {
           at += 1
           continue
         }
@@ -251,7 +253,7 @@ function lookupLimits(nowMs: () => number) {
       return now
     },
     spend(family: string): void {
-      setNewest(budgets, family, { left: leftOf(family) - 1, asOfMs: nowMs() }, familiesMax)
+      setNewest(budgets, family, { left: remainingBudget(family) - 1, asOfMs: nowMs() }, familiesMax)
     },
   }
 }

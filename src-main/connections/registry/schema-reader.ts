@@ -83,13 +83,13 @@ export interface SchemaReader {
 }
 
 export function schemaReader(client: RegistryClient): SchemaReader {
-  const version = versionReader(client)
+  const readVersion = versionReader(client)
   const built = async ({ type, schema, references, subject }: SubjectSchema): Promise<RegisteredSchema> => {
     const signal = AbortSignal.timeout(referencesTimeoutMs)
     const own = references.map(reference => ({ ...reference, subject: inContextOf(subject, reference.subject) }))
-    return { type, schema, references: await resolveReferences(own, (name, number) => version(name, number, signal)) }
+    return { type, schema, references: await resolveReferences(own, (name, number) => readVersion(name, number, signal)) }
   }
-  const whole = async (response: z.output<typeof schemaResponse>) => {
+  const toRegisteredSchema = async (response: z.output<typeof schemaResponse>) => {
     const { schemaType, schema, references, subject, version: number } = response
     const rules = listWriteRules(response)
     const type = schemaType ?? 'AVRO'
@@ -104,11 +104,11 @@ export function schemaReader(client: RegistryClient): SchemaReader {
   }
   return {
     built,
-    read: async path => await whole(parseResponse(await client.request(path), schemaResponse)),
+    read: async path => await toRegisteredSchema(parseResponse(await client.request(path), schemaResponse)),
     async version(subject, number, signal) {
       const path = `/subjects/${encodeURIComponent(subject)}/versions/${number}`
       const found = parseResponse(await client.request(path, signal && { signal }), versionResponse)
-      return { id: found.id, ...(found.guid && { guid: found.guid }), ...(await whole({ ...found, subject })) }
+      return { id: found.id, ...(found.guid && { guid: found.guid }), ...(await toRegisteredSchema({ ...found, subject })) }
     },
   }
 }

@@ -52,7 +52,7 @@ export async function findReferrers(
   const found = await fetchWholeList(client, path, ids, signal).catch(noneIfMissing)
   const each = await mapConcurrently(
     found.slice(0, referrersMax),
-    concurrentRequestsMax,
+    registryConcurrencyMax,
     async (id): Promise<readonly SchemaReferrer[]> => {
       try {
         const where = await fetchWholeList(client, `/schemas/ids/${id}/versions`, versionsResponse, signal)
@@ -84,7 +84,7 @@ const newest = z.object({
 })
 
 /** Concurrent requests hide the latency of a distant registry. The limit avoids overloading a shared one. */
-export const concurrentRequestsMax = 6
+export const registryConcurrencyMax = 6
 
 export const subjectPath = (subject: string): string => `/subjects/${encodeURIComponent(subject)}`
 
@@ -120,7 +120,7 @@ export const summarizeSubjects = (
   subjects: readonly string[],
   signal: AbortSignal,
 ): Promise<readonly SubjectResult[]> =>
-  mapConcurrently(subjects, concurrentRequestsMax, async subject => {
+  mapConcurrently(subjects, registryConcurrencyMax, async subject => {
     try {
       return await summarizeSubject(client, subject, signal)
     } catch (error) {

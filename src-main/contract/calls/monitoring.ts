@@ -4,7 +4,6 @@ import { call, onAbridgedGroup, onConnection, onTopic, stream, offset, partition
 import type { ApplicationMap, RecordClients } from '../views/applications.ts'
 import type { ObservedClientView, RequestFields, RequestsUpdate } from '../views/requests.ts'
 
-/** The requests of clients. Available for the local cluster, and for a connection whose proxy is running. */
 const applicationMap = onConnection.extend({
   topic: topicName.optional(),
   /** Only the uses whose application or topic contains this text. */
@@ -13,6 +12,7 @@ const applicationMap = onConnection.extend({
   usesMax: z.number().int().min(0).optional(),
 })
 
+/** The requests of clients. Available for the local cluster, and for a connection whose proxy is running. */
 export const requestsCalls = {
   /** All clients that the brokers remember, the connected ones first. */
   'wire.clients': stream<readonly ObservedClientView[]>()(onConnection, { writes: false }),

@@ -6,7 +6,7 @@ export interface Application {
   readonly id: string
   readonly name: string
   readonly isGroup: boolean
-  /** The keys of its clients, as used in findings and on the Wire page. Empty for remote clusters. */
+  /** The keys of its clients, as used in findings and on the Requests page. Empty for remote clusters. */
   readonly clients: readonly string[]
 }
 

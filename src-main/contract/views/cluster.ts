@@ -1,6 +1,7 @@
 import type { Failure } from '../failure.ts'
 import type { GroupSummary } from './groups.ts'
 import type { Lag } from '../lag.ts'
+import type { ClusterBrief } from './findings.ts'
 
 export interface ClusterOverview {
   readonly connection: string
@@ -92,14 +93,6 @@ export interface FeatureLevel {
   readonly level: number
   /** For example `4.3-IV0`; null if there is no known name. */
   readonly name: string | null
-}
-
-/** A short status of a cluster with a colour, such as `2 of 3 brokers`. */
-export interface ClusterBrief {
-  readonly tone: 'good' | 'warn' | 'bad'
-  readonly text: string
-  /** No topic is listed, so nothing is known about replicas. */
-  readonly seesNothing?: true
 }
 
 /** A large cluster's groups and topics are sampled in turns, so their figures have different ages. */

@@ -1,6 +1,4 @@
-import type { ClusterBrief } from './cluster.ts'
-import type { LagTrend } from './groups.ts'
-import type { Lag } from '../lag.ts'
+import type { Lag, LagTrend } from '../lag.ts'
 
 /** `problem`: the brokers observed harm. `risk`: harm is possible, or inferred from timing. `hint`: only wastes resources. */
 export type FindingLevel = 'problem' | 'risk' | 'hint'
@@ -90,6 +88,14 @@ export interface Verdict {
   readonly finding: Finding | null
 }
 
+/** A short status of a cluster with a colour, such as `2 of 3 brokers`. */
+export interface ClusterBrief {
+  readonly tone: 'good' | 'warn' | 'bad'
+  readonly text: string
+  /** No topic is listed, so nothing is known about replicas. */
+  readonly seesNothing?: true
+}
+
 /** The current diagnosis of a cluster. */
 export interface Diagnosis {
   readonly asOfMs: number
@@ -122,7 +128,7 @@ export interface GroupDiagnosis {
   readonly verdict: Verdict
   /** Most severe first. */
   readonly findings: readonly Finding[]
-  readonly members: readonly MemberState[]
+  readonly members: readonly MemberDiagnosis[]
   /** The lag that the verdict and the findings refer to. */
   readonly lag: Lag
   /** The same lag by topic. Absent if the group could not be diagnosed. */
@@ -141,7 +147,7 @@ export interface GroupDiagnosis {
   readonly writtenPerSecond: number | null
 }
 
-export interface MemberState {
+export interface MemberDiagnosis {
   readonly memberId: string
   /** The name used in findings. */
   readonly name: string

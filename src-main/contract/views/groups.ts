@@ -1,5 +1,5 @@
 import type { Failure } from '../failure.ts'
-import type { Lag } from '../lag.ts'
+import type { Lag, LagTrend } from '../lag.ts'
 import type { Finding } from './findings.ts'
 
 export interface GroupSummary {
@@ -44,9 +44,6 @@ export interface PastEnd {
   readonly records: number
   readonly partitionCount: number
 }
-
-/** `keeping-up`: the lag consists of records that are merely awaiting the next commit. */
-export type LagTrend = 'caught-up' | 'keeping-up' | 'steady' | 'growing' | 'shrinking' | 'unknown'
 
 export interface ListedGroup extends GroupSummary {
   /** The trend, its rate and the time to catch up agree with the group's diagnosis. `lagGrowthPerSecond` only covers a few seconds. */

@@ -1,7 +1,7 @@
 import type { DecoderInMenu, DecoderName, StreamsLayout } from '../decoders.ts'
 import type { TypedField } from '../../shared/fields/value-types.ts'
 import type { SubjectVersion } from './registry.ts'
-import type { Envelope } from '../envelope.ts'
+import type { Envelope, ProtobufMessage } from '../envelope.ts'
 import type { Coverage } from '../coverage.ts'
 import type { z } from 'zod'
 import type { produceOne } from '../calls/records.ts'
@@ -213,14 +213,6 @@ export interface DecodedPart {
   readonly streamsKey?: StreamsKeyView
   /** Other decoders to choose from. */
   readonly alternatives: readonly DecoderName[]
-}
-
-/** A message of a Protobuf schema. */
-export interface ProtobufMessage {
-  /** The full name: `shop.Order.Line`. */
-  readonly name: string
-  /** The message indexes as written in the value. Clients number nested messages in two different ways. */
-  readonly indexes?: readonly number[] | undefined
 }
 
 export interface RecordDetail {

@@ -1,7 +1,6 @@
 import type { ResolvedJsonSchema } from './schemas/resolve-json-schema.ts'
 import type { DecoderName } from '../../contract/decoders.ts'
-import type { Envelope } from '../../contract/envelope.ts'
-import type { ProtobufMessage } from '../../contract/views/records.ts'
+import type { Envelope, ProtobufMessage } from '../../contract/envelope.ts'
 import type { SubjectVersion } from '../../contract/views/registry.ts'
 import type { AvroType } from './avro/avro-type.ts'
 import type { MessageType } from './protobuf/proto-types.ts'

@@ -2,19 +2,19 @@ import type { GroupDescription } from '../../../broker-core/client/admin/describ
 import { partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { TopicPartitions } from './cluster-reader.ts'
 
-export const subscribedTopicsOf = ({ members }: GroupDescription): string[] => [
+export const listGroupTopics = ({ members }: GroupDescription): string[] => [
   ...new Set(members.flatMap(member => [...member.subscribedTopics, ...member.assignment.map(it => it.topic)])),
 ]
 
-export const partitionsOf = (topics: readonly TopicPartitions[]): TopicPartition[] =>
+export const flattenPartitions = (topics: readonly TopicPartitions[]): TopicPartition[] =>
   topics.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })))
 
-export const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
+export const formatPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
 
 /** Returns the names of the topics' partitions that no member of the group has. */
 export function findUnassigned({ members }: GroupDescription, topics: readonly TopicPartitions[]): string[] {
-  const assigned = new Set(members.flatMap(it => it.assignment.map(nameOf)))
-  return partitionsOf(topics)
-    .map(nameOf)
+  const assigned = new Set(members.flatMap(it => it.assignment.map(formatPartitionName)))
+  return flattenPartitions(topics)
+    .map(formatPartitionName)
     .filter(name => !assigned.has(name))
 }

@@ -334,7 +334,10 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const connection = 'local'
   let stopped: Promise<void> | undefined
   const unmatched = trackUnmatchedFaults(() => call('faults.list', { connection }))
-  const stop = () => (stopped ??= unmatched.warnOfAll().then(() => client.stop()))
+  const stop = () => {
+    stopped ??= unmatched.warnOfAll().then(() => client.stop())
+    return stopped
+  }
   return {
     ...addresses,
     faults: {

@@ -9,7 +9,7 @@ import { parseListenerOptions } from '../../local-cluster/security/listener-opti
 import { securedListenerOf } from '../../local-cluster/security/secured-listener.ts'
 import type { ClusterAddresses, ClusterThread } from './connect-thread.ts'
 import type { ClusterOptions, Fault as PublishedFault, FaultStatus as PublishedStatus } from './index.ts'
-import { firstPortOf, refuseOwnProperties, withOptionNames } from './option-errors.ts'
+import { validateFirstPort, refuseOwnProperties, withOptionNames } from './option-errors.ts'
 import { startTestCluster, type TestClusterOptions, type TestRuntime } from './test-cluster.ts'
 import { toTexts } from './topics.ts'
 
@@ -73,7 +73,7 @@ function parseOptions(options: ClusterOptions): TestClusterOptions {
     throw new Error('from must be the path of a bundle, as a string')
   return {
     brokers,
-    port: firstPortOf(options),
+    port: validateFirstPort(options),
     topics: (options.topics ?? []).map(topic => (typeof topic === 'string' ? { name: topic } : topic)),
     overrides: toTexts(options.properties ?? {}),
     security: securityOf(options),

@@ -8,7 +8,7 @@ import type { ClusterOptions } from './index.ts'
 const portMax = 65_535
 
 /** Returns the first broker's port, or 0 for any free ports. Throws unless the ports of all brokers are valid. */
-export function firstPortOf({ port = 0, brokers = 1 }: ClusterOptions): number {
+export function validateFirstPort({ port = 0, brokers = 1 }: ClusterOptions): number {
   const firstPortMax = portMax - brokers + 1
   if (!Number.isInteger(port) || port < 0 || port > firstPortMax)
     throw new Error(`port must be a whole number from 0 to ${firstPortMax}, not ${JSON.stringify(port)}`)

@@ -8,7 +8,7 @@ import { formatList } from '../../shared/text/lists.ts'
 import { formatDuration } from '../../shared/text/numbers.ts'
 import { withoutControls } from '../../shared/text/shell-text.ts'
 import type { PublicFinding } from '../../contract/views/findings.ts'
-import { findUnassigned, subscribedTopicsOf } from './assignments.ts'
+import { findUnassigned, listGroupTopics } from './assignments.ts'
 import type { ClusterReader } from './cluster-reader.ts'
 
 export interface WaitContext {
@@ -108,7 +108,7 @@ async function describeUnassigned(cluster: ClusterReader, signal: AbortSignal): 
   const lines: string[] = []
   for (const group of await Promise.all(groupIds.map(groupId => cluster.findGroup(groupId, signal)))) {
     if (group?.state !== 'Stable') continue
-    const names = findUnassigned(group, await cluster.describeTopics(subscribedTopicsOf(group), signal))
+    const names = findUnassigned(group, await cluster.describeTopics(listGroupTopics(group), signal))
     if (names.length > 0) lines.push(`No member of group ${group.groupId} is assigned ${formatList(names, listedMax)}.`)
   }
   const hint =

@@ -38,7 +38,7 @@ export function noticeCause({ event, fields: { clientId } }: BrokerEvent): Notic
 
 type Fields = BrokerEvent['fields']
 
-const partitionOf = ({ topic, partition }: Fields): string => (topic === undefined ? `${partition}` : `${topic}-${partition}`)
+const formatPartition = ({ topic, partition }: Fields): string => (topic === undefined ? `${partition}` : `${topic}-${partition}`)
 
 const describeFullDisk = ({ directory }: Fields): string => `the disk with ${directory} is full: free some space`
 
@@ -66,21 +66,23 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
   'broker.restart-abandoned': ({ attempts }) => `has failed again after ${attempts} restarts, and stays down until you start it`,
   'broker.restart-pending': ({ cause }) =>
     `will restart automatically when ${cause === 'disk-full' ? 'the disk has free space' : 'its files are no longer locked'}`,
-  'connection.peer-failed': ({ address, error, listener, node, role }) =>
-    `cannot connect to ${node === undefined ? `a ${role}` : `${role} ${node}`}${address ? ` at ${address}` : ''} on listener ${listener}, and is retrying: ${error}`,
+  'connection.peer-failed'({ address, error, listener, node, role }) {
+    const peer = node === undefined ? `a ${role}` : `${role} ${node}`
+    return `cannot connect to ${peer}${address ? ` at ${address}` : ''} on listener ${listener}, and is retrying: ${error}`
+  },
   'controller.failed': ({ error }) => `its controller has failed: ${error}`,
   'controller.registration-failed': ({ error }) => `its controller could not register and is retrying: ${error}`,
-  'coordinator.append-failed': fields => `could not write to ${partitionOf(fields)}: ${fields['error']}`,
+  'coordinator.append-failed': fields => `could not write to ${formatPartition(fields)}: ${fields['error']}`,
   'coordinator.unknown-records': fields =>
-    `skipped ${fields['count']} records of an unknown kind in ${partitionOf(fields)}; a newer version may have written them`,
+    `skipped ${fields['count']} records of an unknown kind in ${formatPartition(fields)}; a newer version may have written them`,
   'coordinator.dead-letters-delayed': fields =>
-    `keeps trying to write dead letters for ${partitionOf(fields)}, and the share group ${fields['group']} cannot pass offset ${fields['firstOffset']} until then: ${deadLetterObstacle(fields)}`,
+    `keeps trying to write dead letters for ${formatPartition(fields)}, and the share group ${fields['group']} cannot pass offset ${fields['firstOffset']} until then: ${deadLetterObstacle(fields)}`,
   'coordinator.dead-letters-lost': fields =>
-    `wrote no dead letters for the records that the share group ${fields['group']} gave up in offsets ${fields['firstOffset']} to ${fields['lastOffset']} of ${partitionOf(fields)}: ${deadLetterObstacle(fields)}`,
+    `wrote no dead letters for the records that the share group ${fields['group']} gave up in offsets ${fields['firstOffset']} to ${fields['lastOffset']} of ${formatPartition(fields)}: ${deadLetterObstacle(fields)}`,
   'replica-directories.refused': ({ error }) => `the controller rejected its choice of log directories: ${error}`,
   'follower.corrupt-records': fields =>
-    `received damaged records of ${partitionOf(fields)}, and is fetching them again: ${fields['error']}`,
-  'follower.out-of-range': fields => `its replica of ${partitionOf(fields)} did not match the leader’s and was corrected`,
+    `received damaged records of ${formatPartition(fields)}, and is fetching them again: ${fields['error']}`,
+  'follower.out-of-range': fields => `its replica of ${formatPartition(fields)} did not match the leader’s and was corrected`,
   'log-directory.close-failed': ({ directory, error }) => `could not close the log directory ${directory} cleanly: ${error}`,
   'log-directory.file-in-use': ({ path }) =>
     `is waiting for another program, such as a virus scanner or a backup, to close ${path}, and keeps working meanwhile`,
@@ -89,10 +91,11 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
   'log-directory.start-delayed': ({ path, timeoutMs }) =>
     `cannot start while another program, such as a backup, has locked ${path}, and is waiting for up to ${Number(timeoutMs) / 1000} s`,
   'log-directory.open-failed': ({ directory, error }) => `cannot open the log directory ${directory}: ${error}`,
-  'log-directory.offline': ({ directory, error, kind }) =>
-    kind === 'no-space'
-      ? `stopped, because ${describeFullDisk({ directory })}`
-      : `took the log directory ${directory} offline ${kind === 'busy' ? 'because a file is locked or may not be changed' : 'after an error'}: ${error}`,
+  'log-directory.offline'({ directory, error, kind }) {
+    if (kind === 'no-space') return `stopped, because ${describeFullDisk({ directory })}`
+    const cause = kind === 'busy' ? 'because a file is locked or may not be changed' : 'after an error'
+    return `took the log directory ${directory} offline ${cause}: ${error}`
+  },
   'log.directory-taken': ({ partition, directory }) =>
     `cannot store ${partition}, because ${directory} is in the way: delete one of two topics whose names differ only in case, or move that directory away and restart the broker`,
   'log.truncated': ({ partition, offset, directory }) =>
@@ -100,11 +103,11 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
   'log.records-missing': ({ partitions, more }) =>
     `is missing records of ${partitions}${more === 0 ? '' : ` and ${more} more`}, and will fetch them from the other replicas`,
   'log.refetching': fields =>
-    `is fetching ${partitionOf(fields)} again to fill a gap. The records after the gap were kept in ${fields['directory']}, which may have the only copy if a loss is reported for this partition`,
+    `is fetching ${formatPartition(fields)} again to fill a gap. The records after the gap were kept in ${fields['directory']}, which may have the only copy if a loss is reported for this partition`,
   'log.records-lost': fields =>
-    `has lost records of ${partitionOf(fields)} (${fields['offsets']}): their files were missing or damaged, and they could not be fetched from another replica`,
+    `has lost records of ${formatPartition(fields)} (${fields['offsets']}): their files were missing or damaged, and they could not be fetched from another replica`,
   'log.committed-records-removed': fields =>
-    `truncated committed records of ${partitionOf(fields)} (${fields['offsets']}), because the new leader lacks them. They were kept in ${fields['directory']}; read them with brokerbench open`,
+    `truncated committed records of ${formatPartition(fields)} (${fields['offsets']}), because the new leader lacks them. They were kept in ${fields['directory']}; read them with brokerbench open`,
   'log-directory.repaired': ({ repair }) => String(repair),
   'log.uncleanable': ({ partition, error }) => `cannot compact ${partition}: ${error}`,
   'producer-ids.refused': ({ error }) => `the controller assigned no producer ids: ${error}`,
@@ -118,7 +121,7 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
   'log.set-aside': ({ directory, count }) =>
     `kept the old records of topics whose names differ only in case in ${directory}${count === 1 ? '' : ` and ${Number(count) - 1} more -stray directories beside it`}. They may belong to either topic; read them with brokerbench open`,
   'replica-move.corrupt-records': fields =>
-    `cannot move ${partitionOf(fields)} to another log directory, because its records are damaged: ${fields['error']}`,
+    `cannot move ${formatPartition(fields)} to another log directory, because its records are damaged: ${fields['error']}`,
   'request.failed': ({ api, peer, error }) => `could not answer a ${api} request from ${peer}: ${error}`,
   'sign-in.keys-unavailable': ({ error, effect }) => `cannot load the keys of the identity provider, so ${effect}: ${error}`,
   'sign-in.refused': ({ client, clientId, listener, reason, user }) =>
@@ -128,7 +131,7 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
     `uses the dynamic config ${property} instead of its properties file; to use the file, delete the config and restart the broker`,
   'topic.creation-failed': ({ topic, error }) => `could not create the topic ${topic}: ${error}`,
   'transaction.markers-fenced': fields =>
-    `could not end the transaction of ${fields['transactionalId']} in ${partitionOf(fields)}: a newer producer or coordinator has taken over`,
+    `could not end the transaction of ${fields['transactionalId']} in ${formatPartition(fields)}: a newer producer or coordinator has taken over`,
 }
 
 /** Strips class names, which mean nothing to a user, from the start of an error message. */

@@ -150,10 +150,12 @@ function superviseThread(
       else reportFailure(message, stack)
     },
   })
-  worker.on('error', error => failure === undefined && reportFailure(error.message, error.stack))
+  worker.on('error', error => {
+    if (failure === undefined) reportFailure(error.message, error.stack)
+  })
   const ended = new Promise<BrokerExit>(resolve => {
     worker.once('exit', code => {
-      failure ??= isExitExpected ? undefined : `its thread ended unexpectedly (exit code ${code})`
+      if (!isExitExpected) failure ??= `its thread ended unexpectedly (exit code ${code})`
       ready.reject(new Error(failure ?? 'stopped before it was ready', { cause: startError }))
       resolve({ failure, cause: failureCause })
     })
@@ -190,7 +192,8 @@ function startInThread(worker: Worker, start: BrokerStart, { awaitExit, ...super
     },
     async delayMs() {
       const startMs = performance.now()
-      return (await resultWithin(nodeTimers, pingTimeoutMs, thread.call('ping'))) && performance.now() - startMs
+      const pong = await resultWithin(nodeTimers, pingTimeoutMs, thread.call('ping'))
+      return pong === undefined ? undefined : performance.now() - startMs
     },
     changeSecurity: change => thread.call('changeSecurity', change),
     continueOffsets: offsets => thread.call('continueOffsets', offsets),

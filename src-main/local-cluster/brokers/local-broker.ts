@@ -102,6 +102,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
   const end = async (how: (running: BrokerHandle) => Promise<void>) => {
     const running = handle
     restarter.cancel()
+    // Without a broker to end, only the cancelled restart has to be published.
     if (running === undefined) return patch({})
     if (view().state !== 'stopping') move('stopping')
     await how(running)
@@ -117,7 +118,8 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
   }
   const changeSecurity: LocalBroker['changeSecurity'] = async how => {
     const properties = withSecurityOf(options.properties(), startedWith)
-    if (await tryChangeSecurity(handle, view, { ...how, properties, fault: options.fault() })) startedWith = properties
+    const isApplied = await tryChangeSecurity(handle, view, { ...how, properties, fault: options.fault() })
+    if (isApplied) startedWith = properties
   }
   async function start(): Promise<void> {
     refuseUnless(view().state === 'stopped' || view().state === 'failed', view(), 'started')
@@ -145,7 +147,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
       setSilently({ wasKilled: true })
       await end(running => running.kill())
     },
-    needsRestart: () => handle !== undefined && textOf(startedWith) !== textOf(options.properties()),
+    needsRestart: () => handle !== undefined && serializeProperties(startedWith) !== serializeProperties(options.properties()),
     async measureDelay() {
       const running = runningHandle()
       if (running === undefined) return
@@ -222,7 +224,8 @@ async function maintainReplica(
   }
 }
 
-const textOf = (properties: ReadonlyMap<string, string>): string => JSON.stringify([...properties].map(String).sort())
+const serializeProperties = (properties: ReadonlyMap<string, string>): string =>
+  JSON.stringify([...properties].map(String).sort())
 
 /** Callbacks for one run of a broker. They forward its events, and keep recovery progress and compaction errors in the view. */
 function startCallbacks(
@@ -257,8 +260,9 @@ function addLostRecords(known: readonly LostRecordsView[] = [], { event, fields 
     offsets: String(offsets),
     ...(directory === undefined ? {} : { keptIn: String(directory) }),
   }
+  const wasTruncated = ({ keptIn }: LostRecordsView) => keptIn !== undefined
   const isSame = (other: LostRecordsView) =>
-    other.topic === loss.topic && other.partition === loss.partition && (other.keptIn === undefined) === (directory === undefined)
+    other.topic === loss.topic && other.partition === loss.partition && wasTruncated(other) === wasTruncated(loss)
   return [...known.filter(other => !isSame(other)), loss]
 }
 

@@ -85,7 +85,7 @@ export const newIdentity = (voters: number): Pick<ClusterFile, 'clusterId' | 'vo
   added: [],
 })
 
-export interface Lock {
+export interface DataDirectoryLock {
   release(): void
 }
 
@@ -97,7 +97,7 @@ export interface Lock {
 export function openDataDirectory(
   path: string,
   requested: { readonly brokers: number | undefined },
-  lock: (path: string) => Lock | undefined,
+  lock: (path: string) => DataDirectoryLock | undefined,
   onProblem: (problem: string) => void,
 ): DataDirectory {
   checkBrokers(requested.brokers)
@@ -213,8 +213,8 @@ function checkBrokers(count = defaultBrokers): void {
     throw new DataDirectoryError(`brokers must be a whole number from 1 to ${brokersMax}, not ${count}`)
 }
 
-export function takeLock(path: string, lock: (path: string) => Lock | undefined): Lock {
-  let held: Lock | undefined
+export function takeLock(path: string, lock: (path: string) => DataDirectoryLock | undefined): DataDirectoryLock {
+  let held: DataDirectoryLock | undefined
   try {
     held = lock(join(path, '.lock'))
   } catch (error) {

@@ -151,8 +151,8 @@ const isFromEarlierRun = ({ logEnd, cleanEpoch = -1 }: BrokerWithLog, lastBroker
 /** Whether the voters that lack the newest records could elect one of themselves. */
 function canOutvote(cluster: Cluster, brokers: readonly BrokerFiles[], newest: BrokerWithLog): boolean {
   const voters = brokers.filter(({ brokerId }) => isVoter(cluster, brokerId))
-  const behind = voters.filter(({ logEnd }) => logEnd === undefined || !isAtLeast(logEnd, newest.logEnd))
-  return behind.length * 2 > voters.length
+  const outdated = voters.filter(({ logEnd }) => logEnd === undefined || !isAtLeast(logEnd, newest.logEnd))
+  return outdated.length * 2 > voters.length
 }
 
 const listReplicas = (image: MetadataImage, brokerId: number): TopicPartition[] =>
@@ -160,7 +160,7 @@ const listReplicas = (image: MetadataImage, brokerId: number): TopicPartition[] 
     partitions.filter(({ replicas }) => replicas.includes(brokerId)).map(({ partition }) => ({ topic: name, partition })),
   )
 
-/** DISK-42: the broker then treats these replicas like those whose checkpoints show a loss. */
+/** Lists replicas in the missing-records file, so that the broker treats them like those whose checkpoints show a loss (DISK-42). */
 function markAsIncomplete({ path }: BrokerFiles, partitions: readonly TopicPartition[]): void {
   if (partitions.length === 0) return
   const text = encodeLosses(partitions.map(partition => ({ ...partition, ranges: [unknownEnd] })))

@@ -110,11 +110,11 @@ export async function prepareSecurity(context: SecurityContext, request: Securit
 }
 
 function applyChange(saved: Saved | undefined, request: SecurityRequest) {
-  const userOf = (known: ClusterUser) => (request.user?.name === known.name ? request.user : known)
+  const withNewPassword = (known: ClusterUser) => (request.user?.name === known.name ? request.user : known)
   return {
     names: [...new Set([...alwaysNamed, ...(saved?.names ?? []), ...(request.names ?? [])])],
-    administrator: userOf(saved?.administrator ?? newUser('admin')),
-    application: userOf(saved?.application ?? newUser('app')),
+    administrator: withNewPassword(saved?.administrator ?? newUser('admin')),
+    application: withNewPassword(saved?.application ?? newUser('app')),
     own: saved?.own ?? newUser('brokerbench'),
     tokenKey: saved?.tokenKey ?? newSecret(),
     isPlainClosed: request.isPlainClosed ?? saved?.isPlainClosed ?? false,
@@ -126,7 +126,9 @@ async function prepareCertificates({ dataDirectory, nowMs, saved }: SecurityCont
   const keyStore = join(folderOf(dataDirectory), 'brokers.pem')
   const known = readPair(authorityOf(dataDirectory))
   const authority = known ?? (await newAuthority(nowMs))
-  const present = known !== undefined && names.length === saved?.names.length ? readPair(keyStore) : undefined
+  // Names are only ever added, so the same number means the same names.
+  const isCertificateCurrent = known !== undefined && names.length === saved?.names.length
+  const present = isCertificateCurrent ? readPair(keyStore) : undefined
   if (present === undefined || expiresSoon(present, nowMs))
     writePair(keyStore, await newServerCertificate(authority, names, nowMs))
   if (known === undefined) writePair(authorityOf(dataDirectory), authority)
@@ -145,8 +147,9 @@ export async function writeFaultyCertificate(
   const authority = readPair(authorityOf(dataDirectory))
   if (authority === undefined) throw new Error(`${authorityOf(dataDirectory)} is missing or damaged: restart Brokerbench`)
   const path = join(folderOf(dataDirectory), `${fault}.pem`)
-  const [shown, issuedMs] = fault === 'expired' ? [names, nowMs - serverLifeMs - dayMs] : [['another-host.invalid'], nowMs]
-  writePair(path, await newServerCertificate(authority, shown, issuedMs))
+  const certifiedNames = fault === 'wrong-host' ? ['another-host.invalid'] : names
+  const issuedMs = fault === 'expired' ? nowMs - serverLifeMs - dayMs : nowMs
+  writePair(path, await newServerCertificate(authority, certifiedNames, issuedMs))
   return path
 }
 

@@ -66,10 +66,10 @@ export function hostSecurity({ createUsers, members, ...options }: SecurityActio
     async injectFault(fault) {
       const begun = { fault, sinceMs: options.nowMs(), untilMs: null }
       injected = begun
-      const hostFault = await hostFaultOf(fault, members().shape, begun.sinceMs)
+      const hostFault = await toHostFault(fault, members().shape, begun.sinceMs)
       if (injected !== begun) return
       members().reshape({ fault: hostFault })
-      await updateBrokers({ forgetsRefusals: true, disconnects: disconnectsOf(fault, members().shape) })
+      await updateBrokers({ forgetsRefusals: true, disconnects: selectDisconnects(fault, members().shape) })
     },
     async endFault(fault) {
       if (injected?.fault !== fault) return
@@ -99,7 +99,7 @@ function oneChangeAtATime(): (broker: LocalBroker, how: ChangeOptions) => Promis
   }
 }
 
-async function hostFaultOf(fault: Fault, { dataDirectory, security }: ClusterShape, nowMs: number): Promise<HostFault> {
+async function toHostFault(fault: Fault, { dataDirectory, security }: ClusterShape, nowMs: number): Promise<HostFault> {
   if (fault.password !== undefined) return { changedPassword: fault.user ?? '' }
   if (fault.certificate !== undefined)
     return {
@@ -116,7 +116,7 @@ async function hostFaultOf(fault: Fault, { dataDirectory, security }: ClusterSha
 }
 
 /** A faulty certificate or password affects only new connections, so the open ones are closed to show the effect now. */
-const disconnectsOf = ({ deny, user }: Fault, { security }: ClusterShape): SecurityChange['disconnects'] =>
+const selectDisconnects = ({ deny, user }: Fault, { security }: ClusterShape): SecurityChange['disconnects'] =>
   deny === undefined && security !== undefined
     ? { listener: security.listener.protocol, principal: user && `User:${user}` }
     : undefined
@@ -127,12 +127,12 @@ const mergeReports = (reports: readonly PermissionReport[], nowMs: number): Perm
   isComplete: reports.every(({ isComplete }) => isComplete),
   used: mergeByKey(
     reports.flatMap(({ used }) => used),
-    keyOf,
+    permissionKey,
     one => one,
   ),
   refused: mergeByKey<RefusedPermission>(
     reports.flatMap(({ refused }) => refused),
-    one => `${keyOf(one)} ${one.host}`,
+    one => `${permissionKey(one)} ${one.host}`,
     mergeRefusals,
   ),
   ...mergeAccess(reports, nowMs),
@@ -148,7 +148,7 @@ export function mergeAccess(brokers: readonly AccessActivity[], nowMs: number): 
   return { ...all, clients: mergeByKey([...all.clients, ...handshakeRefusals(all, nowMs)], clientKey, mergeClientAccess) }
 }
 
-const keyOf = ({ operation, principal, resource, resourceType }: UsedPermission): string =>
+const permissionKey = ({ operation, principal, resource, resourceType }: UsedPermission): string =>
   JSON.stringify([principal, resourceType, resource, operation])
 
 const clientKey = ({ clientId, host, refusal, user }: ClientAccess): string =>
@@ -181,18 +181,19 @@ const attemptsWithinMs = 10_000
  * authentication excuses isolated attempts, but not a series, because applications on one machine share their address.
  */
 export function handshakeRefusals({ abandoned, clients, reached }: AccessActivity, nowMs: number): ClientAccess[] {
-  const wasReached = (host: string, fromMs: number, untilMs: number) =>
-    reached.some(it => (it.host ?? host) === host && it.lastMs >= fromMs && it.firstMs <= untilMs) ||
-    clients.some(({ lastSignInMs: atMs, ...it }) => it.host === host && atMs !== null && atMs >= fromMs && atMs <= untilMs)
-  const unexplained = abandoned.filter(
-    ({ host, firstMs }) =>
-      nowMs - firstMs >= signsInWithinMs && !wasReached(host, firstMs - signsInWithinMs, firstMs + 2 * signsInWithinMs),
-  )
-  const countAttempts = ({ host, firstMs }: (typeof abandoned)[number]) =>
-    unexplained.reduce(
-      (sum, it) => sum + (it.host === host && Math.abs(it.firstMs - firstMs) < attemptsWithinMs ? it.count : 0),
-      0,
-    )
+  const wasReached = (host: string, fromMs: number, untilMs: number) => {
+    const hasAttempted = reached.some(it => (it.host ?? host) === host && it.lastMs >= fromMs && it.firstMs <= untilMs)
+    const isInPeriod = (atMs: number | null) => atMs !== null && atMs >= fromMs && atMs <= untilMs
+    return hasAttempted || clients.some(it => it.host === host && isInPeriod(it.lastSignInMs))
+  }
+  const unexplained = abandoned.filter(({ host, firstMs }) => {
+    const mayStillAuthenticate = nowMs - firstMs < signsInWithinMs
+    return !mayStillAuthenticate && !wasReached(host, firstMs - signsInWithinMs, firstMs + 2 * signsInWithinMs)
+  })
+  const countAttempts = ({ host, firstMs }: (typeof abandoned)[number]) => {
+    const series = unexplained.filter(it => it.host === host && Math.abs(it.firstMs - firstMs) < attemptsWithinMs)
+    return series.reduce((sum, it) => sum + it.count, 0)
+  }
   return unexplained
     .filter(it => !wasReached(it.host, it.firstMs, nowMs) || countAttempts(it) >= attemptsMin)
     .map(({ host, ...counted }) => ({

@@ -37,7 +37,7 @@ export function securedProperties(security: ClusterSecurity, fault: HostFault | 
     ['authorizer.class.name', standardAuthorizer],
     ['super.users', superUsers.map(name => `User:${name}`).join(';')],
     ...(mechanism === 'PLAIN' ? enablePlainMechanism(security) : []),
-    ...(security.isReachable ? aliasesOf(security) : []),
+    ...(security.isReachable ? listHostAliases(security) : []),
     ...(security.isPlainClosed ? onlyOwnUser(security) : []),
   ]
 }
@@ -54,7 +54,7 @@ function enablePlainMechanism({ administrator, application, listener }: ClusterS
 
 const outsideNames = ({ names }: ClusterSecurity): string[] => names.filter(name => !isLoopbackName(name))
 
-const aliasesOf = (security: ClusterSecurity): Properties => [['advertised.host.aliases', outsideNames(security).join()]]
+const listHostAliases = (security: ClusterSecurity): Properties => [['advertised.host.aliases', outsideNames(security).join()]]
 
 /** The address that the secured listeners are bound to. `[::]` includes IPv4, but not every machine has IPv6. */
 export function securedBindHost(security: ClusterSecurity, loopback: string): string {
@@ -88,10 +88,12 @@ export const refusalReason = (listener: string, reason: string): string =>
   listener === plainListener && reason === authenticationSkipped ? 'it uses the plain address, which is closed' : reason
 
 /** The SASL credentials of Brokerbench's own clients on the plaintext listener. Undefined while it needs no authentication. */
-export const localSaslCredentials = (security: Pick<SecurityFile, 'isPlainClosed' | 'own'> | undefined) =>
-  security?.isPlainClosed === true && security.own !== undefined
-    ? ({ mechanism: 'PLAIN', username: security.own.name, password: security.own.password } as const)
-    : undefined
+export function localSaslCredentials(
+  security: Pick<SecurityFile, 'isPlainClosed' | 'own'> | undefined,
+): { readonly mechanism: 'PLAIN'; readonly username: string; readonly password: string } | undefined {
+  if (security?.isPlainClosed !== true || security.own === undefined) return undefined
+  return { mechanism: 'PLAIN', username: security.own.name, password: security.own.password }
+}
 
 const aboutSecurity = /^(listeners$|(advertised|listener|inter\.broker\.listener|ssl|sasl|delegation|authorizer|super)\.)/
 

@@ -13,7 +13,7 @@ interface TopicState {
 }
 
 /** The parts of a cluster that are compared with a snapshot. */
-export interface SnapshotContent {
+export interface ComparedContent {
   /** By topic id, without internal topics. */
   readonly topics: ReadonlyMap<string, TopicState>
   /** All settings that do not belong to a topic, including users, ACLs, quotas and brokers. */
@@ -37,9 +37,9 @@ const unknown: ChangesSince = {
 }
 
 /** A state is undefined if its files could not be read. */
-export function changesSince(then: SnapshotContent | undefined, now: SnapshotContent | undefined): ChangesSince {
+export function changesSince(then: ComparedContent | undefined, now: ComparedContent | undefined): ChangesSince {
   if (then === undefined || now === undefined) return unknown
-  const namesOnlyIn = (one: SnapshotContent, other: SnapshotContent) =>
+  const namesOnlyIn = (one: ComparedContent, other: ComparedContent) =>
     [...one.topics].flatMap(([id, { name }]) => (other.topics.has(id) ? [] : name)).sort()
   const changesPerTopic = [...now.topics].map(
     ([id, { settings }]) => differing(then.topics.get(id)?.settings ?? settings, settings).length,
@@ -57,7 +57,7 @@ export function changesSince(then: SnapshotContent | undefined, now: SnapshotCon
   }
 }
 
-function offsetsOnlyIn(one: SnapshotContent, other: SnapshotContent): number {
+function offsetsOnlyIn(one: ComparedContent, other: ComparedContent): number {
   const outside = ({ start, end }: OffsetRange, its: OffsetRange = { start: 0, end: 0 }) =>
     end - start - Math.max(0, Math.min(end, its.end) - Math.max(start, its.start))
   return sum(

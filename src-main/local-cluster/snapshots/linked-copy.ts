@@ -107,7 +107,7 @@ export function copyFiles(files: readonly BrokerFile[], from: string, to: string
   mkdirSync(to, { recursive: true, mode: 0o700 })
   const hasLinks = canLink(to, volume)
   const copied = files.filter(file => !(file.isLinkable && hasLinks))
-  requireSpace(to, bytesOf(copied) + copied.length * blockBytes, volume)
+  requireSpace(to, sumFileBytes(copied) + copied.length * blockBytes, volume)
   for (const folder of new Set(files.map(({ path }) => dirname(path)))) mkdirSync(join(to, folder), { recursive: true })
   for (const { path, storedPath, isLinkable } of files) {
     const source = join(from, storedPath)
@@ -143,4 +143,4 @@ function copy(from: string, to: string): void {
   utimesSync(to, atime, mtime)
 }
 
-export const bytesOf = (files: readonly BrokerFile[]): number => files.reduce((sum, file) => sum + file.bytes, 0)
+export const sumFileBytes = (files: readonly BrokerFile[]): number => files.reduce((sum, file) => sum + file.bytes, 0)

@@ -3,7 +3,7 @@ import type { ListedSnapshot } from '../../contract/views/snapshots.ts'
 import type { ClusterHost } from '../cluster-host.ts'
 import { brokersFolderOf, type SavedSnapshot, savedSnapshots } from './saved-snapshots.ts'
 import { findDamage } from './snapshot-check.ts'
-import { changesSince, type SnapshotContent } from './changes-since.ts'
+import { changesSince, type ComparedContent } from './changes-since.ts'
 import { configKey, type MetadataImage, type TopicImage } from '../../../broker-core/broker/controller/image.ts'
 import { nodeCompression } from '../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { resourceTypes } from '../../../broker-core/kafka/model/config-values.ts'
@@ -19,7 +19,7 @@ import { schemasTopic } from '../../base/internal-topics.ts'
 export class SnapshotList {
   readonly #host: ClusterHost
   /** A cache of the states of the most recently listed snapshots, by folder. */
-  #saved = new Map<string, Promise<SnapshotContent | undefined>>()
+  #saved = new Map<string, Promise<ComparedContent | undefined>>()
 
   constructor(host: ClusterHost) {
     this.#host = host
@@ -57,11 +57,11 @@ const withDamage = (saved: SavedSnapshot, damage: string | undefined): SavedSnap
     ? saved
     : { ...saved, view: { ...saved.view, problem: `This snapshot is damaged: ${damage}.` }, description: undefined }
 
-const stateOf = async ({ folder, description }: SavedSnapshot): Promise<SnapshotContent | undefined> =>
+const stateOf = async ({ folder, description }: SavedSnapshot): Promise<ComparedContent | undefined> =>
   description && (await stateReader(brokersFolderOf(folder))(description.cluster.properties))
 
 /** `properties` are the server properties of the settings. Resolves with undefined if the files cannot be read. */
-type StateReader = (properties: Readonly<Record<string, string>>) => Promise<SnapshotContent | undefined>
+type StateReader = (properties: Readonly<Record<string, string>>) => Promise<ComparedContent | undefined>
 
 /**
  * Reads the cluster state from the brokers' files in a folder, so it works for snapshots and for running or stopped brokers. Repeated
@@ -70,7 +70,7 @@ type StateReader = (properties: Readonly<Record<string, string>>) => Promise<Sna
 function stateReader(folder: string): StateReader {
   let history: { readonly path: string; readonly log: ReturnType<typeof openMetadataHistory> } | undefined
   let opened: { readonly directory: OpenedDirectory; readonly groups: Groups } | undefined
-  async function read(properties: Readonly<Record<string, string>>): Promise<SnapshotContent | undefined> {
+  async function read(properties: Readonly<Record<string, string>>): Promise<ComparedContent | undefined> {
     const path = findMetadataLog(folder)
     if (path === undefined) return undefined
     if (history?.path !== path) history = { path, log: openMetadataHistory(path) }

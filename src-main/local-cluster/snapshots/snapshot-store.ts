@@ -11,14 +11,15 @@ import type { DataDirectory } from '../data/data-directory.ts'
 import { brokersFitFirstFormat } from '../data/directory-format.ts'
 import { chooseAddedPorts, type IsPortFree } from '../port-choice.ts'
 import { forwardMetadata } from './forward-metadata.ts'
-import { type BrokerFile, brokerFilesIn, bytesOf, copyFiles, requireSpace, type Volume } from './linked-copy.ts'
+import { type BrokerFile, brokerFilesIn, sumFileBytes, copyFiles, requireSpace, type Volume } from './linked-copy.ts'
 import { brokersFolderOf, validateSnapshotName, writeDescription, descriptionOf, newSnapshotId } from './saved-snapshots.ts'
 import { savedSnapshots, type SnapshotDescription, snapshotFormat, findSnapshot, snapshotsFolderOf } from './saved-snapshots.ts'
 import { writeSizes, verifySnapshotFiles } from './snapshot-check.ts'
 import { restorePaths, swapBrokers } from './swap-brokers.ts'
 
-// At the first limit, saving fails. At the second, the oldest automatic snapshot is removed.
+/** At this limit, saving fails. */
 const snapshotsMax = 200
+/** At this limit, the oldest automatic snapshot is removed. */
 const automaticMax = 5
 
 /** Calls `copy` while no broker is writing, with the in-memory files that the running brokers provided, by folder. */
@@ -141,23 +142,24 @@ export class SnapshotStore {
 
   #copy(to: string, stopFiles: ReadonlyMap<string, StopFiles>): void {
     const files = brokerFilesIn(this.#path, broker => (stopFiles.get(broker)?.size ?? 0) > 0)
-    const given = new Map<string, string | Uint8Array>(
-      [...stopFiles].flatMap(([broker, its]) => [...its].map(([path, it]) => [`${broker}/${path}`, it] as const)),
-    )
-    copyFiles(
-      files.filter(({ path }) => !given.has(path)),
-      this.#path,
-      to,
-      this.#volume,
-    )
-    for (const [path, content] of given) writeFileSync(join(to, path), content, { flag: 'wx' })
+    const inMemory = new Map<string, string | Uint8Array>()
+    for (const [broker, contents] of stopFiles) for (const [path, content] of contents) inMemory.set(`${broker}/${path}`, content)
+    const onDisk = files.filter(({ path }) => !inMemory.has(path))
+    copyFiles(onDisk, this.#path, to, this.#volume)
+    for (const [path, content] of inMemory) writeFileSync(join(to, path), content, { flag: 'wx' })
   }
 
   async #describe(folder: string, files: readonly BrokerFile[], what: Pick<SnapshotDescription, 'name' | 'isAutomatic'>) {
     const { clusterId, brokers, voterDirectoryIds, added, properties } = this.#directory.file
     const cluster = { clusterId, brokers, voterDirectoryIds, added, properties }
     await writeSizes(folder, files)
-    await writeDescription(folder, { version: snapshotFormat, ...what, savedAtMs: this.#nowMs(), bytes: bytesOf(files), cluster })
+    await writeDescription(folder, {
+      version: snapshotFormat,
+      ...what,
+      savedAtMs: this.#nowMs(),
+      bytes: sumFileBytes(files),
+      cluster,
+    })
   }
 
   /** `ownName` is that of the snapshot that is being renamed or replaced. */
@@ -171,7 +173,8 @@ export class SnapshotStore {
   }
 
   #automaticName(): string {
-    const numbers = this.list().map(({ name }) => Number(/^Before restore (\d{1,9})$/i.exec(name)?.[1] ?? 0))
+    const pattern = /^Before restore (?<number>\d{1,9})$/i
+    const numbers = this.list().map(({ name }) => Number(pattern.exec(name)?.groups?.['number'] ?? 0))
     return `Before restore ${Math.max(0, ...numbers) + 1}`
   }
 
@@ -187,14 +190,10 @@ export class SnapshotStore {
 /** An existing broker keeps its port. A restored one gets its old port, if that is free. */
 async function addedWithPorts(requested: ClusterShape['added'], shape: ClusterShape, isPortFree: IsPortFree) {
   const portNow = (id: number) => shape.added.find(({ brokerId }) => brokerId === id)?.port
-  const back = requested.filter(({ brokerId }) => portNow(brokerId) === undefined)
+  const returning = requested.filter(({ brokerId }) => portNow(brokerId) === undefined)
   const taken = [...shape.ports, ...shape.added.map(({ port }) => port), ...Object.values(shape.security?.ports ?? {})]
   const isFree = async (host: string, port: number) => !shape.controllerPorts.includes(port) && (await isPortFree(host, port))
-  const ports = await chooseAddedPorts(
-    shape.host,
-    taken,
-    back.map(({ port }) => port),
-    isFree,
-  )
-  return requested.map(it => ({ brokerId: it.brokerId, port: portNow(it.brokerId) ?? (ports[back.indexOf(it)] as number) }))
+  const oldPorts = returning.map(({ port }) => port)
+  const ports = await chooseAddedPorts(shape.host, taken, oldPorts, isFree)
+  return requested.map(it => ({ brokerId: it.brokerId, port: portNow(it.brokerId) ?? (ports[returning.indexOf(it)] as number) }))
 }

@@ -6,7 +6,7 @@ import { refused } from '../../base/failures.ts'
 import { messageOf } from '../../base/process/process-end.ts'
 import { discardPath, renamePath } from '../../base/files/file-operations.ts'
 import { tryReadJson, writeJsonFileAsync } from '../../settings/json-file.ts'
-import { DataDirectoryError, type Lock, takeLock } from '../data/data-directory.ts'
+import { DataDirectoryError, type DataDirectoryLock, takeLock } from '../data/data-directory.ts'
 import { restoringFormat } from '../data/directory-format.ts'
 import { brokerFoldersIn } from './linked-copy.ts'
 import { brokersFolderOf, newSnapshotId, snapshotsFolderOf } from './saved-snapshots.ts'
@@ -101,7 +101,7 @@ async function cleanUp(dataDirectory: string): Promise<void> {
 /** Call this before opening a data directory. Throws DataDirectoryError. */
 export async function finishEarlierRestore(
   dataDirectory: string,
-  lock: (path: string) => Lock | undefined,
+  lock: (path: string) => DataDirectoryLock | undefined,
   onProblem: (problem: string) => void,
 ): Promise<void> {
   if (!isHalfRestored(dataDirectory)) return

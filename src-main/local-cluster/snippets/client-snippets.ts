@@ -10,18 +10,9 @@ import {
   securityFiles,
   tokenPlaceholder,
   usesTls,
+  type SnippetTarget,
 } from './security-settings.ts'
 import { shellText } from '../../shared/text/shell-text.ts'
-
-/** The cluster that the snippets connect to. */
-export interface SnippetTarget {
-  readonly bootstrap: string
-  readonly security: ConnectionSecurity | null
-  /** The real password, for code that goes straight to the clipboard. Default: a placeholder. */
-  readonly password?: string
-  /** The path of the CA certificates. Default: a file in the working directory. */
-  readonly caFile?: string
-}
 
 /**
  * Code to copy for clients in many languages. Each snippet sends one record to `first-steps`, a topic that nothing else uses, and

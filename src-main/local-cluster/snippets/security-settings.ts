@@ -1,6 +1,15 @@
 import { shellText } from '../../shared/text/shell-text.ts'
 import { type ConnectionSecurity, defaultKerberosSettings, type KerberosSettings } from '../../contract/views/app.ts'
-import type { SnippetTarget } from './client-snippets.ts'
+
+/** The cluster that the snippets connect to. */
+export interface SnippetTarget {
+  readonly bootstrap: string
+  readonly security: ConnectionSecurity | null
+  /** The real password, for code that goes straight to the clipboard. Default: a placeholder. */
+  readonly password?: string
+  /** The path of the CA certificates. Default: a file in the working directory. */
+  readonly caFile?: string
+}
 
 /** Placeholders for secrets, which snippets on the screen never contain. The user replaces them. */
 export const passwordPlaceholder = 'YOUR_PASSWORD'

@@ -86,7 +86,7 @@ const unfinishedName = 'UNFINISHED'
 
 /** Throws an Error unless an export may be written to `folder`. Changes nothing. */
 export async function checkFolder(folder: string, dataDirectory: string): Promise<void> {
-  if (join(realPathOf(folder), sep).startsWith(join(realPathOf(dataDirectory), sep)))
+  if (join(resolveRealPath(folder), sep).startsWith(join(resolveRealPath(dataDirectory), sep)))
     throw new Error(`${folder} is inside the data directory: choose a folder outside ${dataDirectory}`)
   if (!existsSync(folder)) return
   if (!(await stat(folder)).isDirectory()) throw new Error(`${folder} is a file: choose a new or empty folder`)
@@ -95,8 +95,9 @@ export async function checkFolder(folder: string, dataDirectory: string): Promis
   if (names.length > 0) throw new Error(`${folder} is not empty: choose a new or empty folder`)
 }
 
-const realPathOf = (path: string): string =>
-  existsSync(path) || dirname(path) === path ? realpathSync.native(path) : join(realPathOf(dirname(path)), basename(path))
+/** Resolves the links in a path whose last parts need not exist yet. */
+const resolveRealPath = (path: string): string =>
+  existsSync(path) || dirname(path) === path ? realpathSync.native(path) : join(resolveRealPath(dirname(path)), basename(path))
 
 /** Lets `fill` write into a folder that `checkFolder` has accepted. If that fails, the folder is restored to its previous state. */
 export async function fillFolder<T>(folder: string, fill: () => Promise<T>): Promise<T> {

@@ -4,7 +4,7 @@ import type { MergedRecord } from '../reading/merge.ts'
 import { mapConcurrently } from '../../base/scheduling/async.ts'
 import type { RegistryClient } from '../../connections/registry/client.ts'
 import { versionsResponse, contextPrefix } from '../../connections/registry/schema-reader.ts'
-import { concurrentRequestsMax } from '../../connections/registry/subjects.ts'
+import { registryConcurrencyMax } from '../../connections/registry/subjects.ts'
 import { fetchWholeList } from '../../connections/registry/paged-list.ts'
 
 /** Recent records rarely use more schemas than this. The limit is for values that only look framed, since each id costs a request. */
@@ -19,7 +19,7 @@ export async function findVersionsByIds(
 ): Promise<ReadonlyMap<number, number>> {
   const found = new Map<number, number>()
   const context = contextPrefix(subject)
-  await mapConcurrently([...ids].slice(0, idsMax), concurrentRequestsMax, async id => {
+  await mapConcurrently([...ids].slice(0, idsMax), registryConcurrencyMax, async id => {
     const query = `?deleted=true${context === '' ? '' : `&subject=${encodeURIComponent(context)}`}`
     const registered = await fetchWholeList(client, `/schemas/ids/${id}/versions${query}`, versionsResponse, signal).catch(
       () => [],

@@ -1,7 +1,6 @@
 import { create } from 'zustand'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import type { ProtobufMessage } from '../../../src-main/contract/views/records.ts'
-import type { Envelope } from '../../../src-main/contract/envelope.ts'
+import type { Envelope, ProtobufMessage } from '../../../src-main/contract/envelope.ts'
 
 /** A record that the user is composing. */
 export interface ProduceDraft {

@@ -1,14 +1,8 @@
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { stripBidiControls } from '../../common/monitoring/sentence.ts'
-import type {
-  GroupSummary,
-  LagTrend,
-  ListedGroup,
-  RebalanceEvent,
-  RebalanceMember,
-} from '../../../src-main/contract/views/groups.ts'
+import type { GroupSummary, ListedGroup, RebalanceEvent, RebalanceMember } from '../../../src-main/contract/views/groups.ts'
 import { formatCount, formatDuration, formatSlowRate, unknownText } from '../../../src-main/shared/text/numbers.ts'
-import { isCaughtUp, type Lag } from '../../../src-main/contract/lag.ts'
+import { isCaughtUp, type Lag, type LagTrend } from '../../../src-main/contract/lag.ts'
 import { compareNames, shortenToFit } from '../../widgets/display/short-names.ts'
 import { texts } from './texts.ts'
 

@@ -1,6 +1,6 @@
 import { groupedBy } from '../../common/grouped-by.ts'
 import { partitionName } from '../../common/topics/partition-name.ts'
-import type { GroupDiagnosis, MemberState } from '../../../src-main/contract/views/findings.ts'
+import type { GroupDiagnosis, MemberDiagnosis } from '../../../src-main/contract/views/findings.ts'
 import type { GroupDetail, GroupMember } from '../../../src-main/contract/views/groups.ts'
 import { isShareGroup, memberName } from '../../../src-main/shared/wording/member-name.ts'
 import { PartitionBadge, Status, type Tone } from '../../widgets/display/marks.tsx'
@@ -15,7 +15,7 @@ import { knownRecords, sumLags, toLag, toPartitionLag } from '../../../src-main/
 const seconds = (ms: number): string => formatDuration(Math.max(1, Math.round(ms / 1_000)) * 1_000)
 
 /** Describes a member's problem, or returns an empty string if it is healthy. */
-function describeMemberProblem({ state, standing: stalled, stalledPartitions }: MemberState, nowMs: number): string {
+function describeMemberProblem({ state, standing: stalled, stalledPartitions }: MemberDiagnosis, nowMs: number): string {
   if (state === 'gone') return 'Gone.'
   if (state === 'silent') return 'Silent.'
   if (state !== 'stuck') return ''
@@ -24,7 +24,7 @@ function describeMemberProblem({ state, standing: stalled, stalledPartitions }: 
 }
 
 /** Describes when the coordinator last heard from a member. Only local brokers report this. */
-function describeLastHeartbeat({ state, heardMs, sessionEndsMs }: MemberState, nowMs: number): string {
+function describeLastHeartbeat({ state, heardMs, sessionEndsMs }: MemberDiagnosis, nowMs: number): string {
   if (heardMs === null) return ''
   const isAbsent = state === 'gone' || state === 'silent'
   const isExpiring = isAbsent && sessionEndsMs !== null && sessionEndsMs > nowMs
@@ -59,7 +59,7 @@ interface MemberRow extends GroupMember {
   readonly isShareMember: boolean
 }
 
-const tones: Readonly<Record<MemberState['state'], Tone>> = {
+const tones: Readonly<Record<MemberDiagnosis['state'], Tone>> = {
   alive: 'good',
   gone: 'bad',
   silent: 'warn',

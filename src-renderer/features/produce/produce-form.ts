@@ -2,14 +2,14 @@ import { isJson, minifyJson } from '../../../src-main/shared/json/json-scanner.t
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { SavedRecord } from '../../../src-main/contract/calls/saved.ts'
 import { hasPlaceholder } from '../../../src-main/shared/placeholders.ts'
-import type { PartEncoding, ProtobufMessage } from '../../../src-main/contract/views/records.ts'
+import type { PartEncoding } from '../../../src-main/contract/views/records.ts'
 import type { TopicSchemas } from '../../../src-main/contract/views/registry.ts'
 import { otherEncodings } from '../../../src-main/shared/text/decode-text.ts'
 import { editableDraft, isJsonDocument } from '../../common/records/bytes-text.ts'
 import type { DraftText, EditedText, ProduceDraft } from '../../common/records/produce-draft.ts'
 import { texts } from './texts.ts'
 import { parseTime, type ParsedTime } from '../../../src-main/shared/time/parse-time.ts'
-import { type Envelope, findEnvelopePart } from '../../../src-main/contract/envelope.ts'
+import { type Envelope, findEnvelopePart, type ProtobufMessage } from '../../../src-main/contract/envelope.ts'
 
 type ProduceInput = InputOf<'records.produce'>
 export type Encoding = NonNullable<ProduceInput['key']>['encoding']

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { fetchTransactionList } from '../../../src-main/admin/transactions/open-transactions.ts'
-import { describeGroups } from '../../../src-main/cli/kafka/groups/read-groups.ts'
+import { describeGroupsInBatches } from '../../../src-main/cli/kafka/groups/read-groups.ts'
 import { fetchLagsOfGroups, sumPartitionLags } from '../../../src-main/cli/own/lag/fetch-lags.ts'
 import { searchCalls } from '../../../src-main/contract/calls/search.ts'
 import { knownRecords } from '../../../src-main/contract/lag.ts'
@@ -126,7 +126,7 @@ it('the CLI reads the lag of many groups with as many requests as that of a few'
   for (const count of [20, 200])
     await simulateLargeCluster({ topics: listTopics(1, 3), groups: listApps(count) }, async ({ client, cluster }) => {
       const lags = new Map<string, unknown>()
-      for await (const batch of describeGroups(client, (await listGroups(client)).groups))
+      for await (const batch of describeGroupsInBatches(client, (await listGroups(client)).groups))
         for (const it of await fetchLagsOfGroups(client, batch))
           lags.set(it.groupId, 'lags' in it ? knownRecords(sumPartitionLags(it.lags)) : it.error)
       expect(lags).toEqual(new Map(range(count).map(index => [`app-${index}`, 3 * (index + 1)])))

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { formatToolResult, truncateText, type ToolContext } from '../../../src-main/cli/mcp/mcp-tool.ts'
+import { formatToolResult, truncateForResponse, type ToolContext } from '../../../src-main/cli/mcp/mcp-tool.ts'
 import { findCoordinator } from '../../../broker-core/kafka/protocol/messages/10-find-coordinator.ts'
 import { errorCode } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import { writingTools } from '../../../src-main/cli/mcp/mcp-writing.ts'
@@ -19,7 +19,7 @@ describe('MCP responses', () => {
     expect(answer.records.length).toBeGreaterThan(10)
     expect(answer.records.length + answer.recordsLeftOut).toBe(100)
     expect(JSON.parse(formatToolResult({ rows: [], rowsAre: 'records' }))).toEqual({ records: [] })
-    expect(truncateText('abcdef', 2)).toBe('ab… (4 more characters)')
+    expect(truncateForResponse('abcdef', 2)).toBe('ab… (4 more characters)')
   })
 })
 

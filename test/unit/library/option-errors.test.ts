@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { firstPortOf, refuseOwnProperties, withOptionNames } from '../../../src-main/library/test-cluster/option-errors.ts'
+import { validateFirstPort, refuseOwnProperties, withOptionNames } from '../../../src-main/library/test-cluster/option-errors.ts'
 
 it('accepts a port if the ports of all brokers are valid', () => {
-  expect([firstPortOf({}), firstPortOf({ port: 65_533, brokers: 3 })]).toEqual([0, 65_533])
+  expect([validateFirstPort({}), validateFirstPort({ port: 65_533, brokers: 3 })]).toEqual([0, 65_533])
   for (const port of [65_534, -1, 1.5, '9092' as unknown as number])
-    expect(() => firstPortOf({ port, brokers: 3 })).toThrow('port must be a whole number from 0 to 65533')
+    expect(() => validateFirstPort({ port, brokers: 3 })).toThrow('port must be a whole number from 0 to 65533')
 })
 
 it('names the options of startCluster instead of flags', () => {

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { changesSince, type SnapshotContent } from '../../../src-main/local-cluster/snapshots/changes-since.ts'
+import { changesSince, type ComparedContent } from '../../../src-main/local-cluster/snapshots/changes-since.ts'
 
-const empty: SnapshotContent = { topics: new Map(), settings: new Map(), groups: new Map(), schemaChanges: 0 }
-const withOrders = (start: number, end: number, id = 'one'): SnapshotContent => ({
+const empty: ComparedContent = { topics: new Map(), settings: new Map(), groups: new Map(), schemaChanges: 0 }
+const withOrders = (start: number, end: number, id = 'one'): ComparedContent => ({
   ...empty,
   topics: new Map([[id, { name: 'orders', ranges: [{ start, end }], settings: new Map() }]]),
 })
-const withGroups = (groups: Record<string, string>): SnapshotContent => ({ ...empty, groups: new Map(Object.entries(groups)) })
+const withGroups = (groups: Record<string, string>): ComparedContent => ({ ...empty, groups: new Map(Object.entries(groups)) })
 
 it.each([
   ['appended', withOrders(0, 10), withOrders(0, 15), { records: 5, removedRecords: 0 }],

@@ -11,7 +11,7 @@ import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { command, runAction, type CommandContext } from '../../shell/command.ts'
 import { tabbedTable } from '../../shell/columns.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
-import { partitionsOf } from '../topics/get-offsets.ts'
+import { listClusterPartitions } from '../topics/get-offsets.ts'
 import { text, integer } from '../../shell/options.ts'
 import { wholeMatch } from '../../shell/topic-pattern.ts'
 
@@ -90,9 +90,10 @@ async function describe(context: Context): Promise<void> {
   const id = context.given['transactional-id']
   if (id === undefined) throw new UsageFailure('argument --transactional-id is required')
   const client = await context.connect()
-  const it = await describeTransaction(client, id)
+  const transaction = await describeTransaction(client, id)
   const coordinator = await client.coordinator('transaction', id)
-  const isOpen = it.startTimestampMs >= 0
+  const { startTimestampMs } = transaction
+  const isOpen = startTimestampMs >= 0
   const head = [
     'CoordinatorId',
     'TransactionalId',
@@ -107,23 +108,23 @@ async function describe(context: Context): Promise<void> {
   const row = [
     coordinator,
     id,
-    it.producerId,
-    it.producerEpoch,
-    it.state,
-    it.timeoutMs,
-    ...(isOpen ? [it.startTimestampMs, client.env.clock.nowMs() - it.startTimestampMs] : ['None', 'None']),
-    it.partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(','),
+    transaction.producerId,
+    transaction.producerEpoch,
+    transaction.state,
+    transaction.timeoutMs,
+    ...(isOpen ? [startTimestampMs, client.env.clock.nowMs() - startTimestampMs] : ['None', 'None']),
+    transaction.partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(','),
   ]
   await show(context, head, [row])
 }
 
-function partitionIn({ topic, partition }: Context['given']): TopicPartition {
+function requirePartition({ topic, partition }: Context['given']): TopicPartition {
   if (topic === undefined || partition === undefined) throw new UsageFailure('arguments --topic and --partition are required')
   return { topic, partition }
 }
 
 async function producers(context: Context): Promise<void> {
-  const partition = partitionIn(context.given)
+  const partition = requirePartition(context.given)
   const found = await describeProducers(await context.connect({ topics: [partition.topic] }), partition)
   const head = [
     'ProducerId',
@@ -149,9 +150,11 @@ async function findHanging(context: Context): Promise<void> {
   if (partition !== undefined && topic === undefined) throw new UsageFailure('The --partition argument requires --topic')
   if (topic === undefined && brokerId === undefined) throw new UsageFailure('find-hanging needs --topic or --broker-id')
   const client = await context.connect({ topics: null })
-  const partitions = partitionsOf(client).filter(it => {
-    const leaderId = client.cluster().topics.get(it.topic)?.partitions[it.partition]?.leaderId
-    return (topic ?? it.topic) === it.topic && (partition ?? it.partition) === it.partition && (brokerId ?? leaderId) === leaderId
+  const partitions = listClusterPartitions(client).filter(candidate => {
+    if (topic !== undefined && candidate.topic !== topic) return false
+    if (partition !== undefined && candidate.partition !== partition) return false
+    const leaderId = client.cluster().topics.get(candidate.topic)?.partitions[candidate.partition]?.leaderId
+    return brokerId === undefined || leaderId === brokerId
   })
   const found = await findHangingTransactions(client, partitions, { quietMs: minutes * 60_000 })
   const nowMs = client.env.clock.nowMs()
@@ -180,7 +183,7 @@ async function findHanging(context: Context): Promise<void> {
 
 async function abort(context: Context): Promise<void> {
   const { given } = context
-  const partition = partitionIn(given)
+  const partition = requirePartition(given)
   const {
     'start-offset': startOffset,
     'producer-id': producerId,

@@ -33,7 +33,7 @@ export type GroupsContext = CommandContext<typeof options>
 
 const actions = {
   list,
-  describe: async (context: GroupsContext) => (await import('./groups-describe.ts')).printGroups(context),
+  describe: async (context: GroupsContext) => (await import('./groups-describe.ts')).printGroupDescriptions(context),
   delete: remove,
   'reset-offsets': async (context: GroupsContext) => (await import('./groups-reset.ts')).resetOffsets(context),
   'delete-offsets': async (context: GroupsContext) => (await import('./groups-reset.ts')).runDeleteOffsets(context),

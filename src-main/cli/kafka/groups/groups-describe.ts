@@ -4,12 +4,12 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { missing, row, widthOf } from '../../shell/columns.ts'
 import { listConsumerGroups, selectGroups, type GroupsContext } from './consumer-groups.ts'
-import { describeGroups, type GroupOffset, readGroupOffsets } from './read-groups.ts'
+import { describeGroupsInBatches, type GroupOffset, readGroupOffsets } from './read-groups.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 
 /** `consumer-groups --describe`: prints a table for each group. */
-export async function printGroups(context: GroupsContext): Promise<void> {
+export async function printGroupDescriptions(context: GroupsContext): Promise<void> {
   const { given, io } = context
   const views = [given.offsets, given.members, given.state !== undefined].filter(Boolean)
   if (views.length > 1)
@@ -20,7 +20,7 @@ export async function printGroups(context: GroupsContext): Promise<void> {
   const json: unknown[] = []
   const groups = given['all-groups'] ? await listConsumerGroups(client) : await selectGroups(client, context)
   const needsOffsets = !given.members && given.state === undefined
-  for await (const batch of describeGroups(client, groups)) {
+  for await (const batch of describeGroupsInBatches(client, groups)) {
     const results = needsOffsets
       ? await readGroupOffsets(client, batch)
       : batch.map(it => ('error' in it ? it : { group: it, offsets: [] }))
@@ -29,7 +29,7 @@ export async function printGroups(context: GroupsContext): Promise<void> {
       const { group, offsets } = result
       if (group.state !== 'Stable' && !given.json) printState(group, context)
       if (given.json) json.push({ ...group, offsets })
-      else if (group.state !== 'Dead') await io.write(`\n${tableOf(group, offsets, client, given)}`)
+      else if (group.state !== 'Dead') await io.write(`\n${formatTable(group, offsets, client, given)}`)
     }
   }
   if (given.json) await io.write(`${JSON.stringify(json, null, 2)}\n`)
@@ -41,7 +41,7 @@ function printState({ groupId, state }: GroupDescription, { io }: GroupsContext)
   else io.printError(`Warning: Consumer group '${groupId}' is rebalancing.`)
 }
 
-function tableOf(
+function formatTable(
   group: GroupDescription,
   offsets: readonly GroupOffset[],
   client: KafkaClient,

@@ -148,16 +148,16 @@ interface Reset {
 export async function planOffsets(client: KafkaClient, reset: Reset): Promise<readonly NewOffset[]> {
   const { group, topicPartitions, target, committed } = reset
   const timestampMs = target.kind === 'time' ? target.timestampMs : undefined
-  const partitions = await fetchResetPartitions(client, { topicPartitions: topicPartitions, committed, timestampMs })
+  const partitions = await fetchResetPartitions(client, { topicPartitions, committed, timestampMs })
   return partitions.map(it => ({ group, topic: it.topic, partition: it.partition, offset: newOffset(target, it) }))
 }
 
 /** Clamps the offsets from a file to the range of their partitions. */
 export async function offsetsFromRows(client: KafkaClient, rows: readonly NewOffset[]): Promise<readonly NewOffset[]> {
   const partitions = await fetchResetPartitions(client, { topicPartitions: rows, committed: [], timestampMs: undefined })
-  return rows.map((it, index) => ({
-    ...it,
-    offset: newOffset({ kind: 'offset', offset: it.offset }, partitions[index] as ResetPartition),
+  return rows.map((requested, index) => ({
+    ...requested,
+    offset: newOffset({ kind: 'offset', offset: requested.offset }, partitions[index] as ResetPartition),
   }))
 }
 
@@ -173,7 +173,7 @@ export function newOffset(target: ComputedTarget, state: ResetPartition): number
 /** Parses `orders` or `orders:0,1`. */
 export function parsePartitions(client: KafkaClient, topics: readonly string[]): readonly TopicPartition[] {
   return topics.flatMap(input => {
-    const [, topic = '', numbers] = /^([^:]*)(?::([\d,]+))?$/.exec(input) ?? []
+    const { topic = '', numbers } = /^(?<topic>[^:]*)(?::(?<numbers>[\d,]+))?$/.exec(input)?.groups ?? {}
     if (topic === '') throw new UsageFailure(`--topic ${input}: expected a value like orders or orders:0,1`)
     const known = client.cluster().topics.get(topic)
     expectVisible(topic, known)

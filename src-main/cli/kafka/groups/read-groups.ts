@@ -39,7 +39,7 @@ const groupsPerBatch = 500
 const describedAtOnce = 16
 
 /** Describes groups in batches, and keeps their order. Those from a listing need only a few requests for each coordinator. */
-export async function* describeGroups(
+export async function* describeGroupsInBatches(
   client: KafkaClient,
   groups: readonly (string | ListedGroup)[],
 ): AsyncGenerator<readonly (GroupDescription | FailedGroup)[], void> {

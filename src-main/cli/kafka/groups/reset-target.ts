@@ -70,7 +70,7 @@ export type ResetTarget =
   | { readonly kind: 'time'; readonly timestampMs: number }
   | { readonly kind: 'file'; readonly path: string }
 
-export interface ResetOptions {
+export interface ResetFlags {
   readonly 'to-earliest': boolean
   readonly 'to-latest': boolean
   readonly 'to-current': boolean
@@ -82,7 +82,7 @@ export interface ResetOptions {
 }
 
 const readers: {
-  readonly [Name in keyof ResetOptions]-?: (value: NonNullable<ResetOptions[Name]>, nowMs: number) => ResetTarget
+  readonly [Name in keyof ResetFlags]-?: (value: NonNullable<ResetFlags[Name]>, nowMs: number) => ResetTarget
 } = {
   'to-offset': offset => ({ kind: 'offset', offset }),
   'shift-by': by => ({ kind: 'shift', by }),
@@ -95,8 +95,8 @@ const readers: {
 }
 
 /** Throws UsageFailure unless exactly one target is given. */
-export function resetTarget(options: ResetOptions, nowMs: number): ResetTarget {
-  const names = (Object.keys(readers) as (keyof ResetOptions)[]).filter(name => name in options)
+export function resetTarget(options: ResetFlags, nowMs: number): ResetTarget {
+  const names = (Object.keys(readers) as (keyof ResetFlags)[]).filter(name => name in options)
   const given = names.filter(name => options[name] !== undefined && options[name] !== false)
   const [name] = given
   if (name === undefined || given.length > 1)

@@ -43,12 +43,12 @@ const describeStreamsGroup = (client: KafkaClient, groupId: string, includeTopol
       )
     })
 
-const inputTopicsOf = ({ topology }: StreamsGroup): readonly string[] =>
+const listInputTopics = ({ topology }: StreamsGroup): readonly string[] =>
   topology?.subtopologies?.flatMap(it => it.sourceTopics) ?? []
 
 /** An input topic can be the changelog of a table too, and the user's own topics must never be deleted. */
-function internalTopicsOf(group: StreamsGroup): readonly string[] {
-  const inputs = inputTopicsOf(group)
+function listInternalTopics(group: StreamsGroup): readonly string[] {
+  const inputs = listInputTopics(group)
   const made = group.topology?.subtopologies?.flatMap(it => [...it.repartitionSourceTopics, ...it.stateChangelogTopics]) ?? []
   return [...new Set(made.map(it => it.name))].filter(name => !inputs.includes(name) && isTopicOfApplication(name, group.groupId))
 }
@@ -61,7 +61,7 @@ async function deleteInternalTopics(client: KafkaClient, topics: readonly string
 }
 
 async function inputPartitions(client: KafkaClient, group: StreamsGroup): Promise<readonly TopicPartition[]> {
-  const inputs = inputTopicsOf(group)
+  const inputs = listInputTopics(group)
   return sortPartitions((await partitionsWithOffsets(client, group.groupId)).filter(it => inputs.includes(it.topic)))
 }
 
@@ -80,16 +80,16 @@ async function resetStreamsOffsets(context: StreamsContext): Promise<void> {
   const topicsByGroup = new Map<string, readonly string[]>()
   for (const group of groups) topicsByGroup.set(group, topicsToDelete(await describeStreamsGroup(client, group), context))
   const partitionsOf = (group: string) => partitionsToReset(client, group, context)
-  for (const group of await resetGroups(client, { groups, partitionsOf, namesWidth: 30 }, target, context))
-    await deleteInternalTopics(client, topicsByGroup.get(group) ?? [])
+  const groupsWithNewOffsets = await resetGroups(client, { groups, partitionsOf, namesWidth: 30 }, target, context)
+  for (const group of groupsWithNewOffsets) await deleteInternalTopics(client, topicsByGroup.get(group) ?? [])
 }
 
 function validateResetOptions(context: StreamsContext): void {
   const { given } = context
-  if (given.execute === given['dry-run'])
-    throw new UsageFailure(
-      `Option [reset-offsets] ${given.execute ? 'only accepts one of [execute] and' : 'takes the option: [execute] or'} [dry-run]`,
-    )
+  if (given.execute && given['dry-run'])
+    throw new UsageFailure('Option [reset-offsets] only accepts one of [execute] and [dry-run]')
+  if (!given.execute && !given['dry-run'])
+    throw new UsageFailure('Option [reset-offsets] takes the option: [execute] or [dry-run]')
   requireGroups(context, 'reset-offsets')
   if (!given.execute && (given['delete-all-internal-topics'] || given['delete-internal-topic'].length > 0))
     throw new UsageFailure('Internal topics are deleted only with [execute]')
@@ -98,7 +98,7 @@ function validateResetOptions(context: StreamsContext): void {
 }
 
 function topicsToDelete(group: StreamsGroup, { given }: StreamsContext): readonly string[] {
-  const internal = internalTopicsOf(group)
+  const internal = listInternalTopics(group)
   if (given['delete-all-internal-topics']) return internal
   const foreign = given['delete-internal-topic'].find(name => !internal.includes(name))
   if (foreign === undefined) return given['delete-internal-topic']
@@ -146,8 +146,8 @@ async function deleteStreamsGroups(context: StreamsContext): Promise<void> {
     known.flatMap(({ groupId }) => (named.includes(groupId) ? [describeStreamsGroup(client, groupId)] : [])),
   )
   const done = await deleteGroupsOfType(client, 'streams', named, io)
-  const emptied = described.filter(it => done.includes(it.groupId) && internalTopicsOf(it).length > 0)
-  await deleteInternalTopics(client, emptied.flatMap(internalTopicsOf))
+  const emptied = described.filter(it => done.includes(it.groupId) && listInternalTopics(it).length > 0)
+  await deleteInternalTopics(client, emptied.flatMap(listInternalTopics))
   if (emptied.length > 0)
     await io.write(
       `Deletion of associated internal topics of the streams groups (${quoted(emptied.map(it => it.groupId))}) was successful.\n`,
@@ -227,7 +227,9 @@ async function describeTopologies(context: StreamsContext): Promise<void> {
   const failures: string[] = []
   for (const groupId of await selectGroupsOfType(client, 'streams', given)) {
     const group = await describeStreamsGroup(client, groupId, true).catch(async (error: unknown) => {
-      if (given.json || !(await printClassicTopology(client, groupId, io))) throw error
+      if (given.json) throw error
+      const isClassic = await printClassicTopology(client, groupId, io)
+      if (!isClassic) throw error
       return undefined
     })
     if (group === undefined) continue

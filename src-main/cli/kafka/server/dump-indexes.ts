@@ -4,11 +4,16 @@ import { getInt16, getInt32, getInt64 } from '../../../../broker-core/kafka/base
 import { crc32c } from '../../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import { batchHeaderBytes, batchLastOffset } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { decodeProducerSnapshot } from '../../../../broker-core/broker/storage/producers/producer-snapshot.ts'
-import type { DumpContext } from './dump-log.ts'
 import { CommandFailure } from '../../shell/failure.ts'
+import type { CommandIo } from '../../shell/io.ts'
 import type { OutputBuffer } from '../../shell/output-buffer.ts'
 
-type Dump = (bytes: Uint8Array, path: string, context: DumpContext, output: OutputBuffer) => void
+interface IndexContext {
+  readonly given: Readonly<Record<'index-sanity-check' | 'verify-index-only', boolean>>
+  readonly io: CommandIo
+}
+
+type Dump = (bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer) => void
 
 const dumps: Readonly<Record<string, Dump>> = { index: offsetIndex, timeindex: timeIndex, txnindex: transactionIndex, snapshot }
 
@@ -16,14 +21,14 @@ const suffixOf = (path: string): string => basename(path).split('.').at(-1) ?? '
 
 export const isIndex = (path: string): boolean => Object.hasOwn(dumps, suffixOf(path))
 
-export async function dumpIndex(path: string, context: DumpContext, output: OutputBuffer): Promise<void> {
+export async function dumpIndex(path: string, context: IndexContext, output: OutputBuffer): Promise<void> {
   dumps[suffixOf(path)]?.(context.io.readFile(path), path, context, output)
 }
 
 const baseOffsetOf = (path: string): number => Number(/^\d+/.exec(basename(path))?.[0] ?? 0)
 
 /** Returns true if only the size was to be checked. */
-function isChecked(bytes: Uint8Array, entryBytes: number, path: string, { given }: DumpContext, output: OutputBuffer): boolean {
+function isChecked(bytes: Uint8Array, entryBytes: number, path: string, { given }: IndexContext, output: OutputBuffer): boolean {
   if (!given['index-sanity-check']) return false
   if (bytes.length % entryBytes !== 0)
     throw new CommandFailure(`${path} is damaged: ${bytes.length} bytes are not a whole number of entries`)
@@ -33,7 +38,7 @@ function isChecked(bytes: Uint8Array, entryBytes: number, path: string, { given 
 
 const offsetEntryBytes = 8
 
-function offsetIndex(bytes: Uint8Array, path: string, context: DumpContext, output: OutputBuffer): void {
+function offsetIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
   if (isChecked(bytes, offsetEntryBytes, path, context, output)) return
   const baseOffset = baseOffsetOf(path)
   const segment = path.replace(/\.index$/, '.log')
@@ -64,7 +69,7 @@ function lastOffsetAt(segment: string, position: number): number | undefined {
 
 const timeEntryBytes = 12
 
-function timeIndex(bytes: Uint8Array, path: string, context: DumpContext, output: OutputBuffer): void {
+function timeIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
   if (isChecked(bytes, timeEntryBytes, path, context, output)) return
   for (let at = 0; at + timeEntryBytes <= bytes.length; at += timeEntryBytes) {
     const timestampMs = getInt64(bytes, at)
@@ -76,7 +81,7 @@ function timeIndex(bytes: Uint8Array, path: string, context: DumpContext, output
 
 const transactionEntryBytes = 34
 
-function transactionIndex(bytes: Uint8Array, path: string, context: DumpContext, output: OutputBuffer): void {
+function transactionIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
   if (isChecked(bytes, transactionEntryBytes, path, context, output)) return
   const names = ['producerId', 'firstOffset', 'lastOffset', 'lastStableOffset']
   for (let at = 0; at + transactionEntryBytes <= bytes.length; at += transactionEntryBytes) {
@@ -85,7 +90,7 @@ function transactionIndex(bytes: Uint8Array, path: string, context: DumpContext,
   }
 }
 
-function snapshot(bytes: Uint8Array, path: string, _context: DumpContext, output: OutputBuffer): void {
+function snapshot(bytes: Uint8Array, path: string, _context: IndexContext, output: OutputBuffer): void {
   const entries = decodeProducerSnapshot(bytes, crc32c)
   if (entries === undefined) throw new CommandFailure(`${path} is damaged: its checksum or length is wrong`)
   for (const {

@@ -54,7 +54,7 @@ const options = {
   'value-decoder-class': optionalText('CLASS', 'only the default, text'),
 }
 
-export type DumpContext = CommandContext<typeof options>
+type DumpContext = CommandContext<typeof options>
 
 export const dumpLog = command({
   summary: "Prints the files of a broker's log directory, without changing them or contacting a broker.",

@@ -6,15 +6,13 @@ import { parseJavaProperties } from '../../../shared/text/java-properties.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { serverConfig } from './server-properties.ts'
-import type { StorageContext } from './storage.ts'
 
-export function readServerConfig({
-  given,
-  io,
-}: {
+interface ConfigContext {
   readonly given: { readonly config: string | undefined }
   readonly io: Pick<CommandIo, 'readFile' | 'printError' | 'environment'>
-}): BrokerConfig {
+}
+
+export function readServerConfig({ given, io }: ConfigContext): BrokerConfig {
   const { config: file } = given
   if (file === undefined) throw new UsageFailure('argument --config/-c is required')
   const content = io.readFile(file)
@@ -26,7 +24,7 @@ export function readServerConfig({
 }
 
 /** `storage info`: exits with 1 if a directory is missing, not formatted, or belongs to another node. */
-export async function storageInfo(context: StorageContext): Promise<number> {
+export async function storageInfo(context: ConfigContext & { readonly io: CommandIo }): Promise<number> {
   const directories = [...readServerConfig(context).logDirectories].sort()
   const found = directories.filter(path => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true)
   const files = found.map(path => join(path, 'meta.properties')).filter(path => existsSync(path))
@@ -36,13 +34,10 @@ export async function storageInfo(context: StorageContext): Promise<number> {
     ...directories.filter(path => !existsSync(path)).map(path => `${path} does not exist`),
     ...directories.filter(path => existsSync(path) && !found.includes(path)).map(path => `${path} is not a directory`),
     ...found.filter(path => !files.includes(join(path, 'meta.properties'))).map(path => `${path} is not formatted.`),
-    ...others.flatMap(it =>
-      it.clusterId !== first?.clusterId
-        ? ['Mismatched cluster IDs between storage directories.']
-        : it.nodeId !== first?.nodeId
-          ? ['Mismatched node IDs between storage directories.']
-          : [],
-    ),
+    ...others.flatMap(({ clusterId, nodeId }) => {
+      if (clusterId !== first?.clusterId) return ['Mismatched cluster IDs between storage directories.']
+      return nodeId === first?.nodeId ? [] : ['Mismatched node IDs between storage directories.']
+    }),
   ]
   const listed = (title: string, lines: readonly string[]) =>
     lines.length === 0 ? '' : `${title}:\n${lines.map(line => `  ${line}\n`).join('')}\n`

@@ -29,7 +29,7 @@ const options = {
   feature: withAlias('f', texts('NAME=LEVEL', 'the level of one feature; may be repeated')),
 }
 
-export type StorageContext = CommandContext<typeof options>
+type StorageContext = CommandContext<typeof options>
 
 export const storage = command({
   summary: 'Formats and inspects the log directories of a broker.',

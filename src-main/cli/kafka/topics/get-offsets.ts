@@ -44,7 +44,7 @@ export const getOffsets = command({
     const at = specOf(given.time ?? 'latest')
     const isSelected = partitionFilter(given)
     const client = await context.connect({ topics: null })
-    const partitions = partitionsOf(client).filter(
+    const partitions = listClusterPartitions(client).filter(
       it => isSelected(it) && !(given['exclude-internal-topics'] && isInternalTopic(it.topic)),
     )
     if (partitions.length === 0) throw new CommandFailure('Could not match any topic-partitions with the specified filters')
@@ -104,7 +104,7 @@ function partitionFilter(given: Context['given']): (topicPartition: TopicPartiti
 }
 
 /** All partitions of the cluster, in order. */
-export function partitionsOf(client: KafkaClient): readonly TopicPartition[] {
+export function listClusterPartitions(client: KafkaClient): readonly TopicPartition[] {
   const topics = [...client.cluster().topics.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
   return topics.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })))
 }

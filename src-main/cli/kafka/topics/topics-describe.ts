@@ -15,7 +15,7 @@ const filters = [
   'topics-with-overrides',
 ] as const
 
-interface Described extends PartitionMetadata {
+interface DescribedPartition extends PartitionMetadata {
   /** Null if the brokers do not report it. */
   readonly eligible: readonly number[] | null
   readonly lastKnownEligible: readonly number[] | null
@@ -30,26 +30,22 @@ export async function printTopics(context: TopicsContext): Promise<void> {
     throw new UsageFailure(`Only one of these may be used: ${filters.map(name => `--${name}`).join(', ')}`)
   const client = await context.connect({ topics: null })
   const found = findTopics(client, context)
-  const configs = await configsOfAll(client, found)
+  const configs = await fetchOverriddenConfigs(client, found)
   const reassignments = await listReassignments(client).catch(() => [])
   const moves = new Map(reassignments.map(it => [`${it.topic}-${it.partition}`, it]))
-  const eligibles = await eligibleReplicas(client, found)
+  const eligibles = await fetchEligibleReplicas(client, found)
   const rows = found.map(topic => {
-    const partitions = topic.partitions.map(it => ({
-      ...it,
-      ...(eligibles.get(`${topic.name}-${it.partition}`) ?? { eligible: null, lastKnownEligible: null }),
-      moving: moves.get(`${topic.name}-${it.partition}`),
-    }))
+    const partitions = topic.partitions.map(metadata => {
+      const name = `${topic.name}-${metadata.partition}`
+      const eligible = eligibles.get(name) ?? { eligible: null, lastKnownEligible: null }
+      return { ...metadata, ...eligible, moving: moves.get(name) }
+    })
     return { topic, configs: configs.get(topic.name) ?? [], partitions }
   })
-  if (given.json) return io.write(`${JSON.stringify(rows.map(jsonOf), null, 2)}\n`)
+  if (given.json) return io.write(`${JSON.stringify(rows.map(toJson), null, 2)}\n`)
   const [filter] = requested
-  await io.write(
-    rows
-      .flatMap(row => linesOf(row, filter))
-      .map(line => `${line}\n`)
-      .join(''),
-  )
+  const lines = rows.flatMap(row => formatTopic(row, filter))
+  await io.write(lines.map(line => `${line}\n`).join(''))
 }
 
 function findTopics(client: KafkaClient, context: TopicsContext): readonly TopicMetadata[] {
@@ -67,7 +63,7 @@ function findTopics(client: KafkaClient, context: TopicsContext): readonly Topic
 }
 
 /** Only settings that differ from Kafka's defaults. */
-async function configsOfAll(
+async function fetchOverriddenConfigs(
   client: KafkaClient,
   topics: readonly TopicMetadata[],
 ): Promise<ReadonlyMap<string, readonly ConfigValue[]>> {
@@ -83,41 +79,44 @@ async function configsOfAll(
 interface Row {
   readonly topic: TopicMetadata
   readonly configs: readonly ConfigValue[]
-  readonly partitions: readonly Described[]
+  readonly partitions: readonly DescribedPartition[]
 }
 
-function linesOf({ topic, configs, partitions }: Row, filter: (typeof filters)[number] | undefined): readonly string[] {
+function formatTopic({ topic, configs, partitions }: Row, filter: (typeof filters)[number] | undefined): readonly string[] {
   const settings = configs.map(({ name, value }) => `${name}=${value ?? ''}`).join(',')
   const id = topic.topicId === 'AAAAAAAAAAAAAAAAAAAAAA' ? '' : `\tTopicId: ${topic.topicId}`
   const counts = `\tPartitionCount: ${partitions.length}\tReplicationFactor: ${partitions[0]?.replicas.length ?? 0}`
   const head = `Topic: ${topic.name}${id}${counts}\tConfigs: ${settings}`
   if (filter === 'topics-with-overrides') return settings === '' ? [] : [head]
   const minIsr = Number(configs.find(it => it.name === 'min.insync.replicas')?.value ?? 1)
-  const isSelected = (it: Described): boolean => {
-    if (filter === 'under-replicated-partitions') return it.isr.length < replicationFactorOf(it)
-    if (filter === 'unavailable-partitions') return it.leaderId < 0
-    if (filter === 'under-min-isr-partitions') return it.isr.length < minIsr
-    return filter === undefined || it.isr.length === minIsr
+  const isSelected = (partition: DescribedPartition): boolean => {
+    if (filter === 'under-replicated-partitions') return partition.isr.length < countSettledReplicas(partition)
+    if (filter === 'unavailable-partitions') return partition.leaderId < 0
+    if (filter === 'under-min-isr-partitions') return partition.isr.length < minIsr
+    if (filter === 'at-min-isr-partitions') return partition.isr.length === minIsr
+    return true
   }
   const lines = partitions.filter(isSelected).map(it => partitionLine(topic.name, it))
   return filter === undefined ? [head, ...lines] : lines
 }
 
 /** Replicas that are still being added do not count. */
-const replicationFactorOf = ({ replicas, moving }: Described): number => replicas.length - (moving?.addingReplicas.length ?? 0)
+const countSettledReplicas = ({ replicas, moving }: DescribedPartition): number =>
+  replicas.length - (moving?.addingReplicas.length ?? 0)
 
-function partitionLine(topic: string, it: Described): string {
+function partitionLine(topic: string, described: DescribedPartition): string {
+  const { partition, leaderId, replicas, isr, moving, eligible, lastKnownEligible } = described
   const ids = (some: readonly number[] | null) => some?.join(',') ?? 'N/A'
-  const moving =
-    it.moving === undefined
+  const move =
+    moving === undefined
       ? ''
-      : `\tAdding Replicas: ${ids(it.moving.addingReplicas)}\tRemoving Replicas: ${ids(it.moving.removingReplicas)}`
-  const leader = it.leaderId < 0 ? 'none' : it.leaderId
-  const eligible = `\tElr: ${ids(it.eligible)}\tLastKnownElr: ${ids(it.lastKnownEligible)}`
-  return `\tTopic: ${topic}\tPartition: ${it.partition}\tLeader: ${leader}\tReplicas: ${ids(it.replicas)}\tIsr: ${ids(it.isr)}${moving}${eligible}`
+      : `\tAdding Replicas: ${ids(moving.addingReplicas)}\tRemoving Replicas: ${ids(moving.removingReplicas)}`
+  const leader = leaderId < 0 ? 'none' : leaderId
+  const elr = `\tElr: ${ids(eligible)}\tLastKnownElr: ${ids(lastKnownEligible)}`
+  return `\tTopic: ${topic}\tPartition: ${partition}\tLeader: ${leader}\tReplicas: ${ids(replicas)}\tIsr: ${ids(isr)}${move}${elr}`
 }
 
-const jsonOf = ({ topic, configs, partitions }: Row) => ({
+const toJson = ({ topic, configs, partitions }: Row) => ({
   name: topic.name,
   topicId: topic.topicId,
   internal: topic.isInternal,
@@ -133,15 +132,18 @@ const jsonOf = ({ topic, configs, partitions }: Row) => ({
   })),
 })
 
-type Eligible = Pick<Described, 'eligible' | 'lastKnownEligible'>
+type Eligible = Pick<DescribedPartition, 'eligible' | 'lastKnownEligible'>
 
 type Page = ResponseOf<typeof describeTopicPartitions>
 
-/** The request for each page repeats all names. */
+/** Topics are requested in batches, because the request for each page of a response repeats all their names. */
 const topicsPerRequest = 200
 
 /** Reads the eligible leader replicas (KIP-966), page by page. Empty if the brokers do not support this. */
-async function eligibleReplicas(client: KafkaClient, topics: readonly TopicMetadata[]): Promise<ReadonlyMap<string, Eligible>> {
+async function fetchEligibleReplicas(
+  client: KafkaClient,
+  topics: readonly TopicMetadata[],
+): Promise<ReadonlyMap<string, Eligible>> {
   const found = new Map<string, Eligible>()
   const isKnown = (await client.versionsOf(describeTopicPartitions, { to: 'any' })) !== undefined
   if (!isKnown) return found
@@ -152,11 +154,8 @@ async function eligibleReplicas(client: KafkaClient, topics: readonly TopicMetad
       const body = { ...describeTopicPartitions.request.zero, topics: names, cursor }
       const reply: Page = await client.send(describeTopicPartitions, body, { to: 'any' })
       for (const topic of reply.topics)
-        for (const it of topic.partitions)
-          found.set(`${topic.name}-${it.partitionIndex}`, {
-            eligible: it.eligibleLeaderReplicas,
-            lastKnownEligible: it.lastKnownElr,
-          })
+        for (const { partitionIndex, eligibleLeaderReplicas, lastKnownElr } of topic.partitions)
+          found.set(`${topic.name}-${partitionIndex}`, { eligible: eligibleLeaderReplicas, lastKnownEligible: lastKnownElr })
       cursor = reply.nextCursor
     } while (cursor !== null)
   }

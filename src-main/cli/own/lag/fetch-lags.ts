@@ -20,8 +20,8 @@ interface GroupLags {
 const offsetOptions = { timeoutMs: 5_000 }
 
 /**
- * Computes the lags of a batch of groups as the UI does. Kafka's tool also counts unread records that retention has deleted; here they are
- * `removed`. It also omits the partitions that have neither a commit nor a member.
+ * Computes the lags of a batch of groups as the UI does, which differs from Kafka's tool in two ways: unread records that retention has
+ * deleted count as `removed` and not as lag, and partitions that have neither a commit nor a member are included.
  */
 export async function fetchLagsOfGroups(
   client: KafkaClient,
@@ -35,12 +35,8 @@ export async function fetchLagsOfGroups(
   const ends = await lookUpOffsets(client, others, 'latest', offsetOptions)
   // The start offset cannot change a lag of zero.
   const lagging = groups.flatMap(it => it.offsets.filter(({ end, lag }) => end !== null && lag !== 0))
-  const starts = await lookUpOffsets(
-    client,
-    [...lagging, ...others.filter(it => ends.has(toPartitionName(it)))],
-    'earliest',
-    offsetOptions,
-  )
+  const othersWithEnd = others.filter(it => ends.has(toPartitionName(it)))
+  const starts = await lookUpOffsets(client, [...lagging, ...othersWithEnd], 'earliest', offsetOptions)
   const uncommitted = { member: null, committed: null, leaderEpoch: null, lag: null }
   return results.map(result => {
     if ('error' in result) return result

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import type { GroupDiagnosis, Verdict } from '../../../contract/views/findings.ts'
+import type { Finding, GroupDiagnosis, Verdict } from '../../../contract/views/findings.ts'
 import type { GroupDetail } from '../../../contract/views/groups.ts'
 import type { Lag } from '../../../contract/lag.ts'
 import { GroupObstacles } from '../../../monitoring/diagnosis/collectors/group-obstacles.ts'
@@ -56,8 +56,8 @@ export class GroupDiagnoses {
   async watchedVerdictOn(group: string, signal: AbortSignal): Promise<Verdict> {
     for (let samples = 1; ; samples += 1) {
       const { verdict, members, readPerSecond } = await this.#diagnosis(group, signal)
-      const isOpen = verdict.tone === 'info' && members.length > 0 && readPerSecond === null
-      if (!isOpen || samples === samplesMax) return verdict
+      const isUndecided = verdict.tone === 'info' && members.length > 0 && readPerSecond === null
+      if (!isUndecided || samples === samplesMax) return verdict
       await setTimeout(sampleIntervalMs, undefined, { signal })
     }
   }
@@ -65,18 +65,12 @@ export class GroupDiagnoses {
   /** The groups for which a local cluster has findings, even if they have no lag. */
   async troubled(): Promise<ReadonlySet<string>> {
     const findings = (await this.#running?.call('findings.recent', { connection: 'local' }).catch(() => undefined)) ?? []
-    return new Set(
-      findings.flatMap(({ about, groups, level }) =>
-        about.kind === 'group' ? [about.group] : level === 'hint' ? [] : (groups ?? []),
-      ),
-    )
+    return new Set(findings.flatMap(listTroubledGroups))
   }
 
   async #diagnosis(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {
-    return (
-      (await this.#running?.call('findings.group', { connection: 'local', group }).catch(() => null)) ??
-      (await this.#fromOffsets(group, signal))
-    )
+    const fromApp = await this.#running?.call('findings.group', { connection: 'local', group }).catch(() => null)
+    return fromApp ?? (await this.#fromOffsets(group, signal))
   }
 
   async #fromOffsets(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {
@@ -110,7 +104,7 @@ export class GroupDiagnoses {
   async #findObstacles(detail: GroupDetail, { commits }: GroupProgress, stop: AbortSignal) {
     const client = this.#client
     const committed = laggingPartitions(detail)
-    const lagging = new Map(committed.map(it => [nameOf(it), it]))
+    const lagging = new Map(committed.map(it => [toPartitionName(it), it]))
     const obstacles = new GroupObstacles({
       client,
       denials: createDenialCache(Date.now),
@@ -124,14 +118,21 @@ export class GroupDiagnoses {
     const blockable = detail.members.length > 0 || commits > 0 ? committed : []
     await Promise.all([obstacles.checkRecords(committed, signal), obstacles.checkTransactions(sample, blockable, signal)])
     const hasRecordsFrom = (at: TopicPartition) => {
-      const next = lagging.get(nameOf(at))
+      const next = lagging.get(toPartitionName(at))
       return next && obstacles.hasRecordsFrom(next)
     }
     return { held: obstacles.held, hasRecordsFrom }
   }
 }
 
-const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
+/** A hint counts only if it is about the group itself. */
+function listTroubledGroups({ about, groups, level }: Finding): readonly string[] {
+  if (about.kind === 'group') return [about.group]
+  // An app of an earlier release sends no groups.
+  return level === 'hint' ? [] : (groups ?? [])
+}
+
+const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
 
 const laggingPartitions = ({ partitions }: GroupDetail) =>
   partitions.filter(it => (it.lag ?? 0) > 0).map(it => ({ ...it, offset: Math.max(it.committed ?? 0, it.startOffset ?? 0) }))

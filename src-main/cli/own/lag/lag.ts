@@ -1,12 +1,14 @@
 import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topic.ts'
+import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { isDenial } from '../../../base/missing-permission.ts'
 import { type RunningCluster, runningCluster } from '../../connection/running-cluster.ts'
 import { row, widthOf } from '../../shell/columns.ts'
 import { command } from '../../shell/command.ts'
+import type { CommandIo } from '../../shell/io.ts'
 import { listConsumerGroups } from '../../kafka/groups/consumer-groups.ts'
-import { describeGroups } from '../../kafka/groups/read-groups.ts'
+import { describeGroupsInBatches } from '../../kafka/groups/read-groups.ts'
 import { fetchLagsOfGroups, type PrintedLag, sumPartitionLags } from './fetch-lags.ts'
 import { GroupDiagnoses, formatVerdict } from './group-diagnoses.ts'
 import { flag, texts, typedInteger } from '../../shell/options.ts'
@@ -34,37 +36,21 @@ export const lag = command({
   async run(context) {
     const { given, io } = context
     const client = await context.connect()
+    /** The lags of the previous refresh, by group and topic. */
     const before = new Map<string, Lag>()
     const running = given.json ? undefined : await runningCluster(context, { client }).catch(() => undefined)
     const diagnoses = new GroupDiagnoses(client, running)
-    const fetchRows = async () => {
-      const groups = given.group.length > 0 ? given.group : await listConsumerGroups(client, ['streams'])
-      const denied: string[] = []
-      const rows: (readonly TopicLag[])[] = []
-      for await (const batch of describeGroups(client, groups))
-        for (const result of await fetchLagsOfGroups(client, batch)) {
-          if ('lags' in result) rows.push(lagOf(result.groupId, result.lags))
-          // A listed group may be forbidden, or may have been deleted in the meantime.
-          else if (given.group.length === 0 && isDenial(result.error)) denied.push(result.groupId)
-          else if (given.group.length > 0 || result.error.code !== 'GROUP_ID_NOT_FOUND') throw result.error
-        }
-      if (denied.length > 0 && before.size === 0)
-        io.printError(`not shown, because this user may not describe them: ${denied.sort().join(', ')}`)
-      const offline = given.group.length > 0 ? [] : findOfflineCoordinators(await client.refresh(null))
-      for (const [brokerId, state] of offline) io.printError(`not shown: the groups of broker ${brokerId}, which ${state}`)
-      return rows.flat()
-    }
+    const similarMax = given.group.length > 0 ? diagnosesMax : similarReasonsMax
     do {
       const atMs = Date.now()
-      const fetched = await fetchRows()
+      const isFirstRefresh = before.size === 0
+      const fetched = await fetchRows(client, given.group, io, isFirstRefresh)
       const { rows, reasons } = given.json
         ? { rows: fetched, reasons: [] }
-        : await explainLags(fetched, atMs, diagnoses, io.signal, given.group.length > 0 ? diagnosesMax : similarReasonsMax)
-      const json = rows.map(it => ({ ...it, lag: knownRecords(it.lag), lagKind: it.lag.kind }))
-      if (given.json) await io.write(`${JSON.stringify(given.watch ? { time: new Date().toISOString(), lag: json } : json)}\n`)
-      else await io.write(`${given.watch && io.isTerminal ? clearScreen : ''}${tableOf(rows, before)}`)
-      for (const { group, topic, removed } of before.size === 0 && !given.json ? rows : [])
-        if (removed !== undefined) io.printError(`${group} never consumed ${removed} records of ${topic} that have been removed`)
+        : await explainLags(fetched, atMs, diagnoses, io.signal, similarMax)
+      if (given.json) await io.write(formatJson(rows, given.watch))
+      else await io.write(`${given.watch && io.isTerminal ? clearScreen : ''}${formatTable(rows, before)}`)
+      if (isFirstRefresh && !given.json) reportRemovedRecords(rows, io)
       for (const reason of reasons) io.printError(reason)
       for (const line of await describeFetchLags(running, given.group)) io.printError(line)
       for (const it of rows) before.set(`${it.group} ${it.topic}`, it.lag)
@@ -83,8 +69,42 @@ interface TopicLag {
   readonly removed?: number
 }
 
-/** The lag per topic. */
-function lagOf(group: string, offsets: readonly PrintedLag[]): readonly TopicLag[] {
+/** Fetches the lags of the named groups, or else of all groups. Says which of those it had to leave out. */
+async function fetchRows(
+  client: KafkaClient,
+  named: readonly string[],
+  io: CommandIo,
+  isFirstRefresh: boolean,
+): Promise<TopicLag[]> {
+  const listsAll = named.length === 0
+  const groups = listsAll ? await listConsumerGroups(client, ['streams']) : named
+  const denied: string[] = []
+  const rows: (readonly TopicLag[])[] = []
+  for await (const batch of describeGroupsInBatches(client, groups))
+    for (const result of await fetchLagsOfGroups(client, batch)) {
+      if ('lags' in result) {
+        rows.push(sumByTopic(result.groupId, result.lags))
+        continue
+      }
+      if (!listsAll) throw result.error
+      // A listed group may be forbidden, or may have been deleted in the meantime.
+      const wasDeleted = result.error.code === 'GROUP_ID_NOT_FOUND'
+      if (isDenial(result.error)) denied.push(result.groupId)
+      else if (!wasDeleted) throw result.error
+    }
+  if (denied.length > 0 && isFirstRefresh)
+    io.printError(`not shown, because this user may not describe them: ${denied.sort().join(', ')}`)
+  const offline = listsAll ? findOfflineCoordinators(await client.refresh(null)) : []
+  for (const [brokerId, state] of offline) io.printError(`not shown: the groups of broker ${brokerId}, which ${state}`)
+  return rows.flat()
+}
+
+function reportRemovedRecords(rows: readonly TopicLag[], io: CommandIo): void {
+  for (const { group, topic, removed } of rows)
+    if (removed !== undefined) io.printError(`${group} never consumed ${removed} records of ${topic} that have been removed`)
+}
+
+function sumByTopic(group: string, offsets: readonly PrintedLag[]): readonly TopicLag[] {
   return groupByTopic(offsets).map(([topic, some]) => {
     const removed = some.reduce((total, it) => total + it.removed, 0)
     const unknownPartitions = some.filter(it => it.isUnknown).length
@@ -100,8 +120,8 @@ function lagOf(group: string, offsets: readonly PrintedLag[]): readonly TopicLag
 }
 
 /**
- * Explains the groups with findings or the highest lag, unless they cannot be diagnosed. Its rows, which were read at `atMs`, take their lag from the
- * diagnosis, so that the table and the explanation agree on a busy topic.
+ * Explains the groups that have findings or the highest lag. `rows` were read at `atMs`. Those of an explained group take their lag from
+ * its diagnosis, so that the table and the explanation agree on a busy topic.
  */
 export async function explainLags(
   rows: readonly TopicLag[],
@@ -124,7 +144,7 @@ export async function explainLags(
     return diagnosis === undefined ? [] : [[group, diagnosis] as const]
   })
   const byGroup = new Map(results.flat())
-  const lags = new Map([...byGroup].map(([group, { topicLags }]) => [group, new Map(topicLags?.map(it => [it.topic, it.lag]))]))
+  const lags = new Map([...byGroup].map(([group, diagnosis]) => [group, indexTopicLags(diagnosis)]))
   const reasons = formatReasons(byGroup, similarMax)
   if (skipped.size > 0) reasons.push(`not explained: ${plural(skipped.size, 'group')} with less lag; choose one with --group`)
   return {
@@ -132,6 +152,9 @@ export async function explainLags(
     reasons,
   }
 }
+
+const indexTopicLags = ({ topicLags }: GroupDiagnosis): ReadonlyMap<string, Lag> =>
+  new Map(topicLags?.map(it => [it.topic, it.lag]))
 
 /** Verdicts without a finding have no id, but those of one kind differ only in their numbers. */
 const classifyVerdict = ({ finding, main }: Verdict): string => finding?.id ?? main.replaceAll(/\d[\d,.]*/g, '#')
@@ -159,14 +182,20 @@ async function describeFetchLags(running: RunningCluster | undefined, groups: re
     .map(it => `${it.name}: By fetch position, its lag in ${it.topic} is ${formatLag(it.lag, 'sentence')}. It has not committed.`)
 }
 
-function tableOf(rows: readonly TopicLag[], before: ReadonlyMap<string, Lag>): string {
+function formatJson(rows: readonly TopicLag[], isWatching: boolean): string {
+  const lags = rows.map(it => ({ ...it, lag: knownRecords(it.lag), lagKind: it.lag.kind }))
+  return `${JSON.stringify(isWatching ? { time: new Date().toISOString(), lag: lags } : lags)}\n`
+}
+
+function formatTable(rows: readonly TopicLag[], before: ReadonlyMap<string, Lag>): string {
   const widths = [widthOf(rows.map(it => it.group)), widthOf(rows.map(it => it.topic)), 10, 15]
-  const change = (it: TopicLag) => {
-    const earlier = before.get(`${it.group} ${it.topic}`)
-    const difference = it.lag.kind === 'exact' && earlier?.kind === 'exact' ? it.lag.records - earlier.records : 0
-    return difference > 0 ? `+${difference}` : difference < 0 ? String(difference) : ''
+  const formatChange = ({ group, topic, lag }: TopicLag) => {
+    const earlier = before.get(`${group} ${topic}`)
+    const difference = lag.kind === 'exact' && earlier?.kind === 'exact' ? lag.records - earlier.records : 0
+    if (difference === 0) return ''
+    return difference > 0 ? `+${difference}` : String(difference)
   }
-  const cells = rows.map(it => [it.group, it.topic, it.partitions, formatLag(it.lag, 'plain'), change(it)])
+  const cells = rows.map(it => [it.group, it.topic, it.partitions, formatLag(it.lag, 'plain'), formatChange(it)])
   return [['GROUP', 'TOPIC', 'PARTITIONS', 'LAG', before.size === 0 ? '' : 'CHANGE'], ...cells]
     .map(it => `${row(it, widths).trimEnd()}\n`)
     .join('')
@@ -175,5 +204,9 @@ function tableOf(rows: readonly TopicLag[], before: ReadonlyMap<string, Lag>): s
 const pause = (delayMs: number, signal: AbortSignal): Promise<void> =>
   new Promise(resolve => {
     const timer = setTimeout(resolve, delayMs)
-    signal.addEventListener('abort', () => (clearTimeout(timer), resolve()), { once: true })
+    const endEarly = () => {
+      clearTimeout(timer)
+      resolve()
+    }
+    signal.addEventListener('abort', endEarly, { once: true })
   })

@@ -74,27 +74,31 @@ export function announceSafeValues(io: CommandIo, reports: readonly MaskReport[]
 }
 
 /** Ends the report of `--anonymize`. */
-export const suggestKeepSafe = (options: Masking | undefined): string[] =>
-  options?.anonymize === true
-    ? [
-        options.keepSafe === true
-          ? 'If your application depends on a masked field, such as a flag, a code or a column, add --keep FIELD.'
-          : 'If your application depends on booleans, enums or type headers, add --keep-safe. For other fields, add --keep FIELD.',
-      ]
-    : []
+export function suggestKeepSafe(options: Masking | undefined): string[] {
+  if (options?.anonymize !== true) return []
+  return options.keepSafe === true
+    ? ['If your application depends on a masked field, such as a flag, a code or a column, add --keep FIELD.']
+    : ['If your application depends on booleans, enums or type headers, add --keep-safe. For other fields, add --keep FIELD.']
+}
 
 export const readMaskingSecret = (io: CommandIo, dataDirectory = defaultFolder(io)): string =>
   maskingSecret(maskingSecretFile(dataDirectory), name => io.environment(name))
 
 /** A field that is missing from some records becomes optional, because the next sample may not contain it. */
 export const proposedRules = (topic: string, { fields, records }: MaskProposal): MaskRule[] =>
-  fields.flatMap(it =>
-    it.privateBecause === null ? [] : [{ topic, field: it.field, as: it.as, isOptional: it.records < records }],
-  )
+  fields
+    .filter(({ privateBecause }) => privateBecause !== null)
+    .map(it => ({ topic, field: it.field, as: it.as, isOptional: it.records < records }))
 
+/** `TOPIC:` is a prefix only if a field follows it, because the name of a field may contain a colon too. */
+const ruleWithTopic = /^(?:(?<topic>[\w.-]+):(?=key|value|headers?[.[]))?(?<rest>.*)$/s
+const fieldWithKind = /^(?<field>.*)=(?<as>[^=]*)$/s
+
+/** Parses `[TOPIC:]FIELD[=KIND]`. A rule of `--keep` has no kind. */
 function parseRule<Rule>(schema: z.ZodType<Rule>, option: string, written: string): Rule {
-  const [, topic, rest = ''] = /^(?:([\w.-]+):(?=key|value|headers?[.[]))?(.*)$/s.exec(written) ?? []
-  const [, field = rest, as] = option === '--keep' ? [] : (/^(.*)=([^=]*)$/s.exec(rest) ?? [])
+  const { topic, rest = '' } = ruleWithTopic.exec(written)?.groups ?? {}
+  const withKind = option === '--keep' ? null : fieldWithKind.exec(rest)
+  const { field = rest, as } = withKind?.groups ?? {}
   const { data, error } = schema.safeParse({ topic, field, ...(as !== undefined && { as }) }, { error: describeLimit })
   if (error === undefined) return data
   throw new UsageFailure(`${option} ${written}: ${describeProblem(error)}`)
@@ -124,11 +128,16 @@ function readRulesFile(path: string, io: CommandIo): Masking {
 
 function describeProblem({ issues: [issue] }: z.ZodError): string {
   const { path = [], message = '' } = issue ?? {}
-  const rule =
-    typeof path[1] === 'number'
-      ? `${path[0] === 'keep' ? 'kept field' : path[0] === 'names' ? 'list of names' : 'rule'} ${path[1] + 1}: `
-      : ''
-  const last = path.at(-1)
-  if (last === 'as') return `${rule}the kind must be one of ${pseudonymKinds.join(', ')}`
-  return `${rule}${typeof last === 'string' ? `${last}${last === 'field' ? '' : ':'} ` : ''}${message}`
+  const entry = describeListEntry(path)
+  const property = path.at(-1)
+  if (property === 'as') return `${entry}the kind must be one of ${pseudonymKinds.join(', ')}`
+  if (property === 'field') return `${entry}field ${message}`
+  return typeof property === 'string' ? `${entry}${property}: ${message}` : `${entry}${message}`
+}
+
+/** Returns a prefix such as `rule 2: ` for a problem in one of the file's lists, and otherwise an empty one. */
+function describeListEntry([list, index]: readonly PropertyKey[]): string {
+  if (typeof index !== 'number') return ''
+  if (list === 'keep') return `kept field ${index + 1}: `
+  return list === 'names' ? `list of names ${index + 1}: ` : `rule ${index + 1}: `
 }

@@ -61,13 +61,18 @@ async function preview(context: Context, source: MaskSource, topic: string, mask
   const rules = [...masking.rules, ...(masking.keep ?? [])]
   const missed = shown.unmatched.filter(field => rules.some(rule => rule.field === field && !rule.isOptional))
   if (missed.length > 0) throw new CommandFailure(`no sampled record has the field ${missed.join(', ')}`)
-  const confirms = context.given['confirm-names']
-  save(context, confirms ? confirmNames(topic, masking, shown.names) : masking)
-  if (confirms && shown.names.some(it => it.kind === 'unconfirmed'))
-    context.io.printError('The names that were not confirmed before are now confirmed in that file.')
-  if (confirms) context.io.printError('Correct "names" in that file: remove data, and add any field name that looks like data.')
-  else if (shown.names.some(it => it.kind !== 'data'))
-    context.io.printError('To confirm the names, add --confirm-names --out FILE, and correct the list in that file.')
+  const confirmsNames = context.given['confirm-names']
+  save(context, confirmsNames ? confirmNames(topic, masking, shown.names) : masking)
+  adviseOnNames(context, shown.names)
+}
+
+function adviseOnNames({ given, io }: Context, groups: readonly NameGroup[]): void {
+  if (given['confirm-names']) {
+    if (groups.some(it => it.kind === 'unconfirmed'))
+      io.printError('The names that were not confirmed before are now confirmed in that file.')
+    io.printError('Correct "names" in that file: remove data, and add any field name that looks like data.')
+  } else if (groups.some(it => it.kind !== 'data'))
+    io.printError('To confirm the names, add --confirm-names --out FILE, and correct the list in that file.')
 }
 
 /** Adds the names that look like field names to those that are already confirmed. */
@@ -108,21 +113,24 @@ function table(rows: readonly (readonly string[])[]): string[] {
 
 const cut = (value: string): string => (value.length > 40 ? `${value.slice(0, 39)}…` : value)
 
-const nameLines = (heading: string, groups: readonly NameGroup[]): string[] => [
-  ...(groups.length === 0 ? [] : [heading]),
-  ...labelNameGroups(groups).flatMap(section => [
-    `  ${section.label}:`,
-    ...section.groups.map(
-      it => `    ${it.object === null ? '' : `${it.object}: `}${it.names.join(', ')}${it.hasMore ? ', …' : ''}`,
-    ),
-  ]),
-]
+function nameLines(heading: string, groups: readonly NameGroup[]): string[] {
+  const lines = labelNameGroups(groups).flatMap(section => [`  ${section.label}:`, ...section.groups.map(formatNameGroup)])
+  return groups.length === 0 ? lines : [heading, ...lines]
+}
+
+function formatNameGroup({ object, names, hasMore }: NameGroup): string {
+  const prefix = object === null ? '' : `${object}: `
+  return `    ${prefix}${names.join(', ')}${hasMore ? ', …' : ''}`
+}
 
 const safeValueLines = (heading: string, safeValues: readonly SafeValues[]): string[] =>
   safeValues.length === 0 ? [] : [heading, ...formatSafeValues(safeValues).map(line => `  ${line}`)]
 
+/** Matches a text in which the same separator occurs twice, as in a row of CSV. */
+const delimitedText = /(?<separator>[,;\t|])\S.*\k<separator>/
+
 function proposalLines({ records, fields, names, safeValues, unread }: MaskProposal): string[] {
-  const isDelimited = fields.some(it => it.field === 'value' && /([,;\t|])\S.*\1/.test(it.examples[0] ?? ''))
+  const isDelimited = fields.some(it => it.field === 'value' && delimitedText.test(it.examples[0] ?? ''))
   const rows = fields.map(({ field, examples, as, privateBecause }) => [
     field,
     cut(examples[0] ?? ''),

@@ -79,16 +79,19 @@ export async function browseRecords(
   // A damaged record isn't known to match a filter.
   const isShown = (record: LogRecord) => record.damage === undefined || filter === null
   const offsets = countOffsets(resolved.ranges)
+  const reportProgress = () => request.onProgress?.(search.scanned, offsets)
   const read: ResolvedSelection['read'] = (ranges, onChunk) =>
     resolved.read(ranges, async chunk => {
       const shouldContinue = await onChunk(chunk)
-      request.onProgress?.(search.scanned, offsets)
+      reportProgress()
       return shouldContinue
     })
   const deliverMatches = (chunk: FetchedChunk) => {
     const found: BrowsedRecord[] = []
     return search.read(chunk, {
-      found: record => isShown(record) && found.push({ topic, partition: chunk.partition, record }),
+      found(record) {
+        if (isShown(record)) found.push({ topic, partition: chunk.partition, record })
+      },
       async flush() {
         if (found.length > 0) {
           const wantsMore = await deliver(found.splice(0))
@@ -96,11 +99,12 @@ export async function browseRecords(
         }
         // With a slow filter, one chunk can take many seconds.
         request.signal.throwIfAborted()
-        request.onProgress?.(search.scanned, offsets)
+        reportProgress()
         return true
       },
     })
   }
+  /** The matches that an interrupted search for the newest records can still deliver. */
   const candidates: NewestMatch[] = []
   let isInterrupted = false
   try {
@@ -196,7 +200,7 @@ export interface BrowsedRecord {
 type OnFailure = (problem: string) => void
 
 /** Counts the keys and values that are printed in hex because they could not be decoded. */
-export function decodeFailures() {
+export function decodeFailures(): { readonly add: OnFailure; readonly notes: () => string[] } {
   let count = 0
   let first = ''
   return {
@@ -236,7 +240,7 @@ export function formatRecord(browsed: BrowsedRecord, decoding: Decoding, isJson:
   if (isJson) return JSON.stringify(view)
   const { offset, time, key, value, damage, poison } = view
   if (damage !== undefined) return `${partition}:${offset}  damaged: ${damage}`
-  // A key of Kafka Streams is easier to read as in a row than as JSON.
+  // A windowed key of Kafka Streams is printed as the UI's table shows it, which is easier to read than its JSON.
   const row =
     record.key !== null && decoding.isBinary('key', record.key, record) ? decoding.preview('key', record.key, record) : null
   const keyText = row?.streamsKey === undefined || row.truncated ? key : row.text

@@ -61,15 +61,17 @@ export function commandDecoders(
   local?: ReadSchemas,
 ): CommandDecoders {
   const schemas = registry === null ? undefined : registrySchemas(registry)
-  const glue = glueOf(given)
+  const glue = openGlueSchemas(given)
   const decoderAt = customDecoders()
   let named: readonly CustomDecoderFile[] = []
-  const files = () => [...named, ...addedInUi(io)]
+  const files = () => [...named, ...readDecoderFilesOfUi(io)]
   const customChoices = () => [...new Set(files().map(({ name }) => `custom:${name}`))]
   const custom = (name: string) => createDecoderLookup(files(), decoderAt)(name)
-  const chosen = (choice = 'auto'): ChosenDecoder => {
+  const checkChoice = (choice = 'auto'): ChosenDecoder => {
     const known = ['auto', ...decodersInMenu, ...customChoices(), ...(local?.schemas.map(({ name }) => `schema:${name}`) ?? [])]
-    if (!known.includes(choice.split('>').at(-1) ?? '') || (choice.includes('>') && !isValidChain(choice)))
+    const lastStep = choice.split('>').at(-1) ?? ''
+    const isInvalidChain = choice.includes('>') && !isValidChain(choice)
+    if (!known.includes(lastStep) || isInvalidChain)
       throw new CommandFailure(
         `there is no decoder ${choice}: choose one of ${known.join(', ')}, or steps such as base64>gunzip>json`,
       )
@@ -87,12 +89,12 @@ export function commandDecoders(
     },
     decoding({ topic, client }, key, value) {
       const topicFormat = () => openTopicFormat(client, topic)
-      return newDecoding({ topic, key: chosen(key), value: chosen(value), schemas, glue, local, custom, topicFormat })
+      return newDecoding({ topic, key: checkChoice(key), value: checkChoice(value), schemas, glue, local, custom, topicFormat })
     },
   }
 }
 
-function glueOf({ 'glue-region': region, 'glue-endpoint': endpoint }: SchemaChoice) {
+function openGlueSchemas({ 'glue-region': region, 'glue-endpoint': endpoint }: SchemaChoice) {
   if (region === undefined && endpoint === undefined) return undefined
   const { data, error } = glueSettings.safeParse({ region: region ?? '', endpoint, credentials: 'default' })
   if (data !== undefined) return glueSchemas(glueAddress(data, {}))
@@ -108,7 +110,7 @@ function mustLoad(load: () => unknown): void {
 }
 
 /** Returns the decoder files that were added in the UI, or none if their list is missing or invalid. */
-function addedInUi(io: Pick<CommandIo, 'environment' | 'readFile'>): readonly CustomDecoderFile[] {
+function readDecoderFilesOfUi(io: Pick<CommandIo, 'environment' | 'readFile'>): readonly CustomDecoderFile[] {
   const folder = defaultFolder(io)
   try {
     return savedDecoderFiles(Buffer.from(io.readFile(join(folder, decoderFilesName))).toString('utf8'))

@@ -46,15 +46,15 @@ export const compare = command({
     const [topic, toTopic, ...others] = parseTopics(context)
     if (topic === undefined || toTopic === undefined || others.length > 0) throw new UsageFailure('name two topics')
     const decoders = { keyDecoder: given['key-decoder'], valueDecoder: given['value-decoder'] }
-    const isOther = findTargetCluster(given) !== undefined
-    const usesApp = usesRunningApp(given) && !isOther && given['to-registry'] === undefined
+    const hasSecondCluster = findTargetCluster(given) !== undefined
+    const usesApp = usesRunningApp(given) && !hasSecondCluster && given['to-registry'] === undefined
     const appDecoders = usesApp ? (decoders as Pick<CompareInput, keyof typeof decoders>) : {}
     const input = {
       connection: 'local',
       topic,
       ...parseSelection(given),
       ...appDecoders,
-      to: { connection: isOther ? 'other' : 'local', topic: toTopic, link: given['to-link'], ...appDecoders },
+      to: { connection: hasSecondCluster ? 'other' : 'local', topic: toTopic, link: given['to-link'], ...appDecoders },
       link: given.link,
       comparesContent: given.content,
       isSettled: given.settled,
@@ -103,7 +103,9 @@ export async function readComparison(
   if (!('app' in source)) return await compareTopics({ ...source, request, signal, onProgress })
   const last = await source.app.run('records.compare', request, {
     signal,
-    onItem: item => item.state === 'running' && onProgress(item.progress),
+    onItem(item) {
+      if (item.state === 'running') onProgress(item.progress)
+    },
   })
   if (last.state === 'running') throw new CommandFailure('the comparison was interrupted')
   return last

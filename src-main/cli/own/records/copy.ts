@@ -76,7 +76,7 @@ export const copy = command({
     const { given, io } = context
     const startedMs = Date.now()
     const request = parseCopyRequest(context, startedMs)
-    const choice = choiceText(context, request)
+    const choice = formatChoice(context, request)
     const earlier = given.resume === undefined ? undefined : readCopyFile(given.resume, choice, io)
     if (earlier?.position === null) return io.printError(`Nothing to do: ${given.resume} says that this copy is complete.`)
     const nowMs = earlier?.nowMs ?? startedMs
@@ -87,7 +87,7 @@ export const copy = command({
     const copying = await createCopyContext(context, continued)
     if (given['dry-run']) return await printPreview(context, await previewCopy(copying, true), request)
     announceSafeValues(io, copying.masker?.summarize().reports ?? [])
-    const version = request.masking === undefined ? 1 : 4
+    const version = request.masking === undefined ? plainFileVersion : maskedFileVersion
     const times = { start: continued.start, untilMs: continued.untilMs }
     return await runCopy(context, copying, { version, choice, times, ...(given.query === undefined ? {} : { nowMs }) })
   },
@@ -119,7 +119,8 @@ function parseCopyRequest(context: Context, nowMs: number): CopyRequest {
 
 const isEmptyList = (value: unknown): boolean => Array.isArray(value) && value.length === 0
 
-function choiceText({ given }: Context, { topic, to }: CopyRequest): string {
+/** Formats the options that a resumed copy must repeat, for the resume file. */
+function formatChoice({ given }: Context, { topic, to }: CopyRequest): string {
   const values = { ...given, topic, 'to-topic': to.topic }
   const names = Object.keys(choiceOptions) as (keyof typeof choiceOptions)[]
   const chosen = names.filter(name => values[name] !== undefined && values[name] !== false && !isEmptyList(values[name]))
@@ -134,13 +135,13 @@ async function createCopyContext(context: Context, request: CopyRequest): Promis
   if (source.cluster().topics.get(request.topic)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
     throw new CommandFailure(`topic ${request.topic} does not exist`)
   const registry = await findSourceRegistry(context)
-  const ofTarget = await findTargetRegistry(context, registry)
+  const targetRegistry = await findTargetRegistry(context, registry)
   const decoders = commandDecoders(given, io, registry)
   const decoding = selectDecoding(given, decoders, { topic: request.topic, client: () => source })
   setMaxListeners(0, io.signal)
   const copying = {
     source: { client: source, registry },
-    target: { client: target, registry: ofTarget },
+    target: { client: target, registry: targetRegistry },
     request,
     decoding,
     signal: io.signal,
@@ -162,17 +163,16 @@ async function printPreview({ given, io }: Context, preview: CopyPreview, { topi
     ...(masking === undefined ? [] : formatMasking(masking)),
     ...schemas,
     ...warnings.map(warning => `Note: ${warning}`),
-    ...rows
-      .slice(0, 5)
-      .map(
-        it =>
-          `${it.sourcePartition}:${it.line} -> ${it.partition ?? 'any'}  ${it.key?.text ?? 'null'}  ${it.value?.text ?? 'null'}`,
-      ),
+    ...rows.slice(0, 5).map(formatPreviewRow),
   ]
   await io.write(`${given.json ? JSON.stringify(preview) : lines.map(withoutControls).join('\n')}\n`)
   if (problem !== null)
     throw new CommandFailure(`The copy would be refused: ${problem}`, undefined, optionHintsFor(preview.problemReason))
   return 0
+}
+
+function formatPreviewRow({ sourcePartition, line: offset, partition, key, value }: CopyPreview['rows'][number]): string {
+  return `${sourcePartition}:${offset} -> ${partition ?? 'any'}  ${key?.text ?? 'null'}  ${value?.text ?? 'null'}`
 }
 
 const optionHints: Readonly<Partial<Record<FailureReason, readonly string[]>>> = {
@@ -182,11 +182,14 @@ const optionHints: Readonly<Partial<Record<FailureReason, readonly string[]>>> =
 }
 const optionHintsFor = (reason: FailureReason | undefined): readonly string[] => (reason && optionHints[reason]) ?? []
 
-const progressIntervalMs = 2_000
+const terminalProgressIntervalMs = 2_000
+const logProgressIntervalMs = 10_000
 
 async function runCopy(context: Context, copying: CopyContext, file: Omit<CopyFile, 'position'>): Promise<number> {
   const { given, io } = context
-  const keep = (position: CopyPosition | null) => given.resume !== undefined && writeCopyFile(given.resume, { ...file, position })
+  const keep = (position: CopyPosition | null) => {
+    if (given.resume !== undefined) writeCopyFile(given.resume, { ...file, position })
+  }
   const reports = progressPrinter(context)
   const failure = await copyRecords(copying, { emit: reports.emit, keep }).then(
     () => undefined,
@@ -199,10 +202,8 @@ async function runCopy(context: Context, copying: CopyContext, file: Omit<CopyFi
   }
   const path = given.resume ?? join(tmpdir(), `brokerbench-copy-${randomUUID().slice(0, 8)}.json`)
   if (last?.rest !== undefined) writeCopyFile(path, { ...file, position: last.rest })
-  const resumeHint =
-    last?.rest === undefined
-      ? []
-      : [`To copy the rest, run the same command${given.resume === undefined ? ` with --resume ${path}` : ' again'}`]
+  const how = given.resume === undefined ? `with --resume ${path}` : 'again'
+  const resumeHint = last?.rest === undefined ? [] : [`To copy the rest, run the same command ${how}`]
   if (io.signal.aborted) throw new CommandFailure(`Stopped after ${plural(last?.records ?? 0, 'record')}.`, undefined, resumeHint)
   if (!(failure instanceof FailureError)) throw failure
   const { message, hint = '', reason } = failure.failure
@@ -219,9 +220,13 @@ function progressPrinter({ io }: Context) {
     emit(progress: CopyProgress) {
       const { notes = [], records, scanned, recordsTotal, tookMs, done, rest } = progress
       last = progress
-      for (const note of notes)
-        if (printedNotes.size < printedNotes.add(note).size) io.printError(`Note: ${withoutControls(note)}`)
-      if (done || rest !== undefined || tookMs - printedAtMs < (io.isTerminal ? 1 : 5) * progressIntervalMs) return
+      for (const note of notes) {
+        if (!printedNotes.has(note)) io.printError(`Note: ${withoutControls(note)}`)
+        printedNotes.add(note)
+      }
+      const isLastItem = done || rest !== undefined
+      const intervalMs = io.isTerminal ? terminalProgressIntervalMs : logProgressIntervalMs
+      if (isLastItem || tookMs - printedAtMs < intervalMs) return
       printedAtMs = tookMs
       io.printError(`${plural(records, 'record')} copied, at ${formatCount(scanned)} of ${formatCount(recordsTotal)} offsets`)
     },
@@ -244,8 +249,11 @@ async function printResult({ given, io }: Context, last: CopyProgress, request: 
   return expired > 0 || leftOut.some(it => it.reason === damagedReason) ? 1 : 0
 }
 
+const plainFileVersion = 1
+/** Earlier releases wrote 2 or 3. They must reject a newer file, because they would continue with other pseudonyms. */
+const maskedFileVersion = 4
+
 const copyFile = z.object({
-  /** 4 if the copy is masked, or 2 or 3 if an earlier release masked it. A release would resume a newer one with other pseudonyms. */
   version: z.literal([1, 2, 3, 4]),
   /** The options that select the records and their destination, as the user typed them. */
   choice: z.string(),
@@ -263,14 +271,14 @@ type CopyFile = z.output<typeof copyFile>
 /** Returns undefined if the file doesn't exist yet. */
 function readCopyFile(path: string, choice: string, io: CommandIo): CopyFile | undefined {
   if (!existsSync(path)) return undefined
-  const { data } = copyFile.safeParse(jsonIn(io.readFile(path)))
+  const { data } = copyFile.safeParse(parseJsonBytes(io.readFile(path)))
   if (data === undefined) throw new CommandFailure(`${path} is not a resume file that this version can read: name another one`)
   if (data.choice !== choice)
     throw new CommandFailure(`${path} belongs to another copy (${data.choice}): repeat those options, or name another file`)
   return data
 }
 
-const jsonIn = (bytes: Uint8Array): unknown => tryParseJson(Buffer.from(bytes).toString('utf8'))
+const parseJsonBytes = (bytes: Uint8Array): unknown => tryParseJson(Buffer.from(bytes).toString('utf8'))
 
 function writeCopyFile(path: string, content: CopyFile): void {
   try {

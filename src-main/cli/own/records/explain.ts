@@ -65,21 +65,29 @@ function formatHistory(history: RecordHistory): string[] {
   const formatEvent = (event: HistoryEvent) =>
     `  ${formatTime(event).padEnd(timeWidth)}  ${event.text}${event.memberId === null ? '' : ` Member: ${event.memberId}`}`
   const name = position === null ? topic : `${topic}-${position.partition} @ ${position.offset}`
-  const others = matches?.others.map(it => `${topic}-${it.partition} @ ${it.offset}`) ?? []
+  const title = row?.key ? `${name}, key ${row.key.text}` : name
+  const isRecordKnown = position !== null || events.length > 0
   const paragraphs = [
-    [
-      `${headline.main} ${headline.rest}`,
-      ...(headline.fix === null ? [] : [`Fix: ${headline.fix.text}`]),
-      ...(headline.fix?.setting ? [`  ${headline.fix.setting}`] : []),
-    ],
-    position === null && events.length === 0
-      ? []
-      : [row?.key ? `${name}, key ${row.key.text}` : name, ...events.map(formatEvent)],
+    formatHeadline(headline),
+    isRecordKnown ? [title, ...events.map(formatEvent)] : [],
     ...consumers.map(it => [it.summary, ...it.events.map(formatEvent)]),
-    others.length === 0 ? [] : [`Older matches: ${others.join(', ')}${matches?.hasMore === true ? ', and possibly more' : ''}`],
+    formatOlderMatches(topic, matches),
     [...(basis.sinceMs === null ? [] : [`Observed since ${new Date(basis.sinceMs).toISOString()}.`]), ...basis.notes],
   ]
   return paragraphs.filter(it => it.length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]))
+}
+
+function formatHeadline({ main, rest, fix }: RecordHistory['headline']): string[] {
+  const lines = [`${main} ${rest}`]
+  if (fix !== null) lines.push(`Fix: ${fix.text}`)
+  if (fix?.setting) lines.push(`  ${fix.setting}`)
+  return lines
+}
+
+function formatOlderMatches(topic: string, matches: RecordHistory['matches']): string[] {
+  if (matches === null || matches.others.length === 0) return []
+  const positions = matches.others.map(it => `${topic}-${it.partition} @ ${it.offset}`)
+  return [`Older matches: ${positions.join(', ')}${matches.hasMore ? ', and possibly more' : ''}`]
 }
 
 function formatDownstream({ summary, hops }: Downstream): string[] {

@@ -44,7 +44,9 @@ export async function readStats(
       ...(onProgress && { onItem: onProgress }),
     })
     // An earlier release ignores options that it doesn't know.
-    if ((request.by !== undefined && stats.grouping === undefined) || (request.latest === true && stats.latest === undefined))
+    const ignoredBy = request.by !== undefined && stats.grouping === undefined
+    const ignoredLatest = request.latest === true && stats.latest === undefined
+    if (ignoredBy || ignoredLatest)
       throw new CommandFailure('the running app is too old for groups and latest values: restart it, or give its address with -b')
     return stats
   }

@@ -39,7 +39,8 @@ export function parseSliceRequest(context: SliceCommand): SliceRequest {
   const { given } = context
   const topics = parseTopics(context)
   const takesAll = given['all-topics'] || (given.snapshot !== undefined && topics.length === 0)
-  if (takesAll === topics.length > 0) throw new UsageFailure('give either --topic or --all-topics')
+  const namesTopics = topics.length > 0
+  if (takesAll === namesTopics) throw new UsageFailure('give either --topic or --all-topics')
   if (given['all-groups'] && given.group.length > 0) throw new UsageFailure('give either --group or --all-groups')
   const takesAllGroups = given['all-groups'] || (takesAll && given.snapshot !== undefined && given.group.length === 0)
   return {
@@ -61,8 +62,10 @@ export function parseLocalNames(context: SliceCommand): Record<string, string> {
   const topics = parseTopics(context)
   if (given.out !== undefined && given.as.length > 0)
     throw new UsageFailure('--as cannot be used with --out: a bundle keeps the original names')
+  // With a single topic, `--as NAME` is enough.
+  const onlyTopic = topics.length === 1 ? topics[0] : undefined
   const entries = given.as.map(written => {
-    const [topic, name] = written.includes('=') ? written.split('=', 2) : [topics.length === 1 ? topics[0] : undefined, written]
+    const [topic, name] = written.includes('=') ? written.split('=', 2) : [onlyTopic, written]
     if (topic === undefined || (topics.length > 0 && !topics.includes(topic)))
       throw new UsageFailure(`--as ${written}: write TOPIC=NAME, with a topic of the slice`)
     return [validName(topic), validName(name ?? '')] as const

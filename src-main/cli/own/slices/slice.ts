@@ -33,7 +33,7 @@ export const slice = command({
     const { given, io } = context
     const masking = readMaskingOptions(context)
     const report = await runSlice(context, masking).catch((error: unknown) => {
-      throw error instanceof FailureError ? commandFailure(error) : error
+      throw error instanceof FailureError ? toCommandFailure(error) : error
     })
     if (given.json) return await io.write(`${JSON.stringify(report)}\n`)
     await io.write(
@@ -71,14 +71,12 @@ const maskFor = (context: SliceCommand, from: SliceSource, masking: Masking) => 
   return mask
 }
 
-const commandFailure = ({ failure: { code, message, hint, reason } }: FailureError): CommandFailure =>
-  code === 'CANCELLED'
-    ? new CommandFailure('stopped: nothing was kept')
-    : new CommandFailure(
-        withoutControls(message),
-        undefined,
-        hint === undefined ? [] : [reason === 'FILE_EXISTS' ? 'Choose another name, or add --overwrite.' : hint],
-      )
+function toCommandFailure({ failure: { code, message, hint, reason } }: FailureError): CommandFailure {
+  if (code === 'CANCELLED') return new CommandFailure('stopped: nothing was kept')
+  if (hint === undefined) return new CommandFailure(withoutControls(message), undefined, [])
+  const advice = reason === 'FILE_EXISTS' ? 'Choose another name, or add --overwrite.' : hint
+  return new CommandFailure(withoutControls(message), undefined, [advice])
+}
 
 function progressPrinter(context: SliceCommand): (progress: SliceProgress) => void {
   const printer = createProgressPrinter(context)
@@ -113,7 +111,8 @@ async function withSource<T>(context: SliceCommand, use: (source: SliceSource) =
   const cluster = given.connection ?? given['bootstrap-server'] ?? given['command-config']
   if ([cluster, directory, snapshot].filter(it => it !== undefined).length > 1)
     throw new UsageFailure('name one source: -b with an address, -c with a saved connection, --directory or --snapshot')
-  const registry = await ((directory ?? snapshot) === undefined ? findSourceRegistry : namedRegistry)(context)
+  const readsFiles = directory !== undefined || snapshot !== undefined
+  const registry = readsFiles ? await namedRegistry(context) : await findSourceRegistry(context)
   if (directory !== undefined) {
     const path = resolve(directory)
     const damage = findDamageOfDirectory(path)

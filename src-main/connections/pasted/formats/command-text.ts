@@ -23,7 +23,8 @@ const propertyLine = /^\s*[\w.]+\s*(?:=|:(?!\\))/
 export function isCommand(lines: readonly string[]): boolean {
   const commands = lines.filter(line => !variableLine.test(line) || programAfterVariable.test(line))
   const first = commands[0] ?? ''
-  if (propertyLine.test(first) && !variableLine.test(first)) return false
+  const startsWithProperty = propertyLine.test(first) && !variableLine.test(first)
+  if (startsWithProperty) return false
   return commands.some(line => knownOption.test(line)) || lines.some(line => shellExport.test(line))
 }
 
@@ -61,6 +62,7 @@ function findSettings(words: readonly Word[]): Setting[] {
   const runsContainer = words.some(({ text }) => containerProgram.test(text))
   const variableCount = countLeadingVariables(words)
   const settings: Setting[] = []
+  /** The word that the previous option has taken as its argument. */
   let argumentIndex: number | undefined
   for (const [index, { text, line }] of words.entries()) {
     if (index === argumentIndex) continue

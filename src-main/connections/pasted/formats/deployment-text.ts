@@ -119,6 +119,7 @@ interface ItemField {
   readonly field: string
 }
 
+/** An item of a list such as `env`, `extraEnvVars` or `secrets`, with or without its index, or a bare index. */
 const listItem = String.raw`\w*(?:[eE]nv|[sS]ecrets)\w*(?:\.\d+)?|\d+`
 const itemField = new RegExp(
   String.raw`^(?:(?<containerPath>.*?)\.)??(?:${listItem})\.(?<field>name|value|valueFrom)(?<subfield>\..*)?$`,

@@ -3,7 +3,7 @@ import { parseJavaProperties } from '../../../shared/text/java-properties.ts'
 import { blankOut, type Setting, type SettingsText } from '../connection-draft.ts'
 import { assignSection, sectionHeader } from './sections.ts'
 
-export function readProperties(pasted: string): SettingsText {
+export function readPropertiesText(pasted: string): SettingsText {
   const text = joinMultilineLists(pasted)
   const usesQuotes = text.split('\n').some(showsQuoteSyntax)
   return {

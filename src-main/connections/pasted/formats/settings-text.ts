@@ -5,7 +5,7 @@ import { readManifest } from './deployment-text.ts'
 import { isCommentOrBlank, isEnvironment, readEnvironment } from './environment-text.ts'
 import { extractJavaOptions } from '../java-options.ts'
 import { readProgramSettings } from './program-text.ts'
-import { readProperties } from './properties-text.ts'
+import { readPropertiesText } from './properties-text.ts'
 import { assignSection, sectionHeader } from './sections.ts'
 import { isJavaProperty } from '../setting-names.ts'
 import { readFlinkTables, readJavaCalls } from './statement-text.ts'
@@ -56,7 +56,7 @@ async function readOneFormat(text: string): Promise<SettingsText> {
   if (flatYaml.length > 0) return { form: 'YAML', settings: flatYaml }
 
   // Flat `key: value` lines are valid properties, so only nested keys show that the text is broken YAML.
-  return { ...readProperties(text), problem: isNestedYaml ? await findYamlError(text) : undefined }
+  return { ...readPropertiesText(text), problem: isNestedYaml ? await findYamlError(text) : undefined }
 }
 
 const eventHubsString = /^\s*["']?(?<connectionString>Endpoint=sb:\/\/(?<host>[^/;\s]+)\/?;[^\s"']+)["']?\s*$/i

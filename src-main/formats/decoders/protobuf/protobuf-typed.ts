@@ -1,11 +1,11 @@
 import { DecodeError, describeDecodeError, SchemaMismatch, formatErrorPath } from '../decoder.ts'
 import { parseProto, type ProtoFile, type ProtoMessage } from './proto-source.ts'
 import { ProtoTypes, type KnownProto, type MessageType, fieldTypeName } from './proto-types.ts'
-import type { ProtobufMessage } from '../../../contract/views/records.ts'
 import { ProtobufBytes, encodingOf } from './protobuf-bytes.ts'
 import { ProtobufOutput } from './protobuf-output.ts'
 import { ProtobufReader } from './protobuf-reader.ts'
 import type { ReferencedSchema } from '../schemas/schema-references.ts'
+import type { ProtobufMessage } from '../../../contract/envelope.ts'
 
 const depthMax = 50
 const wireTypes: ReadonlyMap<number, string> = new Map([

@@ -1,7 +1,7 @@
 import type { ConsumerProperties } from '../../../../broker-core/client/node/index.ts'
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { isSettled, joinGroup, membersPicture } from './members.ts'
+import { isSettled, joinLabGroup, membersPicture } from './members.ts'
 
 const topic = 'orders'
 const partitionCount = 8
@@ -57,7 +57,7 @@ export const assignorsCompared = experiment({
 
   async run(stage: Stage, { strategy }: { readonly strategy: Strategy }): Promise<Change> {
     await stage.admin.createTopics([{ name: topic, numPartitions: partitionCount, replicationFactor: 1 }])
-    const members = names.map(name => joinGroup(stage, name, topic, { 'partition.assignment.strategy': strategy }))
+    const members = names.map(name => joinLabGroup(stage, name, topic, { 'partition.assignment.strategy': strategy }))
     stage.report({ actor: 'Group', text: `Four members join, with ${strategy}` })
     const settled = (some: typeof members) =>
       waitFor(stage, 'the partition assignment', () => {

@@ -1,7 +1,7 @@
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { isSettled, joinGroup } from './members.ts'
+import { isSettled, joinLabGroup } from './members.ts'
 import {
   accept,
   waitForMembers,
@@ -111,7 +111,7 @@ const namesIn = (deliveries: Deliveries): readonly string[] => [...new Set(deliv
 async function joinConsumers(stage: Stage): Promise<() => Deliveries> {
   let deliveries: Deliveries = []
   const members = consumerNames.map(name => {
-    return joinGroup(stage, name, sharedTopic, { 'fetch.max.wait.ms': 100 }, records => {
+    return joinLabGroup(stage, name, sharedTopic, { 'fetch.max.wait.ms': 100 }, records => {
       deliveries = [...deliveries, ...records.map(({ offset }) => ({ name, offset }))]
     })
   })

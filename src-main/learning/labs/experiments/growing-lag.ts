@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { isSettled, joinGroup, type LabMember } from './members.ts'
+import { isSettled, joinLabGroup, type LabMember } from './members.ts'
 
 const topic = 'orders'
 const arrivals = 24
@@ -102,7 +102,7 @@ function startWorker(stage: Stage, name: string, atOnce: number): Worker {
   const done: string[] = []
   let work: { readonly orders: readonly string[]; leftMs: number; finish(): void } | undefined
   const properties = { 'max.poll.records': atOnce, 'enable.auto.commit': false }
-  const member = joinGroup(stage, name, topic, properties, async records => {
+  const member = joinLabGroup(stage, name, topic, properties, async records => {
     if (records.length === 0) return
     await new Promise<void>(finish => (work = { orders: records.map(({ value }) => value ?? ''), leftMs: workMs, finish }))
     await member.consumer.commitSync()

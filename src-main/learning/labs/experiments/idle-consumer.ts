@@ -1,6 +1,6 @@
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { isSettled, joinGroup, membersPicture, type LabMember } from './members.ts'
+import { isSettled, joinLabGroup, membersPicture, type LabMember } from './members.ts'
 
 const topic = 'orders'
 const names = ['Ada', 'Ben', 'Cleo', 'Dan'] as const
@@ -51,7 +51,7 @@ export const idleConsumer = experiment({
       stage.report({ actor: 'Group', text, picture: membersPicture(members) })
     }
     for (const name of names) {
-      members = [...members, joinGroup(stage, name, topic)]
+      members = [...members, joinLabGroup(stage, name, topic)]
       stage.report({ actor: name, to: 'Group', text: `${name} joins` })
       await settle(`${partitions} partitions for ${members.length} ${members.length === 1 ? 'member' : 'members'}`)
     }

@@ -16,7 +16,7 @@ export interface LabMember {
 
 const quickGroup = { 'heartbeat.interval.ms': 200, 'session.timeout.ms': 6_000, 'auto.offset.reset': 'earliest' } as const
 
-export function joinGroup(
+export function joinLabGroup(
   stage: Stage,
   name: string,
   topic: string,

@@ -1,7 +1,7 @@
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { joinGroup } from './members.ts'
+import { joinLabGroup } from './members.ts'
 
 const topic = 'orders'
 const early = ['1', '2', '3'] as const
@@ -64,7 +64,7 @@ export const newGroup = experiment({
     for (const value of early) await arrives(value)
     if (committed !== null) await commitBefore(stage, committed)
     const properties = { 'auto.offset.reset': reset, 'enable.auto.commit': false }
-    const member = joinGroup(stage, 'Application', topic, properties, records => {
+    const member = joinLabGroup(stage, 'Application', topic, properties, records => {
       for (const { value } of records) {
         received.push(value ?? '')
         stage.report({ actor: 'Log', to: 'Application', text: `Receives order ${value ?? ''}`, tone: 'good', picture: picture() })

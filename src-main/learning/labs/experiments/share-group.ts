@@ -58,15 +58,17 @@ export function startShareMember({ bootstrap, atEnd, signal }: Stage, name: stri
     bytesMax: 1_048_576,
     recordsMax: recordsMax ?? 500,
     isStrict: recordsMax !== undefined,
-    acknowledged: results => void (errorCode = results[0]?.error?.code ?? null),
+    acknowledged(results) {
+      errorCode = results[0]?.error?.code ?? null
+    },
   })
   const poll = async (): Promise<readonly AcquiredRecord[]> =>
-    (await consumer.poll(100, signal)).flatMap(some =>
-      some.records.map(record => ({
+    (await consumer.poll(100, signal)).flatMap(delivery =>
+      delivery.records.map(record => ({
         offset: record.offset,
         deliveryCount: record.deliveryCount,
         async acknowledge(type) {
-          some.acknowledge(record, type)
+          delivery.acknowledge(record, type)
           await consumer.commit()
           return errorCode
         },
@@ -79,12 +81,13 @@ export function startShareMember({ bootstrap, atEnd, signal }: Stage, name: stri
 export async function waitForMembers(stage: Stage, count: number): Promise<void> {
   await waitFor(stage, 'the members', async () => {
     const group = await describeGroup(kafkaClient(stage), groupId, { signal: stage.signal }).catch(() => undefined)
-    return group?.members.filter(({ assignment }) => assignment.length > 0).length === count || undefined
+    const assigned = group?.members.filter(({ assignment }) => assignment.length > 0)
+    return assigned?.length === count ? true : undefined
   })
 }
 
-export const nextRecord = (stage: Stage, worker: LabShareMember): Promise<AcquiredRecord> =>
-  waitFor(stage, `an order for ${worker.name}`, async () => (await worker.poll())[0])
+export const nextRecord = (stage: Stage, member: LabShareMember): Promise<AcquiredRecord> =>
+  waitFor(stage, `an order for ${member.name}`, async () => (await member.poll())[0])
 
 /** The state of the share partition at its leader. */
 export const inFlight = (stage: Stage): Promise<PartitionInFlight> =>
@@ -97,12 +100,12 @@ export async function shareGroupPicture(stage: Stage): Promise<Picture> {
     text: value,
     colour: record.offset,
     record,
-    ...tileStateOf(state, record.offset),
+    ...describeTileState(state, record.offset),
   }))
   return [{ label: 'Share group', tiles }]
 }
 
-function tileStateOf(
+function describeTileState(
   { runs, dropped, workers, startOffset }: PartitionInFlight,
   offset: number,
 ): Pick<PictureTile, 'note' | 'tone'> {
@@ -120,13 +123,13 @@ function tileStateOf(
 export function reportDelivery(
   stage: Stage,
   { name }: LabShareMember,
-  jobs: readonly AcquiredRecord[],
+  records: readonly AcquiredRecord[],
   picture = shareGroupPicture,
 ): Promise<void> {
-  const numbers = jobs.map(({ offset }) => offset + 1)
-  const count = jobs[0]?.deliveryCount ?? 1
+  const numbers = records.map(({ offset }) => offset + 1)
+  const count = records[0]?.deliveryCount ?? 1
   const text = `${name} gets ${numbers.length === 1 ? 'order' : 'orders'} ${numbers.join(', ')}`
-  const position = jobs[0] && { topic: sharedTopic, partition: 0, offset: jobs[0].offset }
+  const position = records[0] && { topic: sharedTopic, partition: 0, offset: records[0].offset }
   const step = { actor: 'Broker', to: name, stored: { actors: [name], record: numbers.join(' '), position } }
   return stage.report(count === 1 ? { ...step, text } : { ...step, text: `${text}: delivery ${count}`, tone: 'warn' }, () =>
     picture(stage),
@@ -137,11 +140,11 @@ export function reportDelivery(
 export async function accept(
   stage: Stage,
   { name }: LabShareMember,
-  job: AcquiredRecord,
+  record: AcquiredRecord,
   picture = shareGroupPicture,
 ): Promise<string | null> {
-  const errorCode = await job.acknowledge('accept')
-  const text = `${name} accepts order ${job.offset + 1}`
+  const errorCode = await record.acknowledge('accept')
+  const text = `${name} accepts order ${record.offset + 1}`
   const step =
     errorCode === null ? ({ text, tone: 'good' } as const) : ({ text: `${text}, but gets ${errorCode}`, tone: 'bad' } as const)
   await stage.report({ actor: name, to: 'Broker', ...step }, () => picture(stage))

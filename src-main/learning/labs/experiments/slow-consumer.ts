@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { joinGroup, membersPicture, type LabMember } from './members.ts'
+import { joinLabGroup, membersPicture, type LabMember } from './members.ts'
 import { errorCodeOf } from './on-brokers.ts'
 
 const topic = 'orders'
@@ -59,7 +59,7 @@ export const slowConsumer = experiment({
     }
     const join = (name: string, work: () => Promise<void>): LabMember => {
       const properties = { 'max.poll.interval.ms': limitMs, 'max.poll.records': 1, 'enable.auto.commit': false }
-      const member = joinGroup(stage, name, topic, properties, async records => {
+      const member = joinLabGroup(stage, name, topic, properties, async records => {
         for (const { value } of records) {
           const order = value ?? ''
           stage.report({ actor: name, text: `${name} starts ${order}`, picture: picture() })

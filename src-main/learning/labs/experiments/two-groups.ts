@@ -1,7 +1,7 @@
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture, PictureTile } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { joinGroup } from './members.ts'
+import { joinLabGroup } from './members.ts'
 
 const topic = 'orders'
 const orders = ['1', '2', '3', '4'] as const
@@ -45,7 +45,7 @@ export const twoGroups = experiment({
     const received = new Map<Program, readonly string[]>(programs.map(program => [program, []]))
     const picture = (): Picture => [...received].map(([label, values]) => ({ label, tiles: values.map(toTile) }))
     const members = programs.map((program, index) =>
-      joinGroup(stage, program, topic, { 'group.id': groups[index] ?? '' }, records => {
+      joinLabGroup(stage, program, topic, { 'group.id': groups[index] ?? '' }, records => {
         const values = records.map(({ value }) => value ?? '')
         if (values.length === 0) return
         received.set(program, [...(received.get(program) ?? []), ...values])

@@ -16,7 +16,7 @@ import type { RunTools } from '../../../local-cluster/run-tools.ts'
 import { createOrderGenerator, LoadPace, type Order, type ProducerLabSettings } from './load.ts'
 import { PipelineTracker, type TrackedProducer } from './pipeline-tracker.ts'
 import { ProducerMeter } from './producer-meter.ts'
-import { isDone, RecordFollower } from './record-follower.ts'
+import { isAcknowledgedOrFailed, RecordFollower } from './record-follower.ts'
 
 type Faults = RunTools['brokers']['faults']
 
@@ -260,7 +260,7 @@ class ProducerRun {
       this.#sendOne(order, follower)
       for await (const record of follower.view.read(signal)) {
         yield record
-        if (isDone(record)) return
+        if (isAcknowledgedOrFailed(record)) return
       }
     } finally {
       this.#followers.delete(follower)

@@ -32,7 +32,7 @@ export class RecordFollower {
   readonly #nowMs: () => number
   readonly #startMs: number
   #key: Uint8Array | null = null
-  #batch: { readonly partition: number; readonly number: number; readonly place: number } | undefined
+  #batch: { readonly partition: number; readonly number: number; readonly position: number } | undefined
 
   constructor(producer: FollowedProducer, record: { key: string | null; value: unknown }, nowMs: () => number) {
     this.#producer = producer
@@ -85,16 +85,17 @@ export class RecordFollower {
   #placed({ partition, batch, records }: Extract<ProducerEvent, { type: 'recordAppended' }>): void {
     const { partitions, partitioner } = this.#producer
     const key = partitioner === 'byKey' ? this.#key : null
-    const because = partitioner === 'roundRobin' ? partitioner : key === null ? 'sticky' : 'key'
+    const keyOrSticky = key === null ? 'sticky' : 'key'
+    const because = partitioner === 'roundRobin' ? partitioner : keyOrSticky
     const hash = key === null ? null : murmur2(key)
-    this.#batch = { partition, number: batch, place: records }
+    this.#batch = { partition, number: batch, position: records }
     this.#note({ placed: { atMs: this.#atMs(), partition, partitions, because, hash } })
   }
 
   #collected({ reason, records, bytes }: Extract<ProducerEvent, { type: 'batchClosed' }>): void {
     const { batchSize } = this.#producer
-    const place = this.#batch?.place ?? 1
-    this.#note({ collected: { atMs: this.#atMs(), because: reason, place, records, bytes, batchSize } })
+    const position = this.#batch?.position ?? 1
+    this.#note({ collected: { atMs: this.#atMs(), because: reason, place: position, records, bytes, batchSize } })
   }
 
   #sent({ brokerId, batches }: Extract<ProducerEvent, { type: 'requestSent' }>): void {
@@ -111,4 +112,5 @@ export class RecordFollower {
   }
 }
 
-export const isDone = ({ acknowledged, failure }: FollowedRecord): boolean => acknowledged !== null || failure !== null
+export const isAcknowledgedOrFailed = ({ acknowledged, failure }: FollowedRecord): boolean =>
+  acknowledged !== null || failure !== null

@@ -1,6 +1,6 @@
 import { plural } from '../../../shared/text/numbers.ts'
-import type { ClusterBrief, ClusterFigures, ClusterStatus } from '../../../contract/views/cluster.ts'
-import type { Diagnosis } from '../../../contract/views/findings.ts'
+import type { ClusterFigures, ClusterStatus } from '../../../contract/views/cluster.ts'
+import type { Diagnosis, ClusterBrief } from '../../../contract/views/findings.ts'
 import type { ClusterState, LocalState } from './cluster-state.ts'
 import { lostQuorum } from './cluster-findings.ts'
 import { brokersDown, partitionHealth } from './partitions.ts'

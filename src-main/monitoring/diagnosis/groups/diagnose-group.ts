@@ -1,6 +1,6 @@
 import { knownRecords, toPartitionLag, toTotalLag } from '../../../contract/lag.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
-import type { GroupDiagnosis, MemberState, StalledPartition } from '../../../contract/views/findings.ts'
+import type { GroupDiagnosis, MemberDiagnosis, StalledPartition } from '../../../contract/views/findings.ts'
 import { type Absence, describeAbsences, findAbsentMembers, sessionEndOf } from './absent-members.ts'
 import type { GroupInput, Rebalance } from './group-input.ts'
 import {
@@ -240,7 +240,7 @@ function verdictWithDeleted(context: JudgedContext): GroupDiagnosis['verdict'] {
   return removed === 0 ? verdict : { ...verdict, tone: 'warn', rest: joinSentences(verdict.rest, describeDeleted(removed)) }
 }
 
-function memberState({ nowMs }: GroupContext, { consumer, absence, stalled }: MemberSymptoms): MemberState {
+function memberState({ nowMs }: GroupContext, { consumer, absence, stalled }: MemberSymptoms): MemberDiagnosis {
   const { member, name, activity } = consumer
   const toStalledPartition = (it: PartitionState): StalledPartition => ({
     topic: it.topic,

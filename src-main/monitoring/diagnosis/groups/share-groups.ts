@@ -3,7 +3,7 @@ import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import type { DroppedRecords, PartitionInFlight, RecordRun } from '../../../../broker-core/kafka/model/records-in-flight.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
-import { repeatedDeliveryMin, recordsIn } from '../../../contract/views/in-flight.ts'
+import { repeatedDeliveryMin, countRunRecords } from '../../../contract/views/in-flight.ts'
 import type { ShareGroupActivity } from './group-input.ts'
 import type { GroupContext } from './group-context.ts'
 import { indexByPartition } from './partition-index.ts'
@@ -50,7 +50,7 @@ function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActi
   const [worst] = returning
   if (worst === undefined) return []
   const { it, run } = worst
-  const isOne = returning.length === 1 && recordsIn(run) === 1
+  const isOne = returning.length === 1 && countRunRecords(run) === 1
   const failuresLeft = it.deliveryCountLimit - run.deliveryCount + (run.state === 'acquired' ? 1 : 0)
   const ending = failuresLeft <= 1 ? 'The next failure drops' : `${failuresLeft} more failures drop`
   return [
@@ -79,7 +79,7 @@ function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupAct
     const [partition] = findPartition(it)
     // A renewed lock has a low age, so also consider how long the start offset has been stalled.
     const heldMs = Math.max(first?.lock?.ageMs ?? 0, partition?.committed === it.startOffset ? partition.stalledMs : 0)
-    const open = sum(it.runs.filter(isOpen).map(recordsIn))
+    const open = sum(it.runs.filter(isOpen).map(countRunRecords))
     if (first?.lock === undefined || heldMs < blockedMinMs || open > it.recordLocksMax * openShareMax) return []
     const members = membersById.get(first.lock.memberId) ?? []
     const record = recordAt(it, it.startOffset)
@@ -169,7 +169,7 @@ export function checkDrops(context: GroupContext): Draft[] {
   return [...groupedBy(drops, ({ drop }) => kindOf(drop))].map(([kind, some]) => {
     const { it, drop } = some.reduce((newest, each) => (each.drop.agoMs < newest.drop.agoMs ? each : newest))
     const { outcome, isLoss, ...draft } = dropKinds[kind]
-    const count = sum(some.map(each => recordsIn(each.drop)))
+    const count = sum(some.map(each => countRunRecords(each.drop)))
     const record = recordAt(it, drop.lastOffset)
     const memberIds = new Set(some.map(each => each.drop.memberId))
     return groupDraft(context, {

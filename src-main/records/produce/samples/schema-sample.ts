@@ -2,7 +2,6 @@ import { badInput } from '../../../base/failures.ts'
 import type { HttpAddress } from '../../../connections/http/http-address.ts'
 import { latestSchema } from '../../../connections/registry/registry-schemas.ts'
 import type { ParsedOf } from '../../../contract/contract.ts'
-import type { ProtobufMessage } from '../../../contract/views/records.ts'
 import { writeAvro } from '../../../formats/decoders/avro/avro-write.ts'
 import { readAvro } from '../../../formats/decoders/avro/avro.ts'
 import { prettyPrintJson } from '../../../formats/decoders/json.ts'
@@ -14,6 +13,7 @@ import { createAvroSample } from './avro-sample.ts'
 import { createJsonSample, findViolation } from './json-sample.ts'
 import { createProtobufSample } from './protobuf-sample.ts'
 import { SampleValues } from './sample-values.ts'
+import type { ProtobufMessage } from '../../../contract/envelope.ts'
 
 /** Generates the values of one schema: for *Sample*, for *Many records* and for scenarios. */
 export interface SampleGenerator {

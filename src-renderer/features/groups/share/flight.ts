@@ -7,7 +7,7 @@ import {
   type FlightRun,
   type InFlight,
   type PartitionFlight,
-  recordsIn,
+  countRunRecords,
 } from '../../../../src-main/contract/views/in-flight.ts'
 
 /** `empty` marks offsets with nothing to deliver, such as transaction markers. */
@@ -22,7 +22,7 @@ function statusOf({ state, deliveryCount }: FlightRun): RecordStatus {
 
 const isOpen = ({ state }: FlightRun): boolean => state === 'acquired' || state === 'available'
 export const comesBack = (run: FlightRun): boolean => isOpen(run) && run.deliveryCount >= repeatedDeliveryMin
-const total = (ranges: readonly (FlightRun | FlightDrop)[]): number => ranges.reduce((sum, it) => sum + recordsIn(it), 0)
+const total = (ranges: readonly (FlightRun | FlightDrop)[]): number => ranges.reduce((sum, it) => sum + countRunRecords(it), 0)
 
 /** Returns a partition's runs, followed by one for the records that have never been delivered. */
 const allRuns = ({ runs, endOffset, readableEndOffset }: PartitionFlight): readonly FlightRun[] =>
@@ -36,11 +36,11 @@ export type StatusCounts = Readonly<Record<Exclude<RecordStatus, 'empty'>, numbe
 export function countByStatus(partitions: readonly PartitionFlight[]): StatusCounts {
   const counts = { held: 0, waiting: 0, dropped: 0, done: 0, empty: 0 }
   for (const it of partitions) {
-    for (const run of allRuns(it)) counts[statusOf(run)] += recordsIn(run)
+    for (const run of allRuns(it)) counts[statusOf(run)] += countRunRecords(run)
     counts.dropped += total(
       it.dropped
         .map(drop => ({ ...drop, lastOffset: Math.min(drop.lastOffset, it.startOffset - 1) }))
-        .filter(drop => recordsIn(drop) > 0),
+        .filter(drop => countRunRecords(drop) > 0),
     )
   }
   return counts
@@ -168,7 +168,7 @@ export function computeMemberActivity(
   const seconds = (now.asOfMs - (earlier ?? now).asOfMs) / 1_000
   const held = new Map<string, number>()
   for (const run of now.partitions.flatMap(it => it.runs))
-    if (run.lock !== undefined) held.set(run.lock.memberId, (held.get(run.lock.memberId) ?? 0) + recordsIn(run))
+    if (run.lock !== undefined) held.set(run.lock.memberId, (held.get(run.lock.memberId) ?? 0) + countRunRecords(run))
   const activity = members.map(({ memberId, assigned }) => {
     const indexes = assigned.flatMap(it => it.partitions.map(partition => partitionKey(it.topic, partition)))
     const increases = indexes.map(key => (accepted.get(`${key} ${memberId}`) ?? 0) - (before.get(`${key} ${memberId}`) ?? 0))

@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import { formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../../src-main/contract/views/findings.ts'
-import { type PartitionFlight, recordsIn } from '../../../../src-main/contract/views/in-flight.ts'
+import { type PartitionFlight, countRunRecords } from '../../../../src-main/contract/views/in-flight.ts'
 import { partitionName } from '../../../common/topics/partition-name.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { PartitionBadge } from '../../../widgets/display/marks.tsx'
@@ -90,7 +90,7 @@ function Cells({ flight, onOpen }: { readonly flight: PartitionFlight; readonly 
       </div>
       <div className={styles.scale} style={{ width: `${cells.length * 2}%` }}>
         <span>{formatCount(first.firstOffset)}</span>
-        {recordsIn(first) > 1 && <span>{texts.perCell(recordsIn(first))}</span>}
+        {countRunRecords(first) > 1 && <span>{texts.perCell(countRunRecords(first))}</span>}
         {cells.length > 1 && <span>{formatCount(last.lastOffset)}</span>}
       </div>
     </>

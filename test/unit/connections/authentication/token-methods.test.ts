@@ -3,13 +3,14 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { jwtVerify } from 'jose'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { type OauthCredentials, securityOptions } from '../../../../src-main/connections/authentication/credentials.ts'
+import { securityOptions } from '../../../../src-main/connections/authentication/credentials.ts'
 import { tokenSource } from '../../../../src-main/connections/authentication/token-source.ts'
 import { clientSecurity, mergeSecrets, noSecrets } from '../../../../src-main/connections/connection-secrets.ts'
 import { readLocalFile } from '../../../../src-main/connections/pasted/local-file.ts'
 import { readConnection } from '../../../../src-main/connections/pasted/read-connection.ts'
 import { security } from '../../../../src-main/contract/calls/app.ts'
 import { cloudScripts, fakePrograms, startIdentityProvider, unsignedToken } from '../../../helpers/identity-provider.ts'
+import type { OauthCredentials } from '../../../../src-main/connections/authentication/token-endpoint.ts'
 
 /** Reads the lines as a command's file, so that they can override the first two. */
 const paste = (...lines: readonly string[]) =>

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { OauthCredentials } from '../../../../src-main/connections/authentication/credentials.ts'
 import { tokenFromCommand } from '../../../../src-main/connections/authentication/token-command.ts'
 import { tokenSource } from '../../../../src-main/connections/authentication/token-source.ts'
+import type { OauthCredentials } from '../../../../src-main/connections/authentication/token-endpoint.ts'
 
 const fixture = (name: string) => readFileSync(new URL(`../../../fixtures/tls/${name}.pem`, import.meta.url), 'utf8')
 const signIn: OauthCredentials = {

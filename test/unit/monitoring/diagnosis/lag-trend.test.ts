@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type Lag, toLag, unknownLag } from '../../../../src-main/contract/lag.ts'
-import type { LagTrend } from '../../../../src-main/contract/views/groups.ts'
+import { type Lag, toLag, unknownLag, type LagTrend } from '../../../../src-main/contract/lag.ts'
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
 import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
 import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { findResponseError, type RegistryClient } from '../../../../src-main/connections/registry/client.ts'
+import { findRegistryError, type RegistryClient } from '../../../../src-main/connections/registry/client.ts'
 import { checkSchema } from '../../../../src-main/records/schema-check/check-schema.ts'
 import { registryHere } from '../../../helpers/registry-here.ts'
 
@@ -63,7 +63,7 @@ it('finds the reason itself where the registry compares one version at a time an
       if (!path.startsWith('/compatibility/')) return await client.request(path, options)
       asked.push(path)
       if (path.endsWith('/latest?verbose=true')) return '{"is_compatible":false,"messages":["reader field missing"]}'
-      throw findResponseError({ status: 404, location: undefined, text: '{"detail":"Not Found"}' }, 'http://registry', false)
+      throw findRegistryError({ status: 404, location: undefined, text: '{"detail":"Not Found"}' }, 'http://registry', false)
     },
   }
   const given = { subject: 'orders-value', type: 'AVRO', schema: order(id, total), references: [] } as const

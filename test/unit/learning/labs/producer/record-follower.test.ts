@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { partitionOfKey } from '../../../../../broker-core/client/producer/partitioners.ts'
-import { isDone, RecordFollower } from '../../../../../src-main/learning/labs/producer/record-follower.ts'
+import { isAcknowledgedOrFailed, RecordFollower } from '../../../../../src-main/learning/labs/producer/record-follower.ts'
 
 const at = { topic: 't', partition: 3, batch: 7 }
 const bytesOf = (text: string) => new TextEncoder().encode(text)
@@ -25,7 +25,7 @@ it('records every step of its own record, and of no other', () => {
   follower.onEvent(1, { type: 'batchClosed', ...at, reason: 'linger', records: 3, bytes: 400 })
   const batches = [4, 3].map(partition => ({ ...at, partition, records: 3, bytes: 100 + partition, baseSequence: 0 }))
   follower.onEvent(1, { type: 'requestSent', request: 1, brokerId: 2, batches })
-  expect(isDone(follower.view.value)).toBe(false)
+  expect(isAcknowledgedOrFailed(follower.view.value)).toBe(false)
   follower.delivered(undefined, { topic: 't', partition: 3, offset: 41, timestamp: 0 })
 
   const { placed, collected, sent, acknowledged } = follower.view.value
@@ -34,7 +34,7 @@ it('records every step of its own record, and of no other', () => {
   expect(collected).toMatchObject({ because: 'linger', place: 2, records: 3, bytes: 400 })
   expect(sent).toMatchObject({ brokerId: 2, batches: 2, bytes: 103, compression: 'lz4' })
   expect(acknowledged).toMatchObject({ offset: 41, acks: 'all' })
-  expect(isDone(follower.view.value)).toBe(true)
+  expect(isAcknowledgedOrFailed(follower.view.value)).toBe(true)
 })
 
 it('explains the partition of a record without a key', () => {
