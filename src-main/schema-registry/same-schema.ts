@@ -58,11 +58,11 @@ export function findSameSchema(
   if (exact !== undefined) return exact
   const identity = hashIdentity(read.identity(isNormalized))
   return versions.findLast(
-    it =>
-      it.content.type === content.type &&
-      parsed.identityOf(state, it, isNormalized) === identity &&
-      haveSameReferences(content, it.content) &&
-      haveSameMetadata(content, it),
+    stored =>
+      stored.content.type === content.type &&
+      parsed.identityOf(state, stored, isNormalized) === identity &&
+      haveSameReferences(content, stored.content) &&
+      haveSameMetadata(content, stored),
   )
 }
 
@@ -73,14 +73,14 @@ const haveSameReferences = (given: SchemaContent, known: SchemaContent): boolean
 /** Compares metadata and rules. The version number in the metadata may be missing on one side. */
 function haveSameMetadata(given: SchemaContent, { content: known, version }: StoredVersion): boolean {
   if (!isDeepStrictEqual(parseRuleSet(given.ruleSet), parseRuleSet(known.ruleSet))) return false
-  const now = parseMetadata(given.metadata)
-  const before = parseMetadata(known.metadata)
-  const noted = metadataVersion(now)
-  const notedBefore = metadataVersion(before)
-  if ((noted === undefined) === (notedBefore === undefined)) return isDeepStrictEqual(now, before)
-  if (noted !== undefined && Number(noted) !== version) return false
+  const givenMetadata = parseMetadata(given.metadata)
+  const knownMetadata = parseMetadata(known.metadata)
+  const givenVersion = metadataVersion(givenMetadata)
+  const knownVersion = metadataVersion(knownMetadata)
+  if ((givenVersion === undefined) === (knownVersion === undefined)) return isDeepStrictEqual(givenMetadata, knownMetadata)
+  if (givenVersion !== undefined && Number(givenVersion) !== version) return false
   const rest = (metadata: Metadata | undefined) => withoutMetadataVersion(metadata) ?? {}
-  return isDeepStrictEqual(rest(now), rest(before))
+  return isDeepStrictEqual(rest(givenMetadata), rest(knownMetadata))
 }
 
 /**
@@ -98,8 +98,8 @@ export function withDefaults(
   const ownMetadata = given.metadata ?? parseMetadata(previous?.metadata)
   const ownRules = given.ruleSet ?? parseRuleSet(previous?.ruleSet)
   const merged = mergeMetadata(mergeMetadata(defaultMetadata, ownMetadata), overrideMetadata)
-  const isNoted = next !== undefined && ((given.version ?? 0) !== 0 || metadataVersion(merged) !== undefined)
-  const metadata = isNoted ? withMetadataVersion(merged, next) : merged
+  const recordsVersion = next !== undefined && ((given.version ?? 0) !== 0 || metadataVersion(merged) !== undefined)
+  const metadata = recordsVersion ? withMetadataVersion(merged, next) : merged
   const ruleSet = mergeRules(mergeRules(defaultRuleSet, ownRules), overrideRuleSet)
   return { ...given, ...(metadata === undefined ? {} : { metadata }), ...(ruleSet === undefined ? {} : { ruleSet }) }
 }

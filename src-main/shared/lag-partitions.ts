@@ -12,6 +12,7 @@ export function selectPartitions(peaks: readonly number[], sampleCount: number):
   if (peaks.length <= allowed) return [...peaks.keys()]
   const highest = new Float64Array(peaks).sort().subarray(peaks.length - allowed)
   const lowest = highest[0] ?? 0
+  // Several partitions may share the lowest selected peak. Only as many of them as fit are taken.
   let tiesLeft = highest.lastIndexOf(lowest) + 1
   const selected: number[] = []
   peaks.forEach((peak, index) => {

@@ -9,6 +9,7 @@ export function findStreamsApplication(topic: string, groups: ReadonlySet<string
   if (!streamsTopicSuffix.test(topic)) return undefined
   for (let end = topic.lastIndexOf('-'); end > 0; end = topic.lastIndexOf('-', end - 1)) {
     const id = topic.slice(0, end)
+    // The rest must still be a name with a suffix: `shop-changelog` is not an internal topic of `shop`.
     if (groups.has(id)) return streamsTopicSuffix.test(topic.slice(end + 1)) ? id : undefined
   }
   return undefined

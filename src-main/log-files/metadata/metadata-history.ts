@@ -48,7 +48,8 @@ export function openMetadataHistory(directory: string, recordsMax = defaultRecor
   let log = openLog(directory, recordsMax)
   return {
     read() {
-      if (!log.advance()) {
+      const isContinued = log.advance()
+      if (!isContinued) {
         // The log was truncated or replaced.
         log = openLog(directory, recordsMax)
         log.advance()
@@ -64,14 +65,14 @@ interface GrowingLog extends MetadataHistory {
 }
 
 function openLog(directory: string, recordsMax: number): GrowingLog {
-  let start = startImage(directory)
+  let start = readStartImage(directory)
   const records: MetadataLogRecord[] = []
   let endOffset = start.offset
   /** Where the next read starts. */
-  let segment = segmentsIn(directory).findLast(baseOffset => baseOffset <= endOffset) ?? 0
+  let segment = listSegments(directory).findLast(baseOffset => baseOffset <= endOffset) ?? 0
   let position = 0
 
-  function take(batch: Uint8Array): void {
+  function addBatch(batch: Uint8Array): void {
     const isNew = batchLastOffset(batch, 0) >= endOffset
     if (!isNew) return
     endOffset = batchLastOffset(batch, 0) + 1
@@ -88,22 +89,20 @@ function openLog(directory: string, recordsMax: number): GrowingLog {
     if (records.length <= recordsMax) return
     const old = records.splice(0, records.length - recordsMax)
     const last = old.at(-1) as MetadataLogRecord
-    start = evolveImage(
-      start,
-      old.map(it => it.record),
-      { offset: last.offset + 1, epoch: last.epoch },
-    )
+    const evicted = old.map(it => it.record)
+    start = evolveImage(start, evicted, { offset: last.offset + 1, epoch: last.epoch })
   }
 
+  /** Returns false if the file has shrunk, or if its batches don't continue from `endOffset`. */
   function readSegment(path: string): boolean {
     const size = statSync(path, { throwIfNoEntry: false })?.size ?? -1
     if (size < position) return false
     for (;;) {
-      const bytes = bytesAt(path, position, Math.min(readAtOnceBytes, size - position))
+      const bytes = readRange(path, position, Math.min(readAtOnceBytes, size - position))
       let used = 0
       for (const batch of batchesIn(bytes)) {
         if (batchBaseOffset(batch, 0) > endOffset && endOffset > start.offset) return false
-        take(batch)
+        addBatch(batch)
         used += batch.length
       }
       if (used === 0) return true
@@ -122,9 +121,9 @@ function openLog(directory: string, recordsMax: number): GrowingLog {
     get endOffset() {
       return endOffset
     },
-    imageBefore: imageBuilder(() => ({ start, records })),
+    imageBefore: createImageBuilder(() => ({ start, records })),
     advance() {
-      for (const baseOffset of segmentsIn(directory).filter(it => it >= segment)) {
+      for (const baseOffset of listSegments(directory).filter(it => it >= segment)) {
         if (baseOffset !== segment) position = 0
         segment = baseOffset
         if (!readSegment(join(directory, segmentFileName(baseOffset, '.log')))) return false
@@ -141,7 +140,7 @@ const recordsPerImage = 1_000
  * Builds images incrementally from the nearest earlier one. The UI polls for the latest state every few seconds, and a user who steps
  * back through the log requests one earlier state after another.
  */
-function imageBuilder(log: () => Pick<MetadataHistory, 'start' | 'records'>): MetadataHistory['imageBefore'] {
+function createImageBuilder(log: () => Pick<MetadataHistory, 'start' | 'records'>): MetadataHistory['imageBefore'] {
   /** In order of their offsets. */
   let cached: MetadataImage[] = []
   let latest: MetadataImage | undefined
@@ -153,6 +152,7 @@ function imageBuilder(log: () => Pick<MetadataHistory, 'start' | 'records'>): Me
     let image = latest !== undefined && isUsable(latest) && latest.offset > nearest.offset ? latest : nearest
     const to = firstAt(records, offset)
     for (let from = firstAt(records, image.offset); from < to; ) {
+      // Stops at each multiple of `recordsPerImage`, to cache the image there.
       const next = Math.min(to, from - (from % recordsPerImage) + recordsPerImage)
       const last = records[next - 1] as MetadataLogRecord
       const added = records.slice(from, next).map(it => it.record)
@@ -177,12 +177,12 @@ export function firstAt(records: readonly MetadataLogRecord[], offset: number): 
   return from
 }
 
-const segmentsIn = (directory: string): number[] => baseOffsetsIn(readdirSync(directory), '.log')
+const listSegments = (directory: string): number[] => baseOffsetsIn(readdirSync(directory), '.log')
 
 /** Empty if the log still has its first record, otherwise the oldest snapshot from which the log continues. */
-function startImage(directory: string): MetadataImage {
+function readStartImage(directory: string): MetadataImage {
   const empty = emptyImage('')
-  const [first = 0] = segmentsIn(directory)
+  const [first = 0] = listSegments(directory)
   if (first === 0) return empty
   const snapshots = readdirSync(directory).flatMap(name => parseCheckpointFileName(name) ?? [])
   const [oldest] = snapshots.filter(it => it.endOffset >= first).sort((a, b) => a.endOffset - b.endOffset)
@@ -195,7 +195,7 @@ function startImage(directory: string): MetadataImage {
   return evolveImage(empty, values.map(decodeMetadataRecord), { offset: oldest.endOffset, epoch: oldest.epoch })
 }
 
-function bytesAt(path: string, position: number, length: number): Uint8Array {
+function readRange(path: string, position: number, length: number): Uint8Array {
   if (length === 0) return new Uint8Array(0)
   const file = openSync(path, 'r')
   try {

@@ -47,7 +47,7 @@ interface RangeProblem {
 /** Relative times refer to `nowMs`. The range may be empty, for example from `today 14:00` until `now` in the morning. */
 export function resolveViewRange({ from, until, offset }: ViewRange, options: TimeParseOptions): ResolvedRange | RangeProblem {
   if (offset !== null) {
-    if ((from ?? until) !== null) return { field: 'offset', problem: 'give either an offset or times, not both' }
+    if (from !== null || until !== null) return { field: 'offset', problem: 'give either an offset or times, not both' }
     const typed = parseOffset(offset)
     return 'problem' in typed ? { field: 'offset', problem: typed.problem } : { start: typed.choice, untilMs: null }
   }
@@ -57,5 +57,6 @@ export function resolveViewRange({ from, until, offset }: ViewRange, options: Ti
   if (end !== undefined && 'problem' in end) return { field: 'until', problem: end.problem }
   const untilMs = end?.timestampMs ?? null
   if (first !== undefined) return { start: { kind: 'time', timestampMs: first.timestampMs }, untilMs }
-  return { start: { kind: (from ?? until) === null ? 'newest' : 'oldest' }, untilMs }
+  const hasTimes = from !== null || until !== null
+  return { start: { kind: hasTimes ? 'oldest' : 'newest' }, untilMs }
 }

@@ -79,5 +79,6 @@ export function toViewColumn(id: string): string {
   if (match === null) return builtInColumnNames.find(builtIn => builtInColumns[builtIn].id === id) ?? id
   const { kind, name } = match.groups as Record<'kind' | 'name', string>
   const title = formatColumnTitle(kind === 'first' ? formatPath([name]) : name)
+  // A field of the value with this name must not be taken for the built-in column.
   return title === 'producerSequence' ? `value.${title}` : title
 }

@@ -29,7 +29,8 @@ function mergeHints<Hint extends FieldHint | QueryHint>(parts: readonly { scanne
     const id = identify(hint)
     const earlier = merged.get(id)
     const needsAll = hint.kind !== 'shadowed' && hint.kind !== 'ambiguous'
-    if (needsAll && parts.some(({ scanned, hints }) => scanned > 0 && !hints.some(it => identify(it) === id))) continue
+    const lacksHint = ({ scanned, hints }: (typeof parts)[number]) => scanned > 0 && !hints.some(it => identify(it) === id)
+    if (needsAll && parts.some(lacksHint)) continue
     if (earlier === undefined || (!hasFix(earlier) && hasFix(hint))) merged.set(id, hint)
   }
   return [...merged.values()]
@@ -51,7 +52,7 @@ function mergeTerms(before: ExplainedPart, now: ExplainedPart): readonly TermSha
   })
 }
 
-/** Only none and all are 0% and 100%. */
+/** Never rounds to 0% or 100%, which mean exactly none and all. */
 export function formatShare({ share, isEstimate }: TermShare): string {
   if (share === null) return '–'
   const percent = Math.round(100 * share)

@@ -11,47 +11,71 @@ import { ungroupDigits } from '../text/typed-number.ts'
 export type Operator = ':' | '!=' | '<>' | ComparisonOperator
 
 const quoted = /"(?:\\.|[^"\\])*"/sy
-const singleQuoted = /'((?:[^']|'')*)'/y
+const singleQuoted = /'(?<content>(?:[^']|'')*)'/y
 const rangeEnd = String.raw`-?(?:\d+|\d{1,3}(?:,\d{3})+)(?:\.\d+)?|\d{4}-\d\d-\d\d|\*`
-const dottedRange = new RegExp(String.raw`^(${rangeEnd})?\.\.(${rangeEnd})?$`)
-const bracketRange = /([[{])("[^"]*"|[^\s\]}]+) TO ("[^"]*"|[^\s\]}]+)([\]}])/y
+/** `10..20`, where either end may be missing. */
+const dottedRange = new RegExp(String.raw`^(?<low>${rangeEnd})?\.\.(?<high>${rangeEnd})?$`)
+/** Lucene's `[10 TO 20]`, where a brace instead of a bracket excludes that end. */
+const bracketRange = /(?<open>[[{])(?<low>"[^"]*"|[^\s\]}]+) TO (?<high>"[^"]*"|[^\s\]}]+)(?<close>[\]}])/y
 /** People don't quote `yesterday 13:30`, and the time of day must not become a word of its own. */
 const dateAndTime = /(?:yesterday|today|\d{4}-\d\d-\d\d) \d\d?:\d\d(?::\d\d(?:\.\d+)?)?/iy
 const timeAgo = /(?:\d+(?:\.\d+)? ?|an? )[a-z]+ ago/iy
 export const spacedTime = new RegExp(`${dateAndTime.source}|${timeAgo.source}`, 'iy')
 /** We display these fields with thousands separators, and they are always numbers. */
 const groupedFields = ['offset', 'size', 'producerId', 'timestamp']
-/** No list has an item such as 000. */
+/** A comma before digits such as 000 groups the digits of one number, because nobody would write that item in a list. */
 const paddedGroup = /,0\d\d/
 
+/** An item of an operand, split at its wildcards: `a*b` is `['a', 'b']`. */
+type Pieces = readonly string[]
+
 export function parseOperand(cursor: QueryCursor, field: RecordField, operator: Operator): ValueTest {
-  const from = cursor.at
-  const getSpan = (): Span => ({ from, to: cursor.at })
-  if (operator !== ':') {
-    const items = takeItems(cursor, operator).map(pieces => pieces.join('*'))
-    if (operator !== '!=' && operator !== '<>') return createComparison(field, operator, items.join(','), getSpan())
-    const excluded = listExcluded(field, cursor.text.slice(from, cursor.at), items)
-    const tests = excluded.map(operand => createComparison(field, '=', operand, getSpan()))
-    return { kind: 'none', test: combineAny(tests), skipsNull: operator === '<>' }
-  }
+  if (operator !== ':') return parseComparison(cursor, field, operator)
   const pattern = cursor.takeRegex()
   if (pattern !== undefined) return { kind: 'regex', pattern }
-  const brackets = cursor.peek(bracketRange)
-  if (brackets !== null) {
-    cursor.take('value', from + brackets[0].length)
-    const [, open, low, high, close] = brackets.map(part => part.replaceAll('"', ''))
-    return createRange(field, { low, high, excludesLow: open === '{', excludesHigh: close === '}' }, getSpan())
+  return parseBracketRange(cursor, field) ?? parseValues(cursor, field)
+}
+
+/** Parses the operand of any operator but the colon. Asterisks are literal there. */
+function parseComparison(cursor: QueryCursor, field: RecordField, operator: Exclude<Operator, ':'>): ValueTest {
+  const from = cursor.at
+  const items = takeItems(cursor, operator).map(pieces => pieces.join('*'))
+  const span = { from, to: cursor.at }
+  if (operator !== '!=' && operator !== '<>') return createComparison(field, operator, items.join(','), span)
+  const excluded = listExcluded(field, cursor.text.slice(from, cursor.at), items)
+  const tests = excluded.map(operand => createComparison(field, '=', operand, span))
+  return { kind: 'none', test: combineAny(tests), skipsNull: operator === '<>' }
+}
+
+function parseBracketRange(cursor: QueryCursor, field: RecordField): ValueTest | undefined {
+  const from = cursor.at
+  const match = cursor.peek(bracketRange)
+  if (match === null) return undefined
+  cursor.take('value', from + match[0].length)
+  const { open, low, high, close } = match.groups as Record<'open' | 'low' | 'high' | 'close', string>
+  const ends = {
+    low: low.replaceAll('"', ''),
+    high: high.replaceAll('"', ''),
+    excludesLow: open === '{',
+    excludesHigh: close === '}',
   }
-  const items = takeItems(cursor, operator)
+  return createRange(field, ends, { from, to: cursor.at })
+}
+
+/** Parses a dotted range, one value or a list after a colon. */
+function parseValues(cursor: QueryCursor, field: RecordField): ValueTest {
+  const from = cursor.at
+  const items = takeItems(cursor, ':')
   const source = cursor.text.slice(from, cursor.at)
-  const range = source === '..' ? null : dottedRange.exec(source)
-  if (range !== null) return createRange(field, { low: range[1], high: range[2] }, getSpan())
+  const range = source === '..' ? undefined : dottedRange.exec(source)?.groups
+  if (range !== undefined) return createRange(field, { low: range.low, high: range.high }, { from, to: cursor.at })
   const ungrouped = ungroupDigits(source)
-  if (ungrouped !== undefined && paddedGroup.test(source)) return anyOf([[source], [ungrouped]])
-  if (items.length === 1) return anyOf(items)
-  const listed = items.filter(pieces => pieces.length > 1 || pieces[0] !== '')
+  if (ungrouped !== undefined && paddedGroup.test(source)) return matchAnyItem([[source], [ungrouped]])
+  if (items.length === 1) return matchAnyItem(items)
+  const nonEmpty = items.filter(pieces => pieces.length > 1 || pieces[0] !== '')
+  const hasQuoteOrWildcard = /["'*]/.test(source)
   // The comma may also be part of the value, as in `name:Smith,John`.
-  return anyOf(/["'*]/.test(source) ? listed : [...listed, [items.join(',')]])
+  return matchAnyItem(hasQuoteOrWildcard ? nonEmpty : [...nonEmpty, [items.join(',')]])
 }
 
 /** Throws QueryError if no value could ever be ordered against the operand. */
@@ -100,22 +124,23 @@ export function describeAmbiguousList(field: RecordField, subject: string, sourc
   return `${subject}${source} was read as the list ${list}. For one number, write ${subject}${ungrouped}.`
 }
 
-function anyOf(items: readonly (readonly string[])[]): ValueTest {
-  const tests = items.map(
-    (pieces): ValueTest => (pieces.length > 1 && pieces.join('') === '' ? { kind: 'exists' } : { kind: 'match', pieces }),
-  )
-  return combineAny(tests)
+function matchItem(pieces: Pieces): ValueTest {
+  const isOnlyWildcards = pieces.length > 1 && pieces.join('') === ''
+  return isOnlyWildcards ? { kind: 'exists' } : { kind: 'match', pieces }
 }
+
+const matchAnyItem = (items: readonly Pieces[]): ValueTest => combineAny(items.map(matchItem))
 
 const combineAny = (tests: readonly ValueTest[]): ValueTest =>
   tests.length === 1 && tests[0] !== undefined ? tests[0] : { kind: 'any', tests }
 
 /** Splits an operand at its commas, and each item at its wildcards. Quotes and backslashes make both literal. */
-function takeItems(cursor: QueryCursor, operator: Operator): string[][] {
+function takeItems(cursor: QueryCursor, operator: Operator): Pieces[] {
   const { text } = cursor
-  const time = cursor.peek(/^[<>]=?$/.test(operator) ? spacedTime : dateAndTime)?.[0]
+  const isOrdering = /^[<>]=?$/.test(operator)
+  const time = cursor.peek(isOrdering ? spacedTime : dateAndTime)?.[0]
   if (time !== undefined && cursor.isBoundary(cursor.at + time.length)) return [[cursor.take('value', cursor.at + time.length)]]
-  const items: string[][] = []
+  const items: Pieces[] = []
   let pieces: string[] = []
   let piece = ''
   let at = cursor.at
@@ -138,6 +163,7 @@ function takeItems(cursor: QueryCursor, operator: Operator): string[][] {
       pieces = []
     }
     at += isEscape ? 2 : 1
+    // An escaped space doesn't end the word.
     if (at > end) end = cursor.findWordEnd(at)
   }
   cursor.take('value', at)
@@ -147,7 +173,7 @@ function takeItems(cursor: QueryCursor, operator: Operator): string[][] {
 /** Double quotes take JSON's escapes. Any other backslash is literal. */
 export function readQuoted(cursor: QueryCursor, at: number): { readonly text: string; readonly end: number } | undefined {
   const single = cursor.peek(singleQuoted, at)
-  if (single !== null) return { text: (single[1] ?? '').replaceAll("''", "'"), end: at + single[0].length }
+  if (single !== null) return { text: (single.groups?.content ?? '').replaceAll("''", "'"), end: at + single[0].length }
   if (cursor.text[at] !== '"') return undefined
   const source = cursor.peek(quoted, at)?.[0]
   if (source === undefined) throw cursor.unclosedQuote(at)
@@ -170,6 +196,6 @@ function checkOperand(field: RecordField, operator: ComparisonOperator, operand:
     return { problem: `${field.root} is a number; for a field, write value.${field.root}` }
   // Any current time will do, because only the format is checked.
   const time = parseTime(plain, { timeZone: 'UTC', nowMs: 2 ** 41 })
-  if (!('problem' in time)) return plain
-  return (field.root === 'timestamp' && !isNumber) || (time.isUnclear === true && !isNumber) ? time : plain
+  if (isNumber || !('problem' in time)) return plain
+  return field.root === 'timestamp' || time.isUnclear === true ? time : plain
 }

@@ -38,6 +38,7 @@ export function parseQuery(text: string): ParsedQuery {
 
 function createUnopenedError({ text, at, tokens }: QueryCursor): QueryError {
   const words = tokens.filter(token => token.kind === 'word').map(({ from, to }) => text.slice(from, to))
+  // In `lower(name)`, the opening parenthesis was read as part of a word.
   const call = words.map(word => /\w+(?=\([^)]*$)/.exec(word)?.[0]).find(name => name !== undefined)
   const cause = call === undefined ? '' : `; a query has no functions such as ${call}()`
   return new QueryError(`this parenthesis was never opened${cause}`, at, at + 1)
@@ -59,12 +60,16 @@ const beforeField = /(?:[\s(!-]|not\s|NOT\s)*/y
 /** A minus before a digit is a sign, and two are the start of a command-line option. */
 const minus = /-(?=[^\s\d)-])/y
 const scriptStart = /js:/y
-const phrase = /"([^"]*\s[^"]*)"/y
+const phrase = /"(?<inner>[^"]*\s[^"]*)"/y
 const fieldPath = /(?![\d-])(?:[\p{L}\p{N}\p{M}_@$#*.-]|\[(?:\d*|\*|"(?:[^"]|"")*"|'(?:[^']|'')*')\])+/uy
 const operatorAfterField = /\s*(?:!==?|<>|[<>]=?|={1,3})|:(?!\/\/)(?:[<>]=?)?/y
 const comparison = /[<>]=?/y
 
 const isAtScript = (cursor: QueryCursor): boolean => cursor.peek(scriptStart) !== null
+
+/** Whether a keyword, a negating minus or `js:` starts here. */
+const startsWithSyntax = (cursor: QueryCursor, at: number): boolean =>
+  [keyword, minus, scriptStart].some(it => cursor.peek(it, at) !== null)
 
 function takeScript(cursor: QueryCursor): ParsedQuery['script'] {
   const from = cursor.at
@@ -90,9 +95,10 @@ function peekKeyword(cursor: QueryCursor, subject: Subject | null): { readonly w
   const word = otherSpellings[spelling] ?? spelling.toUpperCase()
   const end = cursor.at + spelling.length
   const nextAt = end + (cursor.peek(beforeField, end)?.[0].length ?? 0)
-  const followsValue =
-    ['value', 'regex', 'parenthesis'].includes(cursor.tokens.at(-1)?.kind ?? '') &&
-    !/\(\s*$/.test(cursor.text.slice(0, cursor.at))
+  const lastKind = cursor.tokens.at(-1)?.kind
+  const mayEndValue = lastKind === 'value' || lastKind === 'regex' || lastKind === 'parenthesis'
+  // An opening parenthesis ends no value.
+  const followsValue = mayEndValue && !/\(\s*$/.test(cursor.text.slice(0, cursor.at))
   const isBeforeCondition =
     subject === null ? cursor.peek(fieldPath, nextAt) !== null && startsCondition(cursor, nextAt) : !cursor.isBoundary(nextAt)
   return isBeforeCondition && (word === 'NOT' || followsValue) ? { word, end } : undefined
@@ -225,8 +231,15 @@ function peekSubject(cursor: QueryCursor, from: number) {
   const found = peekField(cursor, from)
   const sign = found && cursor.peek(operatorAfterField, found.fieldEnd)?.[0]
   if (found === undefined || sign === undefined) return undefined
-  const operator = sign.trim().replace(/^:(?=.)|^=+(?==)|(?<=!=)=/, '') as Operator
-  return { ...found, operator, end: found.fieldEnd + sign.length }
+  return { ...found, operator: normalizeOperator(sign.trim()), end: found.fieldEnd + sign.length }
+}
+
+/** Accepts the spellings of JavaScript, such as `===` and `!==`, and of Lucene, such as `:>=`. */
+function normalizeOperator(sign: string): Operator {
+  if (sign === '==' || sign === '===') return '='
+  if (sign === '!==') return '!='
+  const hasColonPrefix = sign.startsWith(':') && sign.length > 1
+  return (hasColonPrefix ? sign.slice(1) : sign) as Operator
 }
 
 function peekSqlTerm(cursor: QueryCursor, from: number) {
@@ -241,7 +254,8 @@ const startsCondition = (cursor: QueryCursor, at: number): boolean =>
 function parseSqlTerm(cursor: QueryCursor): QueryNode | undefined {
   const from = cursor.at
   const found = peekSqlTerm(cursor, from)
-  const [, firstValue] = found?.tokens ?? []
+  // The first token is the operator.
+  const firstValue = found?.tokens[1]
   if (found === undefined || firstValue === undefined || !cursor.isBoundary(found.tokens.at(-1)?.to ?? from)) return undefined
   cursor.take('field', found.fieldEnd)
   for (const token of found.tokens) {
@@ -262,7 +276,7 @@ function findOperand(cursor: QueryCursor, from: number): number | undefined {
   const at = from + (cursor.peek(/\s*/y, from)?.[0].length ?? 0)
   if (cursor.isBoundary(at)) return undefined
   if (at === from) return at
-  const isTerm = [keyword, minus, scriptStart].some(it => cursor.peek(it, at) !== null) || peekSubject(cursor, at) !== undefined
+  const isTerm = startsWithSyntax(cursor, at) || peekSubject(cursor, at) !== undefined
   return isTerm ? undefined : at
 }
 
@@ -289,10 +303,10 @@ function parseCondition(cursor: QueryCursor, nesting: number): QueryNode | undef
 /** Quotes around a single word are literal, so that `"A-1"` finds exactly that JSON string. */
 function takeWord(cursor: QueryCursor): string {
   const from = cursor.at
-  const [whole, inner] = cursor.peek(phrase) ?? []
-  if (whole !== undefined && inner !== undefined && cursor.isBoundary(from + whole.length)) {
-    cursor.take('word', from + whole.length)
-    return inner
+  const match = cursor.peek(phrase)
+  if (match !== null && cursor.isBoundary(from + match[0].length)) {
+    cursor.take('word', from + match[0].length)
+    return match.groups?.inner ?? ''
   }
   const isEscaped =
     cursor.text[from] === '\\' && !cursor.isBoundary(from + 1) && needsEscape(cursor.text.slice(from + 1, cursor.findWordEnd()))
@@ -303,8 +317,7 @@ function takeWord(cursor: QueryCursor): string {
 export function needsEscape(word: string): boolean {
   const bare = word.replace(/^\\+/, '')
   const cursor = new QueryCursor(bare)
-  if (sqlKeyword.test(bare) || /^[()<>=!/]/.test(bare) || [keyword, minus, scriptStart].some(it => cursor.peek(it) !== null))
-    return true
+  if (sqlKeyword.test(bare) || /^[()<>=!/]/.test(bare) || startsWithSyntax(cursor, 0)) return true
   try {
     return peekSubject(cursor, 0) !== undefined
   } catch {

@@ -47,7 +47,7 @@ export type ValueTest =
   | { readonly kind: 'absent' }
   /** The whole value, with a wildcard between the pieces. */
   | { readonly kind: 'match'; readonly pieces: readonly string[] }
-  /** The same, with pieces that are lists of characters. Null stands for any character. */
+  /** Like `match`, but the pieces are lists of characters. Null stands for any character. */
   | { readonly kind: 'like'; readonly pieces: readonly (readonly (string | null)[])[] }
   | { readonly kind: 'regex'; readonly pattern: string }
   | { readonly kind: 'compare'; readonly operator: ComparisonOperator; readonly operand: string }

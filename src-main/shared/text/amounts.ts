@@ -6,7 +6,10 @@ import { parseDecimal, type ParsedNumber, type PointRule, splitSign } from './ty
 /** Creates the format on first use, because loading locale data would slow down the start of every cluster and command. */
 function lazyFormat(options: Intl.NumberFormatOptions): (value: number) => string {
   let format: Intl.NumberFormat | undefined
-  return value => (format ??= new Intl.NumberFormat('en-US', options)).format(value)
+  return value => {
+    format ??= new Intl.NumberFormat('en-US', options)
+    return format.format(value)
+  }
 }
 
 export const formatWhole = lazyFormat({ maximumFractionDigits: 0 })
@@ -23,12 +26,8 @@ export function bytesText(bytes: number): string {
   return `${power === 0 || Math.abs(value) >= 100 ? formatUngrouped(value) : formatOneDigit(value)} ${byteUnits[power]}`
 }
 
-const durationUnits = [
-  ['d', dayMs],
-  ['h', hourMs],
-  ['min', minuteMs],
-  ['s', 1_000],
-] as const
+const secondUnit = { symbol: 's', ms: 1_000 }
+const durationUnits = [{ symbol: 'd', ms: dayMs }, { symbol: 'h', ms: hourMs }, { symbol: 'min', ms: minuteMs }, secondUnit]
 
 /**
  * For example `4 min 12 s`, in the two largest units. Durations under ten seconds have one decimal, and those under one second are in
@@ -38,13 +37,14 @@ export function durationText(ms: number): string {
   if (ms < 0) return `−${durationText(-ms)}`
   if (ms < 1_000) return `${formatUngrouped(ms)} ms`
   if (ms < 10_000) return `${formatOneDigit(ms / 1_000)} s`
-  const seconds = Math.round(ms / 1_000) * 1_000
-  const first = durationUnits.findIndex(([, size]) => seconds >= size)
-  const [unit, size] = durationUnits[first] ?? ['s', 1_000]
-  const rest = durationUnits[first + 1]
-  const major = Math.floor(seconds / size)
-  const minor = rest === undefined ? 0 : Math.floor((seconds % size) / rest[1])
-  return minor === 0 || rest === undefined ? `${major} ${unit}` : `${major} ${unit} ${minor} ${rest[0]}`
+  const roundedMs = Math.round(ms / 1_000) * 1_000
+  const majorIndex = durationUnits.findIndex(unit => roundedMs >= unit.ms)
+  const major = durationUnits[majorIndex] ?? secondUnit
+  const majorText = `${Math.floor(roundedMs / major.ms)} ${major.symbol}`
+  const minor = durationUnits[majorIndex + 1]
+  if (minor === undefined) return majorText
+  const minorCount = Math.floor((roundedMs % major.ms) / minor.ms)
+  return minorCount === 0 ? majorText : `${majorText} ${minorCount} ${minor.symbol}`
 }
 
 type Units = readonly (readonly [name: RegExp, size: number])[]
@@ -80,14 +80,15 @@ export function parseDurationMs(text: string, pointRule?: PointRule): ParsedNumb
 /** Parses `512 kB` or `1.5 GiB` into bytes. */
 export const parseSizeBytes = (text: string, pointRule?: PointRule): ParsedNumber => sumAmounts(text, sizeSuffixes, pointRule)
 
-const amountWithUnit = /(\d[^a-z]*)([a-z]+)(?: ?, | )?/gy
+const amountWithUnit = /(?<amountText>\d[^a-z]*)(?<unit>[a-z]+)(?: ?, | )?/gy
 
 function sumAmounts(text: string, units: Units, pointRule: PointRule | undefined): ParsedNumber {
   const { isNegative, unsigned } = splitSign(text.toLowerCase().replace(/\s+/g, ' '))
   const parts = [...unsigned.matchAll(amountWithUnit)]
   if (parts.length === 0 || parts.map(([part]) => part).join('') !== unsigned) return {}
   let total = 0
-  for (const [, amountText = '', unit = ''] of parts) {
+  for (const part of parts) {
+    const { amountText, unit } = part.groups as Record<'amountText' | 'unit', string>
     const size = units.find(([name]) => name.test(unit))?.[1]
     if (size === undefined) return {}
     const amount = parseDecimal(amountText, pointRule)
@@ -98,20 +99,20 @@ function sumAmounts(text: string, units: Units, pointRule: PointRule | undefined
   return Number.isSafeInteger(rounded) ? { value: isNegative ? 0 - rounded : rounded } : {}
 }
 
-const isoNumber = String.raw`([+-]?\d+)`
-const isoPattern = new RegExp(
-  `^([+-]?)P(?:${isoNumber}W)?(?:${isoNumber}D)?(?:T(?:${isoNumber}H)?(?:${isoNumber}M)?(?:([+-]?\\d+(?:\\.\\d{0,9})?)S)?)?$`,
-  'i',
-)
-const isoUnitsMs = [7 * dayMs, dayMs, hourMs, minuteMs, 1_000]
+const isoInteger = String.raw`[+-]?\d+`
+const isoDatePart = `(?:(?<weeks>${isoInteger})W)?(?:(?<days>${isoInteger})D)?`
+const isoTimePart = String.raw`(?:(?<hours>${isoInteger})H)?(?:(?<minutes>${isoInteger})M)?(?:(?<seconds>${isoInteger}(?:\.\d{0,9})?)S)?`
+const isoPattern = new RegExp(`^(?<sign>[+-]?)P${isoDatePart}(?:T${isoTimePart})?$`, 'i')
+const isoUnitsMs = { weeks: 7 * dayMs, days: dayMs, hours: hourMs, minutes: minuteMs, seconds: 1_000 }
 
 /**
  * Parses an ISO 8601 duration such as `P1DT2H30M`, as used by Java and Kafka's tools. It may be negative. Returns undefined for other
  * text.
  */
 export function parseIsoDurationMs(text: string): number | undefined {
-  const [isFound, sign, ...parts] = isoPattern.exec(text.trim()) ?? []
-  if (isFound === undefined || parts.every(part => part === undefined)) return undefined
-  const total = parts.reduce((sum, part, index) => sum + Number(part ?? 0) * (isoUnitsMs[index] ?? 0), 0)
-  return Math.round(sign === '-' ? -total : total)
+  const groups = isoPattern.exec(text.trim())?.groups ?? {}
+  const givenUnits = Object.entries(isoUnitsMs).filter(([unit]) => groups[unit] !== undefined)
+  if (givenUnits.length === 0) return undefined
+  const total = givenUnits.reduce((sum, [unit, unitMs]) => sum + Number(groups[unit]) * unitMs, 0)
+  return Math.round(groups.sign === '-' ? -total : total)
 }

@@ -6,18 +6,18 @@ export const unknownText = '—'
 export const formatCount = (value: number | null | undefined): string =>
   value === null || value === undefined ? unknownText : formatWhole(value)
 
+const countUnits = [
+  { symbol: 'T', size: 1e12, from: 1e12 },
+  { symbol: 'G', size: 1e9, from: 1e9 },
+  { symbol: 'M', size: 1e6, from: 1e6 },
+  { symbol: 'k', size: 1e3, from: 1e4 },
+]
+
 /** For example `1.2 M`, for narrow columns. */
 export function formatCountShort(value: number | null | undefined): string {
   if (value === null || value === undefined) return unknownText
-  const steps = [
-    [1e12, 'T'],
-    [1e9, 'G'],
-    [1e6, 'M'],
-    [1e4, 'k'],
-  ] as const
-  const step = steps.find(([size]) => Math.abs(value) >= size)
-  if (step === undefined) return formatWhole(value)
-  return `${formatOneDigit(value / (step[1] === 'k' ? 1e3 : step[0]))} ${step[1]}`
+  const unit = countUnits.find(({ from }) => Math.abs(value) >= from)
+  return unit === undefined ? formatWhole(value) : `${formatOneDigit(value / unit.size)} ${unit.symbol}`
 }
 
 /** For example `1,204/s`. Rates below ten have one decimal. */

@@ -14,15 +14,18 @@ export function parseOffset(text: string): TypedOffset {
   const { value: one, ambiguity } = parseWholeNumber(typed)
   if (ambiguity !== undefined) return { problem: ambiguity }
   if (one !== undefined) return { choice: { kind: 'offset', offset: one } }
-  const pairs = typed.split(/[\s;]+/).map(part => /^(\d{1,7}):([\d,_]+)$/.exec(part))
-  const offsets = pairs.flatMap(pair => {
-    const offset = parseWholeNumber(pair?.[2] ?? '').value
-    return pair === null || offset === undefined ? [] : [{ partition: Number(pair[1]), offset }]
-  })
-  const isWhole = typed !== '' && offsets.length === pairs.length
+  const offsets = typed.split(/[\s;]+/).map(parsePartitionOffset)
+  if (!offsets.every(it => it !== undefined))
+    return { problem: 'Enter an offset such as 1,200, or one per partition: 0:1200 3:88412' }
   const isUnique = new Set(offsets.map(({ partition }) => partition)).size === offsets.length
-  if (!isWhole) return { problem: 'Enter an offset such as 1,200, or one per partition: 0:1200 3:88412' }
   return isUnique ? { choice: { kind: 'offsets', offsets } } : { problem: 'A partition is listed twice' }
+}
+
+function parsePartitionOffset(text: string): { partition: number; offset: number } | undefined {
+  const groups = /^(?<partition>\d{1,7}):(?<offset>[\d,_]+)$/.exec(text)?.groups
+  if (groups === undefined) return undefined
+  const offset = parseWholeNumber(groups.offset ?? '').value
+  return offset === undefined ? undefined : { partition: Number(groups.partition), offset }
 }
 
 export const offsetText = (choice: OffsetChoice): string =>

@@ -13,6 +13,7 @@ export interface ParsedNumber<Value = number> {
 /** In commands and queries a point always starts a fraction, because scripts rely on that. In a form, `3.650` may be 3650. */
 export type PointRule = 'may-group' | 'decimal'
 
+/** `1,234.5` or `1.234,5`: groups of three digits with one separator, and optionally a fraction after another. */
 const groupedNumber =
   /^(?<whole>[1-9]\d{0,2}(?<separator>[,._'’\s])\d{3}(?:\k<separator>\d{3})*)(?:(?!\k<separator>)[.,](?<fraction>\d+))?$/
 const ungroupedNumber = /^(?=.)(?<whole>\d*)(?:[.,](?<fraction>\d+))?$/
@@ -52,6 +53,7 @@ export function splitSign(text: string): { readonly isNegative: boolean; readonl
 /** Parses an integer of any size and sign. `1,500` and `1.500` are clear, because 1.5 is not an integer. */
 export function parseBigInteger(text: string): ParsedNumber<bigint> {
   const { isNegative, unsigned } = splitSign(text)
+  // `2.000` is an integer in both readings.
   if (/^[1-9]\d{0,2}\.000$/.test(unsigned)) return { ambiguity: describeAmbiguity(unsigned, unsigned.replace('.', ''), unsigned) }
   const digits = readWith(groupedNumber, unsigned) ?? unsigned
   if (!/^\d+$/.test(digits)) return {}

@@ -57,7 +57,7 @@ export function parseTimeAfter(text: string, options: TimeParseOptions, from: st
   const nextMidnightMs = fromMs - ((fromMs + zoneOffsetMs(fromMs, timeZone)) % dayMs) + dayMs
   // If the next day has not begun, the ends are probably swapped.
   if (nowMs < nextMidnightMs) return sameDay
-  // Its noon is on that day even if the clocks change.
+  // Noon is used because it is on the next day even if the clocks change.
   return parseTime(text, { ...options, nowMs: nextMidnightMs + dayMs / 2 })
 }
 
@@ -96,8 +96,8 @@ function parseIsoTimestamp(text: string): ParsedTime | undefined {
 function parseRelativeTime(text: string, nowMs: number | null): ParsedTime | undefined {
   if (nowMs === null) return undefined
   if (text.toLowerCase() === 'now') return { timestampMs: nowMs, note: null }
-  const ago = /^(.+) ago$/i.exec(text)?.[1]?.replace(/^an? /i, '1 ')
-  const duration = ago ?? /^(?:now ?)?-(\s*\d+(?:\.\d+)?\s*[a-z]+)$/i.exec(text)?.[1]
+  const ago = /^(?<duration>.+) ago$/i.exec(text)?.groups?.duration?.replace(/^an? /i, '1 ')
+  const duration = ago ?? /^(?:now ?)?-(?<duration>\s*\d+(?:\.\d+)?\s*[a-z]+)$/i.exec(text)?.groups?.duration
   const beforeMs = duration === undefined ? undefined : parseDurationMs(duration, 'decimal').value
   return beforeMs === undefined ? undefined : { timestampMs: nowMs - beforeMs, note: null }
 }
@@ -111,40 +111,46 @@ const epochUnits = [
 ] as const
 
 function parseEpochTime(text: string): ParsedTime | undefined {
-  const match = /^(\d{9,19})(\.\d+)?$/.exec(text)
-  const [, whole = '', fraction = ''] = match ?? []
-  const unit = epochUnits.find(({ digitsMin, digitsMax }) => whole.length >= digitsMin && whole.length <= digitsMax)
-  if (match === null || unit === undefined) return undefined
-  return { timestampMs: Math.floor(Number(`${whole}${fraction}`) / unit.perMs + 1e-6), note: unit.note }
+  const digits = /^(?<whole>\d{9,19})(?:\.\d+)?$/.exec(text)?.groups?.whole?.length ?? 0
+  const unit = epochUnits.find(({ digitsMin, digitsMax }) => digits >= digitsMin && digits <= digitsMax)
+  if (unit === undefined) return undefined
+  return { timestampMs: Math.floor(Number(text) / unit.perMs + 1e-6), note: unit.note }
 }
 
-const clock =
-  /(?:^|[T ,:]+)(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,:](\d{1,9}))?)? ?(am\b|pm\b|a\.m\.|p\.m\.)? ?([A-Za-z+\-−][\w+\-−:/]*)?$/i
+const clockDigits = /(?<hour>\d{1,2}):(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,:](?<fraction>\d{1,9}))?)?/
+const amOrPm = /(?<half>am\b|pm\b|a\.m\.|p\.m\.)/
+const zoneName = /(?<zone>[A-Za-z+\-−][\w+\-−:/]*)/
+/** A time of day at the end of a text, with the separator before it. */
+const clock = new RegExp(`(?:^|[T ,:]+)${clockDigits.source} ?${amOrPm.source}? ?${zoneName.source}?$`, 'i')
 
 function parseDateTime(typed: string, options: TimeParseOptions): ParsedTime {
   const text = normalizeOrder(typed)
   const match = clock.exec(text)
   const date = parseCalendarDate(match === null ? text : text.slice(0, match.index), options.dateOrder ?? null)
-  if ('problem' in date) return date.problem === '' ? notUnderstood(options) : date
+  if ('problem' in date) return date.problem === '' ? describeInvalidTime(options) : date
   const asUtc = date.isMissing ? todayAsUtc(match, options) : date.asUtc
-  const timeMs = match === null ? 0 : timeOfDay(match)
-  if (asUtc === undefined || timeMs === undefined) return notUnderstood(options)
-  return inZone(asUtc + timeMs, match?.[6], options)
+  const timeMs = match === null ? 0 : parseClockMs(match)
+  if (asUtc === undefined || timeMs === undefined) return describeInvalidTime(options)
+  return applyZone(asUtc + timeMs, match?.groups?.zone, options)
 }
 
-const notUnderstood = ({ nowMs }: TimeParseOptions): ParsedTime => ({
+const describeInvalidTime = ({ nowMs }: TimeParseOptions): ParsedTime => ({
   problem:
     nowMs === null ? `not a valid time: use a format such as ${examples}` : `not a valid time: try ${examples}, 14:03 or -15m`,
 })
 
-/** Reorders `20240813T114207Z`, and `Aug 13 11:42:07 CEST 2024` as printed by Java and `date`. */
-const normalizeOrder = (text: string): string =>
-  text
-    .replace(
-      /^(\d{8})T?(\d\d)(\d\d)(\d\d)?(?=$|[Z+.-])/,
-      (_all, day, hour, minute, second = '00') => `${day} ${hour}:${minute}:${second}`,
-    )
-    .replace(/^([a-z]{3} \d{1,2}) (\d\d:\d\d:\d\d)( [a-z]{3,5})? (\d{4})$/i, '$1 $4 $2$3')
+/** `20240813T114207Z` */
+const compactTimestamp = /^(?<date>\d{8})T?(?<hour>\d\d)(?<minute>\d\d)(?<second>\d\d)?(?=$|[Z+.-])/
+/** `Aug 13 11:42:07 CEST 2024`, as printed by Java and `date`. */
+const yearLastTimestamp = /^(?<day>[a-z]{3} \d{1,2}) (?<time>\d\d:\d\d:\d\d)(?<zone> [a-z]{3,5})? (?<year>\d{4})$/i
+
+/** Rewrites two formats as a date followed by a time with colons. */
+function normalizeOrder(text: string): string {
+  const compact = compactTimestamp.exec(text)
+  if (compact === null) return text.replace(yearLastTimestamp, '$<day> $<year> $<time>$<zone>')
+  const { date, hour, minute, second = '00' } = compact.groups ?? {}
+  return `${date} ${hour}:${minute}:${second}${text.slice(compact[0].length)}`
+}
 
 function todayAsUtc(match: RegExpExecArray | null, { nowMs, timeZone }: TimeParseOptions): number | undefined {
   if (match === null || nowMs === null) return undefined
@@ -152,12 +158,14 @@ function todayAsUtc(match: RegExpExecArray | null, { nowMs, timeZone }: TimePars
   return localMs - (localMs % dayMs)
 }
 
-function timeOfDay([, hourText, minute, second = '0', fraction = '', half]: RegExpExecArray): number | undefined {
+function parseClockMs(match: RegExpExecArray): number | undefined {
+  const { hour: hourText, minute, second = '0', fraction = '', half } = match.groups ?? {}
   const isTwelve = half !== undefined
   const typedHour = Number(hourText)
   if (isTwelve ? typedHour < 1 || typedHour > 12 : typedHour > 23) return undefined
   if (Number(minute) > 59 || Number(second) > 59) return undefined
-  const hour = isTwelve ? (typedHour % 12) + (/^p/i.test(half) ? 12 : 0) : typedHour
+  const afternoonHours = isTwelve && /^p/i.test(half) ? 12 : 0
+  const hour = isTwelve ? (typedHour % 12) + afternoonHours : typedHour
   return ((hour * 60 + Number(minute)) * 60 + Number(second)) * 1_000 + Number(fraction.slice(0, 3).padEnd(3, '0'))
 }
 
@@ -180,12 +188,12 @@ const zoneHours: Readonly<Record<string, number>> = {
   EEST: 3,
 }
 
-function inZone(asUtc: number, zone: string | undefined, { timeZone }: TimeParseOptions): ParsedTime {
+function applyZone(asUtc: number, zone: string | undefined, { timeZone }: TimeParseOptions): ParsedTime {
   if (zone === undefined) return resolveLocalTime(asUtc, timeZone)
-  const offset = /^(?:UTC|GMT)?([+\-−])(\d{1,2}):?(\d\d)?$/i.exec(zone)
-  if (offset !== null) {
-    const minutes = Number(offset[2]) * 60 + Number(offset[3] ?? 0)
-    return { timestampMs: asUtc - (offset[1] === '+' ? minutes : -minutes) * minuteMs, note: null }
+  const offset = /^(?:UTC|GMT)?(?<sign>[+\-−])(?<hours>\d{1,2}):?(?<minutes>\d\d)?$/i.exec(zone)?.groups
+  if (offset !== undefined) {
+    const minutes = Number(offset.hours) * 60 + Number(offset.minutes ?? 0)
+    return { timestampMs: asUtc - (offset.sign === '+' ? minutes : -minutes) * minuteMs, note: null }
   }
   const hours = zoneHours[zone.toUpperCase()]
   if (hours !== undefined) return { timestampMs: asUtc - hours * hourMs, note: null }

@@ -28,6 +28,6 @@ export const linkToFailure = ({ code, reason }: Pick<Failure, 'code' | 'reason'>
 
 /** The command that opens the page about a failure, if there is one. */
 export function formatFailureCommand(failure: Pick<Failure, 'code' | 'reason'>): string | undefined {
-  const page = linkToFailure(failure)?.match(/([^/]+)\.html/)?.[1]
+  const page = linkToFailure(failure)?.match(/(?<page>[^/]+)\.html/)?.groups?.page
   return page === undefined ? undefined : formatManualCommand(page)
 }

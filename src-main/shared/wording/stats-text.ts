@@ -9,11 +9,12 @@ export const groupDigits = (decimal: string): string => decimal.replace(/\d+/, w
 
 /** Pads numbers with zeros to the same number of decimals, so that they line up in a column. Other text stays as it is. */
 export function alignDecimals(texts: readonly string[]): string[] {
-  const numbers = texts.map(text => /^(-?[\d,]+)(?:\.(\d+))?$/.exec(text))
-  const decimals = Math.max(0, ...numbers.map(number => number?.[2]?.length ?? 0))
+  const numbers = texts.map(text => /^(?<whole>-?[\d,]+)(?:\.(?<fraction>\d+))?$/.exec(text)?.groups)
+  const decimals = Math.max(0, ...numbers.map(number => number?.fraction?.length ?? 0))
   return texts.map((text, index) => {
-    const [, whole, fraction = ''] = numbers[index] ?? []
-    return whole === undefined || decimals === 0 ? text : `${whole}.${fraction.padEnd(decimals, '0')}`
+    const number = numbers[index]
+    if (number === undefined || decimals === 0) return text
+    return `${number.whole}.${(number.fraction ?? '').padEnd(decimals, '0')}`
   })
 }
 
@@ -104,6 +105,7 @@ export function listNotes(stats: FieldStats): string[] {
   ]
 }
 
+/** Says what the figures cover. A note that doesn't apply is a falsy entry, which the caller drops. */
 function listScopeNotes({ values, numericStrings, dates, latest, grouping }: FieldStats) {
   const groupEstimates = grouping?.groups.flatMap(group => group.estimates) ?? []
   return [

@@ -12,7 +12,7 @@ const groupsMax = 1_000
 
 /** Predicts when and why each segment is deleted, using the brokers' own rules. Ignores compaction. */
 export function forecastSegmentDeletions(log: ReplicaLog, config: LogConfig, nowMs: number): SegmentForecast[] {
-  const limits = limitsOf(log, config, nowMs)
+  const limits = toRetentionLimits(log, config, nowMs)
   const deleted = countToDelete(log.segments, limits)
   const verdicts = [...judgeSegments(log.segments, limits)]
   /** The earlier segment that becomes deletable last. No later segment can be deleted before it. */
@@ -38,7 +38,7 @@ export function forecastSegmentDeletions(log: ReplicaLog, config: LogConfig, now
   })
 }
 
-const limitsOf = ({ logStartOffset, highWatermark }: ReplicaLog, config: LogConfig, nowMs: number): RetentionLimits => ({
+const toRetentionLimits = ({ logStartOffset, highWatermark }: ReplicaLog, config: LogConfig, nowMs: number): RetentionLimits => ({
   deletesByPolicy: config.delete,
   retentionMs: config.retentionMs,
   retentionBytes: config.retentionBytes,
@@ -57,7 +57,7 @@ export function forecastDeletion(
   }: { readonly config: LogConfig; readonly readers: readonly ForecastGroupOffset[]; readonly nowMs: number },
 ): DeletionForecast {
   const { segments, logStartOffset } = log
-  const deleted = segments.slice(0, countToDelete(segments, limitsOf(log, config, nowMs)))
+  const deleted = segments.slice(0, countToDelete(segments, toRetentionLimits(log, config, nowMs)))
   const logStart = Math.max(logStartOffset, deleted.at(-1)?.endOffset ?? 0)
   return {
     segments: deleted.length,

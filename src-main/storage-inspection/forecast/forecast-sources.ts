@@ -34,14 +34,14 @@ export async function fetchCleanerSettings(client: KafkaClient, brokerId: number
   } catch {
     signal.throwIfAborted()
   }
-  const numberOf = (name: string): number | null => {
+  const readNumber = (name: string): number | null => {
     const value = values.get(name) ?? null
     return value === null ? null : Number(value)
   }
   return {
-    retentionMs: numberOf(retentionCheckConfig),
-    cleanerMs: values.get(cleanerEnableConfig) === 'false' ? null : numberOf(cleanerBackoffConfig),
-    mapBytesMax: numberOf(dedupeBufferConfig) ?? defaultDedupeBufferBytes,
+    retentionMs: readNumber(retentionCheckConfig),
+    cleanerMs: values.get(cleanerEnableConfig) === 'false' ? null : readNumber(cleanerBackoffConfig),
+    mapBytesMax: readNumber(dedupeBufferConfig) ?? defaultDedupeBufferBytes,
   }
 }
 
@@ -112,14 +112,14 @@ export async function groupOffsetsByPartition(
   { groups }: ForecastSources,
   topic: string,
 ): Promise<ReadonlyMap<number, readonly ForecastGroupOffset[]>> {
-  const readers = new Map<number, ForecastGroupOffset[]>()
+  const byPartition = new Map<number, ForecastGroupOffset[]>()
   for (const { group, committed } of await groups(topic)) {
-    for (const { topic: read, partition, offset } of committed) {
-      if (read !== topic) continue
-      const ofPartition = readers.get(partition) ?? []
-      readers.set(partition, ofPartition)
-      ofPartition.push({ group, offset })
+    for (const { topic: committedTopic, partition, offset } of committed) {
+      if (committedTopic !== topic) continue
+      const offsets = byPartition.get(partition) ?? []
+      byPartition.set(partition, offsets)
+      offsets.push({ group, offset })
     }
   }
-  return readers
+  return byPartition
 }

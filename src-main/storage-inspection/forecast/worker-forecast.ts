@@ -34,10 +34,10 @@ export async function buildCompactionRequest(
   const { topic, partition, rollFirst, readBytesMax } = request
   const [found, { settings, hasBroker }] = await Promise.all([replicaFor(request, sources), loadTopicSettings(topic, sources)])
   if ('reason' in found) throw notFound(found.reason)
-  const tried = applyProposedChange(settings, request) ?? settings
-  if (!logConfigOf(tried).compact)
+  const proposed = applyProposedChange(settings, request) ?? settings
+  if (!logConfigOf(proposed).compact)
     throw badInput(`${topic} is not compacted: set cleanup.policy to compact to see what compaction would do`)
-  const [live, readers, { mapBytesMax }] = await Promise.all([
+  const [live, groupOffsets, { mapBytesMax }] = await Promise.all([
     hasBroker ? fetchLiveOffsets(client, request, signal) : undefined,
     hasBroker ? groupOffsetsByPartition(sources, topic) : noGroupOffsets,
     fetchCleanerSettings(client, found.brokerId, signal),
@@ -45,13 +45,13 @@ export async function buildCompactionRequest(
   const { logStart, cleaned } = checkpointsOf(found.directory, topic, partition)
   return {
     directory: found.directory,
-    settings: valuesOf(tried),
+    settings: valuesOf(proposed),
     rollFirst,
     mapBytesMax,
     readBytesMax,
     offsets: live ?? (logStart === null ? {} : { logStart }),
     firstDirtyOffset: cleaned,
-    readers: readers.get(partition) ?? [],
+    readers: groupOffsets.get(partition) ?? [],
   }
 }
 
