@@ -7,7 +7,10 @@ import type { JsonOutput } from './json-output.ts'
 
 type Print = (output: JsonOutput, cursor: AvroCursor) => void
 
-/** Prints the most common types itself, and leaves the others to the plain decoder. The result throws for a damaged value. */
+/**
+ * Prints the most common types itself, and leaves the others to the plain decoder. The printer returns false if bytes are left over, and
+ * throws for a damaged value.
+ */
 export function compileAvroPrinter(type: AvroType): (output: JsonOutput, bytes: Uint8Array, from: number) => boolean {
   const print = compile(type)
   return (output, bytes, from) => {
@@ -26,16 +29,20 @@ function compile(type: AvroType): Print {
     const prints = type.branches.map(compile)
     return (output, cursor) => (prints[cursor.index(prints.length, 'branch')] as Print)(output, cursor)
   }
-  if (type.kind === 'enum' || type.kind === 'null') {
-    const texts = (type.kind === 'enum' ? type.symbols : [null]).map(symbol => Buffer.from(JSON.stringify(symbol)))
-    return (output, cursor) => output.addBytes(texts[type.kind === 'enum' ? cursor.index(texts.length, 'symbol') : 0] as Buffer)
+  if (type.kind === 'enum') {
+    const texts = type.symbols.map(symbol => Buffer.from(JSON.stringify(symbol)))
+    return (output, cursor) => output.addBytes(texts[cursor.index(texts.length, 'symbol')] as Buffer)
   }
+  if (type.kind === 'null') return printNull
   if (type.kind === 'string') return printString
   if (type.kind === 'double') return printDouble
   if ((type.kind === 'int' || type.kind === 'long') && type.logical === undefined) return printInteger
   return (output, cursor) => output.addJson(avroReader(type)(cursor))
 }
 
+const nullJson = Buffer.from('null')
+
+const printNull: Print = output => output.addBytes(nullJson)
 const printString: Print = (output, cursor) => output.addString(cursor.bytes, cursor.sized(), cursor.at)
 const printDouble: Print = (output, cursor) => output.addNumber(cursor.bytes.readDoubleLE(cursor.skip(8)))
 

@@ -1,3 +1,4 @@
+// Finds field values and search needles in Avro bytes without decoding them. `field-scan.ts` explains the idea and the terms.
 import { everyElement } from '../../shared/fields/field-path.ts'
 import { avroReader } from '../decoders/avro/avro.ts'
 import { AvroCursor } from '../decoders/avro/avro-cursor.ts'
@@ -34,13 +35,15 @@ const mapOp = 7
 class Step {
   readonly type: AvroType
   op = fixedOp
-  /** The bytes of a fixed size, or the number of symbols. */
+  /** For `fixedOp`, the size in bytes. For `enumOp`, the number of symbols. */
   size = 0
+  /** A record's fields, a union's branches, an array's element, or a map's value and key. */
   children: Step[] = []
   /** Set if the paths need this value as a whole. */
   path: PathTree | undefined = undefined
-  /** The needles in the names and constants that the value always shows, and in those of each symbol or branch. */
+  /** The needles in the names and constants that the value always shows. */
   fixedNeedles = 0
+  /** The needles in the name of each enum symbol or union branch. */
   fixedNeedlesByIndex: number[] = []
   /** The needles for which the value's text must be checked. */
   possibleNeedles = 0
@@ -109,9 +112,9 @@ class AvroCompiler {
     for (const field of fields) {
       step.fixedNeedles |= this.#needles.findInName(field.name)
       step.chars += JSON.stringify(field.name).length + estimateChars(field.type)
-      step.children.push(
-        this.compile(field.type, byName.get(field.name) === field ? followed?.children.get(field.name) : undefined),
-      )
+      const isLastOfName = byName.get(field.name) === field
+      const fieldPath = isLastOfName ? followed?.children.get(field.name) : undefined
+      step.children.push(this.compile(field.type, fieldPath))
     }
   }
 
@@ -124,7 +127,9 @@ class AvroCompiler {
     for (const [index, branch] of type.branches.entries()) {
       const name = namings[index] === 'never' ? undefined : branchName(branch)
       step.fixedNeedlesByIndex.push(name === undefined ? 0 : this.#needles.findInName(name))
-      step.children.push(this.compile(branch, !isFollowed ? undefined : name === undefined ? path : path.children.get(name)))
+      // A branch that is shown with its name, as in `{"long": 5}`, adds a step to the path.
+      const branchPath = name === undefined ? path : path?.children.get(name)
+      step.children.push(this.compile(branch, isFollowed ? branchPath : undefined))
     }
   }
 
@@ -174,7 +179,9 @@ class AvroCompiler {
 }
 
 function isQuiet({ op, fixedNeedles, possibleNeedles, fixedNeedlesByIndex, isString, children }: Step): boolean {
-  if (fixedNeedles !== 0 || (possibleNeedles !== 0 && !isString) || fixedNeedlesByIndex.some(mask => mask !== 0)) return false
+  const hasFixedNeedles = fixedNeedles !== 0 || fixedNeedlesByIndex.some(mask => mask !== 0)
+  const needsText = possibleNeedles !== 0 && !isString
+  if (hasFixedNeedles || needsText) return false
   return op < recordOp || (op === unionOp && children.every(branch => branch.isQuiet && branch.op < recordOp))
 }
 
@@ -221,7 +228,8 @@ function skipQuiet(bytes: Uint8Array, given: Step, start: number, to: number): n
   const count = readTinyCount(bytes, from, to)
   if (step.op === enumOp) return count < step.size ? from + 1 : unsure
   const end = from + 1 + count
-  return end > to || (step.possibleNeedles !== 0 && hasControls(bytes, from + 1, end)) ? unsure : end
+  if (end > to) return unsure
+  return step.possibleNeedles !== 0 && hasControls(bytes, from + 1, end) ? unsure : end
 }
 
 /** Reads a number from 0 to 63, which takes one byte. Returns `unsure` for all others. */
@@ -265,6 +273,7 @@ function walkRecord(scan: FieldScan, { children, chars }: Step, from: number, de
   return at
 }
 
+/** Walks an array or a map, which Avro writes in blocks that start with their count. */
 function walkBlocks(scan: FieldScan, { op, children, chars }: Step, from: number, depth: number): number {
   const element = children[0] as Step
   let at = from

@@ -1,3 +1,6 @@
+// A scan needs only two things from most records: the values at a few field paths, and whether the decoded text may contain the words of
+// the search (the needles). A walk finds both in the encoded bytes, without building that text. It gives up on anything unusual, and the
+// record then goes to the plain decoder in `../decoders`, which builds the whole text.
 import { collectExactValues, type JsonToken, type PathTree } from '../json/json-path.ts'
 import { Needles } from './needles.ts'
 
@@ -51,7 +54,7 @@ export class FieldScan {
   readonly needles = new Needles()
   /** The needles that the decoded text may contain, although the bytes don't. */
   foundNeedles = 0
-  /** A walk gives up long before a plain decoder would reject the value for its text or its elements. */
+  /** Budgets far below the limits of the plain decoders, so that a walk never accepts a value that they would reject as too large. */
   charsLeft = 0
   elementsLeft = 0
   #buffer: Buffer | undefined
@@ -79,15 +82,17 @@ export class FieldScan {
 
   get buffer(): Buffer {
     const { bytes } = this
-    return (this.#buffer ??= Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
+    this.#buffer ??= Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+    return this.#buffer
   }
 
   get view(): DataView {
     const { bytes } = this
-    return (this.#view ??= new DataView(bytes.buffer, bytes.byteOffset, bytes.length))
+    this.#view ??= new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+    return this.#view
   }
 
-  /** Takes the value at a node of the paths. They may continue inside it. */
+  /** Records the value that was found at a node of the path tree, and the values of the paths that continue inside it. */
   emit(path: PathTree, token: JsonToken): void {
     if (typeof token === 'string' && path.children.size > 0) return this.#collect(path, token)
     const { ends } = path
@@ -125,7 +130,7 @@ export class FieldScan {
 
   /** Reads a varint of up to four bytes, and sets `at`. Returns `unsure` for a longer one. */
   readShortVarint(from: number): number {
-    // Most have one byte, and this much is inlined.
+    // Most varints have one byte. The longer ones have their own method, so that V8 can inline this one.
     const first = from < this.to ? (this.bytes[from] as number) : 0x80
     if (first >= 0x80) return this.#readLongerVarint(from)
     this.at = from + 1
@@ -184,7 +189,9 @@ class RecentTokens {
     if (same === length && keys[keyAt - 1] === length) return this.#tokens[slot] as string
     keys[keyAt - 1] = length
     for (; same < length; same += 1) keys[keyAt + same] = bytes[from + same] as number
-    return (this.#tokens[slot] = this.#create(from, to))
+    const token = this.#create(from, to)
+    this.#tokens[slot] = token
+    return token
   }
 }
 
@@ -197,6 +204,8 @@ export class CompiledTypes<Type, Compiled> {
   }
 
   set(type: Type, path: PathTree | undefined, compiled: Compiled): void {
-    this.#byPath.set(path, (this.#byPath.get(path) ?? new Map<Type, Compiled>()).set(type, compiled))
+    const byType = this.#byPath.get(path) ?? new Map<Type, Compiled>()
+    byType.set(type, compiled)
+    this.#byPath.set(path, byType)
   }
 }

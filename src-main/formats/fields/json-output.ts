@@ -4,6 +4,7 @@ import { backslash, quote } from '../json/json-bytes.ts'
 /** Far below the limits of the plain decoders, so that they would reject no value that fits. */
 const capacityBytes = 65_536
 const zero = 0x30
+const point = 0x2e
 
 /** Builds compact JSON as UTF-8, which is several times faster than joining strings. Throws RangeError when it is full. */
 export class JsonOutput {
@@ -45,22 +46,26 @@ export class JsonOutput {
     bytes[this.length - 1] = quote
   }
 
-  /** Writes counts and amounts itself, and gives them the same digits as `String`. */
+  /** Has fast paths for counts, and for amounts with up to two decimals. Their digits are the same as those of `String(value)`. */
   addNumber(value: number): void {
-    if ((value > 0 && Number.isSafeInteger(value)) || Object.is(value, 0)) return this.#addInteger(value)
+    const isCount = (value > 0 && Number.isSafeInteger(value)) || Object.is(value, 0)
+    if (isCount) return this.#addInteger(value)
     const hundredths = Math.round(value * 100)
-    if (!(value > 0 && value < 1e7 && hundredths / 100 === value)) return this.addJson(numberText(value))
+    const isAmount = value > 0 && value < 1e7 && hundredths / 100 === value
+    if (!isAmount) return this.addJson(numberText(value))
     const fraction = (hundredths | 0) % 100
     this.#addDigits(((hundredths | 0) / 100) | 0, 1)
-    this.addByte(0x2e)
+    this.addByte(point)
     if (fraction % 10 === 0) this.#addDigits((fraction / 10) | 0, 1)
     else this.#addDigits(fraction, 2)
   }
 
   #addInteger(value: number): void {
-    const low = value < 1e9 ? value : value % 1e9
-    if (low !== value) this.#addDigits(((value - low) / 1e9) | 0, 1)
-    this.#addDigits(low | 0, low === value ? 1 : 9)
+    if (value < 1e9) return this.#addDigits(value | 0, 1)
+    // Two halves, because `#addDigits` uses 32-bit arithmetic.
+    const low = value % 1e9
+    this.#addDigits(((value - low) / 1e9) | 0, 1)
+    this.#addDigits(low | 0, 9)
   }
 
   #addDigits(value: number, countMin: number): void {

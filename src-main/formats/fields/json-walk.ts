@@ -17,7 +17,9 @@ import { namesOnlyMembers, type PathTree } from '../json/json-path.ts'
 import type { FieldScan, FieldWalk } from './field-scan.ts'
 
 const failed = -1
+/** Each wanted member has one bit of a mask, to notice duplicate names. */
 const membersMax = 30
+/** Limits the nesting in `skipCompactValue`, which keeps one bit for each open bracket. */
 const openMax = 1 << 28
 
 interface Member {
@@ -89,7 +91,7 @@ function skipValue({ bytes, view, to }: FieldScan, from: number): number {
 
 /** Skips JSON as serializers write it: without white space and escapes. Fails for all other JSON too. */
 function skipCompactValue(bytes: Uint8Array, view: DataView, from: number, to: number): number {
-  // After a leading 1, each open bracket has a bit that is set for an object.
+  // A stack of bits after a leading 1: the lowest is the innermost open bracket, and is set for an object.
   let open = 1
   let needsName = false
   for (let at = from; at < to; ) {
@@ -98,7 +100,8 @@ function skipCompactValue(bytes: Uint8Array, view: DataView, from: number, to: n
       at = findPlainEnd(view, at + 1, to) + 1
       if (at >= to || bytes[at - 1] !== quote) return failed
       if (needsName) {
-        if (bytes[at++] !== colon) return failed
+        if (bytes[at] !== colon) return failed
+        at += 1
         needsName = false
         continue
       }
@@ -108,10 +111,18 @@ function skipCompactValue(bytes: Uint8Array, view: DataView, from: number, to: n
       open = open * 2 + (needsName ? 1 : 0)
       at += 1
       continue
-    } else if ((at = afterScalar(bytes, at)) === failed) return failed
-    for (; open > 1 && at < to && bytes[at] === ((open & 1) === 1 ? closeBrace : closeBracket); at += 1) open >>= 1
+    } else {
+      at = afterScalar(bytes, at)
+      if (at === failed) return failed
+    }
+    // After a value, the objects and arrays around it may end too.
+    while (open > 1 && at < to && bytes[at] === ((open & 1) === 1 ? closeBrace : closeBracket)) {
+      open >>= 1
+      at += 1
+    }
     if (open === 1) return at
-    if (at >= to || bytes[at++] !== comma) return failed
+    if (at >= to || bytes[at] !== comma) return failed
+    at += 1
     needsName = (open & 1) === 1
   }
   return failed

@@ -13,7 +13,8 @@ export function createLayoutPrinter(layout: SharedLayout): (bytes: Uint8Array) =
   let print: ((output: JsonOutput, bytes: Uint8Array, from: number) => boolean) | undefined
   return bytes => {
     if (bytes.length > printedBytesMax) return undefined
-    const output = (shared ??= new JsonOutput())
+    shared ??= new JsonOutput()
+    const output = shared
     output.length = 0
     try {
       print ??= layout.format === 'avro' ? compileAvroPrinter(layout.type) : compileProtobufPrinter(layout.type)

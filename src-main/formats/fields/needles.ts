@@ -22,17 +22,21 @@ export class Needles {
     const known = this.#needles.findIndex(needle => needle.text === text)
     if (known >= 0) return 1 << known
     if (this.#needles.length === needlesMax || text.includes('\uFFFD')) return 0
+    // Numbers and times have no letter case, so they need no pattern.
     const pattern = /^[\d.:+-]*$/.test(text) ? undefined : new RegExp(escapeRegExp(given), 'iu')
-    return 1 << (this.#needles.push({ text, pattern }) - 1)
+    this.#needles.push({ text, pattern })
+    return 1 << (this.#needles.length - 1)
   }
 
+  /** Returns the mask of the needles that the text contains. */
   findIn(shown: string, among = this.all): number {
     let found = 0
     for (let rest = among; rest !== 0; rest &= rest - 1) {
+      // The lowest bit that is still set.
       const index = 31 - Math.clz32(rest & -rest)
       const { text, pattern } = this.#needles[index]!
-      if (pattern === undefined ? shown.includes(text) : pattern.test(shown) || shown.toLowerCase().includes(text))
-        found |= 1 << index
+      const isFound = pattern === undefined ? shown.includes(text) : pattern.test(shown) || shown.toLowerCase().includes(text)
+      if (isFound) found |= 1 << index
     }
     return found
   }
@@ -53,6 +57,7 @@ export class Needles {
     return this.#collect(text => escapeBodies.some(body => Array.from(body).some((_, at) => overlaps(text, body.slice(at)))))
   }
 
+  /** The needles that could occur in the text of an integer. */
   selectInIntegers(): number {
     return this.select(/^-?\d*$/)
   }

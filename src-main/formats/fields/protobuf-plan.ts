@@ -1,3 +1,4 @@
+// Compiles a Protobuf schema into the tables that `protobuf-walk.ts` follows. `field-scan.ts` explains the idea and the terms.
 import { everyElement } from '../../shared/fields/field-path.ts'
 import { scalarWireType } from '../decoders/protobuf/proto-source.ts'
 import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
@@ -27,8 +28,9 @@ export class FieldPlan {
   bit = 0
   /** Without a bit, a field is known to be new only if its number is the highest so far. */
   needsOrder = false
-  /** The needles in its name, and those for which its values must be checked. */
+  /** The needles in the field's name. */
   fixedNeedles = 0
+  /** The needles for which the field's values must be checked. */
   possibleNeedles = 0
   /** For an enum, the JSON and the needles of each number that takes one byte. */
   symbols: readonly { readonly text: string; readonly fixedNeedles: number }[] = []
@@ -55,12 +57,16 @@ interface Implied {
   readonly fixedNeedles: number
 }
 
-/** How to skip a field that needs no other work. The values 4 and 8 are sizes in bytes. */
+/** A field is quiet if no path or needle concerns it, so that it is only skipped. These constants say how. */
 export const notQuiet = 0
 export const quietVarint = 1
 const quietSized = 2
 /** A string that is quiet unless it has escapes. */
 export const quietText = 3
+/** These two are also the size of the value in bytes. */
+const quietFixed32 = 4
+const quietFixed64 = 8
+const quietKindsByWireType: Readonly<Record<number, number>> = { 0: quietVarint, 1: quietFixed64, 2: quietSized, 5: quietFixed32 }
 
 const bitsMax = 30
 const denseNumbersMax = 4_096
@@ -69,22 +75,27 @@ const denseNumbersMax = 4_096
 export class MessagePlan {
   /** Undefined for the entry of a map. */
   readonly type: MessageType | undefined
-  /** Undefined once it has been called. */
+  /** Fills in the plan. Undefined once it has been called. */
   complete: (() => void) | undefined = undefined
+  /** The fields by number: an array for small numbers, and a map for the others. */
   readonly dense: (FieldPlan | undefined)[] = []
   readonly sparse = new Map<number, FieldPlan>()
   readonly implied: Implied[] = []
-  /** How to skip the field after each first byte of a tag, and the most `chars` of such a field. */
+  /** For each one-byte tag, how to skip its field, or `notQuiet`. */
   readonly quiet = new Uint8Array(256)
+  /** The highest `chars` of a quiet field. */
   quietChars = 0
   /** Whether a message that has only quiet fields needs no other work. */
   isQuiet = false
-  /** Set if the paths need the whole message from the plain decoder, or its fields with `isDecoded`. */
+  /** Set if the paths need the whole message from the plain decoder. */
   wholePath: PathTree | undefined = undefined
+  /** The paths into the fields with `isDecoded`, if there are any. */
   decodedPath: PathTree | undefined = undefined
-  /** The needles that it always shows, that its special JSON form may show, and that unknown fields may show. */
+  /** The needles that the message always shows. */
   fixedNeedles = 0
+  /** The needles that the special JSON form of a well-known type may show. */
   possibleNeedles = 0
+  /** The needles that an unknown field may show. */
   unknownFieldNeedles = 0
   chars = 0
   isSupported = true
@@ -113,7 +124,7 @@ export class MessagePlan {
 
 function findQuietKind(plan: FieldPlan): number {
   if (plan.bit !== 0 || plan.needsOrder || plan.isDecoded) return notQuiet
-  if (plan.isSkipped) return [quietVarint, 8, quietSized, notQuiet, notQuiet, 4][plan.wireType] ?? notQuiet
+  if (plan.isSkipped) return quietKindsByWireType[plan.wireType] ?? notQuiet
   return plan.isString && plan.path === undefined && plan.fixedNeedles === 0 ? quietText : notQuiet
 }
 
@@ -152,7 +163,7 @@ export class ProtobufCompiler {
       const child = followed?.children.get(field.name)
       const compiled = this.#compileField(field, child)
       if (child !== undefined && compiled.isDecoded) decoded.children.set(field.name, child)
-      this.#track(plan, compiled, compiled.isDecoded ? undefined : child, bits)
+      this.#assignBit(plan, compiled, compiled.isDecoded ? undefined : child, bits)
       plan.chars += field.implied === undefined ? 0 : compiled.chars
       plan.add(compiled)
     }
@@ -164,8 +175,8 @@ export class ProtobufCompiler {
     else plan.isQuiet = plan.isSupported && path === undefined && plan.implied.every(({ fixedNeedles }) => fixedNeedles === 0)
   }
 
-  /** Notices a field that is absent, and so shows its default, or that occurs twice, and so is merged or replaced. */
-  #track(plan: MessagePlan, compiled: FieldPlan, path: PathTree | undefined, bits: Map<string | number, number>): void {
+  /** Gives a field a bit, by which the walk notices that it is absent (and shows its default) or occurs twice (and is merged or replaced). */
+  #assignBit(plan: MessagePlan, compiled: FieldPlan, path: PathTree | undefined, bits: Map<string | number, number>): void {
     const { field } = compiled
     const mayRepeat = field.isRepeated || field.keyType !== undefined
     const fixedNeedles = field.implied === undefined ? 0 : this.#needles.findIn(field.implied)
@@ -194,13 +205,12 @@ export class ProtobufCompiler {
     else {
       plan.path = valuePath
       plan.possibleNeedles = this.#selectInScalars(type)
-      plan.isSkipped =
-        valuePath === undefined && (plan.fixedNeedles | plan.possibleNeedles) === 0 && !plan.isMissing && !plan.isPackable
-      if (typeof type === 'object' && type.kind === 'enum' && (valuePath !== undefined || plan.possibleNeedles !== 0))
-        plan.symbols = Array.from({ length: 0x80 }, (_, number) => enumText(type, number)).map(text => ({
-          text,
-          fixedNeedles: this.#needles.findIn(text),
-        }))
+      const needsValue = valuePath !== undefined || plan.possibleNeedles !== 0
+      plan.isSkipped = !needsValue && plan.fixedNeedles === 0 && !plan.isMissing && !plan.isPackable
+      if (needsValue && typeof type === 'object' && type.kind === 'enum') {
+        const texts = Array.from({ length: 0x80 }, (_, number) => enumText(type, number))
+        plan.symbols = texts.map(text => ({ text, fixedNeedles: this.#needles.findIn(text) }))
+      }
     }
     return plan
   }

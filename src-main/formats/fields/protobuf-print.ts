@@ -55,12 +55,15 @@ function printMessage(output: JsonOutput, reader: ProtobufReader, type: MessageT
   }
   const { at } = reader
   const { length } = output
-  if (fields !== null && depth < walkDepthMax && printInOrder(output, reader, fields, to, depth)) return
+  const isPrinted = fields !== null && depth < walkDepthMax && printInOrder(output, reader, fields, to, depth)
+  if (isPrinted) return
+  // Discards the partial output, and lets the plain decoder read the message again.
   reader.at = at
   output.length = length
   output.addJson(reader.message(type, to, depth))
 }
 
+/** Returns false if the message has a field that is unknown, packed or out of order, or two fields of one oneof. */
 function printInOrder(
   output: JsonOutput,
   reader: ProtobufReader,
@@ -110,9 +113,10 @@ function printValue(output: JsonOutput, reader: ProtobufReader, { field: { type 
   else if (type.kind === 'message') printMessage(output, reader, type, reader.end(), depth + 1)
   else if (type.kind === 'enum') {
     const number = reader.unsigned()
-    if (typeof number === 'number' && number < symbolsMax)
-      output.addBytes((symbols[number] ??= Buffer.from(enumText(type, number))))
-    else output.addJson(enumText(type, Number(BigInt.asIntN(32, BigInt(number)))))
+    if (typeof number === 'number' && number < symbolsMax) {
+      symbols[number] ??= Buffer.from(enumText(type, number))
+      output.addBytes(symbols[number])
+    } else output.addJson(enumText(type, Number(BigInt.asIntN(32, BigInt(number)))))
   }
 }
 

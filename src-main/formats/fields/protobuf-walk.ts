@@ -1,3 +1,4 @@
+// Finds field values and search needles in Protobuf bytes without decoding them. `field-scan.ts` explains the idea and the terms.
 import type { MessageType } from '../decoders/protobuf/proto-types.ts'
 import { ProtobufBytes } from '../decoders/protobuf/protobuf-bytes.ts'
 import { ProtobufReader } from '../decoders/protobuf/protobuf-reader.ts'
@@ -23,6 +24,9 @@ const varintWire = 0
 const fixed64Wire = 1
 const sizedWire = 2
 const fixed32Wire = 5
+/** The tags of the two fields of an `Any`. */
+const typeUrlTag = (1 << 3) | sizedWire
+const anyValueTag = (2 << 3) | sizedWire
 
 /** Groups, missing types and messages that arrive in several parts are left to the plain decoder. */
 export function compileProtobufWalk(type: MessageType, paths: PathTree, needles: Needles): FieldWalk {
@@ -30,13 +34,15 @@ export function compileProtobufWalk(type: MessageType, paths: PathTree, needles:
   return (scan, from) => walkMessage(scan, root, from, scan.to, 0)
 }
 
+/** Returns false if the message is damaged or unusual. */
 function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
   plan.complete?.()
   if (depth > walkDepthMax || !plan.isSupported) return false
   const { dense } = plan
-  let seen = 0
-  let highest = 0
+  let seenBits = 0
+  let highestNumber = 0
   let chars = plan.chars
+  // The range of the fields that the plain decoder must read.
   let decodedFrom = to
   let decodedTo = to
   for (let at = from; at < to; ) {
@@ -51,10 +57,11 @@ function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: numbe
     if (end > to) return false
     const field = number < dense.length ? dense[number] : plan.sparse.get(number)
     if (field !== undefined && (wireType === field.wireType || (wireType === sizedWire && field.isPackable))) {
-      if ((seen & field.bit) !== 0 || (field.needsOrder && number <= highest)) return false
+      const mayBeDuplicate = (seenBits & field.bit) !== 0 || (field.needsOrder && number <= highestNumber)
+      if (mayBeDuplicate) return false
       if (!field.isSkipped && !walkField(scan, field, wireType, valueAt, end, depth)) return false
-      seen |= field.bit
-      if (number > highest) highest = number
+      seenBits |= field.bit
+      if (number > highestNumber) highestNumber = number
       if (field.isDecoded) {
         decodedFrom = Math.min(decodedFrom, at)
         decodedTo = end
@@ -70,7 +77,7 @@ function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: numbe
   if (plan.decodedPath !== undefined) scan.emit(plan.decodedPath, decodeMessage(scan, plan, decodedFrom, decodedTo))
   scan.foundNeedles |= plan.fixedNeedles
   if (plan.implied.length > 0 || plan.wholePath !== undefined || plan.possibleNeedles !== 0)
-    finishMessage(scan, plan, seen, from, to)
+    finishMessage(scan, plan, seenBits, from, to)
   return true
 }
 
@@ -82,6 +89,7 @@ function skipQuietFields(scan: FieldScan, { quiet, quietChars }: MessagePlan, fr
   for (; at + 1 < to; count += 1) {
     const kind = quiet[bytes[at] as number] as number
     if (kind === notQuiet) break
+    // For a fixed size, the kind is that size.
     let end = at + 1 + kind
     if (kind === quietVarint) end = afterVarint(bytes, at + 1, to)
     else if (kind <= quietText) {
@@ -95,7 +103,7 @@ function skipQuietFields(scan: FieldScan, { quiet, quietChars }: MessagePlan, fr
   return at
 }
 
-/** Leaves `scan.at` as it is. */
+/** Returns true if the message has only quiet fields. Doesn't change `scan.at`, so that the caller can walk the message otherwise. */
 function skipQuietMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
   if (!plan.isQuiet || depth > walkDepthMax || skipQuietFields(scan, plan, from, to, depth) !== to) return false
   scan.foundNeedles |= plan.fixedNeedles
@@ -103,10 +111,10 @@ function skipQuietMessage(scan: FieldScan, plan: MessagePlan, from: number, to: 
   return scan.charsLeft >= 0
 }
 
-function finishMessage(scan: FieldScan, plan: MessagePlan, seen: number, from: number, to: number): void {
+function finishMessage(scan: FieldScan, plan: MessagePlan, seenBits: number, from: number, to: number): void {
   for (let index = 0; index < plan.implied.length; index += 1) {
     const { bit, text, path, fixedNeedles } = plan.implied[index]!
-    if ((seen & bit) !== 0) continue
+    if ((seenBits & bit) !== 0) continue
     scan.foundNeedles |= fixedNeedles
     if (path !== undefined) scan.emit(path, text)
   }
@@ -174,7 +182,7 @@ function readToken(scan: FieldScan, { field, isString, isPlainInteger }: FieldPl
   return type.kind === 'enum' ? enumText(type, Number(BigInt.asIntN(32, BigInt(reader.unsigned())))) : 'null'
 }
 
-/** The fields of an `Any` have been checked. Its content counts towards the text, whether or not a path leads there. */
+/** Walks the message inside an `Any`, whose own fields are known to be valid. Needles may be in it, even if no path leads there. */
 function walkAny(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
   let inner: MessagePlan | undefined
   let innerFrom = to
@@ -182,8 +190,8 @@ function walkAny(scan: FieldScan, plan: MessagePlan, from: number, to: number, d
   for (let at = from; at < to; ) {
     const tag = scan.readShortVarint(at)
     at = skipValue(scan, tag & 7, scan.at)
-    if (tag === 8 + sizedWire) inner = plan.findInner?.(scan.readString(scan.at, at))
-    else if (tag === 16 + sizedWire) {
+    if (tag === typeUrlTag) inner = plan.findInner?.(scan.readString(scan.at, at))
+    else if (tag === anyValueTag) {
       innerFrom = scan.at
       innerTo = at
     }

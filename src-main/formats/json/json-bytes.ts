@@ -20,7 +20,7 @@ const ascii = new TextDecoder('latin1')
 const utf8 = new TextDecoder('utf-8')
 
 export const readField = (bytes: Uint8Array, from: number, to: number, parsesNumbers: boolean): string | number =>
-  (parsesNumbers ? shortNumber(bytes, from, to) : undefined) ?? textOf(bytes, from, to)
+  (parsesNumbers ? shortNumber(bytes, from, to) : undefined) ?? decodeRange(bytes, from, to)
 
 /** Finds the next quote, backslash or control character. Reading past the end of the array would make this loop twice as slow. */
 export function plainEnd(bytes: Uint8Array, from: number): number {
@@ -76,6 +76,7 @@ export function readShortestNumber(bytes: Uint8Array, from: number, to: number):
   const number = bytes[from] === quote ? undefined : shortNumber(bytes, from, to)
   if (number === undefined) return undefined
   if (Math.abs(number) < 1e-6) return to - from === 1 ? 0 : undefined
+  // JavaScript writes no trailing zero after a point.
   if (bytes[to - 1] === 0x30) for (let at = from; at < to; at += 1) if (bytes[at] === point) return undefined
   return number
 }
@@ -102,7 +103,7 @@ function shortNumber(bytes: Uint8Array, from: number, to: number): number | unde
   return isNegative ? -value : value
 }
 
-function textOf(bytes: Uint8Array, from: number, to: number): string {
+function decodeRange(bytes: Uint8Array, from: number, to: number): string {
   for (let at = from; at < to; at += 1) if ((bytes[at] as number) >= 0x80) return utf8.decode(bytes.subarray(from, to))
   // For short strings, a loop is faster than calling the decoder.
   if (to - from > 24) return ascii.decode(bytes.subarray(from, to))
@@ -111,7 +112,7 @@ function textOf(bytes: Uint8Array, from: number, to: number): string {
   return text
 }
 
-/** Whether there was a space outside of a string. */
+/** Set by `afterSpace` when it skips anything. `isCompactJson` resets and reads it. */
 let hasSpace = false
 
 export function afterSpace(bytes: Uint8Array, from: number): number {
@@ -160,6 +161,7 @@ const isHex = (byte: number | undefined): boolean =>
   byte !== undefined && (isDigit(byte) || (byte >= 0x41 && byte <= 0x46) || (byte >= 0x61 && byte <= 0x66))
 const isDigit = (byte: number | undefined): boolean => byte !== undefined && byte >= 0x30 && byte <= 0x39
 
+/** The stack of `afterValue`: 1 for each open object, and 0 for each open array. */
 const isObject = new Uint8Array(depthMax)
 
 /**

@@ -48,34 +48,50 @@ function findSyntaxError(bytes: Uint8Array, allowsLines: boolean): JsonError | u
   }
 }
 
-const expect = (expected: string, at: number): JsonError => ({ kind: 'syntax', at, expected })
+const syntaxError = (expected: string, at: number): JsonError => ({ kind: 'syntax', at, expected })
 
-/** Doesn't recurse, so that deep nesting cannot overflow the call stack. */
+/** Returns the position after a value. Doesn't recurse, so that deep nesting cannot overflow the call stack. */
 function skipValue(bytes: Uint8Array, from: number): number | JsonError {
+  // The closing bracket of each open object or array, innermost last.
   const closers: number[] = []
-  for (let at = from; ; ) {
-    const start = closers.at(-1) === closeBrace ? skipName(bytes, at) : at
-    if (typeof start !== 'number') return start
-    const closer = bytes[start] === openBrace ? closeBrace : bytes[start] === openBracket ? closeBracket : undefined
-    const next = closer === undefined ? skipScalar(bytes, start) : afterSpace(bytes, start + 1)
-    if (typeof next !== 'number') return next
-    at = next
-    if (closer !== undefined) closers.push(closer)
-    if (closer !== undefined && bytes[at] !== closer) continue
-    for (; closers.length > 0 && bytes[afterSpace(bytes, at)] === closers.at(-1); closers.pop()) at = afterSpace(bytes, at) + 1
+  let at = from
+  for (;;) {
+    const valueAt = closers.at(-1) === closeBrace ? skipName(bytes, at) : at
+    if (typeof valueAt !== 'number') return valueAt
+    const closer = findCloser(bytes[valueAt])
+    if (closer === undefined) {
+      const end = skipScalar(bytes, valueAt)
+      if (typeof end !== 'number') return end
+      at = end
+    } else {
+      closers.push(closer)
+      at = afterSpace(bytes, valueAt + 1)
+      const isEmpty = bytes[at] === closer
+      if (!isEmpty) continue
+    }
+    // After a value, the objects and arrays around it may end too.
+    while (closers.length > 0 && bytes[afterSpace(bytes, at)] === closers.at(-1)) {
+      at = afterSpace(bytes, at) + 1
+      closers.pop()
+    }
     if (closers.length === 0) return at
     at = afterSpace(bytes, at)
-    if (bytes[at] !== comma) return expect(`a comma or ${closers.at(-1) === closeBrace ? '}' : ']'}`, at)
+    if (bytes[at] !== comma) return syntaxError(`a comma or ${closers.at(-1) === closeBrace ? '}' : ']'}`, at)
     at = afterSpace(bytes, at + 1)
   }
 }
 
+function findCloser(opener: number | undefined): number | undefined {
+  if (opener === openBrace) return closeBrace
+  return opener === openBracket ? closeBracket : undefined
+}
+
 /** Returns the position of the member's value. */
 function skipName(bytes: Uint8Array, from: number): number | JsonError {
-  const end = bytes[from] === quote ? skipScalar(bytes, from) : expect('a field name in double quotes', from)
+  const end = bytes[from] === quote ? skipScalar(bytes, from) : syntaxError('a field name in double quotes', from)
   if (typeof end !== 'number') return end
   const at = afterSpace(bytes, end)
-  return bytes[at] === colon ? afterSpace(bytes, at + 1) : expect('a colon', at)
+  return bytes[at] === colon ? afterSpace(bytes, at + 1) : syntaxError('a colon', at)
 }
 
 const validEscape = /^\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/
@@ -83,22 +99,29 @@ const validEscape = /^\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/
 function skipScalar(bytes: Uint8Array, from: number): number | JsonError {
   const end = afterScalar(bytes, from)
   if (end >= 0) return end
-  if (bytes[from] !== quote) return expect('a value', from)
+  if (bytes[from] !== quote) return syntaxError('a value', from)
+  // The string is invalid. Goes from one escape to the next to find out where.
   for (let at = plainEnd(bytes, from + 1); ; at = plainEnd(bytes, at + 2)) {
-    if (bytes[at] !== backslash) return expect('a closing quote', at)
-    if (!validEscape.test(String.fromCharCode(...bytes.subarray(at, at + 6)))) return expect('a valid escape', at)
+    if (bytes[at] !== backslash) return syntaxError('a closing quote', at)
+    if (!validEscape.test(String.fromCharCode(...bytes.subarray(at, at + 6)))) return syntaxError('a valid escape', at)
   }
 }
 
 function findInvalidUtf8(bytes: Uint8Array): number {
   let at = 0
   while (at < bytes.length) {
-    const byte = bytes[at] as number
-    const size = byte < 0x80 ? 1 : byte < 0xe0 ? 2 : byte < 0xf0 ? 3 : 4
+    const size = measureUtf8Char(bytes[at] as number)
     if (size > 1 && !isUtf8(bytes.subarray(at, at + size))) break
     at += size
   }
   return at
+}
+
+/** Returns the size of a character in bytes, from its first byte. */
+function measureUtf8Char(first: number): number {
+  if (first < 0x80) return 1
+  if (first < 0xe0) return 2
+  return first < 0xf0 ? 3 : 4
 }
 
 interface LocatedError {
@@ -119,11 +142,13 @@ export function describeJsonError(bytes: Uint8Array, { at, expected }: JsonError
 }
 
 const wordCharsMax = 20
+const wordOrSymbol = /^(?:\\?[\w+.-]+|[!-~])/
 
 function describeFound(bytes: Uint8Array, at: number): string {
   const byte = bytes[at]
   if (byte === undefined) return 'but the text ends'
   if (byte === lineFeed) return 'found a line break'
-  const word = /^(?:\\?[\w+.-]+|[!-~])/.exec(String.fromCharCode(...bytes.subarray(at, at + wordCharsMax)))?.[0]
+  const following = String.fromCharCode(...bytes.subarray(at, at + wordCharsMax))
+  const word = wordOrSymbol.exec(following)?.[0]
   return `found ${word ?? `the byte 0x${byte.toString(16).padStart(2, '0')}`}`
 }

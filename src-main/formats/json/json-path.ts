@@ -110,7 +110,7 @@ export function matchesOperand(value: unknown, operator: PathOperator, operand: 
   if (operator === 'exists') return true
   const text = typeof value === 'string' ? value : JSON.stringify(value)
   if (operator === 'contains') return text.includes(operand)
-  const order = orderOf(value, text, operand)
+  const order = compareWithOperand(value, text, operand)
   switch (operator) {
     case '=':
       return order === 0
@@ -127,9 +127,10 @@ export function matchesOperand(value: unknown, operator: PathOperator, operand: 
   }
 }
 
-function orderOf(value: unknown, text: string, operand: string): number {
+function compareWithOperand(value: unknown, text: string, operand: string): number {
   const number = typeof value === 'number' ? value : Number.NaN
   const other = operand.trim() === '' ? Number.NaN : Number(operand)
   if (!Number.isNaN(number) && !Number.isNaN(other)) return number - other
-  return text === operand ? 0 : text < operand ? -1 : 1
+  if (text === operand) return 0
+  return text < operand ? -1 : 1
 }
