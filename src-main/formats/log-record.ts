@@ -14,6 +14,9 @@ export interface LogRecord {
   readonly damage?: RecordDamage
 }
 
+/** The parts of a record that decoding may need: in internal topics the key determines the value's type, and headers may name schemas. */
+export type RecordContext = Pick<LogRecord, 'key' | 'headers'>
+
 export interface RecordDamage {
   /** Inclusive. */
   readonly lastOffset: number

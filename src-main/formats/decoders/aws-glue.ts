@@ -1,3 +1,4 @@
+// Decodes values of AWS Glue's serializers: a header with the id of a schema version, then a payload that may be compressed.
 import { oncePer } from '../../base/once.ts'
 import { dashedUuid } from '../../base/hex.ts'
 import { findDecoderInfo, glueHeaderBytes, hasGlueHeader, type DecoderName } from '../../contract/decoders.ts'
@@ -30,9 +31,9 @@ interface PayloadDecoder extends Decoder {
 }
 
 /** Throws for an invalid schema. */
-const glueSchemaDecoder = oncePer(newDecoder)
+const glueSchemaDecoder = oncePer(createPayloadDecoder)
 
-function newDecoder(registered: RegisteredSchema): PayloadDecoder {
+function createPayloadDecoder(registered: RegisteredSchema): PayloadDecoder {
   if (registered.type === 'JSON') {
     const check = createJsonCheck(registered.schema, [])
     return { ...json, check: bytes => check(Buffer.from(bytes).toString('utf8')) }
@@ -90,18 +91,18 @@ export function glueDecoder(
 ): Decoder | undefined {
   const version = glueVersionOf(bytes)
   if (version === undefined) return undefined
-  const without = (why: string) => schemalessDecoder(bytes, own, `AWS Glue, schema version ${version} (${why})`)
-  if (glue === undefined) return without('to fetch it, name the region of Glue')
+  const withoutSchema = (why: string) => schemalessDecoder(bytes, own, `AWS Glue, schema version ${version} (${why})`)
+  if (glue === undefined) return withoutSchema('to fetch it, name the region of Glue')
   const found = glue.get(glueKey(version, topic))
-  if (!isSchema(found)) return without(whyMissing(found))
+  if (!isSchema(found)) return withoutSchema(explainMissing(found))
   try {
     return withSchema(bytes, found, version)
   } catch (error) {
-    return without(`the schema is invalid: ${(error as Error).message}`)
+    return withoutSchema(`the schema is invalid: ${(error as Error).message}`)
   }
 }
 
-function whyMissing(found: Exclude<SchemaLookup, RegisteredSchema>): string {
+function explainMissing(found: Exclude<SchemaLookup, RegisteredSchema>): string {
   if (found === undefined) return 'not fetched yet'
   return found === 'missing'
     ? 'Glue does not have it: check the region and the account'
@@ -148,16 +149,16 @@ function readMessage(bytes: Uint8Array, { type, schema }: RegisteredSchema): Pic
 function schemalessDecoder(bytes: Uint8Array, own: Decoder | undefined, about: string): Decoder {
   const extra = own === undefined ? [] : [own]
   const payload = (bytesMax?: number): Payload => detectPayload(extractPayload(bytes, bytesMax), own)
-  const shown = () => {
+  const createPreview = () => {
     const { value, choice, reason } = payload(rowBytesMax)
     const preview = decodePreview(value, choice, extra)
     return reason === undefined ? preview : { ...preview, reason }
   }
-  const name = nameOf(() => shown().decoder)
+  const name = readNameOrHex(() => createPreview().decoder)
   return {
     name,
     language: isJson(name) ? 'json' : 'plaintext',
-    recognise: () => `${about}; content: ${reasonOf(shown)}`,
+    recognise: () => `${about}; content: ${readReason(createPreview)}`,
     decode() {
       const { value, choice } = payload()
       return decodeFormatted(value, choice, extra)
@@ -166,7 +167,7 @@ function schemalessDecoder(bytes: Uint8Array, own: Decoder | undefined, about: s
       const { value, choice } = payload()
       return textFormats.has(name) ? utf8.decode(value) : decodeCompact(value, choice, extra)
     },
-    preview: () => shown().text,
+    preview: () => createPreview().text,
     envelope: () => readEnvelope(bytes),
   }
 }
@@ -189,7 +190,7 @@ function detectPayload(value: Uint8Array, own: Decoder | undefined): Payload {
     : { value: message, choice: protobufTree, reason }
 }
 
-function nameOf(read: () => DecoderName): DecoderName {
+function readNameOrHex(read: () => DecoderName): DecoderName {
   try {
     return read()
   } catch {
@@ -198,9 +199,9 @@ function nameOf(read: () => DecoderName): DecoderName {
 }
 
 /** Returns the error message instead if the compressed value is corrupt. */
-function reasonOf(shown: () => { readonly reason: string }): string {
+function readReason(createPreview: () => { readonly reason: string }): string {
   try {
-    return shown().reason
+    return createPreview().reason
   } catch (error) {
     if (error instanceof DecodeError) return error.message
     throw error

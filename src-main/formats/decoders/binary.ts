@@ -49,17 +49,17 @@ export const int32Decoder = fixedNumber('int32', 4, view => String(view.getInt32
 export const int64Decoder = fixedNumber('int64', 8, view => String(view.getBigInt64(0)))
 export const float32: Decoder = {
   ...fixedNumber('float32', 4, view => floatText(shortestFloat32(view.getFloat32(0)))),
-  recognise: bytes => (bytes.length === 4 && isFloat32(viewOf(bytes)) ? '4 bytes, a short number as a float' : undefined),
+  recognise: bytes => (bytes.length === 4 && isFloat32(toDataView(bytes)) ? '4 bytes, a short number as a float' : undefined),
 }
 export const float64Decoder: Decoder = {
   ...fixedNumber('float64', 8, view => floatText(view.getFloat64(0))),
-  recognise: bytes => (bytes.length === 8 && isFloat64(viewOf(bytes)) ? '8 bytes, a common number as a float' : undefined),
+  recognise: bytes => (bytes.length === 8 && isFloat64(toDataView(bytes)) ? '8 bytes, a common number as a float' : undefined),
 }
 
 function fixedNumber(name: Decoder['name'], size: number, read: (view: DataView) => string): Decoder {
   const decode = (bytes: Uint8Array) => {
     if (bytes.length !== size) throw new DecodeError(`${name} has ${size} bytes, not ${bytes.length}`)
-    return read(viewOf(bytes))
+    return read(toDataView(bytes))
   }
   return {
     name,
@@ -70,7 +70,7 @@ function fixedNumber(name: Decoder['name'], size: number, read: (view: DataView)
   }
 }
 
-const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+const toDataView = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 const floatText = (value: number): string => (Object.is(value, -0) ? '-0' : String(value))
 
 /**
@@ -89,6 +89,7 @@ function isFloat32(view: DataView): boolean {
 function isFloat64(view: DataView): boolean {
   const value = view.getFloat64(0)
   if (Math.abs(Number(view.getBigInt64(0))) < 1e17) return false
+  // Only the NaN that Java writes counts.
   if (Number.isNaN(value)) return view.getBigUint64(0) === 0x7ff8000000000000n
   if (!Number.isFinite(value) || value === 0) return !Object.is(value, -0)
   return isWithin(value, 1e-3, 1e9) || (isWithin(value, 1e-12, 1e18) && digitsOf(value) <= 15) || digitsOf(value) <= 6

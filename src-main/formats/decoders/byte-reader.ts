@@ -16,7 +16,8 @@ export class ByteReader {
   /** Created on first use, because that takes longer than reading a small value. */
   get view(): DataView {
     const { bytes } = this
-    return (this.#view ??= new DataView(bytes.buffer, bytes.byteOffset, bytes.length))
+    this.#view ??= new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+    return this.#view
   }
 
   isAtEnd(): boolean {
@@ -70,7 +71,8 @@ export class ByteReader {
   /** Reads text as a JSON string. */
   quoted(length: number): string {
     const from = this.take(length)
-    return (this.#quoter ??= new StringQuoter(toBuffer(this.bytes))).quote(from, this.at)
+    this.#quoter ??= new StringQuoter(toBuffer(this.bytes))
+    return this.#quoter.quote(from, this.at)
   }
 
   text(length: number): string {

@@ -15,7 +15,7 @@ export const connectDecoder = structuredDecoder({
   recognise: () => undefined,
   read(bytes) {
     const envelope = parseExactJson(readText(bytes, true) ?? '')
-    const [schema, payload] = ['schema', 'payload'].map(name => memberOf(envelope, name))
+    const [schema, payload] = ['schema', 'payload'].map(name => getMember(envelope, name))
     if (schema === undefined || payload === undefined)
       throw new DecodeError('not from Kafka Connect, whose JSON has a "schema" and a "payload"')
     return formatValue(payload, schema, 0)
@@ -24,7 +24,7 @@ export const connectDecoder = structuredDecoder({
 
 type Members = ReadonlyMap<string, ExactJson>
 
-const memberOf = (json: ExactJson | undefined, name: string): ExactJson | undefined =>
+const getMember = (json: ExactJson | undefined, name: string): ExactJson | undefined =>
   json instanceof Map ? (json as Members).get(name) : undefined
 
 const depthMax = 500
@@ -38,29 +38,29 @@ function formatValue(value: ExactJson, schema: ExactJson | undefined, depth: num
   if (value instanceof Map) return objectText(value as Members, schema, depth)
   if (!Array.isArray(value)) return JSON.stringify(value)
   // A map whose keys are not text is a list of pairs.
-  const keys = memberOf(schema, 'keys')
-  const values = memberOf(schema, 'values')
+  const keys = getMember(schema, 'keys')
+  const values = getMember(schema, 'values')
   const itemText = (item: ExactJson): string =>
     keys !== undefined && Array.isArray(item)
       ? `[${item.map((part: ExactJson, index) => formatValue(part, index === 0 ? keys : values, depth + 2)).join(',')}]`
-      : formatValue(item, memberOf(schema, 'items'), depth + 1)
+      : formatValue(item, getMember(schema, 'items'), depth + 1)
   return `[${(value as readonly ExactJson[]).map(itemText).join(',')}]`
 }
 
 function objectText(members: Members, schema: ExactJson | undefined, depth: number): string {
-  const fields = memberOf(schema, 'fields')
+  const fields = getMember(schema, 'fields')
   const byName = new Map(
-    Array.isArray(fields) ? fields.map((field: ExactJson) => [memberOf(field, 'field'), field] as const) : [],
+    Array.isArray(fields) ? fields.map((field: ExactJson) => [getMember(field, 'field'), field] as const) : [],
   )
   const texts = Array.from(members, ([name, value]) => {
-    const text = formatValue(value, byName.get(name) ?? memberOf(schema, 'values'), depth + 1)
+    const text = formatValue(value, byName.get(name) ?? getMember(schema, 'values'), depth + 1)
     return `${JSON.stringify(name)}:${text}`
   })
   return `{${texts.join(',')}}`
 }
 
 /** Maps the names of Connect's and Debezium's time types to the equivalent Avro logical types. */
-const times: ReadonlyMap<unknown, readonly ['int' | 'long', string]> = new Map([
+const times: ReadonlyMap<unknown, readonly [kind: 'int' | 'long', logicalType: string]> = new Map([
   ['org.apache.kafka.connect.data.Date', ['int', 'date']],
   ['org.apache.kafka.connect.data.Time', ['int', 'time-millis']],
   ['org.apache.kafka.connect.data.Timestamp', ['long', 'timestamp-millis']],
@@ -88,9 +88,9 @@ export function findTimeType(name: unknown): NumberLogical | undefined {
 
 /** Returns the JSON of a value with a logical type; undefined for other values. */
 function logicalText(value: ExactJson, schema: ExactJson | undefined): string | undefined {
-  const name = memberOf(schema, 'name')
-  if (name === decimalName) return decimal(value, Number(memberOf(memberOf(schema, 'parameters'), 'scale')))
-  if (name === variableDecimalName) return decimal(memberOf(value, 'value') ?? null, Number(memberOf(value, 'scale')))
+  const name = getMember(schema, 'name')
+  if (name === decimalName) return decimal(value, Number(getMember(getMember(schema, 'parameters'), 'scale')))
+  if (name === variableDecimalName) return decimal(getMember(value, 'value') ?? null, Number(getMember(value, 'scale')))
   const time = findTimeType(name)
   if (time === undefined || !(value instanceof LongNumber || typeof value === 'number')) return undefined
   const digits = value instanceof LongNumber ? value.text : String(value)

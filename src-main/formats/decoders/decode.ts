@@ -81,7 +81,7 @@ function chooseForRow(bytes: Uint8Array, choice: DecoderChoice, extra: readonly 
 /** Decodes the whole value, formatted for reading. `text` is cut to `detailCharsMax`; `decodeFormatted` returns all of it. */
 export function decodePart(bytes: Uint8Array, choice: DecoderChoice, extra: readonly Decoder[] = []): DecodedPart {
   const sizeBytes = bytes.length
-  const alternatives = alternativesFor(bytes, extra)
+  const alternatives = listAlternatives(bytes, extra)
   if (sizeBytes === 0)
     return {
       decoder: 'empty',
@@ -151,9 +151,11 @@ export function partSpans(bytes: Uint8Array, choice: DecoderChoice, extra: reado
   if (bytes.length === 0) return 'it is empty'
   if (bytes.length > locatedBytesMax) return `fields are only located in values of up to ${locatedBytesMax / 1_048_576} MiB`
   const { decoder } = choose(bytes, true, choice, extra)
-  const sent = guardDecoder(decoder, () => decoder.spans?.(bytes))
-  if (sent !== undefined)
-    return { characters: locateJsonFields(guardDecoder(decoder, () => decoder.decode(bytes))), bytes: sent, skipped: 0 }
+  const byteSpans = guardDecoder(decoder, () => decoder.spans?.(bytes))
+  if (byteSpans !== undefined) {
+    const text = guardDecoder(decoder, () => decoder.decode(bytes))
+    return { characters: locateJsonFields(text), bytes: byteSpans, skipped: 0 }
+  }
   if (languageOf(decoder, bytes) !== 'json') return 'it has no fields'
   return `its fields cannot be located because it is ${decoder.name === 'avro' ? 'compressed' : 'in another encoding'}`
 }
@@ -171,7 +173,7 @@ function choose(
   const chosen = typeof choice === 'object' ? choice : (extra.find(decoder => decoder.name === choice) ?? byName.get(choice))
   if (chosen !== undefined) return { decoder: chosen, reason: 'chosen for this topic' }
   for (const decoder of [...extra, ...detectionOrder]) {
-    const reason = recognisedBy(decoder, bytes, isWhole)
+    const reason = tryRecognise(decoder, bytes, isWhole)
     if (reason !== undefined) return { decoder, reason }
   }
   return { decoder: hex, reason: 'binary data' }
@@ -182,15 +184,15 @@ function guardDecoder<T>(decoder: Decoder, work: () => T): T {
   try {
     return work()
   } catch (error) {
-    throw error instanceof DecodeError ? error : new DecodeError(failureOf(decoder, error))
+    throw error instanceof DecodeError ? error : new DecodeError(describeFailure(decoder, error))
   }
 }
 
-const failureOf = ({ name }: Decoder, error: unknown): string =>
+const describeFailure = ({ name }: Decoder, error: unknown): string =>
   `the ${name} decoder failed: ${error instanceof Error ? error.message : String(error)}`
 
 /** A decoder that throws here does not recognise the bytes, and the next one is tried. */
-function recognisedBy(decoder: Decoder, bytes: Uint8Array, isWhole: boolean): string | undefined {
+function tryRecognise(decoder: Decoder, bytes: Uint8Array, isWhole: boolean): string | undefined {
   try {
     return decoder.recognise(bytes, isWhole)
   } catch {
@@ -209,13 +211,13 @@ function previewText(decoder: Decoder, head: Uint8Array, isWhole: boolean): Prev
   try {
     return { text: decoder.preview(head, isWhole), shown: decoder, problem: undefined }
   } catch (error) {
-    const problem = error instanceof DecodeError ? 'does not match the chosen format' : failureOf(decoder, error)
+    const problem = error instanceof DecodeError ? 'does not match the chosen format' : describeFailure(decoder, error)
     return { text: hex.preview(head, isWhole), shown: hex, problem }
   }
 }
 
 /** The topic's own decoders come first. */
-function alternativesFor(bytes: Uint8Array, extra: readonly Decoder[]): DecoderName[] {
+function listAlternatives(bytes: Uint8Array, extra: readonly Decoder[]): DecoderName[] {
   const suited = detectionOrder.filter(({ name }) => (findDecoderInfo(name)?.sizeBytes ?? bytes.length) === bytes.length)
   return [...new Set([...extra, ...suited].map(({ name }) => name))]
 }

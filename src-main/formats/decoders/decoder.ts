@@ -49,7 +49,7 @@ export interface Decoder {
   spans?(bytes: Uint8Array): SpanTree | undefined
   /** Returns the format and start of the value, for rewriting it in place. Undefined if it is not of this schema. Throws DecodeError. */
   layout?(bytes: Uint8Array): Layout | undefined
-  /** Returns the layout of a value only if it follows from the envelope alone. Throws DecodeError. */
+  /** Returns how to read every value with this one's envelope. Undefined if the envelope alone doesn't decide that. Throws DecodeError. */
   share?(bytes: Uint8Array): SharedDecoding | undefined
   /** The registered schema that the decoder uses, if known. */
   readonly schema?: SubjectVersion | undefined
@@ -78,9 +78,9 @@ export type SharedLayout = Extract<Layout, { format: 'avro' | 'protobuf' }>
 /** How to read all values with the same envelope. */
 export interface SharedDecoding {
   readonly layout: SharedLayout
-  /** Only for the text of a value. */
+  /** Use it only for the text of a value, not for its envelope or validation. */
   readonly decoder: Decoder
-  /** Whether each value must be compared with another schema. */
+  /** True if the id may also mean another schema (`RegisteredSchema.rival`), so that each value must be tried with both. */
   readonly hasRival?: boolean
 }
 
@@ -116,7 +116,8 @@ export class SchemaMismatch extends DecodeError {
 export function prependStep(error: unknown, step: string | number, expected?: string): unknown {
   if (!(error instanceof DecodeError)) return error
   if (error.path === undefined) error.expected = expected
-  ;(error.path ??= []).unshift(step)
+  error.path ??= []
+  error.path.unshift(step)
   return error
 }
 

@@ -8,32 +8,30 @@ import type { DecoderChoice } from './decode.ts'
 import { hex } from './binary.ts'
 import { withConnectTypes } from './connect-avro.ts'
 import { DecodeError, type Decoder } from './decoder.ts'
-import { internalDecoder, hasInternalDecoder } from './internal-topics.ts'
+import { hasInternalDecoder } from './internal-topics.ts'
 import { hasShortcuts, loadSchemas } from './load-schemas.ts'
-import type { LogRecord } from '../log-record.ts'
+import { openBrace, openBracket } from '../json/json-bytes.ts'
+import type { LogRecord, RecordContext } from '../log-record.ts'
 import type { LocalSchemas } from './schemas/local-schemas.ts'
 import type { PartSpans } from './spans/field-spans.ts'
 import type { FindCustomDecoder } from './custom/custom-decoder.ts'
 import { customReader } from './custom/custom-reader.ts'
-import { glueDecoder, glueVersionOf } from './aws-glue.ts'
-import { framedSchemaId, headerFraming, readFraming, type Framing, withTextHeaders } from './schemas/framings.ts'
+import { glueVersionOf } from './aws-glue.ts'
+import { extraDecoders, framingIn, hasPlausibleId, isNamedInHeaders } from './schemas/find-decoders.ts'
+import { withTextHeaders } from './schemas/framings.ts'
 import { KnownEnvelopes } from './schemas/known-envelopes.ts'
 import { createShortcuts, noShortcuts, type PartShortcuts, withEnvelopes } from './shortcuts.ts'
 import { glueKey } from './schemas/schema-keys.ts'
-import type { FindMessage } from './protobuf/protobuf-typed.ts'
-import { framedDecoder, isSchema as isRegistered, type SchemaLookup, type Schemas } from './schemas/schemas.ts'
-import { readSpringFraming } from './schemas/spring-header.ts'
+import { isSchema, type Schemas } from './schemas/schemas.ts'
 import { RegistryHints } from './registry-hints.ts'
 import { createStreamsDecoding } from './streams/streams-decoding.ts'
 import { declaredAvro, declaresAvro } from './topic-format/declared-avro.ts'
 import { addPoisonCheck, type PoisonCheck } from './topic-format/poison-check.ts'
-import { createTopicFormat, type SampledFormat, type SampledRecord, type TopicFormat } from './topic-format/topic-format.ts'
+import { createTopicFormat, type SampledFormat, type TopicFormat } from './topic-format/topic-format.ts'
+import type { SampledRecord } from './topic-format/guess.ts'
 
 /** A part of a record. */
 export type Part = 'key' | 'value' | 'header'
-
-/** The parts of a record that decoding may need: in internal topics the key determines the value's type, and headers may name schemas. */
-export type RecordContext = Pick<LogRecord, 'key' | 'headers'>
 
 /** Decodes the records of one topic, with the decoders that the user chose. Otherwise, `prepare` learns their format from the records. */
 export interface Decoding extends PoisonCheck {
@@ -66,10 +64,10 @@ export interface Decoding extends PoisonCheck {
   listKeyForms(bytes: Uint8Array, context?: RecordContext): readonly [inner: string, row: string] | undefined
 }
 
-/** Decodes without judging the records. */
+/** A decoding without the poison check. */
 export type PartDecoding = Omit<Decoding, keyof PoisonCheck>
 
-/** Decodes what is left after the windows of Kafka Streams have been taken off. */
+/** Decodes keys and values from which the additions of Kafka Streams, such as windows, have been removed. */
 export type InnerDecoding = Omit<PartDecoding, 'listKeyForms'>
 
 /** The user's choice for the keys or values of a topic. */
@@ -102,12 +100,9 @@ export interface SchemaSources {
 const rowBytesMax = 262_144
 const rowOutputBytesMax = 1_048_576
 
+/** A decoding has three layers: the poison check, the formats of Kafka Streams, and a reader for each part of a record. */
 export const newDecoding = (choice: DecodingChoice): Decoding =>
-  addPoisonCheck(
-    { ...choice, framingIn, extraDecoders, hasPlausibleId },
-    choice.topicFormat?.(choice.topic) ?? createTopicFormat(),
-    createPartDecoding,
-  )
+  addPoisonCheck(choice, choice.topicFormat?.(choice.topic) ?? createTopicFormat(), createPartDecoding)
 
 const createPartDecoding = (choice: DecodingChoice, format: TopicFormat): PartDecoding =>
   createStreamsDecoding(choice, format, createInnerDecoding)
@@ -126,41 +121,31 @@ function createInnerDecoding(choice: DecodingChoice, format: TopicFormat): Inner
     return withEnvelopes(reader, envelopes[part], choice[part] === 'auto', () => registry[part].hint ?? sample?.hint)
   }
   const readers = { key: createReader('key'), value: createReader('value'), header: partReader(choice, 'header', undefined) }
-  const createPartShortcuts = (part: 'key' | 'value') =>
-    hasShortcuts(choice, part)
-      ? createShortcuts(
-          envelopes[part],
-          format[part],
-          () => choice[part] === 'auto' && choice.local?.ofTopic(choice.topic, part) === undefined,
-        )
-      : noShortcuts
+  const createPartShortcuts = (part: 'key' | 'value') => {
+    if (!hasShortcuts(choice, part)) return noShortcuts
+    const isDetected = () => choice[part] === 'auto' && choice.local?.ofTopic(choice.topic, part) === undefined
+    return createShortcuts(envelopes[part], format[part], isDetected)
+  }
+  const findHint = (part: 'key' | 'value') => registry[part].hint ?? (sampled.includes(part) ? format[part].hint : undefined)
   return {
     ...combineReaders(choice, readers),
     shortcuts: { key: createPartShortcuts('key'), value: createPartShortcuts('value') },
     async prepare(given) {
       const records = [...given]
-      const loaded = await loadSchemas(
-        { ...choice, framingIn, extraDecoders, hasPlausibleId },
-        readers,
-        envelopes,
-        records,
-        registry,
-      )
+      const loaded = await loadSchemas(choice, readers, envelopes, records, registry)
       for (const part of sampled) {
         const sample = selectSample(choice, part, records)
-        if (learnFormat(choice, part, format[part], sample, false))
-          learnFormat(choice, part, format[part], selectSample(choice, part, await format.readMore()), true)
-        await registry[part].learn(sample, (bytes, record) => findSchemaDecoder(choice, part, bytes, record) !== undefined)
+        const findSchema = (bytes: Uint8Array, record: SampledRecord) => findSchemaDecoder(choice, part, bytes, record)
+        const needsOldest = format[part].learn(sample, findSchema, false)
+        if (needsOldest) format[part].learn(selectSample(choice, part, await format.readMore()), findSchema, true)
+        await registry[part].learn(sample, (bytes, record) => findSchema(bytes, record) !== undefined)
       }
       for (const part of ['key', 'value'] as const)
         if (usesSubject(choice[part])) await registry[part].subject.load(listPayloads(readers[part], part, records))
       return loaded
     },
     guessesKeys: sampled.includes('key'),
-    hints: () =>
-      (['key', 'value'] as const).flatMap(
-        part => registry[part].hint ?? (sampled.includes(part) ? format[part].hint : undefined) ?? [],
-      ),
+    hints: () => (['key', 'value'] as const).flatMap(part => findHint(part) ?? []),
     numberSizes: part => (sampled.includes(part) ? format[part].numberSizes : 0),
   }
 }
@@ -190,22 +175,11 @@ function combineReaders(
   }
 }
 
-/** The decoders that take the place of a schema which the registry doesn't have. */
+/** The decoders that are used when the registry doesn't have a schema. */
 const fallbackNames: ReadonlySet<string> = new Set(['hex', 'int64', 'uuid'])
 
 const findSchemaDecoder = (choice: DecodingChoice, part: Part, bytes: Uint8Array, record: SampledRecord): Decoder | undefined =>
   extraDecoders(choice, part, bytes, record).find(({ name }) => !fallbackNames.has(name))
-
-/** Returns true if the topic's oldest records are needed. */
-function learnFormat(
-  choice: DecodingChoice,
-  part: 'key' | 'value',
-  format: SampledFormat,
-  records: readonly SampledRecord[],
-  areOldest: boolean,
-): boolean {
-  return format.learn(records, (bytes, record) => findSchemaDecoder(choice, part, bytes, record), areOldest)
-}
 
 function findSchemaProblem(
   choice: DecodingChoice,
@@ -215,8 +189,9 @@ function findSchemaProblem(
 ): string | undefined {
   const { topic, schemas, glue } = choice
   const bytes = record[part]
-  const framed = bytes === null || !usesRegistry(choice[part]) ? undefined : reader.framed(bytes, record)
-  if (bytes === null || framed === undefined) return undefined
+  if (bytes === null || !usesRegistry(choice[part])) return undefined
+  const framed = reader.framed(bytes, record)
+  if (framed === undefined) return undefined
   const framing = framingIn(choice, part, framed, record)
   const version = glue === undefined ? undefined : glueVersionOf(framed)
   // Numbers and other binary data may start like an id, above all in keys. So an unknown id counts only if nothing else explains the bytes.
@@ -224,23 +199,16 @@ function findSchemaProblem(
   if (framing === undefined && version === undefined)
     return schemas === undefined && looksFramed() ? 'no schema registry is configured' : undefined
   const found = version === undefined ? framing && schemas?.get(framing.schema) : glue?.get(glueKey(version, topic))
-  if (typeof found === 'object') return isRegistered(found) ? undefined : found.problem
+  if (typeof found === 'object') return isSchema(found) ? undefined : found.problem
   const isNamed = (framing?.isInHeaders === true || version !== undefined) && reader.isUnreadable(bytes, record)
   if (!isNamed && !looksFramed()) return undefined
   return found === 'missing' ? `the registry has no ${framing?.name ?? 'such schema'}` : 'too many earlier lookups have failed'
 }
 
-/** Registries count their ids from 1, or from 100,001. */
-const plausibleIdMax = 10_000_000
-
-export function hasPlausibleId(bytes: Uint8Array): boolean {
-  const id = framedSchemaId(bytes) ?? 0
-  return id > 0 && id < plausibleIdMax
-}
-
 /** A part with a chosen decoder, such as `int64`, doesn't depend on a registry. */
 const usesRegistry = (chosen: ChosenDecoder): boolean => /(?:^|>)(?:auto|avro|connect|protobuf|json|custom:[^>]+)$/.test(chosen)
 
+/** The methods of `Decoding` for one part of a record. */
 export interface PartReader {
   /** The bytes that may name a schema: those after the steps of a chain. Undefined if no schema is needed. */
   framed(bytes: Uint8Array, context: RecordContext): Uint8Array | undefined
@@ -265,6 +233,7 @@ type SingleDecoder = Exclude<ChosenDecoder, `${string}>${string}`>
 
 const isCustom = (chosen: string): chosen is `custom:${string}` => chosen.startsWith('custom:')
 
+/** The reader for the last step of a chain, or for a choice without a chain. */
 const lastReader = (
   choice: DecodingChoice,
   part: Part,
@@ -275,6 +244,7 @@ const lastReader = (
     ? customReader(choice, part, chosen, plainReader(choice, part, 'auto', registry))
     : plainReader(choice, part, chosen, registry)
 
+/** Reads with a single decoder, chosen or detected: neither a chain nor a custom decoder. */
 function plainReader(
   choice: DecodingChoice,
   part: Part,
@@ -282,8 +252,10 @@ function plainReader(
   registry: RegistryHints | undefined,
   format?: SampledFormat,
 ): PartReader {
-  const of = (): DecoderChoice => (isSchema(chosen) ? namedSchema(choice.local, chosen.slice('schema:'.length)) : chosen)
-  const extra = (bytes: Uint8Array, context: RecordContext | undefined) => {
+  const resolveChoice = (): DecoderChoice =>
+    isLocalSchema(chosen) ? namedSchema(choice.local, chosen.slice('schema:'.length)) : chosen
+  /** The decoders to try before the general ones: those of schemas, and those guessed from the topic's sample. */
+  const listExtra = (bytes: Uint8Array, context: RecordContext | undefined) => {
     if (chosen === 'subject' && registry !== undefined) return [registry.subject.findDecoder(bytes)]
     const ofSchemas = extraDecoders(choice, part, bytes, context)
     if (chosen === 'auto' || chosen === ofSchemas[0]?.name) registry?.observe(ofSchemas[0], bytes)
@@ -298,36 +270,37 @@ function plainReader(
   }
   const hasOwnSchema = () => part !== 'header' && choice.local?.ofTopic(choice.topic, part) !== undefined
   const isInternal = hasInternalDecoder(choice.topic)
-  const isText = (bytes: Uint8Array, context: RecordContext | undefined) =>
-    !isInternal &&
-    !(chosen === 'auto' && (hasOwnSchema() || isNamedInHeaders(choice, part, context))) &&
-    format?.appliesTo(bytes) !== true &&
-    isTextFormat(bytes, of())
+  const isText = (bytes: Uint8Array, context: RecordContext | undefined) => {
+    if (isInternal) return false
+    const hasSchema = chosen === 'auto' && (hasOwnSchema() || isNamedInHeaders(choice, part, context))
+    if (hasSchema || format?.appliesTo(bytes) === true) return false
+    return isTextFormat(bytes, resolveChoice())
+  }
   return {
     framed: bytes => bytes,
-    preview: (bytes, context) => withHint(decodePreview(bytes, of(), extra(bytes, context))),
+    preview: (bytes, context) => withHint(decodePreview(bytes, resolveChoice(), listExtra(bytes, context))),
     whole(bytes, context) {
-      const decoded = decodePart(bytes, of(), extra(bytes, context))
+      const decoded = decodePart(bytes, resolveChoice(), listExtra(bytes, context))
       if (chosen === 'subject' && decoded.schema !== undefined)
         return { ...decoded, envelope: { framing: 'bare', format: 'AVRO', ...decoded.schema } }
       if (decoded.envelope === undefined || part === 'header') return decoded
       return { ...decoded, envelope: withTextHeaders(decoded.envelope, part, context?.headers ?? noHeaders) }
     },
-    text: (bytes, context) => decodeFormatted(bytes, of(), extra(bytes, context)),
-    spans: (bytes, context) => partSpans(bytes, of(), extra(bytes, context)),
+    text: (bytes, context) => decodeFormatted(bytes, resolveChoice(), listExtra(bytes, context)),
+    spans: (bytes, context) => partSpans(bytes, resolveChoice(), listExtra(bytes, context)),
     compact: (bytes, context) =>
-      isText(bytes, context) ? utf8.decode(bytes) : decodeCompact(bytes, of(), extra(bytes, context)),
+      isText(bytes, context) ? utf8.decode(bytes) : decodeCompact(bytes, resolveChoice(), listExtra(bytes, context)),
     isBinary: (bytes, context) => !isText(bytes, context),
     isUnreadable(bytes, context) {
       if (isText(bytes, context)) return false
-      if (format?.appliesTo(bytes) === true && isLossyGuess(bytes, extra(bytes, context))) return true
-      const decoder = of()
-      return (decoder === 'auto' ? detectDecoder(bytes, extra(bytes, context)) : decoder) === 'hex'
+      if (format?.appliesTo(bytes) === true && isLossyGuess(bytes, listExtra(bytes, context))) return true
+      const decoder = resolveChoice()
+      return (decoder === 'auto' ? detectDecoder(bytes, listExtra(bytes, context)) : decoder) === 'hex'
     },
   }
 }
 
-/** An import would write UTF-8 text in place of these. UTF-16 is not a guess, because it has a byte order mark. */
+/** Guessed formats whose bytes would be lost if their text were exported and imported. UTF-16 is no guess: it has a byte order mark. */
 const lossyGuesses: ReadonlySet<unknown> = new Set(['int16', ...otherEncodings.filter(name => !name.startsWith('utf-16'))])
 
 const isLossyGuess = (bytes: Uint8Array, decoders: readonly Decoder[]): boolean =>
@@ -336,9 +309,9 @@ const isLossyGuess = (bytes: Uint8Array, decoders: readonly Decoder[]): boolean 
 /** Runs the steps of a chain and decodes the result. If a step fails, a row shows hex and names the step. */
 function chainedReader(inner: PartReader, steps: readonly string[]): PartReader {
   const words = formatSteps(steps)
-  const annotate = <T extends { readonly reason: string }>(of: T, sizeBytes: number): T => ({
-    ...of,
-    reason: `${words} → ${of.reason}`,
+  const annotate = <T extends { readonly reason: string }>(decoded: T, sizeBytes: number): T => ({
+    ...decoded,
+    reason: `${words} → ${decoded.reason}`,
     sizeBytes,
   })
   return {
@@ -394,7 +367,7 @@ function tryChain<T>(
   }
 }
 
-const isSchema = (chosen: string): chosen is `schema:${string}` => chosen.startsWith('schema:')
+const isLocalSchema = (chosen: string): chosen is `schema:${string}` => chosen.startsWith('schema:')
 
 /** Finds a schema in the schema folder. If there is none, the returned decoder throws an error that says so. */
 function namedSchema(local: LocalSchemas | undefined, name: string): Decoder {
@@ -406,66 +379,7 @@ function namedSchema(local: LocalSchemas | undefined, name: string): Decoder {
   return { name: 'hex', language: hex.language, recognise: () => undefined, decode: missing, preview: missing }
 }
 
-const none: readonly Decoder[] = []
 const noHeaders: RecordContext['headers'] = []
-
-/** The decoders of the schemas that may describe a part, the likeliest first. */
-export function extraDecoders(
-  choice: DecodingChoice,
-  part: Part,
-  bytes: Uint8Array,
-  context: RecordContext | undefined,
-): readonly Decoder[] {
-  const { topic, schemas, local } = choice
-  if (part === 'header') return none
-  if (hasInternalDecoder(topic)) {
-    const key = context?.key ?? null
-    const decoder = part === 'value' && key === null ? undefined : internalDecoder(topic, part === 'key' ? null : key)
-    return decoder === undefined ? none : [decoder]
-  }
-  const framing = framingIn(choice, part, bytes, context)
-  const found = framing === undefined ? undefined : schemas?.get(framing.schema)
-  const framed = framing === undefined ? undefined : framedDecoderOrReason(framing, found, bytes, local?.message)
-  const own = local?.ofFingerprint(bytes) ?? local?.ofTopic(topic, part)
-  const glue = glueDecoder(bytes, topic, choice.glue, own)
-  if (glue !== undefined) return [glue]
-  if (framed === undefined && own === undefined) return none
-  return (isRegistered(found) ? [framed, own] : [own, framed]).filter(decoder => decoder !== undefined)
-}
-
-/** Assumes that subjects are named after the topic, which is the default of producers. */
-function framingIn(
-  choice: DecodingChoice,
-  part: Part,
-  bytes: Uint8Array,
-  context: RecordContext | undefined,
-): Framing | undefined {
-  const { topic, schemas } = choice
-  if (schemas === undefined || part === 'header') return undefined
-  const headers = context?.headers ?? noHeaders
-  return readSpringFraming(part, headers) ?? readFraming(part, bytes, headers, topic, schemas.hasGlobalIds === true)
-}
-
-/** True when the headers name a schema. The bytes may then look like text without being text. */
-function isNamedInHeaders({ topic, schemas }: DecodingChoice, part: Part, context: RecordContext | undefined): boolean {
-  if (schemas === undefined || part === 'header' || context === undefined || context.headers.length === 0) return false
-  const { headers } = context
-  return (readSpringFraming(part, headers) ?? headerFraming(part, headers, topic, schemas.hasGlobalIds === true)) !== undefined
-}
-
-/** An invalid schema is shown as the reason why a value cannot be decoded, like a missing schema. */
-function framedDecoderOrReason(
-  framing: Framing,
-  found: SchemaLookup,
-  bytes: Uint8Array,
-  elsewhere: FindMessage | undefined,
-): Decoder {
-  try {
-    return framedDecoder(framing, found, bytes, elsewhere)
-  } catch (error) {
-    return framedDecoder(framing, { problem: (error as Error).message, isRegistered: true }, bytes)
-  }
-}
 
 /** Keeps a byte order mark, because it is part of the data. */
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
@@ -477,12 +391,12 @@ function isTextFormat(bytes: Uint8Array, choice: DecoderChoice): boolean {
   if (choice !== 'auto') return textDecoders.has(choice)
   // No text starts like a schema id or the header of AWS Glue, and trying all formats on such a value is slow.
   if (bytes[0] === 0 || bytes[0] === 3) return false
-  const isBracketed = bytes[0] === 0x7b || bytes[0] === 0x5b
+  const isBracketed = bytes[0] === openBrace || bytes[0] === openBracket
   const length = isBracketed ? Math.min(bytes.length, 16) : bytes.length
   for (let at = 0; at < length; at += 1) {
     const byte = bytes[at] as number
-    if (byte >= 0x7f || (byte < 0x20 && byte !== 0x09 && byte !== 0x0a && byte !== 0x0d))
-      return textDecoders.has(detectDecoder(bytes))
+    const isControl = byte < 0x20 && byte !== 0x09 && byte !== 0x0a && byte !== 0x0d
+    if (byte >= 0x7f || isControl) return textDecoders.has(detectDecoder(bytes))
   }
   return true
 }

@@ -37,13 +37,15 @@ function readAllStreams(read: ReadStream, bytes: Uint8Array, bytesMax: number): 
       leftBytes -= content.length
       at += end
     } catch (error) {
-      if (isLimitError(error)) leftBytes = -1
-      else throw at === 0 ? error : new DecodeError(`the data from byte ${at} on cannot be read: ${(error as Error).message}`)
+      if (isLimitError(error)) throw createLimitError(bytesMax)
+      throw at === 0 ? error : new DecodeError(`the data from byte ${at} on cannot be read: ${(error as Error).message}`)
     }
-    if (leftBytes < 0) throw new DecodeError(`expands to more than ${bytesMax} bytes`)
+    if (leftBytes < 0) throw createLimitError(bytesMax)
   } while (at < dataEnd)
   return parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts)
 }
+
+const createLimitError = (bytesMax: number): DecodeError => new DecodeError(`expands to more than ${bytesMax} bytes`)
 
 const isLimitError = (error: unknown): boolean =>
   error instanceof DecompressionLimitError || (error as { code?: string }).code === 'ERR_BUFFER_TOO_LARGE'
@@ -72,7 +74,10 @@ const readZstd: ReadStream = (bytes, bytesMax) => {
   return { content: nodeCompression.decompress('zstd', bytes.subarray(0, end), bytesMax), end }
 }
 
-/** A raw block must end with its bytes. Xerial's streams end at an incomplete length, which only empty streams can precede. */
+/**
+ * Raw Snappy takes up all the bytes. Xerial's format consists of headers, whose size is a multiple of the magic's, and of blocks with a
+ * 4-byte length. Any remainder was not read.
+ */
 const readSnappy: ReadStream = (bytes, bytesMax) => {
   const content = nodeCompression.decompress('snappy', bytes, bytesMax)
   if (!isXerial(bytes)) return { content, end: bytes.length }
@@ -80,6 +85,7 @@ const readSnappy: ReadStream = (bytes, bytesMax) => {
   return { content, end: bytes.length - ((bytes.length - blockBytes) % xerialMagic.length) }
 }
 
+/** RFC 1950: the method is 8 (deflate), and the first two bytes are a multiple of 31. */
 const hasZlibHeader = ([first = 0, second = 0]: Uint8Array): boolean => first % 16 === 8 && (first * 256 + second) % 31 === 0
 
 /** Each function returns all of the content or throws. */

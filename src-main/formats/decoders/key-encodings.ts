@@ -34,11 +34,20 @@ function encodeFloat(text: string): Buffer[] {
   return Object.is(widened, value) || shortestFloat32(widened) === value ? [float, double] : [double]
 }
 
+const prefixedHex = /^0x(?:[\da-f]{2})+$/i
+const spacedHex = /^[\da-f]{2}(?: [\da-f]{2})+$/i
+const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
+const hexDumpStart = '00000000  '
+
 /** A UUID, or hex as the app and the CLI show it. */
 function encodeHex(text: string): Buffer[] {
-  const isHex = /^(?:0x(?:[\da-f]{2})+|[\da-f]{2}(?: [\da-f]{2})+|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})$/i.test(text)
-  const digits = isHex ? text.replace(/^0x|[ -]/gi, '') : text.startsWith('00000000  ') ? extractHex(text) : ''
+  const digits = extractDigits(text)
   return /^(?:[\da-f]{2})+$/i.test(digits) ? [Buffer.from(digits, 'hex')] : []
+}
+
+function extractDigits(text: string): string {
+  if (prefixedHex.test(text) || spacedHex.test(text) || uuid.test(text)) return text.replace(/^0x|[ -]/gi, '')
+  return text.startsWith(hexDumpStart) ? extractHex(text) : ''
 }
 
 function encodeText(text: string): Buffer[] {

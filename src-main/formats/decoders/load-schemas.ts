@@ -2,58 +2,81 @@ import { glueVersionOf } from './aws-glue.ts'
 import type { DecodingChoice, PartReader } from './decoding.ts'
 import { hasInternalDecoder } from './internal-topics.ts'
 import type { RegistryHints } from './registry-hints.ts'
+import { extraDecoders, framingIn, hasPlausibleId } from './schemas/find-decoders.ts'
 import type { KnownEnvelope, KnownEnvelopes } from './schemas/known-envelopes.ts'
 import { glueKey, type SchemaKey } from './schemas/schema-keys.ts'
 import { isSchema, type Schemas } from './schemas/schemas.ts'
 import { tryToShare } from './shortcuts.ts'
-import type { CheckedChoice } from './topic-format/framed-part.ts'
-import type { SampledRecord } from './topic-format/topic-format.ts'
+import type { SampledRecord } from './topic-format/guess.ts'
 
+/** Whether the keys or values may be decoded by their known envelope, without detecting the format of each. */
 export const hasShortcuts = (choice: DecodingChoice, part: 'key' | 'value'): boolean =>
   choice.isPlain !== true && !hasInternalDecoder(choice.topic) && ['auto', 'avro', 'protobuf'].includes(choice[part])
 
 type ByPart<T> = Readonly<Record<'key' | 'value', T>>
 
-/** If a schema's records never share their layout, each call wastes no more than this many attempts on it. */
+/** Some envelopes can never be cached, such as compressed ones. After this many attempts, a call skips the schema's other records. */
 const failedAttemptsMax = 3
 
 /** Loads the schemas of records, and remembers their envelopes. Returns false if a schema could not be loaded. */
 export async function loadSchemas(
-  choice: CheckedChoice,
+  choice: DecodingChoice,
   readers: ByPart<PartReader>,
   envelopes: ByPart<KnownEnvelopes>,
   records: readonly SampledRecord[],
   hints: ByPart<RegistryHints>,
 ): Promise<boolean> {
-  const { topic, schemas, glue } = choice
-  if (schemas === undefined && glue === undefined)
-    return !records.some(({ value }) => value !== null && choice.hasPlausibleId(value))
-  const keys = { schemas: [] as SchemaKey[], glue: [] as SchemaKey[] }
-  const known = new Set<KnownEnvelope>()
-  const unknown: NewEnvelope[] = []
-  for (const record of records)
-    for (const part of ['key', 'value'] as const) {
-      const bytes = record[part]
-      const envelope = bytes === null ? undefined : envelopes[part].find(bytes, record.headers)
-      if (envelope !== undefined) known.add(envelope)
-      const framed = bytes === null || envelope !== undefined ? undefined : readers[part].framed(bytes, record)
-      if (framed === undefined) continue
-      const framing = choice.framingIn(choice, part, framed, record)
-      if (framing !== undefined) keys.schemas.push(framing.schema)
-      const version = glue === undefined ? undefined : glueVersionOf(framed)
-      if (version !== undefined) keys.glue.push(glueKey(version, topic))
-      const schema = version === undefined ? framing?.schema : keys.glue.at(-1)
-      if (schema === undefined || !hasShortcuts(choice, part)) continue
-      const registry = version === undefined ? 'schemas' : 'glue'
-      unknown.push({ part, record, bytes: framed, source: { registry, schema, isInHeaders: framing?.isInHeaders === true } })
-    }
-  // A store may have evicted a schema that the plain decoder still needs.
-  for (const { registry, schema } of known) keys[registry].push(schema)
+  const { schemas, glue } = choice
+  if (schemas === undefined && glue === undefined) return !records.some(({ value }) => value !== null && hasPlausibleId(value))
+  const { keys, newEnvelopes } = findNamedSchemas(choice, readers, envelopes, records)
   await Promise.all([schemas?.load(keys.schemas), glue?.load(keys.glue)])
-  addEnvelopes(choice, unknown, envelopes, hints)
+  addEnvelopes(choice, newEnvelopes, envelopes, hints)
   return areLoaded(schemas, keys.schemas) && areLoaded(glue, keys.glue)
 }
 
+interface NamedSchemas {
+  /** The schemas to load from each registry. Keys may repeat, and the most frequent are loaded first. */
+  readonly keys: Readonly<Record<KnownEnvelope['registry'], readonly SchemaKey[]>>
+  readonly newEnvelopes: readonly NewEnvelope[]
+}
+
+function findNamedSchemas(
+  choice: DecodingChoice,
+  readers: ByPart<PartReader>,
+  envelopes: ByPart<KnownEnvelopes>,
+  records: readonly SampledRecord[],
+): NamedSchemas {
+  const keys = { schemas: [] as SchemaKey[], glue: [] as SchemaKey[] }
+  const knownEnvelopes = new Set<KnownEnvelope>()
+  const newEnvelopes: NewEnvelope[] = []
+  for (const record of records)
+    for (const part of ['key', 'value'] as const) {
+      const bytes = record[part]
+      if (bytes === null) continue
+      const envelope = envelopes[part].find(bytes, record.headers)
+      if (envelope !== undefined) {
+        knownEnvelopes.add(envelope)
+        continue
+      }
+      const framed = readers[part].framed(bytes, record)
+      if (framed === undefined) continue
+      const framing = framingIn(choice, part, framed, record)
+      if (framing !== undefined) keys.schemas.push(framing.schema)
+      const glueVersion = choice.glue === undefined ? undefined : glueVersionOf(framed)
+      const glueSchema = glueVersion === undefined ? undefined : glueKey(glueVersion, choice.topic)
+      if (glueSchema !== undefined) keys.glue.push(glueSchema)
+      const schema = glueSchema ?? framing?.schema
+      if (schema === undefined || !hasShortcuts(choice, part)) continue
+      const registry = glueSchema === undefined ? 'schemas' : 'glue'
+      const isInHeaders = framing?.isInHeaders === true
+      newEnvelopes.push({ part, record, bytes: framed, source: { registry, schema, isInHeaders } })
+    }
+  // The schemas of known envelopes may have been evicted from the cache, and decoding without shortcuts still needs them.
+  for (const { registry, schema } of knownEnvelopes) keys[registry].push(schema)
+  return { keys, newEnvelopes }
+}
+
+/** A key or value that names a schema, in an envelope that is not known yet. */
 interface NewEnvelope {
   readonly part: 'key' | 'value'
   readonly record: SampledRecord
@@ -62,7 +85,7 @@ interface NewEnvelope {
 }
 
 function addEnvelopes(
-  choice: CheckedChoice,
+  choice: DecodingChoice,
   candidates: readonly NewEnvelope[],
   envelopes: ByPart<KnownEnvelopes>,
   hints: ByPart<RegistryHints>,
@@ -73,9 +96,11 @@ function addEnvelopes(
     const isKnown = () => envelopes[part].find(bytes, record.headers) !== undefined
     if (failed >= failedAttemptsMax || isKnown()) continue
     const isLoaded = isSchema(choice[source.registry]?.get(source.schema))
-    const shared = isLoaded ? tryToShare(choice.extraDecoders(choice, part, bytes, record)[0], bytes) : undefined
+    const shared = isLoaded ? tryToShare(extraDecoders(choice, part, bytes, record)[0], bytes) : undefined
     const isChosen = choice[part] === 'auto' || choice[part] === shared?.layout.format
-    if (shared !== undefined && isChosen && (shared.hasRival !== true || hints[part].hasAmbiguity))
+    // Until the user has been warned that the schema is a guess, each value must still be tried with the rival schema.
+    const needsRivalCheck = shared?.hasRival === true && !hints[part].hasAmbiguity
+    if (shared !== undefined && isChosen && !needsRivalCheck)
       envelopes[part].add(bytes, record.headers, { ...source, layout: shared.layout, decoder: shared.decoder })
     if (!isKnown()) failures.set(source.schema, failed + 1)
   }

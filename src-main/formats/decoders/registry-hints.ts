@@ -5,13 +5,12 @@ import { detectDecoder } from './decode.ts'
 import { DecodeError, type Decoder } from './decoder.ts'
 import type { Schemas } from './schemas/schemas.ts'
 import { declaresAvro } from './topic-format/declared-avro.ts'
-import { isSelfDescribing } from './topic-format/guess.ts'
-import type { SampledRecord } from './topic-format/topic-format.ts'
+import { isSelfDescribing, type SampledRecord } from './topic-format/guess.ts'
 
 /** Only the first records are checked for bare Avro, so that a scan does not pay for it. */
 const checkedRecordsMax = 200
 
-/** What the registry adds to the hints about a topic's keys or values. Unlike those, it may change, so each decoding has its own. */
+/** Hints about a topic's keys or values that depend on the registry. Its schemas may change, so decodings don't share these hints. */
 export class RegistryHints {
   readonly subject: TopicSubject
   readonly #part: 'key' | 'value'
@@ -27,7 +26,7 @@ export class RegistryHints {
     return this.#ambiguity ?? this.subject.hint
   }
 
-  /** Whether `observe` has nothing more to find. */
+  /** True once a value's schema has turned out to be a guess. Further values then need not be observed. */
   get hasAmbiguity(): boolean {
     return this.#ambiguity !== undefined
   }
@@ -40,12 +39,12 @@ export class RegistryHints {
     if (!this.subject.isSampling) return
     const checked = records.slice(0, checkedRecordsMax - this.#checkedRecords)
     this.#checkedRecords += checked.length
-    await this.subject.sample(
-      checked.flatMap(record => {
-        const bytes = record[this.#part]
-        return bytes !== null && bytes.length > 0 && this.#mayBeAvro(bytes, record) && !hasSchema(bytes, record) ? [bytes] : []
-      }),
-    )
+    const candidates = checked.flatMap(record => {
+      const bytes = record[this.#part]
+      if (bytes === null || bytes.length === 0) return []
+      return this.#mayBeAvro(bytes, record) && !hasSchema(bytes, record) ? [bytes] : []
+    })
+    await this.subject.sample(candidates)
   }
 
   /** Must see every value that is decoded with a schema, so that none is shown with the wrong one without a warning. */

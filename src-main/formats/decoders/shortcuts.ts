@@ -1,10 +1,11 @@
+// Fast paths for scans: most records have the same envelope as an earlier one, or are plain text, so their format need not be detected.
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import type { FormatHint } from '../../contract/views/records.ts'
 import { openBrace } from '../json/json-bytes.ts'
-import type { LogHeader } from '../log-record.ts'
+import type { LogHeader, RecordContext } from '../log-record.ts'
 import { decodeCompact, decodeFormatted, decodePreview } from './decode.ts'
 import { DecodeError, type Decoder, type SharedDecoding } from './decoder.ts'
-import type { PartReader, RecordContext } from './decoding.ts'
+import type { PartReader } from './decoding.ts'
 import type { KnownEnvelope, KnownEnvelopes } from './schemas/known-envelopes.ts'
 import { isUtf8Range } from './text.ts'
 import type { SampledFormat } from './topic-format/topic-format.ts'
@@ -52,6 +53,7 @@ export const unlessWrapped = (shortcuts: PartShortcuts, isWrapped: () => boolean
   isTextInBatch: (cursor, from, to) => !isWrapped() && shortcuts.isTextInBatch(cursor, from, to),
 })
 
+/** Returns how to read all values with this one's envelope. Undefined if there is no such way, or if the value is malformed. */
 export function tryToShare(decoder: Decoder | undefined, bytes: Uint8Array): SharedDecoding | undefined {
   try {
     return decoder?.share?.(bytes)
@@ -79,8 +81,10 @@ export function withEnvelopes(
   return {
     ...reader,
     isBinary: (bytes, context) => find(bytes, context) !== undefined || reader.isBinary(bytes, context),
-    isUnreadable: (bytes, context) =>
-      (bytes.length > sharedPreviewBytesMax || findDecoder(bytes, context) === undefined) && reader.isUnreadable(bytes, context),
+    isUnreadable(bytes, context) {
+      const hasKnownDecoder = bytes.length <= sharedPreviewBytesMax && findDecoder(bytes, context) !== undefined
+      return !hasKnownDecoder && reader.isUnreadable(bytes, context)
+    },
     compact(bytes, context) {
       const decoder = findDecoder(bytes, context)
       return decoder === undefined ? reader.compact(bytes, context) : decodeCompact(bytes, decoder)

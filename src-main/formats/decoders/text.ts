@@ -23,7 +23,10 @@ export function createPlainTextTest(bytes: Uint8Array): (from: number, to: numbe
 /** Sets the highest bit of each byte that is below 0x20, above 0x7e, or a backslash. It may set others too if there is such a byte. */
 function specialBits(four: number): number {
   const escapes = four ^ 0x5c5c_5c5c
-  return (four - 0x2020_2020) | 0 | four | ((four + 0x0101_0101) | 0) | (((escapes - 0x0101_0101) | 0) & ~escapes)
+  const controls = (four - 0x2020_2020) | 0
+  const aboveTilde = four | ((four + 0x0101_0101) | 0)
+  const backslashes = ((escapes - 0x0101_0101) | 0) & ~escapes
+  return controls | aboveTilde | backslashes
 }
 
 function isPlain(bytes: Uint8Array, from: number, to: number): boolean {
@@ -44,6 +47,7 @@ export function isUtf8Range(view: DataView, bytes: Uint8Array, from: number, to:
     while (at + 4 <= to && (view.getInt32(at, true) & highBits) === 0) at += 4
     if (at === to) break
     const byte = bytes[at] as number
+    // Characters of one or two bytes are checked here. The rest of the range goes to the native check.
     if (byte < 0x80) at += 1
     else if (byte >= 0xc2 && byte < 0xe0 && at + 1 < to && ((bytes[at + 1] as number) & 0xc0) === 0x80) at += 2
     else return isUtf8(bytes.subarray(at, to))
@@ -51,7 +55,7 @@ export function isUtf8Range(view: DataView, bytes: Uint8Array, from: number, to:
   return true
 }
 
-/** Of eight bytes. */
+/** Returns 0 if the next eight bytes are ASCII. */
 const readHighBits = (view: DataView, at: number): number => (view.getInt32(at, true) | view.getInt32(at + 4, true)) & highBits
 
 /** Tabs and line breaks are part of text. */
@@ -123,12 +127,12 @@ const cachedBytesMax = 65_536
 /** Decodes UTF-8; undefined for other bytes. An incomplete character at the end of a part is left out. */
 export function readText(bytes: Uint8Array, isWhole: boolean): string | undefined {
   if (last?.bytes === bytes && last.isWhole === isWhole) return last.text
-  const read = textOf(bytes, isWhole)
+  const read = decodeUtf8(bytes, isWhole)
   last = bytes.length > cachedBytesMax ? undefined : { bytes, isWhole, text: read }
   return read
 }
 
-function textOf(bytes: Uint8Array, isWhole: boolean): string | undefined {
+function decodeUtf8(bytes: Uint8Array, isWhole: boolean): string | undefined {
   for (let cut = 0; cut <= (isWhole ? 0 : 3); cut += 1) {
     // Checked first, because most binary values get here, and letting TextDecoder throw takes a hundred times as long.
     const part = bytes.subarray(0, bytes.length - cut)

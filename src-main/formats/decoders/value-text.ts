@@ -46,10 +46,12 @@ export class StringQuoter {
 
   quote(from: number, to: number): string {
     const bytes = this.#bytes
-    let at = bytes.length > slicedBytesMax ? -1 : from
-    while (at >= 0 && at < to && isVerbatim[bytes[at] as number] === 1) at += 1
+    if (bytes.length > slicedBytesMax) return JSON.stringify(bytes.toString('utf8', from, to))
+    let at = from
+    while (at < to && isVerbatim[bytes[at] as number] === 1) at += 1
     if (at !== to) return JSON.stringify(bytes.toString('utf8', from, to))
-    return `"${((this.#latin1 ??= bytes.toString('latin1'))).slice(from, to)}"`
+    this.#latin1 ??= bytes.toString('latin1')
+    return `"${this.#latin1.slice(from, to)}"`
   }
 }
 
@@ -61,7 +63,9 @@ const isVerbatim = Uint8Array.from({ length: 256 }, (_, byte) =>
 /** Half a second is `.500`. */
 export function formatFraction(nanos: number, digitsMin: 0 | 3 = 0): string {
   if (nanos === 0 && digitsMin === 0) return ''
-  const digits = nanos % 1_000_000 === 0 ? 3 : nanos % 1_000 === 0 ? 6 : 9
+  let digits = 9
+  if (nanos % 1_000_000 === 0) digits = 3
+  else if (nanos % 1_000 === 0) digits = 6
   return `.${String(nanos).padStart(9, '0').slice(0, digits)}`
 }
 
@@ -116,8 +120,10 @@ export function formatValueAsJson(value: unknown, depth = 0): string {
 const depthMax = 500
 
 /** NaN and infinities become text. */
-export const numberText = (value: number): string =>
-  Number.isFinite(value) ? (Object.is(value, -0) ? '-0.0' : String(value)) : `"${value}"`
+export function numberText(value: number): string {
+  if (!Number.isFinite(value)) return `"${value}"`
+  return Object.is(value, -0) ? '-0.0' : String(value)
+}
 
 /** Like `numberText`, but keeps an ordinary number as it is. */
 export const toNumberToken = (value: number): string | number =>
@@ -133,5 +139,9 @@ function objectText(value: object, depth: number): string {
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? 'null' : JSON.stringify(value.toISOString())
   if (Array.isArray(value)) return `[${value.map(element => formatValueAsJson(element, depth + 1)).join(',')}]`
   const entries = value instanceof Map ? [...value] : Object.entries(value)
-  return `{${entries.map(([key, field]) => `${memberNameJson(formatValueAsJson(key, depth + 1))}:${formatValueAsJson(field, depth + 1)}`).join(',')}}`
+  const members = entries.map(([key, field]) => {
+    const name = memberNameJson(formatValueAsJson(key, depth + 1))
+    return `${name}:${formatValueAsJson(field, depth + 1)}`
+  })
+  return `{${members.join(',')}}`
 }

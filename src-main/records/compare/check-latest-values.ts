@@ -1,7 +1,7 @@
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { ComparisonHint } from '../../contract/views/comparison.ts'
-import { hasPlausibleId } from '../../formats/decoders/decoding.ts'
+import { hasPlausibleId } from '../../formats/decoders/schemas/find-decoders.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { PayloadPart } from '../reading/missing-schemas.ts'
 import { countOffsets } from '../search/record-selection.ts'

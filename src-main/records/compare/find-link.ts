@@ -1,5 +1,6 @@
 import { formatField } from '../../shared/fields/record-field.ts'
-import { type Decoding, hasPlausibleId } from '../../formats/decoders/decoding.ts'
+import type { Decoding } from '../../formats/decoders/decoding.ts'
+import { hasPlausibleId } from '../../formats/decoders/schemas/find-decoders.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { keyAndValue, type PayloadPart } from '../reading/missing-schemas.ts'
 import { createFieldReader, decodeJson } from '../search/record-field.ts'

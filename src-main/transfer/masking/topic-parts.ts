@@ -1,13 +1,8 @@
 import { findEnvelopePart } from '../../contract/envelope.ts'
 import { detectDecoder } from '../../formats/decoders/decode.ts'
 import { DecodeError, type Decoder, type Layout } from '../../formats/decoders/decoder.ts'
-import {
-  extraDecoders,
-  newDecoding,
-  type Decoding,
-  type DecodingChoice,
-  type SchemaSources,
-} from '../../formats/decoders/decoding.ts'
+import { newDecoding, type Decoding, type DecodingChoice, type SchemaSources } from '../../formats/decoders/decoding.ts'
+import { extraDecoders } from '../../formats/decoders/schemas/find-decoders.ts'
 import { hasEnvelopeHeader, headerFraming, measurePrefix } from '../../formats/decoders/schemas/framings.ts'
 import { isSpringSchemaHeader } from '../../formats/decoders/schemas/spring-header.ts'
 import { isOuterJoinStore } from '../../formats/decoders/streams/guess-layout.ts'

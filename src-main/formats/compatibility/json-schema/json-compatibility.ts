@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Problem } from '../problem.ts'
 import type { JsonMembers, JsonNode, JsonSchema } from './json-schema.ts'
-import { ObjectComparison } from './object-compatibility.ts'
+import { type Compare, ObjectComparison } from './object-compatibility.ts'
 
 type Plain = Extract<Shape, { readonly kind: 'plain' }>
 
@@ -95,8 +95,6 @@ class Comparison {
     return type === 'array' ? itemProblems(now, before, path, compare) : []
   }
 }
-
-export type Compare = (reader: JsonNode, writer: JsonNode, path: string) => readonly Problem[]
 
 const typeText = (type: string, before: string | undefined): string =>
   before === undefined ? `only ${type} is allowed now` : `${type} is required, but was ${before}`

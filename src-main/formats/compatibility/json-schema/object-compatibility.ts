@@ -1,8 +1,9 @@
 import { RE2JS } from 're2js'
 import { isObject } from '../../../shared/json/is-object.ts'
 import type { Problem } from '../problem.ts'
-import type { Compare } from './json-compatibility.ts'
 import { type JsonMembers, type JsonNode } from './json-schema.ts'
+
+export type Compare = (reader: JsonNode, writer: JsonNode, path: string) => readonly Problem[]
 
 /** Compares two object schemas property by property. */
 export class ObjectComparison {

@@ -10,33 +10,38 @@ import { type ProtoSchema, readProtoSchema } from './proto-schema.ts'
  */
 export function compileProto(text: string, references: readonly { readonly name: string; readonly schema: string }[]): string {
   const type = new ProtoTypes([]).message('google.protobuf.FileDescriptorProto') as MessageType
-  const json = JSON.stringify(fileOf(readProtoSchema(text, references)))
+  const json = JSON.stringify(describeFile(readProtoSchema(text, references)))
   return Buffer.from(writeProtobuf(type, json)).toString('base64')
 }
 
-function fileOf(schema: ProtoSchema): object {
+function describeFile(schema: ProtoSchema): object {
   const { file } = schema.own
   return {
     name: 'default',
     ...(file.fullName === '' ? {} : { package: file.fullName }),
     dependency: file.imports,
-    message_type: messagesIn(schema, file, []),
-    enum_type: enumsIn(file, file.fullName),
-    extension: file.extensions.map(({ of, field }) => ({ ...fieldDescriptor(file, field, field), extendee: of })),
+    message_type: describeMessages(schema, file, []),
+    enum_type: describeEnums(file, file.fullName),
+    extension: file.extensions.map(({ of, field }) => ({ ...describeField(file, field, field), extendee: of })),
     ...(file.syntax === 'proto2' ? {} : { syntax: file.syntax }),
     ...(file.edition === undefined ? {} : { edition: `EDITION_${file.edition}` }),
   }
 }
 
 /** A map's entry message takes the map's position, because message indexes count entry messages too. */
-function messagesIn(schema: ProtoSchema, { messages }: ProtoFile | ProtoMessage, entries: readonly object[]): readonly object[] {
+function describeMessages(
+  schema: ProtoSchema,
+  { messages }: ProtoFile | ProtoMessage,
+  entries: readonly object[],
+): readonly object[] {
   const list: object[] = []
-  for (const message of messages) list[message.compiledIndex] = messageOf(schema, message)
-  const left = [...entries]
-  return Array.from({ length: messages.length + entries.length }, (_, index) => list[index] ?? left.shift() ?? {})
+  for (const message of messages) list[message.compiledIndex] = describeMessage(schema, message)
+  const unusedEntries = [...entries]
+  // The entries fill the gaps between the declared messages.
+  return Array.from({ length: messages.length + entries.length }, (_, index) => list[index] ?? unusedEntries.shift() ?? {})
 }
 
-function messageOf(schema: ProtoSchema, message: ProtoMessage): object {
+function describeMessage(schema: ProtoSchema, message: ProtoMessage): object {
   const { file } = schema.own
   const { fields } = schema.types.messageOf(schema.own, message)
   const isExplicit = ({ label }: ProtoField) => file.syntax === 'proto3' && label === 'optional'
@@ -46,19 +51,19 @@ function messageOf(schema: ProtoSchema, message: ProtoMessage): object {
   const written = message.fields.map((field, index) => {
     const oneof = field.oneof ?? (isExplicit(field) ? `_${field.name}` : undefined)
     return {
-      ...fieldDescriptor(file, field, fields[index] as FieldType, message),
+      ...describeField(file, field, fields[index] as FieldType, message),
       ...(oneof === undefined ? {} : { oneof_index: oneofs.indexOf(oneof) }),
       ...(isExplicit(field) ? { proto3_optional: true } : {}),
     }
   })
   const maps = message.fields.flatMap((field, index) =>
-    field.keyType === undefined ? [] : [entryOf(field, fields[index] as FieldType)],
+    field.keyType === undefined ? [] : [describeMapEntry(field, fields[index] as FieldType)],
   )
   return {
     name: lastName(message.fullName),
     field: written,
-    nested_type: messagesIn(schema, message, maps),
-    enum_type: enumsIn(file, message.fullName),
+    nested_type: describeMessages(schema, message, maps),
+    enum_type: describeEnums(file, message.fullName),
     oneof_decl: oneofs.map(name => ({ name })),
     ...describeVisibility(message.visibility),
   }
@@ -68,27 +73,27 @@ const describeVisibility = (visibility: Visibility | undefined): object =>
   visibility === undefined ? {} : { visibility: `VISIBILITY_${visibility.toUpperCase()}` }
 
 /** `of` supplies the field's type. For an extension field, only the type's name is known. */
-function fieldDescriptor(file: ProtoFile, field: ProtoField, of: FieldType | ProtoField, message?: ProtoMessage): object {
+function describeField(file: ProtoFile, field: ProtoField, of: FieldType | ProtoField, message?: ProtoMessage): object {
   const packed = field.options.get('packed')
   const isMap = field.keyType !== undefined
-  const label = isMap || field.label === 'repeated' ? 'REPEATED' : field.label === 'required' ? 'REQUIRED' : 'OPTIONAL'
+  const label = isMap ? 'repeated' : (field.label ?? 'optional')
   return {
     name: field.name,
     number: field.number,
-    label: `LABEL_${label}`,
+    label: `LABEL_${label.toUpperCase()}`,
     ...(isMap
       ? { type: 'TYPE_MESSAGE', type_name: `.${message?.fullName ?? file.fullName}.${entryName(field.name)}` }
-      : typeOf(of.type, field.isGroup)),
+      : describeType(of.type, field.isGroup)),
     ...(packed === undefined ? {} : { options: { packed: packed === 'true' } }),
   }
 }
 
-function entryOf(field: ProtoField, { type }: FieldType): object {
+function describeMapEntry(field: ProtoField, { type }: FieldType): object {
   const part = (name: string, number: number, of: FieldType['type']) => ({
     name,
     number,
     label: 'LABEL_OPTIONAL',
-    ...typeOf(of, false),
+    ...describeType(of, false),
   })
   return {
     name: entryName(field.name),
@@ -103,14 +108,14 @@ const entryName = (field: string): string =>
 
 const scalarNames = /^(double|float|int32|int64|uint32|uint64|sint32|sint64|fixed32|fixed64|sfixed32|sfixed64|bool|string|bytes)$/
 
-function typeOf(type: FieldType['type'] | string, isGroup: boolean): object {
+function describeType(type: FieldType['type'] | string, isGroup: boolean): object {
   if (typeof type === 'string') return scalarNames.test(type) ? { type: `TYPE_${type.toUpperCase()}` } : { type_name: type }
   if (type.kind === 'missing') return { type_name: type.name }
-  const kind = type.kind === 'enum' ? 'TYPE_ENUM' : isGroup ? 'TYPE_GROUP' : 'TYPE_MESSAGE'
-  return { type: kind, type_name: `.${type.fullName}` }
+  const messageType = isGroup ? 'TYPE_GROUP' : 'TYPE_MESSAGE'
+  return { type: type.kind === 'enum' ? 'TYPE_ENUM' : messageType, type_name: `.${type.fullName}` }
 }
 
-const enumsIn = (file: ProtoFile, scope: string): readonly object[] =>
+const describeEnums = (file: ProtoFile, scope: string): readonly object[] =>
   file.enums
     .filter(({ fullName }) => fullName.slice(0, Math.max(0, fullName.lastIndexOf('.'))) === scope)
     .map(({ fullName, values, visibility }) => ({

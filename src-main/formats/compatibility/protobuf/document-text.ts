@@ -50,10 +50,10 @@ const formatHead = (keyword: string, { name, visibility }: DocumentMessage | Doc
   `${visibility === undefined ? '' : `${visibility} `}${keyword} ${name}`
 
 function messageText(message: DocumentMessage): string {
-  return block(formatHead('message', message), bodyOf(message))
+  return block(formatHead('message', message), listBodySections(message))
 }
 
-function bodyOf(message: DocumentMessage): readonly (readonly string[])[] {
+function listBodySections(message: DocumentMessage): readonly (readonly string[])[] {
   return [
     message.reserved.map(reservedLine),
     message.options.map(optionLine),
@@ -77,10 +77,11 @@ const extendText = ({ of, fields }: DocumentExtend): string => block(`extend ${o
 
 function fieldText(field: DocumentField): string {
   const start = `${declaredType(field)} ${field.name} = ${field.number}`
-  if (field.body !== undefined) return block(start, bodyOf(field.body))
-  const isLast = ({ name }: ProtoOption) => name === 'default' || name === 'json_name'
-  const last = ['default', 'json_name'].flatMap(name => field.options.filter(option => option.name === name))
-  return `${start}${optionList([...field.options.filter(option => !isLast(option)), ...last])};`
+  if (field.body !== undefined) return block(start, listBodySections(field.body))
+  const trailingNames = ['default', 'json_name']
+  const leading = field.options.filter(({ name }) => !trailingNames.includes(name))
+  const trailing = trailingNames.flatMap(name => field.options.filter(option => option.name === name))
+  return `${start}${optionList([...leading, ...trailing])};`
 }
 
 const enumText = (of: DocumentEnum): string =>
@@ -117,7 +118,7 @@ const optionList = (options: readonly ProtoOption[]): string =>
   options.length === 0 ? '' : ` ${listText(options.map(optionText))}`
 
 /** A list with a single item stays on one line. */
-const listText = (items: readonly string[]): string => (items.length === 1 ? `[${items[0]}]` : linesOf(items, '[', ']'))
+const listText = (items: readonly string[]): string => (items.length === 1 ? `[${items[0]}]` : formatOnePerLine(items, '[', ']'))
 
 function valueText(value: OptionValue): string {
   switch (value.kind) {
@@ -126,17 +127,17 @@ function valueText(value: OptionValue): string {
     case 'plain':
       return value.text
     case 'members':
-      return linesOf(
+      return formatOnePerLine(
         [...value.members].map(([name, member]) => `${name}: ${valueText(member)}`),
         '{',
         '}',
       )
     case 'list':
-      return linesOf(value.items.map(valueText), '[', ']')
+      return formatOnePerLine(value.items.map(valueText), '[', ']')
   }
 }
 
-const linesOf = (items: readonly string[], open: string, close: string): string =>
+const formatOnePerLine = (items: readonly string[], open: string, close: string): string =>
   `${open}\n${items.map((item, index) => indented(index < items.length - 1 ? `${item},` : item)).join('')}${close}`
 
 const escapes: Readonly<Record<string, string>> = {

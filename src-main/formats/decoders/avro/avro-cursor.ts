@@ -9,7 +9,8 @@ const charsPerByteMax = 1_000
 const charsMin = 1_048_576
 const charsMax = 268_435_456
 
-const smallFactor = 2 ** 28
+/** A long is read in two halves of 28 bits, because JavaScript's bit operators have only 32. */
+const highHalfFactor = 2 ** 28
 
 /** Limits the text that comes from the schema instead of the bytes: names, and elements that take no bytes. */
 export class TextBudget {
@@ -89,7 +90,7 @@ export class AvroCursor {
     let high = 0
     let byte = 0
     for (let shift = 0; shift < 28; shift += 7) {
-      byte = bytes[at++] ?? this.#end()
+      byte = bytes[at++] ?? this.#throwTruncated()
       low |= (byte & 0x7f) << shift
       if (byte < 0x80) {
         this.at = at
@@ -97,21 +98,21 @@ export class AvroCursor {
       }
     }
     for (let shift = 0; shift < 28; shift += 7) {
-      byte = bytes[at++] ?? this.#end()
+      byte = bytes[at++] ?? this.#throwTruncated()
       high |= (byte & 0x7f) << shift
       if (byte < 0x80) break
     }
     if (byte >= 0x80 || high >= 2 ** 25) return this.#wideLong(from)
     this.at = at
     const isNegative = (low & 1) === 1
-    const half = (high * smallFactor + low - (isNegative ? 1 : 0)) / 2
+    const half = (high * highHalfFactor + low - (isNegative ? 1 : 0)) / 2
     return isNegative ? -half - 1 : half
   }
 
   #wideLong(from: number): bigint {
     let value = 0n
     for (let index = 0; index < 10; index += 1) {
-      const byte = this.bytes[from + index] ?? this.#end()
+      const byte = this.bytes[from + index] ?? this.#throwTruncated()
       value |= BigInt(byte & 0x7f) << BigInt(index * 7)
       if (byte >= 0x80) continue
       this.at = from + index + 1
@@ -121,7 +122,7 @@ export class AvroCursor {
     throw new DecodeError('a number is longer than ten bytes')
   }
 
-  #end(): never {
+  #throwTruncated(): never {
     throw new DecodeError('the value ends too early')
   }
 
@@ -138,7 +139,8 @@ export class AvroCursor {
   /** Reads a string as JSON. */
   quoted(): string {
     const from = this.sized()
-    return (this.#quoter ??= new StringQuoter(this.bytes)).quote(from, this.at)
+    this.#quoter ??= new StringQuoter(this.bytes)
+    return this.#quoter.quote(from, this.at)
   }
 
   /** Reads the index of a union branch or enum symbol, which must be below `count`. */

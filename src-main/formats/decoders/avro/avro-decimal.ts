@@ -34,12 +34,20 @@ export interface DecimalDigits {
   readonly scale: number
 }
 
+const decimalPattern = /^(?<sign>[+-]?)(?<whole>\d+)(?:\.(?<fractionDigits>\d+))?(?:[eE](?<exponent>[+-]?\d{1,5}))?$/
+
+function toNumberText(json: ExactJson): string | undefined {
+  if (json instanceof LongNumber) return json.text
+  return typeof json === 'number' || typeof json === 'string' ? String(json) : undefined
+}
+
 /** Parses a number or numeric string; undefined for anything else. `12e2` has the scale -2. */
 export function parseDecimal(json: ExactJson): DecimalDigits | undefined {
-  const text = json instanceof LongNumber ? json.text : typeof json === 'number' || typeof json === 'string' ? String(json) : ''
-  const match = /^([+-]?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d{1,5}))?$/.exec(text.length > digitsMax ? '' : text)
-  if (match === null) return undefined
-  const [, sign = '', whole = '', fractionDigits = '', exponent = '0'] = match
+  const text = toNumberText(json)
+  if (text === undefined || text.length > digitsMax) return undefined
+  const groups = decimalPattern.exec(text)?.groups
+  if (groups === undefined) return undefined
+  const { sign, whole, fractionDigits = '', exponent = '0' } = groups
   const digits = BigInt(`${whole}${fractionDigits}`) * (sign === '-' ? -1n : 1n)
   const scale = fractionDigits.length - Number(exponent)
   return -scale > digitsMax ? undefined : { digits, scale }

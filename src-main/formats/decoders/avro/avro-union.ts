@@ -16,16 +16,17 @@ export interface BranchNaming {
  */
 export function createBranchNaming({ branches }: AvroUnion): BranchNaming {
   const names = new Set(branches.map(branchName))
-  const groups = branches.map(groupOf)
-  const isAlways = new Set(groups).size < groups.length
-  const countBranches = (form: Form) => branches.filter(type => formsOf(type).includes(form)).length
+  const groups = branches.map(findLookalikeGroup)
+  const hasLookalikes = new Set(groups).size < groups.length
+  const countBranches = (form: Form) => branches.filter(type => listJsonForms(type).includes(form)).length
   const isShared = { text: countBranches('text') > 1, number: countBranches('number') > 1, boolean: countBranches('boolean') > 1 }
   const predict: BranchNaming['predict'] = index => {
     const branch = branches[index] as AvroType
     if (branch.kind === 'null') return 'never'
-    if (isAlways) return 'always'
+    if (hasLookalikes) return 'always'
+    // A record whose only field is named like a branch could be mistaken for that branch.
     if (branch.kind === 'record') return branch.fields.length === 1 && names.has(branch.fields[0]!.name) ? 'always' : 'never'
-    const varies = branch.kind === 'map' || branch.kind === 'union' || formsOf(branch).some(form => isShared[form])
+    const varies = branch.kind === 'map' || branch.kind === 'union' || listJsonForms(branch).some(form => isShared[form])
     return varies ? 'sometimes' : 'never'
   }
   const isNever = branches.map((_, index) => predict(index) === 'never')
@@ -33,13 +34,13 @@ export function createBranchNaming({ branches }: AvroUnion): BranchNaming {
     predict,
     isNamed(index, text, onlyKey) {
       if (branches[index]?.kind === 'null') return false
-      if (isAlways) return true
+      if (hasLookalikes) return true
       // Reading a character would copy the pieces of the text into one string.
       if (isNever[index] === true) return false
       const first = text[0] as string
       if (first === '{') return onlyKey !== undefined && names.has(onlyKey)
       if (first === '[') return false
-      if (!isShared[first === '"' ? 'text' : first === 't' || first === 'f' ? 'boolean' : 'number']) return false
+      if (!isShared[detectForm(first)]) return false
       return findScalarBranch(branches, parseExactJson(text)) !== index
     },
   }
@@ -61,7 +62,8 @@ function isReadable(type: AvroType, json: ExactJson): boolean {
   }
 }
 
-function groupOf({ kind }: AvroType): string {
+/** Types of the same group look the same in JSON. */
+function findLookalikeGroup({ kind }: AvroType): string {
   switch (kind) {
     case 'int':
     case 'float':
@@ -80,8 +82,14 @@ function groupOf({ kind }: AvroType): string {
 
 type Form = 'text' | 'number' | 'boolean'
 
+/** Tells the type of a JSON scalar from its first character. */
+function detectForm(first: string): Form {
+  if (first === '"') return 'text'
+  return first === 't' || first === 'f' ? 'boolean' : 'number'
+}
+
 /** The JSON types that a value of the type may have. */
-function formsOf(type: AvroType): readonly Form[] {
+function listJsonForms(type: AvroType): readonly Form[] {
   switch (type.kind) {
     case 'boolean':
       return ['boolean']

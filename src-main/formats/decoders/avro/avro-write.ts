@@ -54,25 +54,20 @@ function write(type: AvroType, json: ExactJson, writer: Writer): void {
       if (!(json instanceof Map)) throw typeMismatch(json, type, writer)
       return writeItems(json.entries(), json.size, type.values, writer)
     default:
-      return writeScalar(type, scalarOf(type, json, writer), writer.out)
+      return writeScalar(type, parseScalar(type, json, writer), writer.out)
   }
 }
 
 /** Aborts the encoding, instead of trying another branch. */
 class LimitExceeded extends Error {}
 
-function scalarOf(type: AvroType, json: ExactJson, writer: Writer): AvroScalar {
+function parseScalar(type: AvroType, json: ExactJson, writer: Writer): AvroScalar {
   const plain = parsePlainScalar(type, json)
-  if (
-    typeof plain === 'string' &&
-    type.kind === 'string' &&
-    type.attributes['logicalType'] === 'uuid' &&
-    !uuidPattern.test(plain)
-  )
-    writer.invalidUuid ??= problem(
-      `${abbreviateJson(json)} is not a UUID such as 3f2504e0-4f89-41d3-9a0c-0305e82c3301`,
-      writer,
-    ).message
+  const isUuidType = type.kind === 'string' && type.attributes['logicalType'] === 'uuid'
+  if (isUuidType && typeof plain === 'string' && !uuidPattern.test(plain)) {
+    const text = `${abbreviateJson(json)} is not a UUID such as 3f2504e0-4f89-41d3-9a0c-0305e82c3301`
+    writer.invalidUuid ??= problem(text, writer).message
+  }
   if (plain !== undefined) return plain
   try {
     const readable = parseLogicalScalar(type, json)
@@ -144,20 +139,25 @@ function writeItems(items: Iterable<readonly [string | number, ExactJson]>, coun
 }
 
 function writeUnion({ branches }: AvroUnion, json: ExactJson, writer: Writer): void {
-  if (typeof json !== 'object' || json === null || !(Array.isArray(json) || json instanceof Map)) {
+  if (!Array.isArray(json) && !(json instanceof Map)) {
     const index = findScalarBranch(branches, json) ?? onlyBranch(branches)
     if (index === undefined) throw noBranch(branches, json, writer)
     return writeBranch(branches, index, json, writer)
   }
-  // A value may have the name of its branch, as in Avro's own JSON: `{"long": 5}`.
-  const [key, inner] = json instanceof Map && json.size === 1 ? ([...json][0] as [string, ExactJson]) : []
-  const named = branches.findIndex(branch => key !== undefined && branchName(branch) === key)
-  if (inner !== undefined && named >= 0 && tryWriteBranch(branches, named, inner, writer)) return
+  if (tryWriteNamedBranch(branches, json, writer)) return
   const kinds = Array.isArray(json) ? ['array'] : ['record', 'map']
   const candidates = branches.flatMap((branch, index) => (kinds.includes(branch.kind) ? [index] : []))
   // If only one branch is possible, its own error message is the most specific.
   if (candidates.length === 1) return writeBranch(branches, candidates[0] as number, json, writer)
   if (!candidates.some(index => tryWriteBranch(branches, index, json, writer))) throw noBranch(branches, json, writer)
+}
+
+/** A value may have the name of its branch, as in Avro's own JSON: `{"long": 5}`. Returns false if it has none, or does not fit. */
+function tryWriteNamedBranch(branches: readonly AvroType[], json: ExactJson, writer: Writer): boolean {
+  if (!(json instanceof Map) || json.size !== 1) return false
+  const [name, value] = [...json][0] as [string, ExactJson]
+  const index = branches.findIndex(branch => branchName(branch) === name)
+  return index >= 0 && tryWriteBranch(branches, index, value, writer)
 }
 
 /** Returns the index of the only non-null branch, if there is exactly one. */

@@ -1,4 +1,4 @@
-// Bare Avro names no schema. Its topic often has a subject all the same, because another tool has registered the schema.
+// Bare Avro names no schema. Its topic often has a subject anyway, because another tool has registered the schema.
 import { oncePer } from '../../../base/once.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
 import { DecodeError, type Decoder } from '../decoder.ts'
@@ -44,8 +44,8 @@ export class TopicSubject {
     await this.load(taken)
     this.#readable += taken.filter(bytes => canRead(this.findDecoder(bytes), bytes)).length
     const text = `The ${this.#part}s have no schema id, but match the Avro subject ${this.#name}.`
-    this.#hint =
-      this.#readable * 2 >= this.#sampled ? { part: this.#part, text, current: 'hex', choices: ['subject'] } : undefined
+    const readsMost = this.#readable * 2 >= this.#sampled
+    this.#hint = readsMost ? { part: this.#part, text, current: 'hex', choices: ['subject'] } : undefined
   }
 
   /** Loads the latest version, and earlier ones only if a value needs them. */
@@ -60,20 +60,17 @@ export class TopicSubject {
 
   /** The newest version that reads all bytes of the value. Without one, the decoder fails with the reason. */
   findDecoder(bytes: Uint8Array): Decoder {
-    if (this.#schemas === undefined) return createFailing('no schema registry is configured')
+    if (this.#schemas === undefined) return createFailingDecoder('no schema registry is configured')
     const latest = this.#schemas.get(versionKey(this.#name, 'latest'))
-    if (latest === 'missing') return createFailing(`the registry has no subject ${this.#name}`)
-    if (!isSchema(latest)) return createFailing(`${this.#name} could not be fetched: ${latest?.problem ?? 'try again later'}`)
-    if (latest.type !== 'AVRO') return createFailing(`${this.#name} is not an Avro subject`)
+    if (latest === 'missing') return createFailingDecoder(`the registry has no subject ${this.#name}`)
+    if (!isSchema(latest))
+      return createFailingDecoder(`${this.#name} could not be fetched: ${latest?.problem ?? 'try again later'}`)
+    if (latest.type !== 'AVRO') return createFailingDecoder(`${this.#name} is not an Avro subject`)
     const newest = toDecoder(latest)
     if (latest.registeredAs?.version === 1 || canRead(newest, bytes)) return newest
     const earlier = this.#listEarlierKeys(latest).map(key => this.#schemas?.get(key))
-    return (
-      earlier
-        .filter(isSchema)
-        .map(toDecoder)
-        .find(decoder => canRead(decoder, bytes)) ?? newest
-    )
+    const earlierDecoders = earlier.filter(isSchema).map(toDecoder)
+    return earlierDecoders.find(decoder => canRead(decoder, bytes)) ?? newest
   }
 
   #listEarlierKeys({ registeredAs }: RegisteredSchema): readonly string[] {
@@ -96,11 +93,11 @@ function createDecoder(registered: RegisteredSchema): Decoder {
     const schema = registered.registeredAs
     return { ...decoder, schema, envelope: () => ({ framing: 'bare', format: 'AVRO', ...schema }) }
   } catch (error) {
-    return createFailing(`the schema is invalid: ${(error as Error).message}`)
+    return createFailingDecoder(`the schema is invalid: ${(error as Error).message}`)
   }
 }
 
-const createFailing = (problem: string): Decoder =>
+const createFailingDecoder = (problem: string): Decoder =>
   structuredDecoder({
     name: 'subject',
     recognise: () => undefined,

@@ -46,6 +46,7 @@ export interface CustomOptions {
 }
 
 const loadTimeoutMs = 10_000
+/** Larger values get this much more time. */
 const msPerMebibyte = 500
 const statIntervalMs = 250
 const stoppedValuesMax = 1_000
@@ -56,7 +57,7 @@ export function customDecoder(path: string, options: CustomOptions = {}): Custom
   let checkedAtMs = 0
   const newest = (): CustomDecoder => {
     if (current !== undefined && nowMs() - checkedAtMs < statIntervalMs) return current.decoder
-    const stamp = stampOf(path)
+    const stamp = readFileStamp(path)
     if (current?.stamp !== stamp) {
       current?.decoder.close()
       const settings = { onWait: () => undefined, callWithinMs: 2_000, ...options, nowMs }
@@ -76,7 +77,7 @@ export function customDecoder(path: string, options: CustomOptions = {}): Custom
 }
 
 /** Returns a string that changes whenever the file is saved. */
-function stampOf(path: string): string {
+function readFileStamp(path: string): string {
   try {
     const stats = statSync(path)
     if (stats.isFile()) return `${stats.ino} ${stats.size} ${stats.mtimeMs}`
@@ -94,8 +95,8 @@ function openDecoderVersion(path: string, options: Required<CustomOptions>): Cus
   const breaker = createCircuitBreaker(fileName, options)
   const stoppedValues = new Map<string, string>()
   const call = (request: ThreadRequest, input: Uint8Array): CustomResult => {
-    const valueName = () => createHash('sha256').update(request.kind).update(input).digest('base64')
-    const known = stoppedValues.size === 0 ? undefined : stoppedValues.get(valueName())
+    const hashValue = () => createHash('sha256').update(request.kind).update(input).digest('base64')
+    const known = stoppedValues.size === 0 ? undefined : stoppedValues.get(hashValue())
     if (known !== undefined) throw new DecodeError(known)
     breaker.check()
     const { send } = thread.load()
@@ -103,10 +104,10 @@ function openDecoderVersion(path: string, options: Required<CustomOptions>): Cus
     const extraMs = (input.length / 1_048_576) * msPerMebibyte
     const response = send(request, options.callWithinMs + extraMs)
     breaker.spend(response.kind === 'stopped' ? options.callWithinMs : options.nowMs() - startMs - extraMs)
-    if (response.kind !== 'stopped') return resultOf(response, fileName)
+    if (response.kind !== 'stopped') return toResult(response, fileName)
     thread.end()
     const problem = `${fileName}: ${request.kind} ${response.why}, and was stopped`
-    setNewest(stoppedValues, valueName(), problem, stoppedValuesMax)
+    setNewest(stoppedValues, hashValue(), problem, stoppedValuesMax)
     throw new DecodeError(problem)
   }
   return {
@@ -125,7 +126,7 @@ function openDecoderVersion(path: string, options: Required<CustomOptions>): Cus
   }
 }
 
-function resultOf(response: ThreadResponse, fileName: string): CustomResult {
+function toResult(response: ThreadResponse, fileName: string): CustomResult {
   if (response.kind === 'failed') throw new DecodeError(formatFailure(response, fileName))
   if (response.kind === 'loaded') throw new Error('a decoder answered a call with its exports')
   return response.kind === 'bytes' ? response : { kind: response.kind, bytes: new TextEncoder().encode(response.text) }
@@ -134,6 +135,7 @@ function resultOf(response: ThreadResponse, fileName: string): CustomResult {
 /** A file that failed to load is retried after this delay, because one of its imports may have been installed or fixed. */
 const retryLoadAfterMs = 5_000
 
+/** Starts the thread and loads the file on first use, and again after the thread was ended. */
 function lazyThread(path: string, { onWait, nowMs }: Required<CustomOptions>) {
   let running: (DecoderThread & { readonly canEncode: boolean }) | undefined
   let failure: { readonly problem: string; readonly untilMs: number } | undefined
@@ -143,7 +145,10 @@ function lazyThread(path: string, { onWait, nowMs }: Required<CustomOptions>) {
       if (failure !== undefined && nowMs() < failure.untilMs) throw new DecodeError(failure.problem)
       const thread = startDecoderThread(onWait)
       const response = thread.send({ kind: 'load', url: pathToFileURL(path).href }, loadTimeoutMs)
-      if (response.kind === 'loaded') return (running = { ...thread, canEncode: response.canEncode })
+      if (response.kind === 'loaded') {
+        running = { ...thread, canEncode: response.canEncode }
+        return running
+      }
       thread.end()
       const name = basename(path)
       const problem =
@@ -188,11 +193,11 @@ type Failed = Extract<ThreadResponse, { kind: 'failed' }>
 const messageCharsMax = 500
 /** Matches a path or file URL with a line number, in a stack frame or in the first line of a syntax error's stack. */
 const stackLocation =
-  /^(?!.*\(eval at )(?:\s+at (?:async )?(?:.*? \()?)?((?:file:\/\/|\/|[A-Za-z]:\\|\\\\).*?):(\d+)(?::\d+\)?)?$/gm
+  /^(?!.*\(eval at )(?:\s+at (?:async )?(?:.*? \()?)?(?<file>(?:file:\/\/|\/|[A-Za-z]:\\|\\\\).*?):(?<line>\d+)(?::\d+\)?)?$/gm
 
 /** Formats an error like `orders.js, line 3: the message`. Prefers the innermost frame in the user's own files to one in a package. */
 function formatFailure({ message, stack }: Failed, fileName: string): string {
-  const locations = [...stack.matchAll(stackLocation)].map(([, file = '', line]) => ({ file, line }))
+  const locations = [...stack.matchAll(stackLocation)].map(match => match.groups as Record<'file' | 'line', string>)
   const location = locations.find(({ file }) => !file.includes('node_modules')) ?? locations[0]
   const where = location === undefined ? fileName : `${nameInStack(location.file)}, line ${location.line}`
   return `${where}: ${message.replace(/\s*\n\s*/g, ' ').slice(0, messageCharsMax)}`

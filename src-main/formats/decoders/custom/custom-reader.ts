@@ -2,13 +2,19 @@ import { customNameOf } from '../../../contract/decoders.ts'
 import type { DecodedPart } from '../../../contract/views/records.ts'
 import { decodePart, decodeFormatted, decodePreview } from '../decode.ts'
 import { DecodeError } from '../decoder.ts'
-import type { RecordContext, DecodingChoice, Part, PartReader } from '../decoding.ts'
+import type { DecodingChoice, Part, PartReader } from '../decoding.ts'
+import type { RecordContext } from '../../log-record.ts'
 import { type CustomDecoder, type CustomResult, createDecoderLookup, customDecoders } from './custom-decoder.ts'
 
-const none = createDecoderLookup([], customDecoders())
+const noDecoders = createDecoderLookup([], customDecoders())
 
 /** Decodes keys or values with a custom decoder. If it fails, the row shows hex and the reason. `auto` reads the bytes that it returns. */
-export function customReader({ topic, custom = none }: DecodingChoice, part: Part, chosen: string, auto: PartReader): PartReader {
+export function customReader(
+  { topic, custom = noDecoders }: DecodingChoice,
+  part: Part,
+  chosen: string,
+  auto: PartReader,
+): PartReader {
   const name = customNameOf(chosen) ?? ''
   let found: CustomDecoder | undefined
   const decoder = () => (found ??= custom(name))

@@ -9,8 +9,10 @@ export function foldMapEntries(message: DocumentMessage): DocumentMessage {
   if (entries.length === 0) return message
   const folded = new Set<DocumentMessage>()
   const fields = message.fields.map((field): DocumentField => {
-    const entry = field.label === 'repeated' ? entries.find(it => refersTo(field, message, it)) : undefined
-    const [key, value] = [1, 2].map(number => entry?.fields.find(it => it.number === number))
+    if (field.label !== 'repeated') return field
+    const entry = entries.find(it => refersTo(field, message, it))
+    const key = entry?.fields.find(it => it.number === 1)
+    const value = entry?.fields.find(it => it.number === 2)
     if (entry === undefined || key === undefined || value === undefined) return field
     folded.add(entry)
     return { ...field, label: undefined, keyType: key.type, type: value.type }

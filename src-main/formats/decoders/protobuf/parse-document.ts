@@ -51,7 +51,7 @@ function parseValue(tokens: ProtoTokens, depth: number): OptionValue {
 function parseStringLiteral(tokens: ProtoTokens): string {
   if (!/^["']/.test(tokens.peek())) tokens.fail('expected a text in quotes')
   let text = ''
-  while (/^["']/.test(tokens.peek())) text += unescaped(tokens.take().slice(1, -1))
+  while (/^["']/.test(tokens.peek())) text += unescapeText(tokens.take().slice(1, -1))
   return text
 }
 
@@ -72,20 +72,20 @@ function parseMessageLiteral(tokens: ProtoTokens, depth: number): OptionValue {
   const end = tokens.take() === '{' ? '}' : '>'
   const members = new Map<string, OptionValue>()
   while (!tokens.skip(end)) {
-    const name = memberName(tokens)
+    const name = parseMemberName(tokens)
     if (!tokens.skip(':') && !/^[{<[]$/.test(tokens.peek())) tokens.fail(`expected a value for ${name}`)
     const value = parseValue(tokens, depth + 1)
     const before = members.get(name)
-    members.set(name, before === undefined ? value : { kind: 'list', items: [...itemsOf(before), ...itemsOf(value)] })
+    members.set(name, before === undefined ? value : { kind: 'list', items: [...toItems(before), ...toItems(value)] })
     if (!tokens.skip(',')) tokens.skip(';')
   }
   return { kind: 'members', members }
 }
 
-const itemsOf = (value: OptionValue): readonly OptionValue[] => (value.kind === 'list' ? value.items : [value])
+const toItems = (value: OptionValue): readonly OptionValue[] => (value.kind === 'list' ? value.items : [value])
 
 /** `[shop.hint]` names an extension. */
-function memberName(tokens: ProtoTokens): string {
+function parseMemberName(tokens: ProtoTokens): string {
   if (!tokens.skip('[')) return tokens.word('a member')
   let name = parseDottedName(tokens, 'an extension')
   while (tokens.skip('/')) name += `/${parseDottedName(tokens, 'a type')}`
@@ -105,12 +105,16 @@ function parseList(tokens: ProtoTokens, depth: number): OptionValue {
 
 const escapes: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
 
-const unescaped = (text: string): string =>
-  text.replace(/\\(?:([0-7]{1,3})|[xX]([\da-fA-F]{1,2})|u([\da-fA-F]{4})|(.))/gs, (_all, octal, hex, unicode, other: string) => {
-    if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal as string, 8))
-    const code = (hex ?? unicode) as string | undefined
-    return code === undefined ? (escapes[other] ?? other) : String.fromCharCode(Number.parseInt(code, 16))
-  })
+const escapeSequence = /\\(?:[0-7]{1,3}|[xX][\da-fA-F]{1,2}|u[\da-fA-F]{4}|.)/gs
+
+const unescapeText = (text: string): string => text.replace(escapeSequence, sequence => decodeEscape(sequence.slice(1)))
+
+/** `body` follows the backslash: octal digits, `x` or `u` with hex digits, or a single character. */
+function decodeEscape(body: string): string {
+  if (/^[0-7]/.test(body)) return String.fromCharCode(Number.parseInt(body, 8))
+  if (body.length > 1) return String.fromCharCode(Number.parseInt(body.slice(1), 16))
+  return escapes[body] ?? body
+}
 
 /** Parses a .proto file into a full syntax tree, for decoders, the registry and the Schemas page. Throws an Error that names the line. */
 export const parseDocument = (text: string): ProtoDocument => new DocumentParser(new ProtoTokens(text)).file()
@@ -165,7 +169,7 @@ class DocumentParser {
     return value
   }
 
-  /** Parses a definition that is allowed both in a file and in a message. */
+  /** Parses a definition that is allowed both in a file and in a message, and adds it to the scope. Returns false if none starts here. */
   #definition(scope: OpenScope, depth: number, visibility?: Visibility): boolean {
     const tokens = this.#tokens
     if (tokens.skip(';')) return true
@@ -259,8 +263,8 @@ class DocumentParser {
   /** A leading zero means octal, as in C. */
   #number(): number {
     const token = this.#tokens.take()
-    const number = /^0\d+$/.test(token) ? Number.parseInt(token, 8) : /^\d/.test(token) ? Number(token) : Number.NaN
-    if (!Number.isInteger(number)) this.#tokens.fail(`${JSON.stringify(token)} is not a number`)
+    const number = /^0\d+$/.test(token) ? Number.parseInt(token, 8) : Number(token)
+    if (!/^\d/.test(token) || !Number.isInteger(number)) this.#tokens.fail(`${JSON.stringify(token)} is not a number`)
     return number
   }
 
@@ -329,7 +333,11 @@ class DocumentParser {
     this.#tokens.expect('returns')
     const types = [request, this.#messageType()]
     if (this.#tokens.skip('{')) {
-      while (!this.#tokens.skip('}')) if (!this.#tokens.skip(';')) options.push((this.#tokens.expect('option'), this.#option()))
+      while (!this.#tokens.skip('}')) {
+        if (this.#tokens.skip(';')) continue
+        this.#tokens.expect('option')
+        options.push(this.#option())
+      }
     } else this.#tokens.expect(';')
     return { name, options, types }
   }

@@ -23,14 +23,12 @@ export function decompileProto(schema: string): string {
 }
 
 function fileLines(file: FileDescriptor): readonly string[] {
-  const kind = (index: number) =>
-    file.public_dependency?.includes(index) === true ? 'public ' : file.weak_dependency?.includes(index) === true ? 'weak ' : ''
   return [
     file.edition === undefined
       ? `syntax = "${file.syntax ?? 'proto2'}";`
       : `edition = "${file.edition.replace('EDITION_', '')}";`,
     ...(file.package === undefined ? [] : [`package ${file.package};`]),
-    ...(file.dependency ?? []).map((path, index) => `import ${kind(index)}${JSON.stringify(path)};`),
+    ...(file.dependency ?? []).map((path, index) => `import ${formatImportKind(file, index)}${JSON.stringify(path)};`),
     ...(file.option_dependency ?? []).map(path => `import option ${JSON.stringify(path)};`),
     ...optionLines('FileOptions', file.options),
     ...(file.message_type ?? []).flatMap(message => ['', ...messageLines(message, file)]),
@@ -40,14 +38,21 @@ function fileLines(file: FileDescriptor): readonly string[] {
   ]
 }
 
+function formatImportKind(file: FileDescriptor, index: number): string {
+  if (file.public_dependency?.includes(index) === true) return 'public '
+  return file.weak_dependency?.includes(index) === true ? 'weak ' : ''
+}
+
 const block = (head: string, lines: readonly string[]): readonly string[] => [`${head} {`, ...lines.map(line => `  ${line}`), '}']
 
 function messageLines(message: MessageDescriptor, file: FileDescriptor): readonly string[] {
   return block(`${formatVisibility(message)}message ${message.name}`, bodyLines(message, file))
 }
 
-const formatVisibility = ({ visibility }: Pick<MessageDescriptor, 'visibility'>): string =>
-  visibility === 'VISIBILITY_EXPORT' ? 'export ' : visibility === 'VISIBILITY_LOCAL' ? 'local ' : ''
+function formatVisibility({ visibility }: Pick<MessageDescriptor, 'visibility'>): string {
+  if (visibility === 'VISIBILITY_EXPORT') return 'export '
+  return visibility === 'VISIBILITY_LOCAL' ? 'local ' : ''
+}
 
 const isMapEntry = (message: MessageDescriptor | undefined): boolean => message?.options?.['map_entry'] === true
 
@@ -57,26 +62,26 @@ const isMapEntry = (message: MessageDescriptor | undefined): boolean => message?
  */
 function bodyLines(message: MessageDescriptor, file: FileDescriptor): readonly string[] {
   const { name, field: fields = [], nested_type: nested = [], oneof_decl: oneofs = [] } = message
-  const typeOf = (field: FieldDescriptor) => nested.find(it => field.type_name?.endsWith(`${name}.${it.name}`))
-  const isOwnLine = (field: FieldDescriptor) => isMapEntry(typeOf(field)) || isGroup(field, file)
-  const plain = fields.filter(field => !isOwnLine(field))
+  const findNestedType = (field: FieldDescriptor) => nested.find(it => field.type_name?.endsWith(`${name}.${it.name}`))
+  const isMapOrGroup = (field: FieldDescriptor) => isMapEntry(findNestedType(field)) || isGroup(field, file)
+  const plain = fields.filter(field => !isMapOrGroup(field))
   const keepsEntries = !nested.every(isMapEntry)
-  const isAlone = (field: FieldDescriptor) => field.oneof_index === undefined || field.proto3_optional === true
+  const isOutsideOneof = (field: FieldDescriptor) => field.oneof_index === undefined || field.proto3_optional === true
   return [
     ...optionLines('MessageOptions', message.options),
     ...reservedLines(message, 1),
     ...(message.extension_range ?? []).map(range => `extensions ${rangeText(range, 1)};`),
-    ...nested.flatMap(it => {
-      const field = fields.find(other => isOwnLine(other) && typeOf(other) === it)
-      if (field === undefined) return messageLines(it, file)
-      if (isGroup(field, file)) return groupLines(field, it, file)
-      return keepsEntries ? [fieldLine(field, file), ...messageLines(it, file)] : [mapLine(field, it)]
+    ...nested.flatMap(inner => {
+      const field = fields.find(other => isMapOrGroup(other) && findNestedType(other) === inner)
+      if (field === undefined) return messageLines(inner, file)
+      if (isGroup(field, file)) return groupLines(field, inner, file)
+      return keepsEntries ? [fieldLine(field, file), ...messageLines(inner, file)] : [mapLine(field, inner)]
     }),
     ...(message.enum_type ?? []).flatMap(enumLines),
-    ...plain.filter(isAlone).map(field => fieldLine(field, file)),
+    ...plain.filter(isOutsideOneof).map(field => fieldLine(field, file)),
     ...oneofs.flatMap((oneof, index) => {
-      const own = plain.filter(field => !isAlone(field) && field.oneof_index === index)
-      return own.length === 0 ? [] : block(`oneof ${oneof.name}`, own.map(choiceLine))
+      const own = plain.filter(field => !isOutsideOneof(field) && field.oneof_index === index)
+      return own.length === 0 ? [] : block(`oneof ${oneof.name}`, own.map(unlabelledLine))
     }),
     ...extensionLines(message.extension, file),
   ]
@@ -86,21 +91,22 @@ const isGroup = ({ type }: FieldDescriptor, { edition }: FileDescriptor): boolea
   type === 'TYPE_GROUP' && edition === undefined
 
 const groupLines = (field: FieldDescriptor, body: MessageDescriptor, file: FileDescriptor): readonly string[] =>
-  block(`${labelOf(field)} group ${body.name} = ${field.number}`, bodyLines(body, file))
+  block(`${formatLabel(field)} group ${body.name} = ${field.number}`, bodyLines(body, file))
 
-const labelOf = ({ label }: FieldDescriptor): string => label?.replace('LABEL_', '').toLowerCase() ?? 'optional'
+const formatLabel = ({ label }: FieldDescriptor): string => label?.replace('LABEL_', '').toLowerCase() ?? 'optional'
 const typeText = ({ type = '', type_name: name }: FieldDescriptor): string => name ?? type.replace('TYPE_', '').toLowerCase()
-const choiceLine = (field: FieldDescriptor): string => `${typeText(field)} ${field.name} = ${field.number}${fieldOptions(field)};`
+const unlabelledLine = (field: FieldDescriptor): string =>
+  `${typeText(field)} ${field.name} = ${field.number}${fieldOptions(field)};`
 
 function fieldLine(field: FieldDescriptor, { syntax, edition }: FileDescriptor): string {
-  const label = labelOf(field)
+  const label = formatLabel(field)
   const isImplied = label === 'optional' && (edition !== undefined || (syntax === 'proto3' && field.proto3_optional !== true))
-  return `${isImplied ? '' : `${label} `}${choiceLine(field)}`
+  return `${isImplied ? '' : `${label} `}${unlabelledLine(field)}`
 }
 
 function mapLine(field: FieldDescriptor, { field: parts = [] }: MessageDescriptor): string {
-  const [key = 'string', value = 'string'] = [1, 2].map(number => parts.filter(it => it.number === number).map(typeText)[0])
-  return `map<${key}, ${value}> ${field.name} = ${field.number}${fieldOptions(field)};`
+  const formatPartType = (number: number) => parts.filter(it => it.number === number).map(typeText)[0] ?? 'string'
+  return `map<${formatPartType(1)}, ${formatPartType(2)}> ${field.name} = ${field.number}${fieldOptions(field)};`
 }
 
 function fieldOptions(field: FieldDescriptor): string {
@@ -136,9 +142,10 @@ function extensionLines(extensions: readonly FieldDescriptor[] = [], file: FileD
 const serviceLines = ({ name, method = [] }: ServiceDescriptor): readonly string[] =>
   block(
     `service ${name}`,
-    method.map(it => {
-      const [from, to] = [it.client_streaming, it.server_streaming].map(isStream => (isStream === true ? 'stream ' : ''))
-      return `rpc ${it.name} (${from}${it.input_type}) returns (${to}${it.output_type});`
+    method.map(rpc => {
+      const request = `${rpc.client_streaming === true ? 'stream ' : ''}${rpc.input_type}`
+      const response = `${rpc.server_streaming === true ? 'stream ' : ''}${rpc.output_type}`
+      return `rpc ${rpc.name} (${request}) returns (${response});`
     }),
   )
 

@@ -104,14 +104,15 @@ export const parseProto = (text: string): ProtoFile => protoFileOf(parseDocument
 /** Gives every part its full name and its scope, and turns groups into messages. */
 export function protoFileOf(document: ProtoDocument): ProtoFile {
   const [keyword, version] = document.syntax ?? []
-  const scope = { fullName: document.package ?? '', outer: undefined, options: optionsOf(document.options) }
+  const scope = { fullName: document.package ?? '', outer: undefined, options: flattenOptions(document.options) }
+  const classicSyntax = version === 'proto3' ? 'proto3' : 'proto2'
   const found: Found = { enums: [], extensions: [] }
   return {
     ...scope,
-    syntax: keyword === 'edition' ? 'editions' : version === 'proto3' ? 'proto3' : 'proto2',
+    syntax: keyword === 'edition' ? 'editions' : classicSyntax,
     edition: keyword === 'edition' ? version : undefined,
     imports: document.imports.flatMap(({ kind, path }) => (kind === 'option' ? [] : [path])),
-    messages: messagesIn(scope, document, [], document.messages, found),
+    messages: collectMessages(scope, document, [], document.messages, found),
     ...found,
   }
 }
@@ -123,7 +124,7 @@ interface Found {
 }
 
 /** Also adds the enums and extensions of the scope to `found`. Declared messages that are not in `kept` only take up their index. */
-function messagesIn(
+function collectMessages(
   scope: ProtoScope,
   own: Definitions,
   fields: readonly DocumentField[],
@@ -133,41 +134,41 @@ function messagesIn(
   for (const { name, values, visibility } of own.enums)
     found.enums.push({ fullName: qualify(scope, name), visibility, values: values.map(value => [value.name, value.number]) })
   for (const { of, fields: added } of own.extends)
-    for (const field of added) found.extensions.push({ of, field: fieldOf(field, scope, undefined) })
+    for (const field of added) found.extensions.push({ of, field: toProtoField(field, scope, undefined) })
   const all = [...fields, ...own.extends.flatMap(extend => extend.fields)]
   const maps = all.filter(field => field.keyType !== undefined)
   const groups = all.flatMap(field => field.body ?? [])
   const listed = new Set([...kept, ...groups])
-  return inFileOrder([...own.messages, ...groups, ...maps])
-    .flatMap((part, compiledIndex) => ('oneofs' in part ? [{ part, compiledIndex }] : []))
-    .flatMap(({ part, compiledIndex }, index) => {
-      const position = { index, compiledIndex, indexMin: Math.max(0, index - groups.length), indexMax: index + maps.length }
-      return listed.has(part) ? [messageOf(part, scope, position, found)] : []
-    })
+  const compiled = inFileOrder([...own.messages, ...groups, ...maps])
+  const declared = compiled.flatMap((part, compiledIndex) => ('oneofs' in part ? [{ message: part, compiledIndex }] : []))
+  return declared.flatMap(({ message, compiledIndex }, index) => {
+    const position = { index, compiledIndex, indexMin: Math.max(0, index - groups.length), indexMax: index + maps.length }
+    return listed.has(message) ? [toProtoMessage(message, scope, position, found)] : []
+  })
 }
 
-function messageOf(message: DocumentMessage, outer: ProtoScope, position: MessagePosition, found: Found): ProtoMessage {
-  const scope = { fullName: qualify(outer, message.name), outer, options: optionsOf(message.options) }
-  const choices = new Map(message.oneofs.flatMap(({ name, fields }) => fields.map(field => [field, name] as const)))
+function toProtoMessage(message: DocumentMessage, outer: ProtoScope, position: MessagePosition, found: Found): ProtoMessage {
+  const scope = { fullName: qualify(outer, message.name), outer, options: flattenOptions(message.options) }
+  const oneofNames = new Map(message.oneofs.flatMap(({ name, fields }) => fields.map(field => [field, name] as const)))
   const folded = foldMapEntries(message)
-  const fields = inFileOrder([...folded.fields, ...choices.keys()])
+  const fields = inFileOrder([...folded.fields, ...oneofNames.keys()])
   return {
     ...scope,
     ...position,
     visibility: message.visibility,
-    fields: fields.map(field => fieldOf(field, scope, choices.get(field))),
-    messages: messagesIn(scope, message, [...message.fields, ...choices.keys()], folded.messages, found),
+    fields: fields.map(field => toProtoField(field, scope, oneofNames.get(field))),
+    messages: collectMessages(scope, message, [...message.fields, ...oneofNames.keys()], folded.messages, found),
   }
 }
 
-function fieldOf(field: DocumentField, scope: ProtoScope, oneof: string | undefined): ProtoField {
+function toProtoField(field: DocumentField, scope: ProtoScope, oneof: string | undefined): ProtoField {
   const { name, type, number, keyType, label } = field
   const isGroup = field.body !== undefined
   const own = isGroup ? { name: name.toLowerCase(), type: name } : { name, type }
-  return { ...own, number, keyType, label, isGroup, oneof, options: optionsOf(field.options), scope }
+  return { ...own, number, keyType, label, isGroup, oneof, options: flattenOptions(field.options), scope }
 }
 
-function optionsOf(options: readonly ProtoOption[]): ProtoOptions {
+function flattenOptions(options: readonly ProtoOption[]): ProtoOptions {
   const single = options.flatMap(option =>
     option.name === 'features' && option.value.kind === 'members'
       ? [...option.value.members].map(([name, value]) => ({ name: `features.${name}`, value }))

@@ -70,17 +70,18 @@ export class ProtobufReader extends ProtobufBytes {
     const found = new FieldStates()
     this.forEachField(to, tag => {
       const field = type.numbered(tag.number)
-      if (field === undefined) return this.#unknown(found, tag)
+      if (field === undefined) return this.#readUnknownField(found, tag)
       try {
-        if (!this.#take(found, field, tag, depth)) this.#unknown(found, tag)
+        const fits = this.#readField(found, field, tag, depth)
+        if (!fits) this.#readUnknownField(found, tag)
       } catch (error) {
         throw prependStep(error, field.name, fieldTypeName(field))
       }
     })
-    for (const [number, it] of found)
-      if (number > 0) this.#finishField(it, type.numbered(number) as FieldType, depth)
-      else if (it.count > 1) it.text = `[${it.text}]`
-    return this.#shown(type, found, depth)
+    for (const [number, state] of found)
+      if (number > 0) this.#finishField(state, type.numbered(number) as FieldType, depth)
+      else if (state.count > 1) state.text = `[${state.text}]`
+    return this.#formatMessage(type, found, depth)
   }
 
   /**
@@ -108,13 +109,13 @@ export class ProtobufReader extends ProtobufBytes {
 
   #readElement(field: FieldType, tag: ProtobufTag, depth: number): string {
     try {
-      return this.#value(field, tag, depth)
+      return this.#readValue(field, tag, depth)
     } catch (error) {
       throw prependStep(error, field.name, fieldTypeName(field))
     }
   }
 
-  /** Whether the message is complete, and has only known, unpacked fields in order. Oneofs and maps need the general way. */
+  /** Whether the message is complete, and has only known, unpacked fields in order. Oneofs and maps never count as in order. */
   #isInOrder(type: MessageType, to: number): boolean {
     const { bytes } = this
     const fields = type.byNumber
@@ -135,7 +136,7 @@ export class ProtobufReader extends ProtobufBytes {
     return at === to
   }
 
-  #shown(type: MessageType, found: ReadonlyMap<number, FieldState>, depth: number): string {
+  #formatMessage(type: MessageType, found: ReadonlyMap<number, FieldState>, depth: number): string {
     const known = formatWellKnown(
       type,
       found.size,
@@ -157,23 +158,25 @@ export class ProtobufReader extends ProtobufBytes {
   }
 
   /** Returns false when the bytes do not fit the field, which may have had another type in the past. */
-  #take(found: FieldStates, field: FieldType, tag: ProtobufTag, depth: number): boolean {
+  #readField(found: FieldStates, field: FieldType, tag: ProtobufTag, depth: number): boolean {
     const encoding = encodingOf(field, tag.wireType)
     const isMissing = typeof field.type === 'object' && field.type.kind === 'missing'
     if (!isMissing && encoding === 'mismatch') return false
     if (field.oneof !== undefined && !found.has(field.number)) found.choose(field.oneof, field.number)
-    const into = this.#found(found, field.number, field.key)
-    if (field.keyType !== undefined) this.#entry(into, field, field.keyType, depth)
+    const into = this.#countField(found, field.number, field.key)
+    if (field.keyType !== undefined) this.#readMapEntry(into, field, field.keyType, depth)
     else if (encoding === 'packed' && !isMissing) {
       const to = this.end()
-      while (this.at < to) this.#add(into, this.#value(field, tag, depth))
-    } else if (field.isRepeated) this.#add(into, this.#value(field, tag, depth))
-    else if (typeof field.type === 'object' && field.type.kind === 'message') (into.parts ??= []).push(this.pass(tag))
-    else into.text = this.#value(field, tag, depth)
+      while (this.at < to) this.#add(into, this.#readValue(field, tag, depth))
+    } else if (field.isRepeated) this.#add(into, this.#readValue(field, tag, depth))
+    else if (typeof field.type === 'object' && field.type.kind === 'message') {
+      into.parts ??= []
+      into.parts.push(this.pass(tag))
+    } else into.text = this.#readValue(field, tag, depth)
     return true
   }
 
-  #found(found: Map<number, FieldState>, number: number, key: string): FieldState {
+  #countField(found: Map<number, FieldState>, number: number, key: string): FieldState {
     const known = found.get(number)
     if (known !== undefined) {
       known.count += 1
@@ -201,11 +204,11 @@ export class ProtobufReader extends ProtobufBytes {
     if (field.isRepeated) found.text = `[${found.text}]`
     else if (found.entries !== undefined)
       found.text = `{${Array.from(found.entries, ([key, value]) => `${key}:${value}`).join(',')}}`
-    else if (found.parts !== undefined) found.text = this.#joined(found.parts, field.type as MessageType, depth)
+    else if (found.parts !== undefined) found.text = this.#readParts(found.parts, field.type as MessageType, depth)
   }
 
   /** Joins the parts of a message that occurs several times, as Protobuf requires. */
-  #joined(parts: NonNullable<FieldState['parts']>, type: MessageType, depth: number): string {
+  #readParts(parts: NonNullable<FieldState['parts']>, type: MessageType, depth: number): string {
     const [first] = parts
     if (first !== undefined && parts.length === 1) {
       const after = this.at
@@ -218,11 +221,11 @@ export class ProtobufReader extends ProtobufBytes {
     return new ProtobufReader(whole, this.#names).message(type, whole.length, depth + 1)
   }
 
-  #value(field: FieldType, tag: ProtobufTag, depth: number): string {
+  #readValue(field: FieldType, tag: ProtobufTag, depth: number): string {
     const { type } = field
     if (typeof type === 'string') return readScalarJson(type, this)
-    if (type.kind === 'missing') return `{"$missing":${JSON.stringify(type.name)},"value":${this.#raw(tag)}}`
-    if (type.kind === 'message') return this.#joined([this.pass(tag)], type, depth)
+    if (type.kind === 'missing') return `{"$missing":${JSON.stringify(type.name)},"value":${this.#readRaw(tag)}}`
+    if (type.kind === 'message') return this.#readParts([this.pass(tag)], type, depth)
     const wide = this.unsigned()
     const number = typeof wide === 'number' ? wide | 0 : Number(BigInt.asIntN(32, wide))
     const text = enumText(type, number)
@@ -230,24 +233,24 @@ export class ProtobufReader extends ProtobufBytes {
     return text
   }
 
-  #entry(into: FieldState, field: FieldType, keyType: ScalarType, depth: number): void {
+  #readMapEntry(into: FieldState, field: FieldType, keyType: ScalarType, depth: number): void {
     let key = defaultText(keyType)
     let value = defaultText(field.type)
     this.forEachField(this.end(), tag => {
       if (tag.number === 1) key = readScalarJson(keyType, this)
-      else if (tag.number === 2) value = this.#value(field, tag, depth)
+      else if (tag.number === 2) value = this.#readValue(field, tag, depth)
     })
     into.entries ??= new Map()
     into.entries.set(memberNameJson(key), value)
   }
 
   /** Shows an unknown field by its number; one that occurs once is not shown as a list. */
-  #unknown(found: Map<number, FieldState>, tag: ProtobufTag): void {
-    this.#add(this.#found(found, -tag.number, `"${tag.number}"`), this.#raw(tag))
+  #readUnknownField(found: Map<number, FieldState>, tag: ProtobufTag): void {
+    this.#add(this.#countField(found, -tag.number, `"${tag.number}"`), this.#readRaw(tag))
   }
 
   /** A value of unknown type. Varints and bytes are shown as they are; other wire types are named, so that they can be written back. */
-  #raw(tag: ProtobufTag): string {
+  #readRaw(tag: ProtobufTag): string {
     if (tag.wireType === 0) return String(this.unsigned())
     if (tag.wireType === 1) return `{"$fixed64":${this.view.getBigUint64(this.take(8), true)}}`
     if (tag.wireType === 5) return `{"$fixed32":${this.view.getUint32(this.take(4), true)}}`

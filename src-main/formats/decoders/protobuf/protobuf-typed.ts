@@ -31,9 +31,10 @@ export function findWireTypeMismatch(type: MessageType, bytes: Uint8Array): stri
       const encoding = encodingOf(field, tag.wireType)
       if (encoding !== 'mismatch' && inner?.kind !== 'message') return
       const path = [...parentPath, field.name]
-      if (encoding === 'mismatch')
-        mismatch = `${formatErrorPath(path)}: expected ${fieldTypeName(field)}, found ${wireTypes.get(tag.wireType) ?? 'something else'}`
-      else if (encoding === 'single' && inner?.kind === 'message' && tag.wireType === 2 && path.length < depthMax)
+      if (encoding === 'mismatch') {
+        const found = wireTypes.get(tag.wireType) ?? 'something else'
+        mismatch = `${formatErrorPath(path)}: expected ${fieldTypeName(field)}, found ${found}`
+      } else if (encoding === 'single' && inner?.kind === 'message' && tag.wireType === 2 && path.length < depthMax)
         reader.within(tag, end => check(inner, end, path))
     })
   check(type, bytes.length, [])
@@ -86,7 +87,7 @@ export function registeredMessages(
     return fitting.length === 0 ? all : fitting
   }
   return {
-    hasAmbiguousIndexes: messagesIn(own.file).some(({ message }) => message.indexMin < message.indexMax),
+    hasAmbiguousIndexes: listMessages(own.file).some(({ message }) => message.indexMin < message.indexMax),
     isAmbiguous: path => messagesAt(own.file, path).length > 1,
     at(path, value) {
       const [first] = listCandidates(path, value)
@@ -102,7 +103,7 @@ export function registeredMessages(
       return `A message is shown as ${shown} but may be ${others.join(' or ')}, because serializers number nested messages differently.`
     },
     named({ name, indexes }) {
-      const found = messagesIn(own.file).find(({ message }) => message.fullName === name)
+      const found = listMessages(own.file).find(({ message }) => message.fullName === name)
       if (found === undefined) throw new DecodeError(`the schema has no message ${name}`)
       const isSame = indexes !== undefined && messagesAt(own.file, indexes).includes(found.message)
       return { type: types.messageOf(own, found.message), path: isSame ? indexes : found.path }
@@ -112,17 +113,17 @@ export function registeredMessages(
 
 /** All messages that a schema defines, each followed by those nested in it. Throws DecodeError. */
 export const messageNames = (source: string): readonly string[] =>
-  messagesIn(parseOrThrow(source, 'not a Protobuf schema')).map(({ message }) => message.fullName)
+  listMessages(parseOrThrow(source, 'not a Protobuf schema')).map(({ message }) => message.fullName)
 
 interface IndexedMessage {
   readonly message: ProtoMessage
   readonly path: readonly number[]
 }
 
-const messagesIn = ({ messages }: Pick<ProtoMessage, 'messages'>, above: readonly number[] = []): readonly IndexedMessage[] =>
+const listMessages = ({ messages }: Pick<ProtoMessage, 'messages'>, above: readonly number[] = []): readonly IndexedMessage[] =>
   messages.flatMap(message => {
     const path = [...above, message.index]
-    return [{ message, path }, ...messagesIn(message, path)]
+    return [{ message, path }, ...listMessages(message, path)]
   })
 
 function parseOrThrow(source: string, what: string): ProtoFile {
@@ -162,13 +163,13 @@ const indexesMax = 100
 /** Reads a count and that many indexes, all as zigzag varints; a single zero means the first message. Throws DecodeError. */
 export function readMessageIndexes(bytes: Uint8Array): MessageIndexes {
   const reader = new ProtobufBytes(bytes)
-  const number = () => {
+  const readNumber = () => {
     const zigzag = Number(reader.unsigned())
     return zigzag % 2 === 0 ? zigzag / 2 : -1
   }
-  const count = number()
+  const count = readNumber()
   if (count < 0 || count > indexesMax) throw new DecodeError('invalid message index')
-  const path = count === 0 ? [0] : Array.from({ length: count }, number)
+  const path = count === 0 ? [0] : Array.from({ length: count }, readNumber)
   return { path, size: reader.at }
 }
 

@@ -41,12 +41,14 @@ const fail = (path: string, problem: string): never =>
 
 function writeMessage(out: ProtobufOutput, type: MessageType, json: ExactJson, { path, depth }: FieldContext): void {
   if (depth > depthMax) fail(path, 'nested too deeply')
-  const writeInner = (inner: MessageType, of: ExactJson) => messageBytes(inner, of, { path, depth: depth + 1 })
+  const writeInner = (inner: MessageType, value: ExactJson) => messageBytes(inner, value, { path, depth: depth + 1 })
   const fields = withFieldPath(path, () => expandWellKnown(type, json, writeInner))
   if (!(fields instanceof Map)) return fail(path, `${abbreviateJson(json)} is not an object`)
   const given = new Set<FieldType>()
-  const numberOf = ([name]: readonly [string, ExactJson]) => type.named(name)?.number ?? Number.POSITIVE_INFINITY
-  const inOrder = [...(fields as ReadonlyMap<string, ExactJson>)].sort((left, right) => byNumber(numberOf(left), numberOf(right)))
+  const findNumber = ([name]: readonly [string, ExactJson]) => type.named(name)?.number ?? Number.POSITIVE_INFINITY
+  const inOrder = [...(fields as ReadonlyMap<string, ExactJson>)].sort((left, right) =>
+    byNumber(findNumber(left), findNumber(right)),
+  )
   for (const [name, value] of inOrder) {
     const field = type.named(name)
     const where = { path: path === '' ? name : `${path}.${name}`, depth }
@@ -97,7 +99,7 @@ function writeField(out: ProtobufOutput, field: FieldType, json: ExactJson, wher
   else if (!field.isRepeated) writeValue(out, field, json, where)
   else if (!Array.isArray(json)) fail(where.path, `${abbreviateJson(json)} is not a list`)
   else if (field.isPacked) writePacked(out, field, json as readonly ExactJson[], where)
-  else for (const [index, of] of (json as readonly ExactJson[]).entries()) writeValue(out, field, of, element(where, index))
+  else for (const [index, item] of (json as readonly ExactJson[]).entries()) writeValue(out, field, item, element(where, index))
 }
 
 /** A field without presence is omitted if it has its default value, which readers fill in. */
@@ -116,7 +118,7 @@ const element = ({ path, depth }: FieldContext, index: number): FieldContext => 
 function writePacked(out: ProtobufOutput, field: FieldType, json: readonly ExactJson[], where: FieldContext): void {
   if (json.length === 0) return
   const packed = new ProtobufOutput()
-  for (const [index, of] of json.entries()) writeUntagged(packed, field, of, element(where, index))
+  for (const [index, item] of json.entries()) writeUntagged(packed, field, item, element(where, index))
   out.tag(field.number, 2)
   out.sized(packed.written())
 }
@@ -128,12 +130,12 @@ function writeEntries(
   json: ExactJson,
   { path, depth }: FieldContext,
 ): void {
-  for (const [key, of] of listEntries(json, path)) {
+  for (const [key, value] of listEntries(json, path)) {
     const entry = new ProtobufOutput()
     const where = { path: `${path}[${abbreviateJson(key)}]`, depth }
     entry.tag(1, scalarWireType(keyType))
-    withFieldPath(where.path, () => writeScalar(entry, keyType, keyType === 'bool' ? mapBool(key) : key))
-    writeValue(entry, { ...field, number: 2 }, of, where)
+    withFieldPath(where.path, () => writeScalar(entry, keyType, keyType === 'bool' ? parseBoolKey(key) : key))
+    writeValue(entry, { ...field, number: 2 }, value, where)
     out.tag(field.number, 2)
     out.sized(entry.written())
   }
@@ -147,7 +149,7 @@ function listEntries(json: ExactJson, path: string): Iterable<readonly [key: Exa
   return json.map((entry: ReadonlyMap<string, ExactJson>) => [entry.get('key') ?? null, entry.get('value') ?? null])
 }
 
-const mapBool = (key: ExactJson): ExactJson => (key === 'true' ? true : key === 'false' ? false : key)
+const parseBoolKey = (key: ExactJson): ExactJson => (key === 'true' || key === 'false' ? key === 'true' : key)
 
 /** Writes a field with its tag. */
 function writeValue(out: ProtobufOutput, field: FieldType, json: ExactJson, where: FieldContext): void {
@@ -186,9 +188,9 @@ function writeScalar(out: ProtobufOutput, type: ScalarType, json: ExactJson): vo
       if (typeof json !== 'string') throw new Error(`${abbreviateJson(json)} is not a string`)
       return out.sized(Buffer.from(json, 'utf8'))
     case 'bytes':
-      return out.sized(bytesIn(json))
+      return out.sized(parseBytes(json))
     default:
-      return writeInteger(out, type, integerOf(type, json))
+      return writeInteger(out, type, parseInteger(type, json))
   }
 }
 
@@ -198,7 +200,7 @@ function writeInteger(out: ProtobufOutput, type: ScalarType, value: bigint): voi
   else out.varint(BigInt.asUintN(64, value))
 }
 
-function integerOf(type: ScalarType, json: ExactJson): bigint {
+function parseInteger(type: ScalarType, json: ExactJson): bigint {
   const number = toInteger(json)
   if (number === undefined) throw new Error(`${abbreviateJson(json)} is not a whole number`)
   const bits = type.endsWith('32') ? 32 : 64
@@ -211,7 +213,8 @@ function integerOf(type: ScalarType, json: ExactJson): bigint {
 /** Protobuf's JSON mapping accepts every number in quotes too. */
 function findNumberText(json: ExactJson): string | undefined {
   if (typeof json === 'string') return /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(json) ? json : undefined
-  return json instanceof LongNumber ? json.text : typeof json === 'number' ? String(json) : undefined
+  if (json instanceof LongNumber) return json.text
+  return typeof json === 'number' ? String(json) : undefined
 }
 
 /** Accepts `5.0` and `1e3` too. */
@@ -231,7 +234,7 @@ function toFloat(json: ExactJson, type: 'float' | 'double'): number {
   return number
 }
 
-function bytesIn(json: ExactJson): Buffer {
+function parseBytes(json: ExactJson): Buffer {
   const bytes = typeof json === 'string' ? parseProtobufBytes(json) : undefined
   if (bytes === undefined) throw new Error(`${abbreviateJson(json)} is not bytes: write them in Base64, or as "0x…"`)
   return bytes
@@ -239,22 +242,30 @@ function bytesIn(json: ExactJson): Buffer {
 
 /** Reads an enum value by name, or by a 32-bit number. */
 function enumNumber({ numbers, fullName }: EnumType, json: ExactJson): number {
-  const number = typeof json === 'string' ? numbers.get(json) : json === null && fullName === nullValueName ? 0 : json
+  if (json === null && fullName === nullValueName) return 0
+  const number = typeof json === 'string' ? numbers.get(json) : json
   if (typeof number === 'number' && Number.isInteger(number) && number >= -(2 ** 31) && number < 2 ** 31) return number
   const some = [...numbers.keys()].slice(0, 10).join(', ')
   throw new Error(`${abbreviateJson(json)} is not a value of ${fullName.split('.').at(-1)}: ${some}`)
 }
 
+/** Takes apart `{"$fixed32": 5}`. A value that is not an object with one member has no form. */
+function unwrapRaw(json: ExactJson): { readonly form?: string; readonly inner: ExactJson } {
+  if (!(json instanceof Map) || json.size !== 1) return { inner: json }
+  const [form, inner] = [...json][0] as [string, ExactJson]
+  return { form, inner }
+}
+
 /** Writes unknown fields with their tags, from the form in which they are shown. A list is a field that occurs several times. */
 function writeRaw(out: ProtobufOutput, number: number, json: ExactJson): void {
   for (const value of Array.isArray(json) ? (json as readonly ExactJson[]) : [json]) {
-    const [form, inner = null] = value instanceof Map && value.size === 1 ? ([...(value as Map<string, ExactJson>)][0] ?? []) : []
+    const { form, inner } = unwrapRaw(value)
     if (form === '$fixed64' || form === '$fixed32') {
       out.tag(number, form === '$fixed64' ? 1 : 5)
       writeScalar(out, form === '$fixed64' ? 'fixed64' : 'fixed32', inner)
     } else if (form === '$group') {
       out.tag(number, 3)
-      out.raw(bytesIn(inner))
+      out.raw(parseBytes(inner))
       out.tag(number, 4)
     } else {
       out.tag(number, typeof value === 'string' ? 2 : 0)

@@ -7,7 +7,7 @@ import type { LogHeader } from '../../log-record.ts'
 /** How a key or value refers to its schema in a registry: as much of its envelope as is known without the schema. */
 export interface Framing {
   readonly kind: 'confluent' | 'confluent-header' | 'apicurio' | 'apicurio-headers' | 'spring'
-  /** In a prefix, the kind of an Apicurio id is only its default. The schema says which kind it turned out to be. */
+  /** Apicurio's prefix doesn't say which kind of id it has, so this is the default kind. `RegisteredSchema.idKind` is the actual one. */
   readonly id: EnvelopeId
   /** Identifies the schema in requests to the registry. */
   readonly schema: SchemaKey
@@ -88,7 +88,8 @@ export function measurePrefix(bytes: Uint8Array, hasGlobalIds: boolean): number 
   if (hasGlueHeader(bytes)) return glueHeaderBytes
   const id = framedSchemaId(bytes)
   if (id === undefined || bytes[1] !== 0) return 0
-  return hasGlobalIds && id === 0 && bytes.length > longPrefixBytes && bytes[5] === 0 ? longPrefixBytes : prefixBytes
+  const hasLongId = hasGlobalIds && id === 0 && bytes.length > longPrefixBytes && bytes[5] === 0
+  return hasLongId ? longPrefixBytes : prefixBytes
 }
 
 export function hasEnvelopeHeader(part: 'key' | 'value', headers: readonly LogHeader[]): boolean {
@@ -183,6 +184,8 @@ export function withTextHeaders(envelope: Envelope, part: 'key' | 'value', heade
 /** Apicurio puts a Protobuf message before the value, with the name as its only field: length, tag, length of the name, name. */
 export function readMessageName(bytes: Uint8Array): { readonly name: string; readonly rest: Uint8Array } | undefined {
   const length = bytes[0] ?? 0
-  if (length < 3 || length > 127 || bytes[1] !== 0x0a || bytes[2] !== length - 2 || bytes.length <= length) return undefined
+  const isLengthValid = length >= 3 && length <= 127 && length < bytes.length
+  const isOnlyName = bytes[1] === 0x0a && bytes[2] === length - 2
+  if (!isLengthValid || !isOnlyName) return undefined
   return { name: utf8.decode(bytes.subarray(3, 1 + length)), rest: bytes.subarray(1 + length) }
 }

@@ -10,7 +10,7 @@ import { springHeaderName } from './spring-header.ts'
 /** What all keys or values have in common that start with the same bytes, and have the same envelope headers. */
 export interface KnownEnvelope {
   readonly layout: SharedLayout
-  /** Only for the text of a value. */
+  /** Use it only for the text of a value, not for its envelope or validation. */
   readonly decoder: Decoder
   readonly registry: 'schemas' | 'glue'
   readonly schema: SchemaKey
@@ -32,7 +32,9 @@ const endOfHeaders = 0
 export class KnownEnvelopes {
   readonly #names: readonly string[]
   readonly #encodedNames: readonly Uint8Array[]
+  /** For each node, the next node after each of the 256 bytes. */
   #edges = new Uint16Array(2 * 256)
+  /** The envelope that ends at each node, if any. The first two are for `noNode` and `root`. */
   readonly #envelopes: (KnownEnvelope | undefined)[] = [undefined, undefined]
   #numbers = new VarintReader(new Uint8Array(0), 0, 0)
 
@@ -52,7 +54,9 @@ export class KnownEnvelopes {
     }
     path.push(endOfHeaders, ...bytes.subarray(0, about.layout.start))
     if (this.#envelopes.length + path.length > nodesMax) return
-    this.#envelopes[path.reduce((node, byte) => this.#extend(node, byte), root)] ??= { ...about, headers }
+    let node = root
+    for (const byte of path) node = this.#extend(node, byte)
+    this.#envelopes[node] ??= { ...about, headers }
   }
 
   find(bytes: Uint8Array, headers: readonly LogHeader[]): KnownEnvelope | undefined {
@@ -146,6 +150,9 @@ export class KnownEnvelopes {
 /** Even if headers name the schema, a value may start with the header of AWS Glue, or with the indexes or the name of its message. */
 function mayHavePrefix({ layout }: KnownEnvelope, bytes: Uint8Array, from: number): boolean {
   const first = bytes[from] as number
-  if (layout.format === 'avro') return first === 3 && (bytes[from + 1] === 0 || bytes[from + 1] === 5)
-  return first < 8 || (bytes[from + 1] === 0x0a && bytes[from + 2] === first - 2)
+  const second = bytes[from + 1]
+  const mayBeGlueHeader = first === 3 && (second === 0 || second === 5)
+  if (layout.format === 'avro') return mayBeGlueHeader
+  // A Protobuf message starts with a tag, which is at least 8.
+  return first < 8 || (second === 0x0a && bytes[from + 2] === first - 2)
 }

@@ -41,7 +41,7 @@ function localDecoder(path: string, format: BareFormat): Decoder {
     if (typeof inner === 'string') return { text: inner, how: ', after its fingerprint', from: fingerprintBytes }
     const bare = attempt(() => readBare(bytes))
     if (typeof bare === 'string') return { text: bare, how: '', from: 0 }
-    if (framedSchemaId(bytes) === undefined) throw new DecodeError(`does not match the schema in ${path}: ${reasonOf(bare)}`)
+    if (framedSchemaId(bytes) === undefined) throw new DecodeError(`does not match the schema in ${path}: ${describeError(bare)}`)
     const from = prefixBytes + (indexBytes?.(bytes.subarray(prefixBytes)) ?? 0)
     return { text: readBare(bytes.subarray(from)), how: ', after a 5-byte header', from }
   }
@@ -86,7 +86,7 @@ function attempt(read: () => string): string | Error {
   }
 }
 
-const reasonOf = (error: Error): string => (error instanceof SchemaMismatch ? error.detail : error.message)
+const describeError = (error: Error): string => (error instanceof SchemaMismatch ? error.detail : error.message)
 
 /** Decoders for the schemas in the schema folder. They are updated when the folder changes. */
 export interface LocalSchemas {
@@ -142,7 +142,7 @@ export function readSchemas(files: readonly SchemaFile[]): ReadSchemas {
 function buildLookups(found: readonly FolderSchema[], problems: SchemaFolderView['problems']): Omit<ReadSchemas, 'message'> {
   const byName = new Map(found.map(it => [it.name, it.decoder]))
   const encoders = new Map(found.flatMap(it => (it.encode === undefined ? [] : [[it.name, it.encode] as const])))
-  const ofTopic = createTopicLookup(found.map(it => ({ of: it, found: it.decoder })))
+  const ofTopic = createTopicLookup(found)
   const byFingerprint = new Map(
     found.flatMap(it => (it.fingerprint === undefined ? [] : [[it.fingerprint, it.decoder] as const])),
   )
@@ -161,7 +161,7 @@ function buildLookups(found: readonly FolderSchema[], problems: SchemaFolderView
 
 function avroSchema(schema: AvroFileSchema): FolderSchema {
   const { file, type, isMain } = schema
-  const { base, topic, part } = topicOfFile(file)
+  const { base, topic, part } = inferTopic(file)
   const fingerprint = avroFingerprint(canonicalForm(type))
   const decoder = localDecoder(file.path, {
     name: 'avro',
@@ -185,7 +185,7 @@ function avroSchema(schema: AvroFileSchema): FolderSchema {
 
 function jsonSchema(file: SchemaFile): FolderSchema {
   const { path } = file
-  const { base, topic, part } = topicOfFile(file)
+  const { base, topic, part } = inferTopic(file)
   const decoder: Decoder = {
     ...json,
     recognise(bytes, isWhole) {
@@ -223,20 +223,20 @@ function localMessages(
   for (const from of known) for (const problem of types.missingIn(from)) reportProblem(from.path, problem)
   // Copies of the standard imports are not schemas of topics.
   const own = known.filter(({ file }) => !/^google(\.|$)/.test(file.fullName))
-  return { schemas: own.flatMap(from => messagesOf(from, types, topicOfFile(from.source))), types }
+  return { schemas: own.flatMap(from => listFileMessages(from, types, inferTopic(from.source))), types }
 }
 
-function messagesOf(from: KnownProto, types: ProtoTypes, { topic, part }: SchemaTopic): LocalMessage[] {
+function listFileMessages(from: KnownProto, types: ProtoTypes, { topic, part }: SchemaTopic): LocalMessage[] {
   const { messages } = from.file
   const main = messages.find(message => matchesTopic(message, topic)) ?? messages[0]
   return [...withNested(messages)].map(message => {
     const type = types.messageOf(from, message)
     const own = message === main ? { topic, part } : { topic: null, part: null }
-    return { name: message.fullName, type: 'PROTOBUF', file: from.path, ...own, ...codecOf(from.path, type) }
+    return { name: message.fullName, type: 'PROTOBUF', file: from.path, ...own, ...createCodec(from.path, type) }
   })
 }
 
-function codecOf(path: string, type: MessageType): Pick<LocalMessage, 'decoder' | 'encode'> {
+function createCodec(path: string, type: MessageType): Pick<LocalMessage, 'decoder' | 'encode'> {
   const decoder = localDecoder(path, {
     name: 'protobuf',
     nameSchema: () => type.fullName,
@@ -278,37 +278,38 @@ interface SchemaTopic {
  * `orders-value.avsc`, `orders.avsc` and `orders/value.avsc` are all for the values of the topic `orders`. If the name of a file downloaded from
  * a registry does not say this, its subject does.
  */
-function topicOfFile({ path, subject }: { readonly path: string; readonly subject?: string }): SchemaTopic {
-  const [name = path, folder] = path.split('/').reverse()
-  const base = name.replace(/\.[^.]*$/, '')
+function inferTopic({ path, subject }: { readonly path: string; readonly subject?: string }): SchemaTopic {
+  const segments = path.split('/')
+  const base = (segments.at(-1) ?? path).replace(/\.[^.]*$/, '')
+  const folder = segments.at(-2)
   if (folder !== undefined && (base === 'key' || base === 'value')) return { base, topic: folder, part: base }
   // Confluent's web interface names downloads like `schema-orders-value-v3.avsc`.
-  const downloaded = /^schema-(.+-(?:key|value))-v\d+$/.exec(base)?.[1]
-  const isNamed = subject === undefined || /.-(key|value)$/.test(base)
-  return { ...topicOfSubject(downloaded ?? (isNamed ? base : subject.replace(/^:[^:]*:/, ''))), base }
+  const downloaded = /^schema-(?<subject>.+-(?:key|value))-v\d+$/.exec(base)?.groups?.subject
+  if (downloaded !== undefined) return { ...parseSubject(downloaded), base }
+  if (subject === undefined || /.-(key|value)$/.test(base)) return parseSubject(base)
+  const withoutContext = subject.replace(/^:[^:]*:/, '')
+  return { ...parseSubject(withoutContext), base }
 }
 
 /** The subject `orders-value` is for the values of `orders`. */
-function topicOfSubject(subject: string): SchemaTopic {
-  const match = /^(.+)-(key|value)$/.exec(subject)
-  return { base: subject, topic: match?.[1] ?? subject, part: match?.[2] === 'key' ? 'key' : 'value' }
+function parseSubject(subject: string): SchemaTopic {
+  const groups = /^(?<topic>.+)-(?<part>key|value)$/.exec(subject)?.groups
+  return { base: subject, topic: groups?.topic ?? subject, part: groups?.part === 'key' ? 'key' : 'value' }
 }
 
 /**
  * Finds the schemas of a topic. An exact match of the name comes first. Otherwise, `Orders_Value.proto` matches `orders` too, and so does
  * `orders-shop.Order.avsc`, which combines the names of topic and record.
  */
-function createTopicLookup<T>(
-  schemas: readonly { readonly of: Pick<LocalSchema, 'name' | 'topic' | 'part'>; readonly found: T }[],
-): (topic: string, part: Part) => T | undefined {
-  const exact = new Map<string, T>()
-  const loose = new Map<string, T>()
-  for (const { of, found } of schemas) {
-    if (of.topic === null) continue
-    exact.set(`${of.part ?? 'value'} ${of.topic}`, found)
-    for (const [topic, part] of looseNames(of.topic, of.part ?? 'value', of.name)) {
+function createTopicLookup(schemas: readonly FolderSchema[]): LocalSchemas['ofTopic'] {
+  const exact = new Map<string, Decoder>()
+  const loose = new Map<string, Decoder>()
+  for (const schema of schemas) {
+    if (schema.topic === null) continue
+    exact.set(`${schema.part ?? 'value'} ${schema.topic}`, schema.decoder)
+    for (const [topic, part] of looseNames(schema.topic, schema.part ?? 'value', schema.name)) {
       const key = `${part} ${normalizeName(topic)}`
-      if (!loose.has(key)) loose.set(key, found)
+      if (!loose.has(key)) loose.set(key, schema.decoder)
     }
   }
   // This has to be fast, because it runs for every record of a search.
@@ -316,10 +317,16 @@ function createTopicLookup<T>(
     loose.size === 0 ? undefined : (exact.get(`${part} ${topic}`) ?? loose.get(`${part} ${normalizeName(topic)}`))
 }
 
+const separatedPart = /^(?<topic>.+)[._-](?<part>key|value)$/i
+const camelCasePart = /^(?<topic>.*[a-z0-9])(?<part>Key|Value)$/
+
 function* looseNames(topic: string, part: Part, record: string): Generator<readonly [string, Part]> {
   yield [topic, part]
-  const match = /^(.+)[._-](key|value)$/i.exec(topic) ?? /^(.*[a-z0-9])(Key|Value)$/.exec(topic)
-  if (match !== null) yield [match[1] ?? '', match[2]?.toLowerCase() as Part]
+  const match = separatedPart.exec(topic) ?? camelCasePart.exec(topic)
+  if (match !== null) {
+    const groups = match.groups as Record<'topic' | 'part', string>
+    yield [groups.topic, groups.part.toLowerCase() as Part]
+  }
   if (topic.endsWith(`-${record}`)) yield [topic.slice(0, -record.length - 1), part]
 }
 

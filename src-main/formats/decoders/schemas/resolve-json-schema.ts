@@ -23,15 +23,15 @@ export function resolveJsonSchema(
   const restrict = (document: JsonSchemaNode, dialect: Dialect) =>
     restrictToDialect(document, keepsAllFormats ? { ...dialect, formats: undefined } : dialect) as JsonSchemaNode
   const read = JSON.parse(schema) as JsonSchemaNode
-  const dialect = draftOf(read)
+  const dialect = findDialect(read)
   const root = restrict(read, dialect)
   const parts = dereference(root)
   const referenced = references.map(({ name, schema: text }): Referenced => {
     const document = JSON.parse(text) as JsonSchemaNode
-    return { name, document: restrict(document, draftOf(document, read)) }
+    return { name, document: restrict(document, findDialect(document, read)) }
   })
-  for (const { document } of referenced) if (typeof document === 'object' && idOf(document) !== undefined) add(parts, document)
-  addNamed(parts, referenced, baseOf(root))
+  for (const { document } of referenced) if (typeof document === 'object' && readId(document) !== undefined) add(parts, document)
+  addNamed(parts, referenced, readBaseUri(root))
   return { root, draft: dialect.draft, parts }
 }
 
@@ -45,13 +45,14 @@ interface Referenced {
  * the schema that contains the `$ref`, just like the `$ref` itself.
  */
 function addNamed(parts: ResolvedJsonSchema['parts'], referenced: readonly Referenced[], base: string): void {
+  // An added document may have references of its own, so this repeats until nothing is added.
   for (let count = 0; count < urisMax; ) {
     const before = count
     for (const node of Object.values(parts)) {
       const target = typeof node === 'object' ? node.__absolute_ref__?.replace(/#.*$/, '') : undefined
       if (target === undefined || parts[target] !== undefined) continue
       const written = (node as Schema).$ref?.replace(/#.*$/, '')
-      const found = referenced.find(({ name }) => name === written || name === target || resolved(name, base) === target)
+      const found = referenced.find(({ name }) => name === written || name === target || resolveUri(name, base) === target)
       if (found === undefined || typeof found.document !== 'object') continue
       add(parts, { ...structuredClone(found.document), $id: target })
       count += 1
@@ -69,10 +70,10 @@ function add(parts: ResolvedJsonSchema['parts'], document: Schema): void {
   }
 }
 
-const idOf = (node: Schema & { readonly id?: unknown }): unknown => node.$id ?? node.id
-const baseOf = (root: JsonSchemaNode): string => (typeof root === 'object' ? (root.__absolute_uri__ ?? '') : '')
+const readId = (node: Schema & { readonly id?: unknown }): unknown => node.$id ?? node.id
+const readBaseUri = (root: JsonSchemaNode): string => (typeof root === 'object' ? (root.__absolute_uri__ ?? '') : '')
 
-function resolved(name: string, base: string): string | undefined {
+function resolveUri(name: string, base: string): string | undefined {
   return URL.canParse(name, base) ? new URL(name, base).href : undefined
 }
 
@@ -81,6 +82,7 @@ const draft6Formats = [...firstFormats, 'uri-reference', 'uri-template', 'json-p
 const draft7Formats = [...draft6Formats, 'date', 'time', 'regex', 'relative-json-pointer']
 const newFormats = [...draft7Formats, 'duration', 'uuid']
 
+/** The keywords that were introduced in each draft or later. */
 const since2020 = ['prefixItems']
 const since2019 = [
   ...since2020,
@@ -114,10 +116,10 @@ const drafts: Readonly<Record<string, Dialect>> = {
 }
 
 /** Without `$schema`, falls back to the referring schema's draft or to Confluent's default, draft 7. Throws for drafts before 4. */
-function draftOf(root: JsonSchemaNode, referring?: JsonSchemaNode): Dialect {
+function findDialect(root: JsonSchemaNode, referring?: JsonSchemaNode): Dialect {
   const uri: unknown = typeof root === 'object' && root !== null ? root.$schema : undefined
   // If a schema names no draft, keywords of newer drafts still apply, as they do in the validators for Python and JavaScript.
-  if (typeof uri !== 'string') return referring === undefined ? { ...draft7, later: [] } : draftOf(referring)
+  if (typeof uri !== 'string') return referring === undefined ? { ...draft7, later: [] } : findDialect(referring)
   if (/draft-0[0-3]/.test(uri)) throw new Error('its draft is older than draft 4')
   return Object.entries(drafts).find(([name]) => uri.includes(name))?.[1] ?? { ...draft7, later: [] }
 }
@@ -128,7 +130,7 @@ const schemaMapKeywords = new Set(['$defs', 'definitions', 'properties', 'patter
 const valueKeywords = new Set(['const', 'enum', 'default', 'examples'])
 
 /** Java and Python allow escaping any punctuation, as in `\_`. With the `u` flag, JavaScript allows only some. */
-const forUnicode = (pattern: string): string =>
+const adaptToUnicodeFlag = (pattern: string): string =>
   pattern.replace(/\\[^]/g, escape => (/[ !"#%&',:;<=>@_`~-]/.test(escape) ? `\\x${escape.charCodeAt(1).toString(16)}` : escape))
 
 /** A copy without the formats and keywords that the draft does not define. Validators must ignore these. */
@@ -138,7 +140,7 @@ function restrictToDialect(node: unknown, dialect: Dialect): unknown {
   const members = Object.entries(node).flatMap(([key, value]: [string, unknown]): [string, unknown][] => {
     if (key === 'format' && typeof value === 'string' && dialect.formats?.includes(value) === false) return []
     if (dialect.later.includes(key)) return []
-    if (key === 'pattern' && typeof value === 'string') return [[key, forUnicode(value)]]
+    if (key === 'pattern' && typeof value === 'string') return [[key, adaptToUnicodeFlag(value)]]
     if (valueKeywords.has(key)) return [[key, value]]
     if (!schemaMapKeywords.has(key) || typeof value !== 'object' || value === null)
       return [[key, restrictToDialect(value, dialect)]]

@@ -18,7 +18,7 @@ interface FramedBytes {
 function fitsSchema(framed: FramedBytes): boolean {
   const { bytes, framing, schema } = framed
   if (schema?.type === 'JSON') return succeeds(() => JSON.parse(Buffer.from(bytes.subarray(framing.start)).toString()))
-  const decoder = decoderFor(framed)
+  const decoder = tryCreateDecoder(framed)
   return decoder === undefined || decodes(decoder, bytes)
 }
 
@@ -29,7 +29,7 @@ function fitsSchema(framed: FramedBytes): boolean {
 function findLeniency(framed: FramedBytes): 'anything' | 'same-size' | 'strict' {
   const { bytes, framing, schema } = framed
   if (schema?.type === 'JSON') return 'strict'
-  const decoder = decoderFor(framed)
+  const decoder = tryCreateDecoder(framed)
   if (decoder === undefined) return 'anything'
   if (schema?.type === 'PROTOBUF') return hasUnknownFields(decoder, bytes) ? 'anything' : 'strict'
   // A run of 0xff is not a valid number, length or union branch.
@@ -50,7 +50,7 @@ function hasUnknownFields(decoder: Decoder, bytes: Uint8Array): boolean {
   return false
 }
 
-function decoderFor({ bytes, framing, schema }: FramedBytes): Decoder | undefined {
+function tryCreateDecoder({ bytes, framing, schema }: FramedBytes): Decoder | undefined {
   try {
     return schema && framedDecoder(framing, schema, bytes)
   } catch {
@@ -145,8 +145,9 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
       const source = this.#lookUp(framing, part)
       const candidate = source && { part, bytes, framing, source }
       const isFitting = candidate !== undefined && (framing.isInHeaders || fitsSchema(framedBytes(candidate)))
-      if (isFitting && (framing.isInHeaders || this.#isProven(candidate) || this.#isPlausible(candidate))) found.push(candidate)
-      else this.hasRejected ||= isFitting || framing.isInHeaders || !isNumberSize(bytes.length)
+      const isReal = isFitting && (framing.isInHeaders || this.#isProven(candidate) || this.#isPlausible(candidate))
+      if (isReal) found.push(candidate)
+      else if (isFitting || framing.isInHeaders || !isNumberSize(bytes.length)) this.hasRejected = true
     }
     return found
   }
@@ -178,13 +179,15 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
     const { part, bytes, source } = candidate
     const { hasUnframed, unframedSizes } = this.#evidence[part]
     const leniency = findLeniency(framedBytes(candidate))
-    // A serializer frames every record, so unframed records of the same kind give a chance fit away.
-    if (leniency === 'anything' ? hasUnframed : unframedSizes.has(bytes.length)) return false
+    // A serializer frames every record, so similar records without framing show that this one fits only by chance.
+    const hasSimilarUnframed = leniency === 'anything' ? hasUnframed : unframedSizes.has(bytes.length)
+    if (hasSimilarUnframed) return false
     const isNumber = isNumberSize(bytes.length)
     if (source.subjects.some(subject => subject.endsWith(`-${part}`))) return !isNumber || leniency === 'strict'
     const mayHaveRecordName = source.subjects.length === 0 || source.subjects.some(subject => !/-(key|value)$/.test(subject))
     // A record name doesn't say whether the schema is for keys or values, but it is hardly ever for both.
-    return mayHaveRecordName && !(isNumber && part === 'key' && this.#evidence.value.fittingIds.has(source.id))
+    const isNumberKeyWithValueSchema = isNumber && part === 'key' && this.#evidence.value.fittingIds.has(source.id)
+    return mayHaveRecordName && !isNumberKeyWithValueSchema
   }
 }
 

@@ -1,3 +1,4 @@
+// Creates the decoders and encoders for keys and values whose schema is in a registry.
 import { minifyJson } from '../../../shared/json/json-scanner.ts'
 import type { SchemaKey } from './schema-keys.ts'
 import type { SubjectVersion } from '../../../contract/views/registry.ts'
@@ -12,6 +13,7 @@ import { readAvro, locateAvroFields } from '../avro/avro.ts'
 import { AvroCursor } from '../avro/avro-cursor.ts'
 import { AvroOutput } from '../avro/avro-output.ts'
 import { parseSchemaJson, parseAvroType, type AvroNames } from '../avro/avro-schema.ts'
+import type { AvroType } from '../avro/avro-type.ts'
 import { writeAvro } from '../avro/avro-write.ts'
 import { hex, int64Decoder, uuidDecoder } from '../binary.ts'
 import { json } from '../json.ts'
@@ -42,9 +44,9 @@ export interface RegisteredSchema {
   /** Undefined if the registry does not report it. */
   readonly registeredAs?: SubjectVersion | undefined
   readonly rules?: readonly WriteRule[]
-  /** The kind that an id in a prefix was taken for. Only for Apicurio. */
+  /** Apicurio's prefix may hold either kind of id. This is the kind under which the schema was found. */
   readonly idKind?: 'content-id' | 'global-id'
-  /** The schema of the same number as the other kind of id, if that is just as likely. */
+  /** The schema that Apicurio has under the same number as the other kind of id, if the record is just as likely to mean that one. */
   readonly rival?: RegisteredSchema
 }
 
@@ -74,12 +76,15 @@ export const isSchema = (found: SchemaLookup): found is RegisteredSchema => type
 
 /** Returns the decoder for a framed value. Without a schema, it decodes on a best-effort basis, or shows hex with the reason. */
 export function framedDecoder(framing: Framing, found: SchemaLookup, bytes: Uint8Array, elsewhere?: FindMessage): Decoder {
-  if (!isSchema(found)) return (hasNoSchema(found) ? numberOrUuid(bytes) : undefined) ?? fallbackDecoder(framing, found)
+  if (!isSchema(found)) {
+    const numberDecoder = hasNoSchema(found) ? numberOrUuid(bytes) : undefined
+    return numberDecoder ?? fallbackDecoder(framing, found)
+  }
   const known = decoders.get(found) ?? new Map<string, Decoder>()
   decoders.set(found, known)
-  const indexes = `${framing.kind} ${framing.id.sizeBytes} ${framing.messageName ?? framing.messageIndexes?.join(' ')}`
-  const decoder = known.get(indexes) ?? withRival(newFramedDecoder(framing, found, elsewhere), framing, found)
-  if (known.size < messagesMax) known.set(indexes, decoder)
+  const cacheKey = `${framing.kind} ${framing.id.sizeBytes} ${framing.messageName ?? framing.messageIndexes?.join(' ')}`
+  const decoder = known.get(cacheKey) ?? withRival(newFramedDecoder(framing, found, elsewhere), framing, found)
+  if (known.size < messagesMax) known.set(cacheKey, decoder)
   return decoder
 }
 
@@ -88,15 +93,15 @@ function withRival(decoder: Decoder, framing: Framing, { rival, idKind }: Regist
   if (rival === undefined) return decoder
   const [taken, other] = idKind === 'global-id' ? ['global', 'content'] : ['content', 'global']
   const describeGuess = (bytes: Uint8Array) => {
-    const read = (by: () => Decoder) => {
+    const tryDecode = (getDecoder: () => Decoder) => {
       try {
-        return by().decode(bytes)
+        return getDecoder().decode(bytes)
       } catch {
         return undefined
       }
     }
-    const otherText = read(() => framedDecoder(framing, rival, bytes))
-    if (otherText === undefined || otherText === read(() => decoder)) return undefined
+    const rivalText = tryDecode(() => framedDecoder(framing, rival, bytes))
+    if (rivalText === undefined || rivalText === tryDecode(() => decoder)) return undefined
     return `The schema is a guess: ${framing.id.value} was read as Apicurio’s ${taken} id, but the schema with this ${other} id also fits.`
   }
   return {
@@ -137,41 +142,60 @@ const hasNoSchema = (found: Exclude<SchemaLookup, RegisteredSchema>): boolean =>
 const numberOrUuid = (bytes: Uint8Array): Decoder | undefined =>
   bytes[0] === 0 ? [uuidDecoder, int64Decoder].find(decoder => decoder.recognise(bytes, true) !== undefined) : undefined
 
-function newFramedDecoder(framing: Framing, registered: RegisteredSchema, elsewhere?: FindMessage): Decoder {
-  const { type } = registered
-  const { isInHeaders, start } = framing
-  const name = registered.idKind === undefined ? framing.name : `${registered.idKind.replace('-', ' ')} ${framing.id.value}`
-  const schema = registered.registeredAs
-  const subject = schema === undefined ? '' : `: ${schema.subject} version ${schema.version}`
-  const description = `${isInHeaders ? `with ${name} of the registry (named in the headers)` : `framed with ${name} of the registry`}${subject}`
-  if (type === 'JSON') {
-    const inner = (bytes: Uint8Array) => bytes.subarray(start)
-    const check = createJsonCheck(registered.schema, registered.references)
-    let resolved: ReturnType<typeof tryResolve> | undefined
-    return {
-      ...json,
-      schema,
-      envelope: () => toEnvelope(framing, registered),
-      check: bytes => check(Buffer.from(inner(bytes)).toString('utf8')),
-      recognise: () => `JSON ${description}`,
-      layout: () => ({ format: 'json', start, schema: () => (resolved ??= tryResolve(registered)).schema }),
-      decode: bytes => json.decode(inner(bytes)),
-      decodeStart: (bytes, charsMax) => json.decodeStart?.(inner(bytes), charsMax) ?? json.decode(inner(bytes)),
-      spans(bytes) {
-        const spans = json.spans?.(inner(bytes))
-        return spans === undefined ? undefined : shiftSpans(spans, start)
-      },
-      preview: (bytes, isWhole) => json.preview(inner(bytes), isWhole),
-    }
+/** For example `framed with schema 5 of the registry: orders-value version 2`. */
+function describeFraming(framing: Framing, { idKind, registeredAs }: RegisteredSchema): string {
+  const name = idKind === undefined ? framing.name : `${idKind.replace('-', ' ')} ${framing.id.value}`
+  const subject = registeredAs === undefined ? '' : `: ${registeredAs.subject} version ${registeredAs.version}`
+  return framing.isInHeaders
+    ? `with ${name} of the registry (named in the headers)${subject}`
+    : `framed with ${name} of the registry${subject}`
+}
+
+const newFramedDecoder = (framing: Framing, registered: RegisteredSchema, elsewhere?: FindMessage): Decoder =>
+  registered.type === 'JSON' ? createJsonDecoder(framing, registered) : createBinaryDecoder(framing, registered, elsewhere)
+
+function createJsonDecoder(framing: Framing, registered: RegisteredSchema): Decoder {
+  const { start } = framing
+  const reason = `JSON ${describeFraming(framing, registered)}`
+  const payload = (bytes: Uint8Array) => bytes.subarray(start)
+  const check = createJsonCheck(registered.schema, registered.references)
+  let resolved: ReturnType<typeof tryResolve> | undefined
+  const resolveOnce = () => {
+    resolved ??= tryResolve(registered)
+    return resolved.schema
   }
+  return {
+    ...json,
+    schema: registered.registeredAs,
+    envelope: () => toEnvelope(framing, registered),
+    check: bytes => check(Buffer.from(payload(bytes)).toString('utf8')),
+    recognise: () => reason,
+    layout: () => ({ format: 'json', start, schema: resolveOnce }),
+    decode: bytes => json.decode(payload(bytes)),
+    decodeStart: (bytes, charsMax) => json.decodeStart?.(payload(bytes), charsMax) ?? json.decode(payload(bytes)),
+    spans(bytes) {
+      const spans = json.spans?.(payload(bytes))
+      return spans === undefined ? undefined : shiftSpans(spans, start)
+    },
+    preview: (bytes, isWhole) => json.preview(payload(bytes), isWhole),
+  }
+}
+
+/** For Avro and Protobuf. */
+function createBinaryDecoder(framing: Framing, registered: RegisteredSchema, elsewhere?: FindMessage): Decoder {
+  const { type, registeredAs: schema } = registered
+  const { isInHeaders, start } = framing
   const { read, spans, findSharedLayout, ...others } =
     type === 'AVRO' ? avroReader(registered, start) : protobufReader(registered, framing, elsewhere)
-  const reason = `${type === 'AVRO' ? 'Avro' : 'Protobuf'} ${description}`
+  const reason = `${type === 'AVRO' ? 'Avro' : 'Protobuf'} ${describeFraming(framing, registered)}`
   const createDecoder = (readValue: FramedReader['read']) =>
     structuredDecoder({
       name: type === 'AVRO' ? 'avro' : 'protobuf',
-      // A number may start like a schema id by chance. The remaining bytes then don't match that schema.
-      recognise: bytes => (!isInHeaders && numberOrUuid(bytes) !== undefined && !canRead(readValue, bytes) ? undefined : reason),
+      recognise(bytes) {
+        // A number may start like a schema id by chance. The remaining bytes then don't match that schema.
+        const mayBeNumber = !isInHeaders && numberOrUuid(bytes) !== undefined
+        return mayBeNumber && !canRead(readValue, bytes) ? undefined : reason
+      },
       read: readValue,
       spans,
     })
@@ -249,7 +273,7 @@ function withoutLength(bytes: Uint8Array): Uint8Array {
 }
 
 /** Parses the referenced schemas first, so that their types can be used by name. Throws DecodeError. */
-export function parseRegisteredAvro({ schema, references }: RegisteredSchema) {
+export function parseRegisteredAvro({ schema, references }: RegisteredSchema): AvroType {
   const names: AvroNames = new Map()
   for (const { name, schema: referenced } of references) {
     try {
@@ -267,27 +291,27 @@ export function parseRegisteredAvro({ schema, references }: RegisteredSchema) {
  */
 function protobufReader(registered: RegisteredSchema, framing: Framing, elsewhere?: FindMessage): FramedReader {
   const messages = registeredMessages(registered.schema, registered.references, elsewhere)
-  const messageIn = (bytes: Uint8Array) => findMessage(messages, framing, bytes.subarray(framing.start))
+  const readMessage = (bytes: Uint8Array) => findMessage(messages, framing, bytes.subarray(framing.start))
   const describeGuess = (bytes: Uint8Array) => {
-    const { path, rest } = messageIn(bytes)
+    const { path, rest } = readMessage(bytes)
     return path && messages.describeAmbiguity(path, rest)
   }
   return {
     ...(messages.hasAmbiguousIndexes && { describeGuess }),
     read(bytes) {
-      const { type, rest } = messageIn(bytes)
+      const { type, rest } = readMessage(bytes)
       return readProtobuf(type, rest)
     },
     spans(bytes) {
-      const { type, rest } = messageIn(bytes)
+      const { type, rest } = readMessage(bytes)
       return locateProtobufFields(bytes, type, bytes.length - rest.length)
     },
     layout(bytes) {
-      const { type, rest } = messageIn(bytes)
+      const { type, rest } = readMessage(bytes)
       return { format: 'protobuf', type, start: bytes.length - rest.length }
     },
     findSharedLayout(bytes) {
-      const { type, rest, path } = messageIn(bytes)
+      const { type, rest, path } = readMessage(bytes)
       const start = bytes.length - rest.length
       // Two or more indexes may begin like the name of a message, and then the following bytes decide.
       const mayBeName = start > framing.start + 1 && bytes[framing.start + 1] === 0x0a
@@ -295,13 +319,13 @@ function protobufReader(registered: RegisteredSchema, framing: Framing, elsewher
       return { format: 'protobuf', type, start }
     },
     check(bytes) {
-      const { type, rest } = messageIn(bytes)
+      const { type, rest } = readMessage(bytes)
       const misfit = findWireTypeMismatch(type, rest)
       return misfit === undefined ? undefined : { misfit }
     },
-    message: bytes => describeMessage(messageIn(bytes)),
+    message: bytes => describeMessage(readMessage(bytes)),
     envelope(bytes) {
-      const found = messageIn(bytes)
+      const found = readMessage(bytes)
       return toEnvelope(framing, registered, { message: describeMessage(found), messageNaming: found.naming })
     },
   }
@@ -314,11 +338,11 @@ const describeMessage = ({ type, path }: ReadMessage): ProtobufMessage => ({
 
 function findMessage(messages: RegisteredMessages, framing: Framing, payload: Uint8Array): ReadMessage {
   const named = readMessageName(payload)
-  const type = named && messageCalled(messages.at([0]), named.name)
+  const type = named && findMessageByName(messages.at([0]), named.name)
   if (named && type) return { type, rest: named.rest, naming: named.name.includes('.') ? 'full-name' : 'name' }
   const { messageName, messageIndexes } = framing
   if (messageName !== undefined) {
-    const inHeader = messageCalled(messages.at([0]), messageName)
+    const inHeader = findMessageByName(messages.at([0]), messageName)
     if (inHeader === undefined) throw new DecodeError(`the schema has no message ${messageName}`)
     return { type: inHeader, rest: payload, naming: 'header' }
   }
@@ -340,11 +364,14 @@ interface ReadMessage {
 }
 
 /** Finds a message in the same package, or by its full name. */
-const messageCalled = (sibling: MessageType, name: string): MessageType | undefined =>
+const findMessageByName = (sibling: MessageType, name: string): MessageType | undefined =>
   sibling.types.message(sibling.fullName.replace(/[^.]*$/, name)) ?? sibling.types.message(name)
 
 /** The chosen message, or the first of the file, which is what producers usually send. Throws DecodeError. */
-export function registeredMessage({ schema, references }: RegisteredSchema, chosen?: ProtobufMessage) {
+export function registeredMessage(
+  { schema, references }: RegisteredSchema,
+  chosen?: ProtobufMessage,
+): ReturnType<RegisteredMessages['named']> {
   const messages = registeredMessages(schema, references)
   return chosen === undefined ? { type: messages.at([0]), path: [0] } : messages.named(chosen)
 }
@@ -360,10 +387,7 @@ export interface PartEncoder {
 /** Throws DecodeError, and REFUSED for a schema with rules. */
 export function createSchemaEncoder(given: Envelope, registered: RegisteredSchema, part: 'key' | 'value'): PartEncoder {
   if (registered.rules !== undefined) throw rejectForRules(registered.rules, given.subject ?? registered.registeredAs?.subject)
-  const { write, ...message } =
-    registered.type === 'PROTOBUF'
-      ? createProtobufWriter(given, registered)
-      : { write: registered.type === 'AVRO' ? createAvroWriter(given, registered) : createJsonWriter(registered) }
+  const { write, ...message } = createPayloadWriter(given, registered)
   const envelope = { ...given, format: registered.type, message: undefined, messageNaming: undefined, ...message }
   const { wrap, headers } = createEnvelopeWriter(envelope, part)
   return { encode: text => wrap(write(text)), headers, envelope }
@@ -372,6 +396,14 @@ export function createSchemaEncoder(given: Envelope, registered: RegisteredSchem
 /** Encodes JSON in the Confluent wire format. Throws like `createSchemaEncoder`. */
 export const framedEncoder = (id: number, registered: RegisteredSchema, message?: ProtobufMessage): PartEncoder['encode'] =>
   createSchemaEncoder({ framing: 'confluent', id: { kind: 'id', value: String(id) }, message }, registered, 'value').encode
+
+/** Encodes a value without its envelope. For Protobuf, it also says which message it writes. */
+type PayloadWriter = MessageInEnvelope & { readonly write: PartEncoder['encode'] }
+
+function createPayloadWriter(envelope: Envelope, registered: RegisteredSchema): PayloadWriter {
+  if (registered.type === 'PROTOBUF') return createProtobufWriter(envelope, registered)
+  return { write: registered.type === 'AVRO' ? createAvroWriter(envelope, registered) : createJsonWriter(registered) }
+}
 
 function createJsonWriter({ schema, references }: RegisteredSchema): PartEncoder['encode'] {
   const check = createJsonCheck(schema, references)
@@ -401,7 +433,7 @@ const defaultNamings: Readonly<Record<Envelope['framing'], Envelope['messageNami
   bare: 'none',
 }
 
-function createProtobufWriter({ framing, message, messageNaming }: Envelope, registered: RegisteredSchema) {
+function createProtobufWriter({ framing, message, messageNaming }: Envelope, registered: RegisteredSchema): PayloadWriter {
   const { type, path } = registeredMessage(registered, message)
   const name = type.fullName
   // Only the first message can go unnamed.

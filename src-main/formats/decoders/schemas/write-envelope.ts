@@ -9,7 +9,7 @@ import { writeSpringHeader } from './spring-header.ts'
 /** Puts encoded keys or values into one envelope. */
 export interface EnvelopeWriter {
   readonly wrap: (payload: Uint8Array) => Uint8Array
-  /** These replace the record's envelope headers for this part. Undefined if the framing has no say in them. */
+  /** These replace the record's envelope headers for this part. Undefined if the record's headers stay as they are. */
   readonly headers: readonly LogHeader[] | undefined
 }
 
@@ -21,35 +21,35 @@ const noBytes = Buffer.of()
 /** Throws DecodeError if the envelope lacks something that its framing needs. */
 export function createEnvelopeWriter(envelope: Envelope, part: 'key' | 'value'): EnvelopeWriter {
   const message = writeMessageReference(envelope)
-  const after = (...front: readonly Uint8Array[]) => {
+  const prefixWith = (...front: readonly Uint8Array[]) => {
     const prefix = Buffer.concat(front)
     return (payload: Uint8Array) => join(prefix, payload)
   }
   switch (envelope.framing) {
     case 'confluent':
     case 'apicurio':
-      return { wrap: after(writeSchemaId(requireId(envelope)), message), headers: [] }
+      return { wrap: prefixWith(writeSchemaId(requireId(envelope)), message), headers: [] }
     case 'confluent-header': {
       const value = join(writeSchemaId(requireId(envelope)), message)
-      return { wrap: after(), headers: [{ name: envelopeHeaders[part].confluentId, value }] }
+      return { wrap: prefixWith(), headers: [{ name: envelopeHeaders[part].confluentId, value }] }
     }
     case 'apicurio-headers':
-      return { wrap: after(message), headers: writeApicurioHeaders(envelope, part) }
+      return { wrap: prefixWith(message), headers: writeApicurioHeaders(envelope, part) }
     case 'glue': {
       const isCompressed = envelope.compression === 'zlib'
-      const wrap = after(Buffer.of(3, isCompressed ? glueZlib : 0), writeUuid(requireId(envelope)))
+      const wrap = prefixWith(Buffer.of(3, isCompressed ? glueZlib : 0), writeUuid(requireId(envelope)))
       return { wrap: payload => wrap(isCompressed ? deflateSync(join(message, payload)) : join(message, payload)), headers: [] }
     }
     case 'spring': {
       const { subject, version, format } = envelope
       if (subject === undefined || version === undefined || format !== 'AVRO' || part === 'key')
         throw new DecodeError('Spring’s contentType header can only name a version of an Avro subject, for a value')
-      return { wrap: after(), headers: [writeSpringHeader(subject, version)] }
+      return { wrap: prefixWith(), headers: [writeSpringHeader(subject, version)] }
     }
     case 'single-object':
-      return { wrap: after(Buffer.of(0xc3, 0x01), writeNumber(requireId(envelope), 8).reverse()), headers: undefined }
+      return { wrap: prefixWith(Buffer.of(0xc3, 0x01), writeNumber(requireId(envelope), 8).reverse()), headers: undefined }
     case 'bare':
-      return { wrap: after(), headers: undefined }
+      return { wrap: prefixWith(), headers: undefined }
   }
 }
 
@@ -108,8 +108,10 @@ function writeApicurioHeaders(envelope: Envelope, part: 'key' | 'value'): LogHea
   const names = envelopeHeaders[part]
   const id = requireId(envelope)
   const texts = new Map(headers.map(({ name, text }) => [name, text]))
-  if (message !== undefined && (messageNaming === 'header' || texts.has(names.message)))
-    if (texts.get(names.message) !== message.name) texts.set(names.message, toSimpleName(message.name))
+  const namesMessage = messageNaming === 'header' || texts.has(names.message)
+  // A header that already has the message's full name is kept.
+  if (message !== undefined && namesMessage && texts.get(names.message) !== message.name)
+    texts.set(names.message, toSimpleName(message.name))
   return [
     { name: id.kind === 'global-id' ? names.globalId : names.contentId, value: writeNumber(id, id.sizeBytes ?? 8) },
     ...Array.from(texts, ([name, text]) => ({ name, value: Buffer.from(text) })),

@@ -1,7 +1,6 @@
 import { formatWindowSize, type StreamsLayout } from '../../../contract/decoders.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
-import { shareOf } from '../topic-format/guess.ts'
-import type { SampledRecord } from '../topic-format/topic-format.ts'
+import { shareOf, type SampledRecord } from '../topic-format/guess.ts'
 import { splitRecentKey, type StreamsKey } from './streams-key.ts'
 
 /** How the keys of a topic are shown. A layout that is merely possible is only offered in the hint. */

@@ -3,14 +3,15 @@ import type { FormatHint } from '../../../contract/views/records.ts'
 import { decodeFormatted } from '../decode.ts'
 import type { ChosenDecoder, DecodingChoice, InnerDecoding, Part, PartDecoding } from '../decoding.ts'
 import { noShortcuts, unlessWrapped } from '../shortcuts.ts'
-import { createTopicFormat, SampledFormat, type SampledRecord, type TopicFormat } from '../topic-format/topic-format.ts'
+import { createTopicFormat, SampledFormat, type TopicFormat } from '../topic-format/topic-format.ts'
+import type { SampledRecord } from '../topic-format/guess.ts'
 import { isOuterJoinStore, type SampledKey } from './guess-layout.ts'
 import { splitJoinValues, splitKey, splitRecentKey, type StreamsKey } from './streams-key.ts'
 import { decodeInner, decodeWhole, formatAsJson, formatPreview, type Unwrapped } from './streams-text.ts'
 
 type CreateInner = (choice: DecodingChoice, format: TopicFormat) => InnerDecoding
 
-/** Takes off what Kafka Streams adds to keys and values, and leaves the rest to another decoding. Other bytes pass through. */
+/** Removes what Kafka Streams adds to keys and values, and leaves the rest to another decoding. Other bytes pass through. */
 export function createStreamsDecoding(choice: DecodingChoice, format: TopicFormat, createInner: CreateInner): PartDecoding {
   const wrapping = new Wrapping(choice, format, createInner)
   const { inner } = wrapping
@@ -133,7 +134,8 @@ class Wrapping {
   unwrapRecords(records: readonly SampledRecord[]): readonly SampledRecord[] {
     if (this.#layout === undefined && !this.#hasJoinValues) return records
     return records.flatMap(({ key, value, headers }) => {
-      const values = (value !== null && this.#hasJoinValues ? splitJoinValues(value) : undefined) ?? [value]
+      const joinValues = value !== null && this.#hasJoinValues ? splitJoinValues(value) : undefined
+      const values = joinValues ?? [value]
       const innerKey = key && (this.unwrapKey(key)?.inner ?? key)
       return values.map(it => ({ key: innerKey, value: it, headers }))
     })
@@ -141,7 +143,8 @@ class Wrapping {
 
   /** A hint about the inner format must keep the layout in its choices. Without one, returns the hint about the layout. */
   adaptHint(part: Part, hint: FormatHint | undefined): FormatHint | undefined {
-    const layout = part === 'key' ? this.#layout : this.#hasJoinValues ? 'outer-join' : undefined
+    const valueLayout = this.#hasJoinValues ? 'outer-join' : undefined
+    const layout = part === 'key' ? this.#layout : valueLayout
     const own = part === 'key' && this.#choice.key === 'auto' ? this.#format.streams.guess.hint : undefined
     if (hint === undefined || layout === undefined) return own ?? hint
     return { ...hint, current: `${layout}>${hint.current}`, choices: hint.choices.map(it => `${layout}>${it}` as const) }
@@ -149,12 +152,9 @@ class Wrapping {
 
   listHints(): FormatHint[] {
     const hints = this.inner.hints()
-    return (['key', 'value'] as const).flatMap(
-      part =>
-        this.adaptHint(
-          part,
-          hints.find(it => it.part === part),
-        ) ?? [],
-    )
+    return (['key', 'value'] as const).flatMap(part => {
+      const innerHint = hints.find(it => it.part === part)
+      return this.adaptHint(part, innerHint) ?? []
+    })
   }
 }

@@ -37,7 +37,8 @@ export function splitKey(key: Uint8Array, layout: StreamsLayout): StreamsKey | u
   const innerBytes = key.length - addedBytes[layout]
   if (innerBytes < 0) return undefined
   const isOuter = layout === 'outer-join'
-  const startMs = readTime(key, isOuter ? 0 : layout === 'session' ? innerBytes + 8 : innerBytes)
+  const endTimeBytes = layout === 'session' ? 8 : 0
+  const startMs = readTime(key, isOuter ? 0 : innerBytes + endTimeBytes)
   if (Number.isNaN(startMs)) return undefined
   const inner = isOuter ? key.subarray(9) : key.subarray(0, innerBytes)
   switch (layout) {
@@ -57,13 +58,15 @@ export function splitKey(key: Uint8Array, layout: StreamsLayout): StreamsKey | u
 }
 
 /** The years 2001 to 2100. */
-const isRecent = (timeMs: number): boolean => Math.abs(timeMs - 2.55e12) < 1.55e12
+const isRecent = (timeMs: number): boolean => timeMs > 1e12 && timeMs < 4.1e12
 
-/** Like `splitKey`, but only if the times are recent. The zeros of a schema id at the start of a key are not a time. */
+/** Like `splitKey`, but only if the times are recent and the inner key is not empty. */
 export function splitRecentKey(key: Uint8Array, layout: StreamsLayout): StreamsKey | undefined {
   const split = splitKey(key, layout)
   if (split === undefined || !isRecent(split.startMs) || !isRecent(split.endMs ?? split.startMs)) return undefined
-  return split.inner.length > (key[0] === 0 && layout !== 'outer-join' ? 3 : 0) ? split : undefined
+  // The zeros of a schema id at the start of a key must not be taken for the start of a time.
+  const innerBytesMin = key[0] === 0 && layout !== 'outer-join' ? 4 : 1
+  return split.inner.length >= innerBytesMin ? split : undefined
 }
 
 const layouts = Object.keys(addedBytes) as StreamsLayout[]

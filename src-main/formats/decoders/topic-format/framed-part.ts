@@ -1,8 +1,8 @@
 import { formatCount } from '../../../shared/text/numbers.ts'
+import type { RecordContext } from '../../log-record.ts'
 import { glueVersionOf } from '../aws-glue.ts'
-import { DecodeError, type Decoder, SchemaMismatch } from '../decoder.ts'
-import type { DecodingChoice, RecordContext } from '../decoding.ts'
-import type { Framing } from '../schemas/framings.ts'
+import { DecodeError, type Decoder, type SchemaCheck, SchemaMismatch } from '../decoder.ts'
+import { extraDecoders, framingIn, hasPlausibleId, type TopicSchemas } from '../schemas/find-decoders.ts'
 import { glueKey } from '../schemas/schema-keys.ts'
 import { isSchema, type RegisteredSchema, type SchemaLookup } from '../schemas/schemas.ts'
 
@@ -18,14 +18,8 @@ export type FramedPart = {
   | { readonly state: 'missing' | 'unavailable'; readonly problem: string }
 )
 
-type Subject = readonly [part: 'key' | 'value', bytes: Uint8Array, context: RecordContext]
-
-/** A decoding's choices with its rules for finding schemas, so that a record is checked against the schema that it is shown with. */
-export interface CheckedChoice extends DecodingChoice {
-  framingIn(choice: DecodingChoice, ...subject: Subject): Framing | undefined
-  extraDecoders(choice: DecodingChoice, ...subject: Subject): readonly Decoder[]
-  hasPlausibleId(bytes: Uint8Array): boolean
-}
+/** The key or value that is being checked. */
+export type CheckedPart = readonly [part: 'key' | 'value', bytes: Uint8Array, context: RecordContext]
 
 interface NamedSchema {
   readonly name: string
@@ -34,17 +28,17 @@ interface NamedSchema {
 }
 
 /** Returns undefined for bytes without a schema id. The record must have been prepared. `shared` is the decoder of its known envelope. */
-export function checkFramedPart(choice: CheckedChoice, subject: Subject, shared?: Decoder): FramedPart | undefined {
-  const [part, bytes] = subject
-  const named = findNamedSchema(choice, ...subject)
+export function checkFramedPart(sources: TopicSchemas, checked: CheckedPart, shared?: Decoder): FramedPart | undefined {
+  const [part, bytes] = checked
+  const named = findNamedSchema(sources, ...checked)
   if (named === undefined) return undefined
   const { name, found, isCertain } = named
   if (found === 'missing') return { state: 'missing', isCertain, problem: `the registry has no ${name}` }
   if (!isSchema(found)) return { state: 'unavailable', isCertain, problem: found?.problem ?? `${name} could not be fetched` }
-  const [decoder] = choice.extraDecoders(choice, ...subject)
+  const [decoder] = extraDecoders(sources, ...checked)
   if (decoder === undefined || decoder.name === 'hex') return { state: 'unavailable', isCertain, problem: `${name} is invalid` }
   const { registeredAs } = found
-  const isOfTopic = part === 'value' && registeredAs?.subject === `${choice.topic}-value` && !hasNumberSize(bytes)
+  const isOfTopic = part === 'value' && registeredAs?.subject === `${sources.topic}-value` && !hasNumberSize(bytes)
   const about = { schema: found, isCertain: isCertain || isOfTopic }
   const check = checkAgainstSchema(decoder, bytes, shared?.compact ?? decoder.compact)
   if (check === undefined) return { ...about, state: 'valid' }
@@ -56,26 +50,23 @@ export function checkFramedPart(choice: CheckedChoice, subject: Subject, shared?
 /** Integers and UUIDs may start with a zero byte. */
 export const hasNumberSize = ({ length }: Uint8Array): boolean => length === 8 || length === 16
 
-function findNamedSchema(choice: CheckedChoice, ...[part, bytes, context]: Subject): NamedSchema | undefined {
-  const { topic, schemas, glue } = choice
+function findNamedSchema(sources: TopicSchemas, ...[part, bytes, context]: CheckedPart): NamedSchema | undefined {
+  const { topic, schemas, glue } = sources
   const version = glueVersionOf(bytes)
   const unconfigured = (problem: string) => ({ problem, isRegistered: false })
   if (version !== undefined) {
     const found = glue === undefined ? unconfigured('AWS Glue is not configured') : glue.get(glueKey(version, topic))
     return { name: `schema version ${version}`, found, isCertain: true }
   }
-  const framing = choice.framingIn(choice, part, bytes, context)
+  const framing = framingIn(sources, part, bytes, context)
   if (framing !== undefined) return { name: framing.name, found: schemas?.get(framing.schema), isCertain: framing.isInHeaders }
-  if (!choice.hasPlausibleId(bytes)) return undefined
+  if (!hasPlausibleId(bytes)) return undefined
   return { name: 'its schema', found: unconfigured('no schema registry is configured'), isCertain: false }
 }
 
-function checkAgainstSchema(
-  decoder: Decoder,
-  bytes: Uint8Array,
-  compact: Decoder['compact'],
-): ReturnType<NonNullable<Decoder['check']>> {
+function checkAgainstSchema(decoder: Decoder, bytes: Uint8Array, compact: Decoder['compact']): SchemaCheck {
   try {
+    // Only decodes to see whether that throws.
     if (compact === undefined) decoder.decodeStart?.(bytes, 1)
     else compact(bytes)
     // Glue's decoder for JSON doesn't parse it for the compact form.
@@ -84,7 +75,7 @@ function checkAgainstSchema(
   } catch (error) {
     if (!(error instanceof DecodeError)) return { unchecked: (error as Error).message }
     if (!(error instanceof SchemaMismatch)) return { misfit: error.message }
-    // Without a layout, the payload may be compressed, so a position in it is none in the record.
+    // Without a layout, the payload may be compressed, so a position in it is not a position in the record.
     const { detail, unreadBytes } = error
     const isLocated = unreadBytes !== undefined && decoder.layout !== undefined
     return { misfit: isLocated ? `at byte ${formatCount(bytes.length - unreadBytes)}, ${detail}` : detail }

@@ -1,3 +1,4 @@
+// Guesses whether values of 2, 4, 8 or 16 bytes are integers, floats, UUIDs, short text or other binary data.
 import type { DecoderName } from '../../../contract/decoders.ts'
 import { digitsOf, float32, float64Decoder, hex, int16Decoder, int32Decoder, int64Decoder, uuidDecoder } from '../binary.ts'
 import { detectDecoder } from '../decode.ts'
@@ -72,11 +73,11 @@ const isText = ({ format, isEncodedText }: SampledValue): boolean => isEncodedTe
 function guessWords(values: readonly SampledValue[], { decoder = hex, ambiguity }: Guess): Guess | undefined {
   const isWord = ({ bytes, format }: SampledValue) =>
     isTextName(format) || (format === 'hex' && bytes.length === 16) || wordPattern.test(bytes.toString('latin1'))
-  if (!values.every(isText) || !(values.length >= 4 * convincingCount || values.every(isWord))) return undefined
-  const current = guessEncoding(
-    values.filter(it => it.isEncodedText),
-    [],
-  ).decoder?.name
+  if (!values.every(isText)) return undefined
+  const isConvincing = values.length >= 4 * convincingCount || values.every(isWord)
+  if (!isConvincing) return undefined
+  const encodedTexts = values.filter(it => it.isEncodedText)
+  const current = guessEncoding(encodedTexts, []).decoder?.name
   if (current === undefined) return undefined
   return values.length >= convincingCount || decoder.name === 'hex'
     ? {}
@@ -91,32 +92,30 @@ function guessUuid(values: readonly Buffer[]): Guess {
 function guessNumber(size: 2 | 4 | 8, values: readonly Buffer[], others: readonly SampledValue[], part: Part): Guess {
   const integer = integers[size]
   const float = size === 4 ? float32 : float64Decoder
-  // Small integers never look like another format. Beside them, a value that does is a stray record.
   const isFloat = (bytes: Uint8Array) => isFloatOnItsOwn(bytes, part)
-  const hasLarge =
-    size === 2 ||
-    shareOf(
-      values.filter(bytes => !isFloat(bytes)),
-      isSmallInteger,
-    ) < 0.9
+  const nonFloats = values.filter(bytes => !isFloat(bytes))
+  // Small integers never look like another format. Beside them, a value that does is a stray record.
+  const hasLarge = size === 2 || shareOf(nonFloats, isSmallInteger) < 0.9
   const asIntegers = applyToSize(integer, size, bytes => hasLarge || isSmallInteger(bytes), isFloat)
   const asFloats = applyToSize(float, size, bytes => isOrdinary(readFloat(bytes)) || isScientificDouble(bytes), isIntegerOnItsOwn)
-  const between = (decoder: Decoder, other: DecoderName) => ({ decoder, ambiguity: { current: decoder.name, others: [other] } })
-  const likelihood = size === 2 ? 'no' : part === 'key' ? estimateForKeys(values) : estimateFloatLikelihood(values)
-  const decoder = likelihood === 'certain' || likelihood === 'likely' ? asFloats : asIntegers
-  const alternative =
-    findUtf16(values) ?? (decoder === asIntegers ? (findSchemaId(values, others) ?? findLittleEndian(size, values)) : undefined)
+  const ambiguous = (decoder: Decoder, other: DecoderName) => ({ decoder, ambiguity: { current: decoder.name, others: [other] } })
+  const estimate = part === 'key' ? estimateForKeys : estimateFloatLikelihood
+  const likelihood = size === 2 ? 'no' : estimate(values)
+  const areFloats = likelihood === 'certain' || likelihood === 'likely'
+  const decoder = areFloats ? asFloats : asIntegers
+  let alternative = findUtf16(values)
+  if (!areFloats) alternative ??= findSchemaId(values, others) ?? findLittleEndian(size, values)
   if (alternative !== undefined) return { decoder, ambiguity: { current: decoder.name, ...alternative } }
   switch (likelihood) {
     case 'certain':
       return { decoder: asFloats }
     case 'likely':
-      return between(asFloats, integer.name)
+      return ambiguous(asFloats, integer.name)
     case 'possible':
-      return between(asIntegers, float.name)
+      return ambiguous(asIntegers, float.name)
     case 'no':
       // A Protobuf message starts with 0x08 if its field 1 is an integer.
-      return values.every(bytes => bytes[0] === 0x08) ? between(asIntegers, 'protobuf') : { decoder: asIntegers }
+      return values.every(bytes => bytes[0] === 0x08) ? ambiguous(asIntegers, 'protobuf') : { decoder: asIntegers }
   }
 }
 
@@ -224,13 +223,20 @@ function isRound(bytes: Uint8Array): boolean {
 /** Estimates how likely it is that the values are floats rather than integers. */
 function estimateFloatLikelihood(values: readonly Buffer[]): 'certain' | 'likely' | 'possible' | 'no' {
   const isFloat32 = values[0]?.length === 4
-  const round = shareOf(values, isRound)
-  const ordinary = shareOf(values, bytes => isOrdinary(readFloat(bytes)) || isRound(bytes))
-  if (round >= 0.9)
-    return values.length > 1 || !isFloat32 || values.every(it => isOrdinary(readFloat(it))) ? 'certain' : 'possible'
-  if (ordinary < 0.9 && values.length > 1 && shareOf(values, isScientificDouble) >= 0.9 && !areClose(values))
-    return values.length >= convincingCount ? 'certain' : 'likely'
-  if (ordinary < 0.9) return ordinary >= 0.5 || round >= 0.2 ? 'possible' : 'no'
+  const roundShare = shareOf(values, isRound)
+  if (roundShare >= 0.9) {
+    const mayBeChance = isFloat32 && values.length === 1 && !values.every(bytes => isOrdinary(readFloat(bytes)))
+    return mayBeChance ? 'possible' : 'certain'
+  }
+  const ordinaryShare = shareOf(values, bytes => isOrdinary(readFloat(bytes)) || isRound(bytes))
+  if (ordinaryShare >= 0.9) return estimateForOrdinary(values, isFloat32)
+  const areScientific = values.length > 1 && shareOf(values, isScientificDouble) >= 0.9 && !areClose(values)
+  if (areScientific) return values.length >= convincingCount ? 'certain' : 'likely'
+  return ordinaryShare >= 0.5 || roundShare >= 0.2 ? 'possible' : 'no'
+}
+
+/** For values that are floats of an ordinary magnitude, but have many digits. Large ids look like that too. */
+function estimateForOrdinary(values: readonly Buffer[], isFloat32: boolean): 'certain' | 'likely' | 'possible' {
   const steps = values.length >= convincingCount ? [...new Set(computeGaps(values))].map(Number) : []
   // The gaps between ids are equal or random. A measurement that changes steadily is rounded to gaps that are nearly equal.
   const isSteady = steps.length > 1 && Math.min(...steps) > 2 && Math.max(...steps) < 2 * Math.min(...steps)

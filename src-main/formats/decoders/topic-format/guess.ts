@@ -1,5 +1,8 @@
 import type { DecoderName } from '../../../contract/decoders.ts'
+import type { LogRecord } from '../../log-record.ts'
 import type { Decoder } from '../decoder.ts'
+
+export type SampledRecord = Pick<LogRecord, 'key' | 'value' | 'headers'> & { readonly timestampMs?: number }
 
 /** A key or value of a topic's sample. */
 export interface SampledValue {

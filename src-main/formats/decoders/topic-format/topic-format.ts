@@ -1,19 +1,17 @@
+// Guesses the format of keys and values that don't describe themselves, such as numbers or text in a legacy encoding, from a sample.
 import { isUtf8 } from 'node:buffer'
 import { type DecoderInMenu, type DecoderName, findDecoderInfo } from '../../../contract/decoders.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
-import type { LogRecord } from '../../log-record.ts'
 import { detectDecoder } from '../decode.ts'
 import type { Decoder } from '../decoder.ts'
 import { SampledLayout } from '../streams/guess-layout.ts'
 import { hasControlBytes } from '../text.ts'
 import { declaredAvro, declaredAvroHint, declaresAvro } from './declared-avro.ts'
-import { type Guess, isSelfDescribing, isTextName, type SampledValue } from './guess.ts'
+import { type Guess, isSelfDescribing, isTextName, type SampledRecord, type SampledValue } from './guess.ts'
 import { guessEncoding } from './guess-encoding.ts'
 import { type FixedSize, fixedSizes, guessFixedSize } from './guess-fixed-size.ts'
 import { suggestDecoder } from './suggest-decoder.ts'
 import { type SampleSource, UsualFormatCache } from './usual-format-cache.ts'
-
-export type SampledRecord = Pick<LogRecord, 'key' | 'value' | 'headers'> & { readonly timestampMs?: number }
 
 /** The formats of a topic's keys and values. Decodings that share it show the same bytes in the same way. */
 export interface TopicFormat {
@@ -35,7 +33,10 @@ export function createTopicFormat(
     value: new SampledFormat('value'),
     streams: new SampledLayout(),
     usual: new UsualFormatCache(spread),
-    readMore: () => (sample ??= readSample().catch(() => [])),
+    readMore() {
+      sample ??= readSample().catch(() => [])
+      return sample
+    },
   }
 }
 
@@ -64,18 +65,21 @@ export class SampledFormat {
   hint: FormatHint | undefined
   readonly #part: 'key' | 'value'
   readonly #guesses = new Map<Shape, Guess>()
-  /** The sizes that are still being sampled, and those that have a decoder. */
+  /** A mask of the sizes that are open: their values are still being sampled, so their guess may change. */
   #openSizes = toSizeMask(fixedSizes)
+  /** A mask of the sizes whose guess has a decoder. */
   #decodedSizes = 0
   #isEncodingOpen = true
+  /** How many values of each shape have been sampled. */
   readonly #counts = new Map<Shape, number>()
   /** An uncertain guess is checked once against the topic's oldest records, so that it depends less on the range being read. */
   readonly #oldestChecks = new Map<Shape, 'pending' | 'done'>()
   readonly #sample = new Map<string, SampledValue>()
-  /** What each of the first values suggests. */
-  readonly #first: (FormatHint | undefined)[] = []
-  /** The format of a sampled value that is shown as a number, and a value that no format fits. */
+  /** The decoder that each of the first values suggests, if any. */
+  readonly #firstSuggestions: (FormatHint | undefined)[] = []
+  /** The format of a sampled value that is shown as a number. */
   #numberFormat: DecoderName | undefined
+  /** A value that no format fits. Beside numbers, it suggests that those may be binary data too. */
   #hexValue: Uint8Array | undefined
   #hexChecks = 0
 
@@ -103,31 +107,43 @@ export class SampledFormat {
     findSchema: (bytes: Uint8Array, record: SampledRecord) => Decoder | undefined,
     areOldest: boolean,
   ): boolean {
-    const open = new Set<Shape>(areOldest ? this.#findPending() : [])
-    for (const shape of open) this.#reopen(shape)
-    const context: Uint8Array[] = []
+    const shapesToDecide = new Set<Shape>(areOldest ? this.#findPending() : [])
+    for (const shape of shapesToDecide) this.#reopen(shape)
+    // Values of no open shape. A guess compares its own values with them.
+    const otherValues: Uint8Array[] = []
     for (const record of records) {
       const bytes = record[this.#part]
       if (bytes === null || bytes.length === 0) continue
-      if (this.#first.length < enoughValues) this.#first.push(this.#suggest(bytes, record, findSchema(bytes, record)))
-      if (this.#mayBeFirstHex(bytes) && findSchema(bytes, record) === undefined && detectDecoder(bytes, this.decoders) === 'hex')
-        this.#hexValue = excerptOf(bytes)
+      if (this.#firstSuggestions.length < enoughValues)
+        this.#firstSuggestions.push(this.#suggest(bytes, record, findSchema(bytes, record)))
+      const checksForHex = this.#claimHexCheck(bytes)
+      if (checksForHex && findSchema(bytes, record) === undefined && detectDecoder(bytes, this.decoders) === 'hex')
+        this.#hexValue = copyExcerpt(bytes)
       const shape = this.#findOpenShape(bytes)
       if (shape === undefined) {
-        if (context.length < sampleMax / 2) context.push(bytes)
+        if (otherValues.length < sampleMax / 2) otherValues.push(bytes)
       } else if (findSchema(bytes, record) === undefined && !this.#isDeclaredAvro(record)) {
-        open.add(shape)
-        const count = (this.#counts.get(shape) ?? 0) + 1
-        this.#counts.set(shape, count)
-        if (count === sampleMax) this.#close(shape)
+        shapesToDecide.add(shape)
+        this.#countValue(shape)
         this.#add(bytes)
       }
     }
-    if (open.size > 0) this.#decideAll(open, context)
-    const suggestions = this.#first.filter(it => it !== undefined)
-    this.hint =
-      suggestions.length * 4 >= this.#first.length ? suggestions[0] : (this.#describeAmbiguity() ?? this.#describeMixture())
+    if (shapesToDecide.size > 0) this.#decideAll(shapesToDecide, otherValues)
+    this.hint = this.#chooseHint()
     return this.#findPending().length > 0
+  }
+
+  #countValue(shape: Shape): void {
+    const count = (this.#counts.get(shape) ?? 0) + 1
+    this.#counts.set(shape, count)
+    if (count === sampleMax) this.#close(shape)
+  }
+
+  /** A suggested decoder comes first if at least a quarter of the first values suggest one. */
+  #chooseHint(): FormatHint | undefined {
+    const suggestions = this.#firstSuggestions.filter(it => it !== undefined)
+    if (suggestions.length * 4 >= this.#firstSuggestions.length) return suggestions[0]
+    return this.#describeAmbiguity() ?? this.#describeMixture()
   }
 
   #isDeclaredAvro({ headers }: SampledRecord): boolean {
@@ -140,9 +156,10 @@ export class SampledFormat {
     return suggestDecoder(this.#part, bytes, ofSchema) ?? (lacksSchema ? declaredAvroHint : undefined)
   }
 
-  /** After the first values, only a topic with numbers pays for the check, and only for values of other sizes. */
-  #mayBeFirstHex(bytes: Uint8Array): boolean {
-    if (this.#hexValue !== undefined || (bytes.length <= 8 && ((1 << bytes.length) & numberSizeMask) !== 0)) return false
+  /** Whether to check if this value is a `#hexValue`. That is slow, so after the first values only topics with numbers are checked. */
+  #claimHexCheck(bytes: Uint8Array): boolean {
+    const hasNumberSize = bytes.length <= 8 && ((1 << bytes.length) & numberSizeMask) !== 0
+    if (this.#hexValue !== undefined || hasNumberSize) return false
     this.#hexChecks += 1
     return this.#hexChecks <= sampleMax || (this.#numberFormat !== undefined && bytes[0] !== openBrace)
   }
@@ -175,23 +192,23 @@ export class SampledFormat {
     else this.#openSizes &= ~(1 << shape)
   }
 
-  #decideAll(open: Set<Shape>, context: readonly Uint8Array[]): void {
-    for (const bytes of context) if (this.#sample.size < 2 * sampleMax) this.#add(bytes)
+  #decideAll(shapesToDecide: Set<Shape>, otherValues: readonly Uint8Array[]): void {
+    for (const bytes of otherValues) if (this.#sample.size < 2 * sampleMax) this.#add(bytes)
     // Text in another encoding may have the size of a number.
-    if (this.#isEncodingOpen) open.add('encoding')
-    for (const shape of shapes) if (open.has(shape)) this.#decide(shape)
+    if (this.#isEncodingOpen) shapesToDecide.add('encoding')
+    for (const shape of shapes) if (shapesToDecide.has(shape)) this.#decide(shape)
     this.decoders = shapes.flatMap(shape => this.#guesses.get(shape)?.decoder ?? [])
     this.#decodedSizes = toSizeMask(fixedSizes.filter(size => this.#guesses.get(size)?.decoder !== undefined))
     this.#numberFormat = [...this.#sample.values()]
       .filter(({ bytes }) => bytes.length <= 8)
       .map(({ bytes }) => detectDecoder(bytes, this.decoders))
       .find(name => /^(?:int|float)/.test(name))
-    // It may have turned out to be text in another encoding.
+    // The hex value may have turned out to be text in another encoding.
     if (this.#hexValue !== undefined && detectDecoder(this.#hexValue, this.decoders) !== 'hex') this.#hexValue = undefined
   }
 
   #add(bytes: Uint8Array): void {
-    const excerpt = excerptOf(bytes)
+    const excerpt = copyExcerpt(bytes)
     const name = excerpt.toString('latin1')
     const known = this.#sample.get(name)
     if (known !== undefined) {
@@ -231,13 +248,17 @@ export class SampledFormat {
 
 /** Values with a schema id are ruled out by their first byte. For short ASCII, a loop is faster than the native check. */
 function mayBeEncodedText(bytes: Uint8Array): boolean {
-  let bits = bytes.length > 24 ? 0x80 : 0
-  for (let at = 0; at < bytes.length && bits < 0x80; at += 1) bits |= bytes[at] as number
-  return bits >= 0x80 && bytes[0] !== 0 && !isUtf8(bytes) && !hasControlBytes(bytes)
+  if (bytes[0] === 0 || (bytes.length <= 24 && isAscii(bytes))) return false
+  return !isUtf8(bytes) && !hasControlBytes(bytes)
+}
+
+function isAscii(bytes: Uint8Array): boolean {
+  for (let at = 0; at < bytes.length; at += 1) if ((bytes[at] as number) >= 0x80) return false
+  return true
 }
 
 /** Copies a value. Of a long one, it keeps the start and the part from the first non-ASCII byte on. */
-function excerptOf(bytes: Uint8Array): Buffer {
+function copyExcerpt(bytes: Uint8Array): Buffer {
   if (bytes.length <= excerptBytes) return Buffer.from(bytes)
   const from = bytes.findIndex(byte => byte >= 0x80) - 16
   if (from <= 16) return Buffer.from(bytes.subarray(0, excerptBytes))

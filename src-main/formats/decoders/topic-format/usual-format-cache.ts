@@ -1,4 +1,4 @@
-import type { SampledRecord } from './topic-format.ts'
+import type { SampledRecord } from './guess.ts'
 import type { UsualFormat } from './usual-format.ts'
 
 export type UsualFormats = Readonly<Record<'key' | 'value', UsualFormat>>

@@ -28,34 +28,53 @@ const isJson: ClassTest = ({ kind }) => kind === 'json' || kind === 'broken-json
 
 const count = <Part>(window: readonly Part[], test: (it: Part) => boolean): number => window.filter(test).length
 
-/** A tenth may differ. In a small sample, a few records may, up to a fifth. */
+/** Whether nearly all parts pass the test. A tenth may fail; in a small window, up to three may, but no more than a fifth. */
 function isUniform<Part>(window: readonly Part[], test: (it: Part) => boolean): boolean {
   const { length } = window
-  return length - count(window, test) <= Math.max(length / 10, Math.min(3, length / 5))
+  const exceptionsMax = Math.max(length / 10, Math.min(3, length / 5))
+  return length - count(window, test) <= exceptionsMax
 }
 
-/** A faulty producer writes a burst, which spoils one window. A topic that mixes formats does so in all of them. */
-export const isDominant = <Part>(windows: readonly (readonly Part[])[], test: (it: Part) => boolean): boolean =>
-  isUniform(windows.flat(), test) || windows.filter(window => isUniform(window, test)).length >= windows.length * 0.75
+/**
+ * Whether the whole sample, or three quarters of its windows, are uniform. A faulty producer writes a burst, which spoils only one window,
+ * while a topic that mixes formats does so in all of them.
+ */
+export function isDominant<Part>(windows: readonly (readonly Part[])[], test: (it: Part) => boolean): boolean {
+  if (isUniform(windows.flat(), test)) return true
+  const uniformWindows = windows.filter(window => isUniform(window, test))
+  return uniformWindows.length >= windows.length * 0.75
+}
+
+type ValidFramed = Extract<PartClass, { kind: 'framed' }>
+
+/** Returns the newest part that matches its schema, preferably one of the topic's own subject. */
+function findFramedExample(part: 'key' | 'value', all: Window): ValidFramed | undefined {
+  const valid = all.filter(it => it.kind === 'framed')
+  // Binary keys often start like a schema id, and some of them then decode by chance.
+  const isChance = part === 'key' && valid.length <= count(all, it => it.kind === 'broken-framed')
+  if (isChance) return undefined
+  return valid.findLast(it => it.subject !== undefined) ?? valid.at(-1)
+}
 
 /** `sample` has a window for each of several positions in the topic, oldest first. */
 export function findUsualFormat(part: 'key' | 'value', sample: readonly Window[]): UsualFormat {
   const windows = sample.filter(window => window.length > 0)
   const all = windows.flat()
-  const valid = all.filter(it => it.kind === 'framed')
-  const example = valid.findLast(it => it.subject !== undefined) ?? valid.at(-1)
-  // Binary keys often start like a schema id, and some of them then decode by chance.
-  const isChance = part === 'key' && valid.length <= count(all, it => it.kind === 'broken-framed')
-  if (example !== undefined && !isChance) {
-    const { subject } = example
+  const example = findFramedExample(part, all)
+  const isMostlyFramed = isDominant(windows, isFramed)
+  const startsFramed = isUniform(windows[0] ?? [], isFramed)
+  if (example !== undefined && isMostlyFramed) return example
+  if (example?.subject !== undefined) {
     // A topic that has had its subject from the start keeps it, however long a producer has been ignoring it.
-    const keepsSubject = subject !== undefined && (isUniform(windows[0] ?? [], isFramed) || valid.length > all.length * 0.75)
-    if (keepsSubject || isDominant(windows, isFramed)) return example
+    const isMostlyValid = count(all, it => it.kind === 'framed') > all.length * 0.75
+    if (startsFramed || isMostlyValid) return example
     // The topic may be moving to a schema, so neither its old nor its new records are wrong.
-    if (subject !== undefined && isUniform(windows.at(-1) ?? [], isFramed)) return { kind: 'partly-framed' }
+    const endsFramed = isUniform(windows.at(-1) ?? [], isFramed)
+    if (endsFramed) return { kind: 'partly-framed' }
   }
   if (all.some(it => it.kind === 'json') && isDominant(windows, isJson)) return { kind: 'json' }
-  if (example !== undefined && !isChance) return { kind: 'partly-framed' }
-  const mayBeFramed = isDominant(windows, isFramed) || isUniform(windows[0] ?? [], isFramed)
-  return (mayBeFramed ? all.find(it => it.kind === 'unknown') : undefined) ?? { kind: 'any' }
+  if (example !== undefined) return { kind: 'partly-framed' }
+  if (!isMostlyFramed && !startsFramed) return { kind: 'any' }
+  // The records seem to have schema ids, but none could be validated, perhaps because the registry is down.
+  return all.find(it => it.kind === 'unknown') ?? { kind: 'any' }
 }

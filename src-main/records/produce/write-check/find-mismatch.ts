@@ -2,7 +2,8 @@ import { contextPrefix } from '../../../connections/registry/schema-reader.ts'
 import { formatNames } from '../../../contract/envelope.ts'
 import { findInvalidUuid } from '../../../formats/decoders/avro/avro-write.ts'
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
-import { type Decoding, extraDecoders, type SchemaSources } from '../../../formats/decoders/decoding.ts'
+import type { Decoding, SchemaSources } from '../../../formats/decoders/decoding.ts'
+import { extraDecoders } from '../../../formats/decoders/schemas/find-decoders.ts'
 import { hasEnvelopeHeader } from '../../../formats/decoders/schemas/framings.ts'
 import { createJsonCheck } from '../../../formats/decoders/schemas/json-validator.ts'
 import { toPoison } from '../../../formats/decoders/topic-format/poison-check.ts'
@@ -111,7 +112,7 @@ function findUuidMismatch(
   { part, decoding, source }: MismatchContext,
 ): string | undefined {
   try {
-    const layout = extraDecoders({ ...source, key: 'auto', value: 'auto' }, part, bytes, record)[0]?.layout?.(bytes)
+    const layout = extraDecoders(source, part, bytes, record)[0]?.layout?.(bytes)
     const problem = layout?.format === 'avro' ? findInvalidUuid(layout.type, decoding.compact(part, bytes, record)) : undefined
     return problem && `may be rejected by consumers: ${problem}`
   } catch (error) {
