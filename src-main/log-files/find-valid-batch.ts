@@ -51,11 +51,11 @@ export function hasValidChecksumAt({ file, size, budget }: OpenFile, position: n
   const sizeBytes = batchSizeBytes(header, 0)
   if (sizeBytes < batchHeaderBytes || position + sizeBytes > size || sizeBytes > budget.bytesLeft) return false
   budget.bytesLeft -= sizeBytes
-  return checksumOf(file, position + checkedFrom, position + sizeBytes) === getUint32(header, crcAt)
+  return computeFileCrc(file, position + checkedFrom, position + sizeBytes) === getUint32(header, crcAt)
 }
 
 /** Computes the CRC of a file range, continuing from `seed`. Reads in chunks, since a damaged length may be far too large. */
-export function checksumOf(file: number, from: number, to: number, seed?: number): number {
+export function computeFileCrc(file: number, from: number, to: number, seed?: number): number {
   const bytes = new Uint8Array(Math.min(windowBytes, Math.max(0, to - from)))
   let sum = seed ?? crc32c(new Uint8Array(0))
   for (let at = from; at < to; ) {

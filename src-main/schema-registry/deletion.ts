@@ -1,6 +1,6 @@
 import { noActiveVersion, subjectIsAssociated } from './associations/association.ts'
-import { latestOf, modeFor, subjectNotFound, versionNumber } from './find.ts'
-import { findReferrers } from './references.ts'
+import { findLatestVersion, modeFor, subjectNotFound, versionNumber } from './find.ts'
+import { listReferringVersions } from './references.ts'
 import { registryCodes, RegistryError } from './registry-error.ts'
 import type { RegistryChange, StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-state.ts'
@@ -72,7 +72,7 @@ export function deleteVersion(
 /** `latest` is the newest version that is not deleted. */
 function versionToDelete(state: RegistryView, subject: string, requested: string): StoredVersion {
   const number = versionNumber(requested)
-  const found = number === 'latest' ? latestOf(state, subject) : state.version(subject, number)
+  const found = number === 'latest' ? findLatestVersion(state, subject) : state.version(subject, number)
   if (found !== undefined) return found
   if (state.versionsOf(subject).length === 0) throw subjectNotFound(subject)
   throw new RegistryError(registryCodes.versionNotFound, `Version ${number === 'latest' ? -1 : number} not found.`)
@@ -109,7 +109,7 @@ export function checkUnused(
   isPermanent: boolean,
   counts: (user: StoredVersion) => boolean = () => true,
 ): void {
-  const user = findReferrers(state, version, isPermanent).find(counts)
+  const user = listReferringVersions(state, version, isPermanent).find(counts)
   if (user === undefined) return
   const { subject, version: number } = version
   throw new RegistryError(

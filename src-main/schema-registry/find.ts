@@ -14,7 +14,7 @@ export function listVersions(state: RegistryView, subject: string, withDeleted =
   return versions
 }
 
-export const latestOf = (state: RegistryView, subject: string): StoredVersion | undefined =>
+export const findLatestVersion = (state: RegistryView, subject: string): StoredVersion | undefined =>
   state.versionsOf(subject).findLast(it => !it.isDeleted)
 
 const versionMax = 2_147_483_647
@@ -37,7 +37,7 @@ export function versionNumber(requested: string): number | 'latest' {
 export function findVersion(state: RegistryView, subject: string, requested: string, withDeleted = false): StoredVersion {
   const number = versionNumber(requested)
   const find = (name: string): StoredVersion | undefined => {
-    if (number === 'latest') return latestOf(state, name)
+    if (number === 'latest') return findLatestVersion(state, name)
     const found = state.version(name, number)
     return found?.isDeleted === true && !withDeleted ? undefined : found
   }

@@ -9,7 +9,7 @@ const known = new WeakMap<SchemaContent, string>()
  * Computes a schema's GUID as Confluent's registry does, so that it is the same in every registry: the MD5 of its text, references,
  * metadata and rules. It is cached, because all versions of a subject are compared.
  */
-export function guidOf(content: SchemaContent): string {
+export function computeGuid(content: SchemaContent): string {
   const cached = known.get(content)
   if (cached !== undefined) return cached
   const guid = dashedUuid(content.md5 === undefined ? digestOf(content) : Buffer.from(content.md5, 'base64'))
@@ -19,7 +19,7 @@ export function guidOf(content: SchemaContent): string {
 
 /** Returns the GUID in Base64, as it is stored in `_schemas`. */
 export const md5Of = (content: SchemaContent): string =>
-  Buffer.from(guidOf(content).replaceAll('-', ''), 'hex').toString('base64')
+  Buffer.from(computeGuid(content).replaceAll('-', ''), 'hex').toString('base64')
 
 /** Hashes the parts in the same order as Confluent's registry. */
 function digestOf({ schema, references, metadata, ruleSet }: SchemaContent): Buffer {
@@ -61,7 +61,7 @@ function addTexts(hash: Hash, texts: readonly (string | undefined)[]): void {
 export const isLegacyGuid = (guid: string): boolean => /^.{14}8.{4}[89ab]/.test(guid)
 
 /** Computes the GUID that older releases issued. Record headers may still contain it. */
-export function legacyGuidOf({ type, schema, references, metadata, ruleSet }: SchemaContent): string {
+export function computeLegacyGuid({ type, schema, references, metadata, ruleSet }: SchemaContent): string {
   const rest = JSON.stringify([type, references, metadata ?? null, ruleSet ?? null])
   const digest = createHash('sha256').update(rest).update('\n').update(schema).digest().subarray(0, 16)
   digest[6] = ((digest[6] ?? 0) & 0x0f) | 0x80

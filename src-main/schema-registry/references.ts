@@ -58,7 +58,7 @@ function targetOf(
 }
 
 /** Returns the versions that reference this one, optionally with the deleted ones. */
-export function findReferrers(
+export function listReferringVersions(
   state: RegistryView,
   { subject, version }: StoredVersion,
   withDeleted = false,

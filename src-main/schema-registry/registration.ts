@@ -1,9 +1,9 @@
 import { describeIncompatibilities } from './compatibility-check.ts'
 import { modeFor, settingsFor } from './find.ts'
-import { guidOf } from './guid.ts'
+import { computeGuid } from './guid.ts'
 import { checkCapacity } from './limits.ts'
 import { type SchemaRequest, parseSchemaRequest, type ParsedVersions } from './schema-request.ts'
-import { findReferrers } from './references.ts'
+import { listReferringVersions } from './references.ts'
 import { registryCodes, RegistryError } from './registry-error.ts'
 import { findSameSchema, withDefaults } from './same-schema.ts'
 import type { RegistryChange, SchemaContent, StoredVersion } from './storage/records.ts'
@@ -77,7 +77,7 @@ function findExisting(
   if (requested === -1) return found === state.versionsOf(subject).findLast(it => !it.isDeleted) ? found : undefined
   if (given.id === undefined) return undefined
   const stored = state.version(subject, requested)
-  return stored?.isDeleted === false && stored.id === found.id && guidOf(stored.content) === guidOf(found.content)
+  return stored?.isDeleted === false && stored.id === found.id && computeGuid(stored.content) === computeGuid(found.content)
     ? stored
     : undefined
 }
@@ -117,7 +117,7 @@ function versionNumberFor({ version = 0 }: SchemaRequest, next: number, isImport
 /** An id may be reused only for the same schema. */
 function checkId(state: RegistryView, context: string, id: number, content: SchemaContent): void {
   const [known] = state.withId(context, id)
-  if (known !== undefined && guidOf(known.content) !== guidOf(content))
+  if (known !== undefined && computeGuid(known.content) !== computeGuid(content))
     throw new RegistryError(
       registryCodes.notPermitted,
       `Overwrite new schema with id ${id} in context ${context} is not permitted.`,
@@ -130,7 +130,9 @@ function addVersion(state: RegistryView, version: StoredVersion): RegistryDecisi
   const context = contextOfSubject(subject)
   const replaced = state
     .versionsOf(subject)
-    .filter(it => it.isDeleted && it.id === id && it.version < version.version && findReferrers(state, it, true).length === 0)
+    .filter(
+      it => it.isDeleted && it.id === id && it.version < version.version && listReferringVersions(state, it, true).length === 0,
+    )
   const changes: RegistryChange[] = [
     ...(context === defaultContext || state.isListed(context) ? [] : [{ kind: 'context', context, isListed: true } as const]),
     ...replaced.map(it => ({ kind: 'version removed', subject, version: it.version }) as const),

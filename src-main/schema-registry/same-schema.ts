@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
-import { latestOf, settingsFor } from './find.ts'
-import { guidOf } from './guid.ts'
+import { findLatestVersion, settingsFor } from './find.ts'
+import { computeGuid } from './guid.ts'
 import {
   mergeMetadata,
   mergeRules,
@@ -38,7 +38,7 @@ export function lookUpSchema(
     return source === undefined ? same : find({ ...request, schema: source })
   }
   const found = find(given)
-  const latest = latestOf(state, subject)
+  const latest = findLatestVersion(state, subject)
   if (found !== undefined || latest === undefined) return found
   const filled = withDefaults(state, subject, given, latest.content)
   return isDeepStrictEqual(filled, given) ? undefined : find(filled)
@@ -53,8 +53,8 @@ export function findSameSchema(
   { isNormalized, withDeleted = false }: Lookup,
 ): StoredVersion | undefined {
   const versions = state.versionsOf(subject).filter(it => withDeleted || !it.isDeleted)
-  const guid = guidOf(content)
-  const exact = versions.findLast(it => guidOf(it.content) === guid)
+  const guid = computeGuid(content)
+  const exact = versions.findLast(it => computeGuid(it.content) === guid)
   if (exact !== undefined) return exact
   const identity = hashIdentity(read.identity(isNormalized))
   return versions.findLast(

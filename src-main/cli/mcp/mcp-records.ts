@@ -1,4 +1,4 @@
-import { formatShare } from '../../shared/query/explanation.ts'
+import { formatTermShare } from '../../shared/query/explanation.ts'
 import type { QueryExplanation } from '../../contract/views/search.ts'
 import { z } from 'zod'
 import { describeLimit } from '../../base/calls/parse-input.ts'
@@ -88,7 +88,7 @@ export const readRecords = tool({
 /** Says how the query was interpreted. Its hints are left out, because the response has them among its warnings. */
 function summarizeExplanation({ terms, hints }: QueryExplanation) {
   const correctedQuery = hints.find(hint => hint.fix !== null)?.fix?.corrected
-  const understoodAs = terms.map(term => `${term.before} [${term.text}: ${formatShare(term)}]${term.after}`.trim()).join(' ')
+  const understoodAs = terms.map(term => `${term.before} [${term.text}: ${formatTermShare(term)}]${term.after}`.trim()).join(' ')
   return { ...(understoodAs !== '' && { understoodAs }), ...(correctedQuery !== undefined && { correctedQuery }) }
 }
 

@@ -1,6 +1,6 @@
 import { closest } from '../../../broker-core/kafka/base/closest-name.ts'
 import { UsageFailure } from './failure.ts'
-import { parseInteger } from '../../shared/text/typed-number.ts'
+import { parseSafeInteger } from '../../shared/text/typed-number.ts'
 
 /** An option of a command. `T` is the type of its value; undefined if the option was not given and has no default. */
 export interface Option<T> {
@@ -69,7 +69,7 @@ export const typedInteger = (placeholder: string, help: string): Option<number |
   read(values, name) {
     const typed = text(placeholder, help).read(values, name)
     if (typed === undefined) return undefined
-    const { value, ambiguity = 'it is not a whole number' } = parseInteger(typed)
+    const { value, ambiguity = 'it is not a whole number' } = parseSafeInteger(typed)
     if (value === undefined) throw new UsageFailure(`Cannot parse argument '${typed}' of option ${name}: ${ambiguity}`)
     return value
   },

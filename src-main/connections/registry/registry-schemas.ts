@@ -15,7 +15,7 @@ import {
   keyInContext,
   subjectIn,
   type SchemaKey,
-  familyOf,
+  stripSchemaId,
   versionsPath,
 } from '../../formats/decoders/schemas/schema-keys.ts'
 import type { RegisteredSchema, Schemas, SchemaLookup, SchemaProblem } from '../../formats/decoders/schemas/schemas.ts'
@@ -168,7 +168,7 @@ export function schemaStore(read: (key: SchemaKey) => Promise<RegisteredSchema>,
       return
     }
     schemas.delete(key)
-    if (kind !== undefined) budgets.spend(familyOf(key))
+    if (kind !== undefined) budgets.spend(stripSchemaId(key))
     const entry: CacheEntry =
       kind === 'missing'
         ? { result: 'missing', untilMs: nowMs() + missingForMs }
@@ -240,7 +240,7 @@ function createLookupBudgets(nowMs: () => number) {
       const now: SchemaKey[] = []
       for (let at = 0; at < pending.length && now.length < countMax; ) {
         const key = pending[at] as SchemaKey
-        const family = familyOf(key)
+        const family = stripSchemaId(key)
         const count = (taken.get(family) ?? 0) + 1
         if (count > remainingBudget(family)) {
           at += 1

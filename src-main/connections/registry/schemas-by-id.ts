@@ -1,6 +1,13 @@
 import { z } from 'zod'
 import type { SlicedSchema } from '../../contract/slice-contents.ts'
-import { familyOf, idKey, pathIn, subjectIn, versionsPath, type SchemaKey } from '../../formats/decoders/schemas/schema-keys.ts'
+import {
+  stripSchemaId,
+  idKey,
+  pathIn,
+  subjectIn,
+  versionsPath,
+  type SchemaKey,
+} from '../../formats/decoders/schemas/schema-keys.ts'
 import { HttpError } from '../http/http-error.ts'
 import type { RegistryClient } from './client.ts'
 import { schemaResponse, versionsResponse, inContextOf, parseResponse, readIdOfGuid } from './schema-reader.ts'
@@ -38,13 +45,13 @@ export async function schemasById(
   for (const key of keys) {
     try {
       if (outage !== undefined) throw outage
-      if ((misses.get(familyOf(key)) ?? 0) >= missesMax) throw new HttpError('missing', 'too many others were unknown')
+      if ((misses.get(stripSchemaId(key)) ?? 0) >= missesMax) throw new HttpError('missing', 'too many others were unknown')
       ids.set(key, await fetchNamed(fetching, key))
     } catch (error) {
       signal.throwIfAborted()
       if (!(error instanceof HttpError)) throw error
       if (error.kind === 'outage') outage = error
-      if (error.kind === 'missing') misses.set(familyOf(key), (misses.get(familyOf(key)) ?? 0) + 1)
+      if (error.kind === 'missing') misses.set(stripSchemaId(key), (misses.get(stripSchemaId(key)) ?? 0) + 1)
       problems.push({ key, problem: error.message, isMissing: error.kind === 'missing' })
     }
   }

@@ -76,7 +76,7 @@ interface Payload {
 }
 
 /** The id of the schema version, if the bytes have the header of AWS Glue. */
-export const glueVersionOf = (bytes: Uint8Array): string | undefined =>
+export const readGlueVersion = (bytes: Uint8Array): string | undefined =>
   hasGlueHeader(bytes) ? dashedUuid(bytes.subarray(2, glueHeaderBytes)) : undefined
 
 /**
@@ -89,7 +89,7 @@ export function glueDecoder(
   glue: Schemas | undefined,
   own: Decoder | undefined,
 ): Decoder | undefined {
-  const version = glueVersionOf(bytes)
+  const version = readGlueVersion(bytes)
   if (version === undefined) return undefined
   const withoutSchema = (why: string) => schemalessDecoder(bytes, own, `AWS Glue, schema version ${version} (${why})`)
   if (glue === undefined) return withoutSchema('to fetch it, name the region of Glue')
@@ -136,7 +136,7 @@ const createSharedDecoder = (layout: SharedLayout, reason: string): Decoder =>
 
 const readEnvelope = (bytes: Uint8Array): Envelope => ({
   framing: 'glue',
-  id: { kind: 'glue-version', value: glueVersionOf(bytes) ?? '' },
+  id: { kind: 'glue-version', value: readGlueVersion(bytes) ?? '' },
   ...(bytes[1] === glueZlib && { compression: 'zlib' }),
 })
 

@@ -79,7 +79,7 @@ const floatText = (value: number): string => (Object.is(value, -0) ? '-0' : Stri
  */
 function isFloat32(view: DataView): boolean {
   const value = shortestFloat32(view.getFloat32(0))
-  return Math.abs(view.getInt32(0)) >= 1e8 && isWithin(value, 1e-5, 1e8) && digitsOf(value) <= 6
+  return Math.abs(view.getInt32(0)) >= 1e8 && isWithin(value, 1e-5, 1e8) && countSignificantDigits(value) <= 6
 }
 
 /**
@@ -92,13 +92,17 @@ function isFloat64(view: DataView): boolean {
   // Only the NaN that Java writes counts.
   if (Number.isNaN(value)) return view.getBigUint64(0) === 0x7ff8000000000000n
   if (!Number.isFinite(value) || value === 0) return !Object.is(value, -0)
-  return isWithin(value, 1e-3, 1e9) || (isWithin(value, 1e-12, 1e18) && digitsOf(value) <= 15) || digitsOf(value) <= 6
+  return (
+    isWithin(value, 1e-3, 1e9) ||
+    (isWithin(value, 1e-12, 1e18) && countSignificantDigits(value) <= 15) ||
+    countSignificantDigits(value) <= 6
+  )
 }
 
 const isWithin = (value: number, from: number, to: number): boolean => Math.abs(value) >= from && Math.abs(value) < to
 
 /** Counts the significant digits. */
-export const digitsOf = (value: number): number =>
+export const countSignificantDigits = (value: number): number =>
   String(value)
     .replace(/e.*$|[-.]/g, '')
     .replace(/^0+|0+$/g, '').length

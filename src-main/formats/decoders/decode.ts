@@ -6,7 +6,7 @@ import { avroContainer } from './avro/avro-container.ts'
 import { float32, float64Decoder, hex, int16Decoder, int32Decoder, int64Decoder, uuidDecoder } from './binary.ts'
 import { bson } from './bson.ts'
 import { cbor } from './cbor.ts'
-import { DecodeError, languageOf, type Decoder } from './decoder.ts'
+import { DecodeError, detectLanguage, type Decoder } from './decoder.ts'
 import { connectDecoder } from './connect.ts'
 import { encodedText } from './encoded-text.ts'
 import { json } from './json.ts'
@@ -98,7 +98,7 @@ export function decodePart(bytes: Uint8Array, choice: DecoderChoice, extra: read
     decoder: decoder.name,
     reason,
     sizeBytes,
-    language: languageOf(decoder, bytes),
+    language: detectLanguage(decoder, bytes),
     alternatives,
     ...(decoder.schema === undefined ? {} : { schema: decoder.schema }),
     ...describeSchemaUse(decoder, bytes),
@@ -156,7 +156,7 @@ export function partSpans(bytes: Uint8Array, choice: DecoderChoice, extra: reado
     const text = guardDecoder(decoder, () => decoder.decode(bytes))
     return { characters: locateJsonFields(text), bytes: byteSpans, skipped: 0 }
   }
-  if (languageOf(decoder, bytes) !== 'json') return 'it has no fields'
+  if (detectLanguage(decoder, bytes) !== 'json') return 'it has no fields'
   return `its fields cannot be located because it is ${decoder.name === 'avro' ? 'compressed' : 'in another encoding'}`
 }
 

@@ -48,7 +48,7 @@ export interface Decoder {
   /** Finds the bytes of each value in the decoded text. Undefined when they are not known. Throws DecodeError. */
   spans?(bytes: Uint8Array): SpanTree | undefined
   /** Returns the format and start of the value, for rewriting it in place. Undefined if it is not of this schema. Throws DecodeError. */
-  layout?(bytes: Uint8Array): Layout | undefined
+  layout?(bytes: Uint8Array): ValueLayout | undefined
   /** Returns how to read every value with this one's envelope. Undefined if the envelope alone doesn't decide that. Throws DecodeError. */
   share?(bytes: Uint8Array): SharedDecoding | undefined
   /** The registered schema that the decoder uses, if known. */
@@ -66,14 +66,14 @@ export interface Decoder {
 }
 
 /** The type of a value, and where it begins after its framing. */
-export type Layout = { readonly start: number } & (
+export type ValueLayout = { readonly start: number } & (
   | { readonly format: 'bytes' }
   | { readonly format: 'json'; readonly schema: () => ResolvedJsonSchema | undefined }
   | { readonly format: 'avro'; readonly type: AvroType }
   | { readonly format: 'protobuf'; readonly type: MessageType }
 )
 
-export type SharedLayout = Extract<Layout, { format: 'avro' | 'protobuf' }>
+export type SharedLayout = Extract<ValueLayout, { format: 'avro' | 'protobuf' }>
 
 /** How to read all values with the same envelope. */
 export interface SharedDecoding {
@@ -87,7 +87,7 @@ export interface SharedDecoding {
 /** How a value violates its schema, or why it could not be validated. Undefined if it is valid. */
 export type SchemaCheck = { readonly misfit: string } | { readonly unchecked: string } | undefined
 
-export const languageOf = ({ language }: Decoder, bytes: Uint8Array): string =>
+export const detectLanguage = ({ language }: Decoder, bytes: Uint8Array): string =>
   typeof language === 'string' ? language : language(bytes)
 
 /** The bytes are not of this format; `message` says where. */

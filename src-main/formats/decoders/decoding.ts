@@ -16,8 +16,8 @@ import type { LocalSchemas } from './schemas/local-schemas.ts'
 import type { PartSpans } from './spans/field-spans.ts'
 import type { FindCustomDecoder } from './custom/custom-decoder.ts'
 import { customReader } from './custom/custom-reader.ts'
-import { glueVersionOf } from './aws-glue.ts'
-import { extraDecoders, framingIn, hasPlausibleId, isNamedInHeaders } from './schemas/find-decoders.ts'
+import { readGlueVersion } from './aws-glue.ts'
+import { extraDecoders, detectFraming, hasPlausibleId, isNamedInHeaders } from './schemas/find-decoders.ts'
 import { withTextHeaders } from './schemas/framings.ts'
 import { KnownEnvelopes } from './schemas/known-envelopes.ts'
 import { createShortcuts, noShortcuts, type PartShortcuts, withEnvelopes } from './shortcuts.ts'
@@ -28,7 +28,7 @@ import { createStreamsDecoding } from './streams/streams-decoding.ts'
 import { declaredAvro, declaresAvro } from './topic-format/declared-avro.ts'
 import { addPoisonCheck, type PoisonCheck } from './topic-format/poison-check.ts'
 import { createTopicFormat, type SampledFormat, type TopicFormat } from './topic-format/topic-format.ts'
-import type { SampledRecord } from './topic-format/guess.ts'
+import type { RecordToDecode } from './topic-format/guess.ts'
 
 /** A part of a record. */
 export type Part = 'key' | 'value' | 'header'
@@ -41,7 +41,7 @@ export interface Decoding extends PoisonCheck {
   readonly guessesKeys: boolean
   readonly shortcuts: Readonly<Record<'key' | 'value', PartShortcuts>>
   /** Loads the schemas of these records. Returns false if one could not be loaded; decoding then reports the reason. */
-  prepare(records: Iterable<SampledRecord>): Promise<boolean>
+  prepare(records: Iterable<RecordToDecode>): Promise<boolean>
   /** Explains why the schema of a prepared key or value is not available. Undefined if it is, or if the part has none. */
   findSchemaProblem(part: 'key' | 'value', record: Pick<LogRecord, 'key' | 'value' | 'headers'>): string | undefined
   preview(part: Part, bytes: Uint8Array, context?: RecordContext): Preview
@@ -135,7 +135,7 @@ function createInnerDecoding(choice: DecodingChoice, format: TopicFormat): Inner
       const loaded = await loadSchemas(choice, readers, envelopes, records, registry)
       for (const part of sampled) {
         const sample = selectSample(choice, part, records)
-        const findSchema = (bytes: Uint8Array, record: SampledRecord) => findSchemaDecoder(choice, part, bytes, record)
+        const findSchema = (bytes: Uint8Array, record: RecordToDecode) => findSchemaDecoder(choice, part, bytes, record)
         const needsOldest = format[part].learn(sample, findSchema, false)
         if (needsOldest) format[part].learn(selectSample(choice, part, await format.readMore()), findSchema, true)
         await registry[part].learn(sample, (bytes, record) => findSchema(bytes, record) !== undefined)
@@ -150,12 +150,12 @@ function createInnerDecoding(choice: DecodingChoice, format: TopicFormat): Inner
   }
 }
 
-const selectSample = ({ canSample }: DecodingChoice, part: 'key' | 'value', records: readonly SampledRecord[]) =>
+const selectSample = ({ canSample }: DecodingChoice, part: 'key' | 'value', records: readonly RecordToDecode[]) =>
   canSample === undefined ? records : records.filter(({ [part]: bytes }) => bytes === null || canSample(part, bytes))
 
 const usesSubject = (chosen: ChosenDecoder): boolean => /(?:^|>)subject$/.test(chosen)
 
-const listPayloads = (reader: PartReader, part: 'key' | 'value', records: readonly SampledRecord[]): readonly Uint8Array[] =>
+const listPayloads = (reader: PartReader, part: 'key' | 'value', records: readonly RecordToDecode[]): readonly Uint8Array[] =>
   records.flatMap(record => (record[part] && reader.framed(record[part], record)) ?? [])
 
 function combineReaders(
@@ -178,22 +178,22 @@ function combineReaders(
 /** The decoders that are used when the registry doesn't have a schema. */
 const fallbackNames: ReadonlySet<string> = new Set(['hex', 'int64', 'uuid'])
 
-const findSchemaDecoder = (choice: DecodingChoice, part: Part, bytes: Uint8Array, record: SampledRecord): Decoder | undefined =>
+const findSchemaDecoder = (choice: DecodingChoice, part: Part, bytes: Uint8Array, record: RecordToDecode): Decoder | undefined =>
   extraDecoders(choice, part, bytes, record).find(({ name }) => !fallbackNames.has(name))
 
 function findSchemaProblem(
   choice: DecodingChoice,
   part: 'key' | 'value',
   reader: PartReader,
-  record: SampledRecord,
+  record: RecordToDecode,
 ): string | undefined {
   const { topic, schemas, glue } = choice
   const bytes = record[part]
   if (bytes === null || !usesRegistry(choice[part])) return undefined
   const framed = reader.framed(bytes, record)
   if (framed === undefined) return undefined
-  const framing = framingIn(choice, part, framed, record)
-  const version = glue === undefined ? undefined : glueVersionOf(framed)
+  const framing = detectFraming(choice, part, framed, record)
+  const version = glue === undefined ? undefined : readGlueVersion(framed)
   // Numbers and other binary data may start like an id, above all in keys. So an unknown id counts only if nothing else explains the bytes.
   const looksFramed = () => part === 'value' && hasPlausibleId(framed) && reader.isUnreadable(bytes, record)
   if (framing === undefined && version === undefined)

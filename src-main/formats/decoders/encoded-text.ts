@@ -1,5 +1,5 @@
 import { ChunkDecoder, type OtherEncoding, type TextEncoding } from '../../shared/text/decode-text.ts'
-import { languageOf, type Decoder } from './decoder.ts'
+import { detectLanguage, type Decoder } from './decoder.ts'
 import { json } from './json.ts'
 import { textDecoder, xml } from './text.ts'
 
@@ -12,7 +12,7 @@ export function encodedText(name: OtherEncoding): Decoder {
   }
   return {
     name,
-    language: bytes => languageOf(readable(bytes, true).inner, bytes),
+    language: bytes => detectLanguage(readable(bytes, true).inner, bytes),
     recognise(bytes, isWhole) {
       if (!hasMark(name, bytes)) return undefined
       const { inner, utf8 } = readable(bytes, isWhole)

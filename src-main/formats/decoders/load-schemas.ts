@@ -1,13 +1,13 @@
-import { glueVersionOf } from './aws-glue.ts'
+import { readGlueVersion } from './aws-glue.ts'
 import type { DecodingChoice, PartReader } from './decoding.ts'
 import { hasInternalDecoder } from './internal-topics.ts'
 import type { RegistryHints } from './registry-hints.ts'
-import { extraDecoders, framingIn, hasPlausibleId } from './schemas/find-decoders.ts'
+import { extraDecoders, detectFraming, hasPlausibleId } from './schemas/find-decoders.ts'
 import type { KnownEnvelope, KnownEnvelopes } from './schemas/known-envelopes.ts'
 import { glueKey, type SchemaKey } from './schemas/schema-keys.ts'
 import { isSchema, type Schemas } from './schemas/schemas.ts'
 import { tryToShare } from './shortcuts.ts'
-import type { SampledRecord } from './topic-format/guess.ts'
+import type { RecordToDecode } from './topic-format/guess.ts'
 
 /** Whether the keys or values may be decoded by their known envelope, without detecting the format of each. */
 export const hasShortcuts = (choice: DecodingChoice, part: 'key' | 'value'): boolean =>
@@ -23,7 +23,7 @@ export async function loadSchemas(
   choice: DecodingChoice,
   readers: ByPart<PartReader>,
   envelopes: ByPart<KnownEnvelopes>,
-  records: readonly SampledRecord[],
+  records: readonly RecordToDecode[],
   hints: ByPart<RegistryHints>,
 ): Promise<boolean> {
   const { schemas, glue } = choice
@@ -44,7 +44,7 @@ function findNamedSchemas(
   choice: DecodingChoice,
   readers: ByPart<PartReader>,
   envelopes: ByPart<KnownEnvelopes>,
-  records: readonly SampledRecord[],
+  records: readonly RecordToDecode[],
 ): NamedSchemas {
   const keys = { schemas: [] as SchemaKey[], glue: [] as SchemaKey[] }
   const knownEnvelopes = new Set<KnownEnvelope>()
@@ -60,9 +60,9 @@ function findNamedSchemas(
       }
       const framed = readers[part].framed(bytes, record)
       if (framed === undefined) continue
-      const framing = framingIn(choice, part, framed, record)
+      const framing = detectFraming(choice, part, framed, record)
       if (framing !== undefined) keys.schemas.push(framing.schema)
-      const glueVersion = choice.glue === undefined ? undefined : glueVersionOf(framed)
+      const glueVersion = choice.glue === undefined ? undefined : readGlueVersion(framed)
       const glueSchema = glueVersion === undefined ? undefined : glueKey(glueVersion, choice.topic)
       if (glueSchema !== undefined) keys.glue.push(glueSchema)
       const schema = glueSchema ?? framing?.schema
@@ -79,7 +79,7 @@ function findNamedSchemas(
 /** A key or value that names a schema, in an envelope that is not known yet. */
 interface NewEnvelope {
   readonly part: 'key' | 'value'
-  readonly record: SampledRecord
+  readonly record: RecordToDecode
   readonly bytes: Uint8Array
   readonly source: Pick<KnownEnvelope, 'registry' | 'schema' | 'isInHeaders'>
 }

@@ -5,7 +5,7 @@ import { detectDecoder } from './decode.ts'
 import { DecodeError, type Decoder } from './decoder.ts'
 import type { Schemas } from './schemas/schemas.ts'
 import { declaresAvro } from './topic-format/declared-avro.ts'
-import { isSelfDescribing, type SampledRecord } from './topic-format/guess.ts'
+import { isSelfDescribing, type RecordToDecode } from './topic-format/guess.ts'
 
 /** Only the first records are checked for bare Avro, so that a scan does not pay for it. */
 const checkedRecordsMax = 200
@@ -33,8 +33,8 @@ export class RegistryHints {
 
   /** Tries the topic's subject on binary values that have no schema. */
   async learn(
-    records: readonly SampledRecord[],
-    hasSchema: (bytes: Uint8Array, record: SampledRecord) => boolean,
+    records: readonly RecordToDecode[],
+    hasSchema: (bytes: Uint8Array, record: RecordToDecode) => boolean,
   ): Promise<void> {
     if (!this.subject.isSampling) return
     const checked = records.slice(0, checkedRecordsMax - this.#checkedRecords)
@@ -60,7 +60,7 @@ export class RegistryHints {
   }
 
   /** Keys are often plain numbers, which should not cause a request. */
-  #mayBeAvro(bytes: Uint8Array, { headers }: SampledRecord): boolean {
+  #mayBeAvro(bytes: Uint8Array, { headers }: RecordToDecode): boolean {
     const format = detectDecoder(bytes)
     if (this.#part === 'key') return format === 'hex'
     return !isSelfDescribing(format) || (format === 'text' && declaresAvro(headers))

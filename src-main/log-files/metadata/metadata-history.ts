@@ -23,7 +23,7 @@ import { batchesIn } from '../../../broker-core/kafka/records/batch-iterator.ts'
 import { recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
 import { notFound } from '../../base/failures.ts'
 
-export interface MetadataLogRecord {
+export interface StoredMetadataRecord {
   readonly offset: number
   readonly epoch: number
   readonly atMs: number
@@ -34,7 +34,7 @@ export interface MetadataLogRecord {
 export interface MetadataHistory {
   /** The state before the first record in `records`. */
   readonly start: MetadataImage
-  readonly records: readonly MetadataLogRecord[]
+  readonly records: readonly StoredMetadataRecord[]
   readonly endOffset: number
   imageBefore(offset: number): MetadataImage
 }
@@ -66,7 +66,7 @@ interface GrowingLog extends MetadataHistory {
 
 function openLog(directory: string, recordsMax: number): GrowingLog {
   let start = readStartImage(directory)
-  const records: MetadataLogRecord[] = []
+  const records: StoredMetadataRecord[] = []
   let endOffset = start.offset
   /** Where the next read starts. */
   let segment = listSegments(directory).findLast(baseOffset => baseOffset <= endOffset) ?? 0
@@ -88,7 +88,7 @@ function openLog(directory: string, recordsMax: number): GrowingLog {
   function evictOldest(): void {
     if (records.length <= recordsMax) return
     const old = records.splice(0, records.length - recordsMax)
-    const last = old.at(-1) as MetadataLogRecord
+    const last = old.at(-1) as StoredMetadataRecord
     const evicted = old.map(it => it.record)
     start = evolveImage(start, evicted, { offset: last.offset + 1, epoch: last.epoch })
   }
@@ -150,11 +150,11 @@ function createImageBuilder(log: () => Pick<MetadataHistory, 'start' | 'records'
     const isUsable = (image: MetadataImage) => image.offset >= start.offset && image.offset <= offset
     const nearest = cached.findLast(isUsable) ?? start
     let image = latest !== undefined && isUsable(latest) && latest.offset > nearest.offset ? latest : nearest
-    const to = firstAt(records, offset)
-    for (let from = firstAt(records, image.offset); from < to; ) {
+    const to = findRecordIndex(records, offset)
+    for (let from = findRecordIndex(records, image.offset); from < to; ) {
       // Stops at each multiple of `recordsPerImage`, to cache the image there.
       const next = Math.min(to, from - (from % recordsPerImage) + recordsPerImage)
-      const last = records[next - 1] as MetadataLogRecord
+      const last = records[next - 1] as StoredMetadataRecord
       const added = records.slice(from, next).map(it => it.record)
       image = evolveImage(image, added, { offset: last.offset + 1, epoch: last.epoch })
       if (next % recordsPerImage === 0 && image.offset > (cached.at(-1)?.offset ?? start.offset)) cached.push(image)
@@ -166,12 +166,12 @@ function createImageBuilder(log: () => Pick<MetadataHistory, 'start' | 'records'
 }
 
 /** The index of the first record at or after an offset. */
-export function firstAt(records: readonly MetadataLogRecord[], offset: number): number {
+export function findRecordIndex(records: readonly StoredMetadataRecord[], offset: number): number {
   let from = 0
   let to = records.length
   while (from < to) {
     const middle = (from + to) >> 1
-    if ((records[middle] as MetadataLogRecord).offset < offset) from = middle + 1
+    if ((records[middle] as StoredMetadataRecord).offset < offset) from = middle + 1
     else to = middle
   }
   return from

@@ -6,7 +6,7 @@ import type {
   MetadataLogRecord,
   MetadataRecords,
 } from '../../contract/views/metadata.ts'
-import { firstAt, type MetadataHistory } from './metadata-history.ts'
+import { findRecordIndex, type MetadataHistory } from './metadata-history.ts'
 import {
   configText,
   quotaName,
@@ -32,7 +32,7 @@ export function listMetadataRecords(
   const names = topicNames(history)
   const searchText = find.toLowerCase()
   const found: MetadataLogRecord[] = []
-  let at = firstAt(history.records, before ?? history.endOffset)
+  let at = findRecordIndex(history.records, before ?? history.endOffset)
   while (at > 0 && found.length <= count) {
     at -= 1
     const { record, ...position } = history.records[at] as (typeof history.records)[number]
@@ -62,7 +62,7 @@ export function describeMetadataState(
   const offset = Math.min(Math.max(before ?? history.endOffset, history.start.offset), history.endOffset)
   const image = history.imageBefore(offset)
   const { records, start } = history
-  const next = firstAt(records, offset)
+  const next = findRecordIndex(records, offset)
   const last = records[next - 1]
   const after = (index: number) => (records[index]?.offset ?? start.offset - 1) + 1
   return {

@@ -2,7 +2,7 @@ import { plural } from '../../shared/text/numbers.ts'
 import { resourceTypes } from '../../../broker-core/kafka/model/config-values.ts'
 import type { MetadataImage } from '../../../broker-core/broker/controller/image.ts'
 import type { ConfigRecord, MetadataRecord } from '../../../broker-core/broker/controller/metadata-records.ts'
-import type { MetadataLogRecord } from '../../log-files/metadata/metadata-history.ts'
+import type { StoredMetadataRecord } from '../../log-files/metadata/metadata-history.ts'
 import { isSecretName, resourceText, summarizeRecord } from '../../log-files/metadata/record-descriptions.ts'
 import { partitionReports, stateAfter, type ChangedPartition, type LoggedPartition } from './from-partition-change.ts'
 import { newEvent, type EventEnd, type ReportedEvent, type NewEvent, settingChange, settingText } from './reported-event.ts'
@@ -48,7 +48,7 @@ export class MetadataReader {
     for (const [name, level] of start.features) this.#features.set(name, level)
   }
 
-  read(records: readonly MetadataLogRecord[]): (ReportedEvent | EventEnd)[] {
+  read(records: readonly StoredMetadataRecord[]): (ReportedEvent | EventEnd)[] {
     const found = records.flatMap(({ atMs, record }) => [...this.#grown(atMs), ...this.#take(record, atMs)])
     return [...found, ...this.#grown(Number.POSITIVE_INFINITY)].sort((a, b) => timeOf(a) - timeOf(b))
   }

@@ -1,7 +1,7 @@
 import { baseOffsetsIn, segmentFileName } from '../../../broker-core/kafka/model/file-names.ts'
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { firstAt, openMetadataHistory } from '../../log-files/metadata/metadata-history.ts'
+import { findRecordIndex, openMetadataHistory } from '../../log-files/metadata/metadata-history.ts'
 import { MetadataReader } from './from-metadata.ts'
 import { type EventEnd, type ReportedEvent, reportSkipped } from './reported-event.ts'
 
@@ -64,9 +64,9 @@ export function tailMetadataLog(directories: readonly string[], fromOffset: numb
       const hasSkipped = offset > 0 && history.start.offset > offset && history.records.length >= recordsMax
       if (reader === undefined || history.start.offset > offset) {
         reader = new MetadataReader(history.start)
-        reader.read(history.records.slice(0, firstAt(history.records, offset)))
+        reader.read(history.records.slice(0, findRecordIndex(history.records, offset)))
       }
-      const added = history.records.slice(firstAt(history.records, offset))
+      const added = history.records.slice(findRecordIndex(history.records, offset))
       offset = history.endOffset
       const [first] = added
       if (first === undefined) return undefined

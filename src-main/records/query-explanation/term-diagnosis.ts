@@ -1,7 +1,7 @@
-import type { Span } from '../../shared/query/query-node.ts'
+import type { QuerySpan } from '../../shared/query/query-node.ts'
 
 /** A replacement for a part of the query. `label` is the corrected term. */
-export interface Correction extends Span {
+export interface Correction extends QuerySpan {
   readonly text: string
   readonly label: string
 }

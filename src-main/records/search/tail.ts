@@ -16,7 +16,7 @@ import { rowColumns } from '../messages/row-columns.ts'
 import { keyAndValue } from '../reading/missing-schemas.ts'
 import { TopicReader } from '../reading/topic-reader.ts'
 import type { RecordSearch } from './record-search.ts'
-import { formatShare, listHintMessages } from '../../shared/query/explanation.ts'
+import { formatTermShare, listHintMessages } from '../../shared/query/explanation.ts'
 import { createSearch } from './record-selection.ts'
 import { newTailState, type TailSnapshot, type TailState } from './tail-state.ts'
 
@@ -85,7 +85,7 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
       const notices = [
         ...listGaps(coverage),
         ...listHintMessages(hints.explanation),
-        ...hints.explanation.terms.map(formatShare),
+        ...hints.explanation.terms.map(formatTermShare),
       ].join()
       if (seen > 0 || settled.length > 0 || notices !== sentNotices) {
         sentNotices = notices

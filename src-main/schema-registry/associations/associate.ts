@@ -1,5 +1,5 @@
 import { checkWritable, purgeSubject } from '../deletion.ts'
-import { latestOf, modeFor } from '../find.ts'
+import { findLatestVersion, modeFor } from '../find.ts'
 import { checkAssociations } from '../limits.ts'
 import type { SchemaRequest, ParsedVersions } from '../schema-request.ts'
 import { registryCodes, RegistryError } from '../registry-error.ts'
@@ -103,7 +103,7 @@ function createAssociation(
   const { resource, isCreation, nowMs } = request
   const { lifecycle, frozen, subject } = withDefaults(request, spec)
   checkAssociations(state)
-  const latest = latestOf(state, subject)
+  const latest = findLatestVersion(state, subject)
   if (frozen && modeFor(state, subject) !== 'IMPORT') {
     if (isCreation && spec.schema === undefined)
       throw invalid('schema', 'schema must be provided when creating a frozen association')
@@ -199,7 +199,7 @@ function checkSubject(
   others: readonly Association[],
 ): void {
   checkWritable(state, subject)
-  if (spec.schema === undefined && latestOf(state, subject) === undefined) throw noActiveVersion(subject)
+  if (spec.schema === undefined && findLatestVersion(state, subject) === undefined) throw noActiveVersion(subject)
   const sharing = filterAssociations(others, { subject })
   if (lifecycle === 'STRONG' && sharing.length > 0) throw subjectIsAssociated(subject)
   if (sharing.some(it => it.lifecycle === 'STRONG'))

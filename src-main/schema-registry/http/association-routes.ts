@@ -9,7 +9,7 @@ import {
   type AssociatedResource,
 } from '../associations/association.ts'
 import { checkRules } from '../metadata.ts'
-import { latestOf } from '../find.ts'
+import { findLatestVersion } from '../find.ts'
 import type { ParsedVersions } from '../schema-request.ts'
 import { registryCodes, RegistryError } from '../registry-error.ts'
 import type { StoredVersion } from '../storage/records.ts'
@@ -99,7 +99,7 @@ function describeResource(state: RegistryView, request: RegistryRequest, members
   const filter = parseQuery(members)
   const associations = filterAssociations(state.associations(), filter)
   const latest = associations.flatMap(({ associationType, subject }) => {
-    const version = queryFlag(request, 'includeSchemas') ? latestOf(state, subject) : undefined
+    const version = queryFlag(request, 'includeSchemas') ? findLatestVersion(state, subject) : undefined
     return version === undefined ? [] : [[associationType, version] as const]
   })
   return resourceView(associations[0] ?? filter, { associations, versions: new Map(latest) })

@@ -2,7 +2,7 @@ import { checkNotGlobal, queryFlag, schemaOf, resolveSubject, paginate, withoutA
 import type { RegistryView } from '../storage/registry-state.ts'
 import type { SchemaLog } from '../storage/schema-log.ts'
 import type { SchemaWriter } from '../storage/schema-writer.ts'
-import { Router, type Routes, contextName, type RegistryRequest } from './router.ts'
+import { RegistryRouter, type Routes, contextName, type RegistryRequest } from './router.ts'
 import { associationRoutes } from './association-routes.ts'
 import { retagVersion, withRequestedTags } from '../tags/tag-requests.ts'
 import { settingRoutes } from './setting-routes.ts'
@@ -10,7 +10,7 @@ import { describeIncompatibilities } from '../compatibility-check.ts'
 import { deleteContext, deleteSubject, deleteVersion } from '../deletion.ts'
 import {
   inAnyContext,
-  latestOf,
+  findLatestVersion,
   settingsFor,
   subjectNotFound,
   versionNumber,
@@ -35,12 +35,12 @@ import {
   versionView,
   withAssociations,
 } from './views.ts'
-import { findReferrers } from '../references.ts'
+import { listReferringVersions } from '../references.ts'
 import { contextOfSubject, defaultContext, inContext } from '../subject-name.ts'
 
 /** The routes and the log for the schemas of one cluster. */
 export interface RegistryService {
-  readonly router: Pick<Router, 'find'>
+  readonly router: Pick<RegistryRouter, 'find'>
   readonly log: Pick<SchemaLog, 'upToDate'>
 }
 
@@ -52,7 +52,7 @@ interface Storage {
 
 export function createService({ state, log, writer }: Storage, clusterId: string): RegistryService {
   const parsed = new ParsedVersions()
-  const router = new Router({
+  const router = new RegistryRouter({
     ...infoRoutes(clusterId),
     ...schemaRoutes(state),
     ...subjectRoutes(state),
@@ -160,7 +160,7 @@ function tryLookUp(
 /** Before the first registration there is no latest version, so any schema is compatible. */
 function comparedVersion(state: RegistryView, subject: string, requested: string): StoredVersion | readonly [] {
   const number = versionNumber(requested)
-  if (number === 'latest') return latestOf(state, subject) ?? []
+  if (number === 'latest') return findLatestVersion(state, subject) ?? []
   const found = state.version(subject, number)
   if (found === undefined || found.isDeleted)
     throw new RegistryError(registryCodes.versionNotFound, `Version ${number} not found.`)
@@ -236,7 +236,7 @@ function subjectRoutes(state: RegistryView): Routes {
     },
     'GET /subjects/{subject}/versions/{version}/schema': request => text(requested(request), request),
     'GET /subjects/{subject}/versions/{version}/referencedby': request => [
-      ...new Set(findReferrers(state, requested(request)).map(it => it.id)),
+      ...new Set(listReferringVersions(state, requested(request)).map(it => it.id)),
     ],
     'GET /subjects/{subject}/metadata': request => {
       const versions = listVersions(state, resolveSubject(state, request), queryFlag(request, 'deleted'))

@@ -30,7 +30,7 @@ interface Route {
 }
 
 /** Finds the handler for paths such as `GET /subjects/{subject}/versions`. */
-export class Router {
+export class RegistryRouter {
   /** Routes keyed by their number of segments and their first segment, which is never a variable. */
   readonly #routes = new Map<string, readonly Route[]>()
 

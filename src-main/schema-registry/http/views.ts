@@ -1,7 +1,7 @@
 import { isCompiledProto } from '../../formats/decoders/protobuf/proto-descriptor.ts'
 import { compileProto } from '../../formats/compatibility/protobuf/compiled-proto.ts'
 import { filterAssociations } from '../associations/association.ts'
-import { guidOf } from '../guid.ts'
+import { computeGuid } from '../guid.ts'
 import { readSchema } from '../read-schema.ts'
 import { referencedTexts } from '../references.ts'
 import { registryCodes, RegistryError } from '../registry-error.ts'
@@ -44,7 +44,7 @@ export const registeredView = (version: StoredVersion, schema: string): object =
 export function contentView({ content }: StoredVersion, schema: string): object {
   const { type, references, metadata, ruleSet } = content
   return {
-    guid: guidOf(content),
+    guid: computeGuid(content),
     schemaType: type,
     ...(references.length === 0 ? {} : { references }),
     ...(metadata === undefined ? {} : { metadata }),

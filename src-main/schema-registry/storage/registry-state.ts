@@ -1,5 +1,5 @@
 import type { Association, AssociationKey } from '../associations/association.ts'
-import { guidOf, isLegacyGuid, legacyGuidOf } from '../guid.ts'
+import { computeGuid, isLegacyGuid, computeLegacyGuid } from '../guid.ts'
 import type { Mode, SubjectSettings } from '../settings.ts'
 import { contextOfSubject, isInScope } from '../subject-name.ts'
 import type { RegistryChange, SchemaContent, StoredVersion } from './records.ts'
@@ -144,7 +144,7 @@ export class RegistryState {
     this.#subjects.set(subject, versions)
     const ids = this.#ids(contextOfSubject(subject))
     const same = ids.versions.get(id) ?? []
-    const key = guidOf(content)
+    const key = computeGuid(content)
     // All subjects with the same schema share one text in memory.
     const known = ids.byContent.get(key) === id ? same[0] : undefined
     const kept = known === undefined ? next : { ...next, content: known.content }
@@ -166,7 +166,7 @@ export class RegistryState {
     if (left.length > 0) ids.versions.set(old.id, left)
     else {
       ids.versions.delete(old.id)
-      const key = guidOf(old.content)
+      const key = computeGuid(old.content)
       if (ids.byContent.get(key) === old.id) ids.byContent.delete(key)
     }
     this.#characters -= old.content.schema.length
@@ -213,7 +213,7 @@ export class RegistryState {
   }
 
   idOf(context: string, content: SchemaContent): number | undefined {
-    return this.#contexts.get(context)?.byContent.get(guidOf(content))
+    return this.#contexts.get(context)?.byContent.get(computeGuid(content))
   }
 
   /** The schema is the same in every context; one from the default context comes first. */
@@ -229,7 +229,7 @@ export class RegistryState {
   /** Rare, so there is no index for it. */
   #withLegacyGuid(guid: string): readonly StoredVersion[] {
     for (const { versions } of this.#contexts.values())
-      for (const same of versions.values()) if (same[0] !== undefined && legacyGuidOf(same[0].content) === guid) return same
+      for (const same of versions.values()) if (same[0] !== undefined && computeLegacyGuid(same[0].content) === guid) return same
     return []
   }
 

@@ -7,7 +7,7 @@ import {
   parseRuleSet,
   withMetadataVersion,
 } from '../metadata.ts'
-import { latestOf } from '../find.ts'
+import { findLatestVersion } from '../find.ts'
 import { type SchemaRequest, parseSchemaRequest } from '../schema-request.ts'
 import { registryCodes, RegistryError } from '../registry-error.ts'
 import { isPositive, type StoredVersion } from '../storage/records.ts'
@@ -20,7 +20,7 @@ type Body = Readonly<Record<string, unknown>>
 export function withRequestedTags(state: RegistryView, subject: string, given: SchemaRequest, body: Body): SchemaRequest {
   const added = parseSchemaTags(body, 'schemaTagsToAdd')
   const removed = parseSchemaTags(body, 'schemaTagsToRemove')
-  const previous = latestOf(state, subject)?.content
+  const previous = findLatestVersion(state, subject)?.content
   const inherited = body['propagateSchemaTags'] === true && previous?.type === given.type ? findTags(previous) : []
   const isChanged = added.length + removed.length > 0
   if (!isChanged && (inherited.length === 0 || given.schema.trim() === '')) return given
@@ -37,7 +37,7 @@ export function retagVersion(state: RegistryView, subject: string, { content }: 
   const own = parseSchemaRequest(state, subject, content).content
   const schema = withTags(own, parseSchemaTags(body, 'tagsToAdd'), parseSchemaTags(body, 'tagsToRemove'))
   const metadata = withMetadataVersion(parseMetadata(body['metadata']) ?? parseMetadata(content.metadata), version ?? 0)
-  const before = version === undefined ? latestOf(state, subject) : state.version(subject, version - 1)
+  const before = version === undefined ? findLatestVersion(state, subject) : state.version(subject, version - 1)
   const rules = requestedRules(parseRuleSet(before?.content.ruleSet), body)
   return { type, schema, references, metadata, version, ...(rules === undefined ? {} : { ruleSet: rules }) }
 }

@@ -53,7 +53,7 @@ function mergeTerms(before: ExplainedPart, now: ExplainedPart): readonly TermSha
 }
 
 /** Never rounds to 0% or 100%, which mean exactly none and all. */
-export function formatShare({ share, isEstimate }: TermShare): string {
+export function formatTermShare({ share, isEstimate }: TermShare): string {
   if (share === null) return '–'
   const percent = Math.round(100 * share)
   if (percent === 0 && share > 0) return '<1%'

@@ -3,7 +3,7 @@ import { parseString } from '../json/json-scanner.ts'
 import { parseTime } from '../time/parse-time.ts'
 import type { RecordField } from '../fields/record-field.ts'
 import { type QueryCursor, QueryError } from './query-cursor.ts'
-import type { ComparisonOperator, Span, ValueTest } from './query-node.ts'
+import type { ComparisonOperator, QuerySpan, ValueTest } from './query-node.ts'
 import { ungroupDigits } from '../text/typed-number.ts'
 
 /** Parses what follows the field of a condition: a value, a list, a range, a wildcard pattern or a regular expression. */
@@ -79,7 +79,7 @@ function parseValues(cursor: QueryCursor, field: RecordField): ValueTest {
 }
 
 /** Throws QueryError if no value could ever be ordered against the operand. */
-export function createComparison(field: RecordField, operator: ComparisonOperator, operand: string, span: Span): ValueTest {
+export function createComparison(field: RecordField, operator: ComparisonOperator, operand: string, span: QuerySpan): ValueTest {
   const checked = checkOperand(field, operator, operand)
   if (typeof checked !== 'string') throw new QueryError(checked.problem, span.from, span.to)
   return { kind: 'compare', operator, operand: checked }
@@ -93,7 +93,7 @@ interface RangeEnds {
   readonly excludesHigh?: boolean
 }
 
-export function createRange(field: RecordField, ends: RangeEnds, span: Span): ValueTest {
+export function createRange(field: RecordField, ends: RangeEnds, span: QuerySpan): ValueTest {
   const { low = '*', high = '*', excludesLow = false, excludesHigh = false } = ends
   const tests: ValueTest[] = [{ kind: 'exists' }]
   if (low !== '*') tests.push(createComparison(field, excludesLow ? '>' : '>=', low, span))

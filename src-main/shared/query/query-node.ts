@@ -25,14 +25,14 @@ export interface Condition {
   readonly ambiguity?: string
 }
 
-export interface Span {
+export interface QuerySpan {
   readonly from: number
   /** Exclusive. */
   readonly to: number
 }
 
 /** How a condition was typed. In a group such as `status:(NEW OR PAID)`, its span is only that of its operand. */
-export interface ConditionSource extends Span {
+export interface ConditionSource extends QuerySpan {
   readonly operandFrom: number
   /** Everything before the operand, such as `status == `. */
   readonly subject: string

@@ -61,13 +61,13 @@ export function parseBigInteger(text: string): ParsedNumber<bigint> {
 }
 
 /** Parses an integer that may be negative. One that a number cannot hold exactly is invalid. */
-export function parseInteger(text: string): ParsedNumber {
+export function parseSafeInteger(text: string): ParsedNumber {
   const { value, ...rest } = parseBigInteger(text)
   return value !== undefined && Number.isSafeInteger(Number(value)) ? { value: Number(value) } : rest
 }
 
 /** Parses an integer from zero, such as an offset. */
-export const parseWholeNumber = (text: string): ParsedNumber => (splitSign(text).isNegative ? {} : parseInteger(text))
+export const parseWholeNumber = (text: string): ParsedNumber => (splitSign(text).isNegative ? {} : parseSafeInteger(text))
 
 /** Removes the commas from a number as we display it, such as `1,500`. Returns undefined for any other text. */
 export const ungroupDigits = (text: string): string | undefined =>

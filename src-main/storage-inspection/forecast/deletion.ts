@@ -64,12 +64,12 @@ export function forecastDeletion(
     logStart,
     records: logStart - logStartOffset,
     bytes: deleted.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
-    groups: unreadBefore(logStart, logStartOffset, readers),
+    groups: countGroupLosses(logStart, logStartOffset, readers),
   }
 }
 
 /** The records that each group would miss if the log start offset advanced to `logStart`. */
-export const unreadBefore = (logStart: number, logStartNow: number, readers: readonly ForecastGroupOffset[]): GroupLoss[] =>
+export const countGroupLosses = (logStart: number, logStartNow: number, readers: readonly ForecastGroupOffset[]): GroupLoss[] =>
   groupLosses(readers.map(({ group, offset }) => ({ group, unreadRecords: logStart - Math.max(offset, logStartNow) })))
 
 /** Adds up the losses of each group, highest first. */

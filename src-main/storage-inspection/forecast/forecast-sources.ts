@@ -64,7 +64,7 @@ export interface ForecastSources {
 }
 
 /** The files of the replica, or why there is no forecast. */
-export async function replicaFor(
+export async function findForecastReplica(
   request: { readonly topic: string; readonly partition: number; readonly broker: number | null },
   { client, files, signal }: ForecastSources,
 ): Promise<LocalReplica['found']> {

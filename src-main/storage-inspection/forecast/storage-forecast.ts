@@ -6,14 +6,14 @@ import type {
   CompactionOutlook,
   SegmentForecast,
 } from '../../contract/views/forecast.ts'
-import { checkpointsOf } from '../segments/partition-storage.ts'
+import { readPartitionCheckpoints } from '../segments/partition-storage.ts'
 import { listStoredFiles } from '../segments/stored-segments.ts'
 import {
   fetchCleanerSettings,
   fetchLiveOffsets,
   noGroupOffsets,
   groupOffsetsByPartition,
-  replicaFor,
+  findForecastReplica,
   loadTopicSettings,
   type ForecastSources,
 } from './forecast-sources.ts'
@@ -25,7 +25,7 @@ import {
   readTimes,
   storedReplica,
 } from './stored-replica.ts'
-import { logConfigOf, shownSettings, applyProposedChange, type TopicSettings } from './topic-settings.ts'
+import { toLogConfig, shownSettings, applyProposedChange, type TopicSettings } from './topic-settings.ts'
 import type { LogConfig } from '../../../broker-core/broker/storage/log-config.ts'
 import { rollAgeMs } from '../../../broker-core/broker/storage/segments/segment-roll.ts'
 import { forecastDeletion, forecastSegmentDeletions } from './deletion.ts'
@@ -139,7 +139,10 @@ function segmentCompactions(log: CleanableLog, nowMs: number): SegmentOutlook[] 
 export async function forecastStorage(request: ParsedOf<'storage.forecast'>, sources: ForecastSources): Promise<StorageForecast> {
   const { client, signal, nowMs } = sources
   const { topic, partition } = request
-  const [found, { settings, hasBroker }] = await Promise.all([replicaFor(request, sources), loadTopicSettings(topic, sources)])
+  const [found, { settings, hasBroker }] = await Promise.all([
+    findForecastReplica(request, sources),
+    loadTopicSettings(topic, sources),
+  ])
   const tried = applyProposedChange(settings, request)
   if ('reason' in found) return { ...withoutFiles, asOfMs: nowMs(), reason: found.reason }
   const { brokerId, directory } = found
@@ -155,7 +158,7 @@ export async function forecastStorage(request: ParsedOf<'storage.forecast'>, sou
   const log = storedReplica(segments, {
     times: sources.times,
     live,
-    checkpoints: checkpointsOf(directory, topic, partition),
+    checkpoints: readPartitionCheckpoints(directory, topic, partition),
   })
   const state = { readers: readers.get(partition) ?? [], nowMs: nowMs(), signal }
   return {
@@ -177,7 +180,7 @@ interface ForecastState {
 }
 
 async function forecastUnder(settings: TopicSettings, log: ReplicaLog, state: ForecastState): Promise<ReplicaForecast> {
-  const config = logConfigOf(settings)
+  const config = toLogConfig(settings)
   const needsNewest = (config.delete && config.retentionMs >= 0) || (config.compact && config.minCompactionLagMs > 0)
   const needsFirst = config.compact && config.maxCompactionLagMs < Number.MAX_SAFE_INTEGER
   await readTimes(log, { needsNewest, needsFirst }, state.signal)

@@ -3,13 +3,13 @@ import type { LogConfig } from '../../../broker-core/broker/storage/log-config.t
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { DeletionForecast, TopicDeletion, TopicForecast } from '../../contract/views/forecast.ts'
 import type { PartitionView } from '../../contract/views/topics.ts'
-import { checkpointsOf } from '../segments/partition-storage.ts'
+import { readPartitionCheckpoints } from '../segments/partition-storage.ts'
 import { listStoredFiles } from '../segments/stored-segments.ts'
 import { fetchTopicDetail } from '../../admin/topics/topic-detail.ts'
-import { forecastDeletion, groupLosses, unreadBefore } from './deletion.ts'
+import { forecastDeletion, groupLosses, countGroupLosses } from './deletion.ts'
 import { groupOffsetsByPartition, loadTopicSettings, type ForecastSources } from './forecast-sources.ts'
 import { type ForecastGroupOffset, type ReplicaLog, storedReplica } from './stored-replica.ts'
-import { logConfigOf, applyProposedChange } from './topic-settings.ts'
+import { toLogConfig, applyProposedChange } from './topic-settings.ts'
 
 type PartitionDeletion = Pick<DeletionForecast, 'records' | 'bytes' | 'groups'> & Pick<TopicDeletion, 'laterRecords'>
 
@@ -34,8 +34,8 @@ export async function forecastTopic(
   return {
     asOfMs: nowMs(),
     basis: logs === undefined ? 'offsets' : 'files',
-    now: inTotal(await deletions(logConfigOf(settings))),
-    tried: tried === undefined ? null : inTotal(await deletions(logConfigOf(tried))),
+    now: inTotal(await deletions(toLogConfig(settings))),
+    tried: tried === undefined ? null : inTotal(await deletions(toLogConfig(tried))),
   }
 }
 
@@ -72,7 +72,7 @@ async function storedLogs(
     const live = isLive
       ? { logStart: startOffset, highWatermark: endOffset, lastStable: lastStableOffset ?? endOffset }
       : undefined
-    const checkpoints = checkpointsOf(directory, name, partition)
+    const checkpoints = readPartitionCheckpoints(directory, name, partition)
     logs.push(storedReplica((await listStoredFiles(directory)).segments, { times, checkpoints, live }))
   }
   return logs
@@ -104,7 +104,7 @@ const deletionsByOffsets =
         records,
         laterRecords: 0,
         bytes: Math.round(((sizeBytes ?? 0) * records) / Math.max(1, endOffset - startOffset)),
-        groups: unreadBefore(logStart, startOffset, topic.readers.get(partition.partition) ?? []),
+        groups: countGroupLosses(logStart, startOffset, topic.readers.get(partition.partition) ?? []),
       }
     })
   }

@@ -95,9 +95,9 @@ const lagsOf = (settings: TopicSettings): Record<string, string> =>
     }),
   )
 
-export const logConfigOf = (settings: TopicSettings): LogConfig => parseLogConfig(valuesOf(settings))
+export const toLogConfig = (settings: TopicSettings): LogConfig => parseLogConfig(toConfigValues(settings))
 
-export const valuesOf = (settings: TopicSettings): Record<string, string> =>
+export const toConfigValues = (settings: TopicSettings): Record<string, string> =>
   Object.fromEntries([...settings].map(([name, { value }]) => [name, value]))
 
 export const shownSettings = (settings: TopicSettings): ForecastSetting[] =>

@@ -11,19 +11,19 @@ import { forecastCompaction, type CompactionRequest } from './compaction-forecas
 import { SegmentTimes } from './stored-replica.ts'
 import { storedSettings } from './stored-settings.ts'
 import { badInput, notFound } from '../../base/failures.ts'
-import { checkpointsOf } from '../segments/partition-storage.ts'
+import { readPartitionCheckpoints } from '../segments/partition-storage.ts'
 import {
   fetchCleanerSettings,
   fetchLiveOffsets,
   noGroupOffsets,
   groupOffsetsByPartition,
-  replicaFor,
+  findForecastReplica,
   loadTopicSettings,
   type ForecastSources,
   type GroupCommits,
 } from './forecast-sources.ts'
 import { toGroupCommits } from './topic-commits.ts'
-import { logConfigOf, applyProposedChange, valuesOf } from './topic-settings.ts'
+import { toLogConfig, applyProposedChange, toConfigValues } from './topic-settings.ts'
 
 /** Collects the inputs of a compaction forecast, which itself contacts no broker. Throws NOT_FOUND if the files are not on this machine. */
 export async function buildCompactionRequest(
@@ -32,20 +32,23 @@ export async function buildCompactionRequest(
 ): Promise<CompactionRequest> {
   const { client, signal } = sources
   const { topic, partition, rollFirst, readBytesMax } = request
-  const [found, { settings, hasBroker }] = await Promise.all([replicaFor(request, sources), loadTopicSettings(topic, sources)])
+  const [found, { settings, hasBroker }] = await Promise.all([
+    findForecastReplica(request, sources),
+    loadTopicSettings(topic, sources),
+  ])
   if ('reason' in found) throw notFound(found.reason)
   const proposed = applyProposedChange(settings, request) ?? settings
-  if (!logConfigOf(proposed).compact)
+  if (!toLogConfig(proposed).compact)
     throw badInput(`${topic} is not compacted: set cleanup.policy to compact to see what compaction would do`)
   const [live, groupOffsets, { mapBytesMax }] = await Promise.all([
     hasBroker ? fetchLiveOffsets(client, request, signal) : undefined,
     hasBroker ? groupOffsetsByPartition(sources, topic) : noGroupOffsets,
     fetchCleanerSettings(client, found.brokerId, signal),
   ])
-  const { logStart, cleaned } = checkpointsOf(found.directory, topic, partition)
+  const { logStart, cleaned } = readPartitionCheckpoints(found.directory, topic, partition)
   return {
     directory: found.directory,
-    settings: valuesOf(proposed),
+    settings: toConfigValues(proposed),
     rollFirst,
     mapBytesMax,
     readBytesMax,

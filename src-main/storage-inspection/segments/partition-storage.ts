@@ -80,7 +80,7 @@ export async function readPartitionStorage(
     listStoredFiles(directory),
     retentionSettings(client, topic, signal),
   ])
-  const checkpoints = checkpointsOf(directory, topic, partition)
+  const checkpoints = readPartitionCheckpoints(directory, topic, partition)
   const { states, nextDeletionMs } = computeSegmentStates(segments, checkpoints, { settings, nowMs: nowMs() })
   return {
     asOfMs: nowMs(),
@@ -133,7 +133,7 @@ export async function retentionSettings(
   }
 }
 
-export const checkpointsOf = (directory: string, topic: string, partition: number): PartitionCheckpoints =>
+export const readPartitionCheckpoints = (directory: string, topic: string, partition: number): PartitionCheckpoints =>
   checkpointReader()(directory, topic, partition)
 
 /**

@@ -14,7 +14,7 @@ import { createYielder } from '../../base/scheduling/async.ts'
 import type { StoredRecord } from '../../contract/views/storage.ts'
 import { notFound } from '../../base/failures.ts'
 import { fileSizeOf, type SegmentFile } from '../../log-files/batch-spans.ts'
-import { checksumOf } from '../../log-files/find-valid-batch.ts'
+import { computeFileCrc } from '../../log-files/find-valid-batch.ts'
 
 /** Larger batches are not opened, since the main process serves all windows. Their header and checksum are still read. */
 const openedBytesMax = 16_777_216
@@ -47,7 +47,7 @@ async function checksumAt(path: string, from: number, to: number): Promise<numbe
   let sum: number | undefined
   for (let at = from; at < to || sum === undefined; at += bytesPerTurn) {
     await pause()
-    sum = withFile(path, file => checksumOf(file, at, Math.min(to, at + bytesPerTurn), sum))
+    sum = withFile(path, file => computeFileCrc(file, at, Math.min(to, at + bytesPerTurn), sum))
   }
   return sum
 }

@@ -1,9 +1,9 @@
 import { findEnvelopePart } from '../../contract/envelope.ts'
 import { detectDecoder } from '../../formats/decoders/decode.ts'
-import { DecodeError, type Decoder, type Layout } from '../../formats/decoders/decoder.ts'
+import { DecodeError, type Decoder, type ValueLayout } from '../../formats/decoders/decoder.ts'
 import { newDecoding, type Decoding, type DecodingChoice, type SchemaSources } from '../../formats/decoders/decoding.ts'
 import { extraDecoders } from '../../formats/decoders/schemas/find-decoders.ts'
-import { hasEnvelopeHeader, headerFraming, measurePrefix } from '../../formats/decoders/schemas/framings.ts'
+import { hasEnvelopeHeader, readHeaderFraming, measurePrefix } from '../../formats/decoders/schemas/framings.ts'
 import { isSpringSchemaHeader } from '../../formats/decoders/schemas/spring-header.ts'
 import { isOuterJoinStore } from '../../formats/decoders/streams/guess-layout.ts'
 import { splitRecentKey, withoutWindow } from '../../formats/decoders/streams/streams-key.ts'
@@ -171,7 +171,7 @@ export class TopicParts {
   }
 
   /** Adds the fields of an Avro or Protobuf schema to the tree, once. */
-  #declareFields(layout: Layout, node: FieldNode): void {
+  #declareFields(layout: ValueLayout, node: FieldNode): void {
     if (!('type' in layout) || this.#declared.get(layout.type) === node) return
     this.#declared.set(layout.type, node)
     if (layout.format === 'avro') declareAvro(layout.type, node)
@@ -180,7 +180,7 @@ export class TopicParts {
 
   #hasSchemaInHeaders(part: 'key' | 'value', bytes: Buffer, { headers }: RecordParts): boolean {
     if (!hasEnvelopeHeader(part, headers) || beginsLikeJson(bytes)) return false
-    return headerFraming(part, headers, this.#choice.topic, true) !== undefined
+    return readHeaderFraming(part, headers, this.#choice.topic, true) !== undefined
   }
 
   #noteUnknownSchemaId(value: Buffer): void {
@@ -228,7 +228,7 @@ function walkPart(label: string, part: Uint8Array, node: FieldNode, mask: (bytes
   }
 }
 
-function maskWithSchema(bytes: Buffer, layout: Layout, node: FieldNode, decoder: Decoder): Uint8Array {
+function maskWithSchema(bytes: Buffer, layout: ValueLayout, node: FieldNode, decoder: Decoder): Uint8Array {
   if (layout.format === 'avro') return maskAvro(layout.type, bytes, layout.start, node)
   if (layout.format === 'protobuf') return maskProtobuf(layout.type, bytes, layout.start, node)
   if (layout.format === 'bytes') {

@@ -10,7 +10,7 @@ import { hasSchemasTopic, readStoredRegistry } from './stored-schemas.ts'
 import type { Compression } from '../../../broker-core/kafka/env/codec.ts'
 import { getUint32 } from '../../../broker-core/kafka/base/bytes/big-endian.ts'
 import { openRecords, type RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
-import { type Framing, framingOf, headerFraming } from '../../formats/decoders/schemas/framings.ts'
+import { type Framing, readPrefixFraming, readHeaderFraming } from '../../formats/decoders/schemas/framings.ts'
 import { hasTopicSubject, isNumberSize, SchemaIdFinder } from '../../formats/decoders/schemas/schema-ids.ts'
 import { formatList } from '../../shared/text/lists.ts'
 
@@ -153,7 +153,7 @@ class SchemaUsage {
     const id = getUint32(bytes, at + 1)
     let found = id === this.#last?.id ? this.#last.found : undefined
     if (found === undefined && (id > 0 || this.#hasGlobalIds)) {
-      found = this.#entryFor(framingOf(bytes.subarray(at, at + length), this.subject, this.#hasGlobalIds))
+      found = this.#entryFor(readPrefixFraming(bytes.subarray(at, at + length), this.subject, this.#hasGlobalIds))
       this.#last = found === undefined || id === 0 ? undefined : { id, found }
     }
     if (found === undefined) return
@@ -165,7 +165,7 @@ class SchemaUsage {
 
   addHeaders(cursor: RecordCursor): void {
     const headers = cursor.headers().map(({ key, value }) => ({ name: key, value }))
-    const found = this.#entryFor(headerFraming(this.#part, headers, this.subject, this.#hasGlobalIds))
+    const found = this.#entryFor(readHeaderFraming(this.#part, headers, this.subject, this.#hasGlobalIds))
     if (found === undefined) return
     found.records += 1
     found.numbers = undefined

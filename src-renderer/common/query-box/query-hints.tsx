@@ -1,5 +1,5 @@
 import { Fragment } from 'react'
-import { formatShare } from '../../../src-main/shared/query/explanation.ts'
+import { formatTermShare } from '../../../src-main/shared/query/explanation.ts'
 import type { QueryDraft } from '../../../src-main/shared/query/query-text.ts'
 import type { QueryExplanation, QueryFix, TermShare } from '../../../src-main/contract/views/search.ts'
 import { Button } from '../../widgets/controls/button.tsx'
@@ -76,7 +76,8 @@ const Terms = ({ terms, scope }: { readonly terms: readonly TermShare[]; readonl
       <Fragment key={index}>
         {term.before !== '' && <span className="muted">{term.before} </span>}
         <span className={styles.term} title={term.note ?? texts.share(term.isEstimate)}>
-          <span className="cut">{term.text}</span> <b className={term.share === 0 ? 'warn' : undefined}>{formatShare(term)}</b>
+          <span className="cut">{term.text}</span>{' '}
+          <b className={term.share === 0 ? 'warn' : undefined}>{formatTermShare(term)}</b>
         </span>{' '}
         {term.after !== '' && <span className="muted">{term.after} </span>}
       </Fragment>

@@ -1,7 +1,7 @@
 import { type KnownProto, ProtoTypes } from '../../decoders/protobuf/proto-types.ts'
 import { parseDocument } from '../../decoders/protobuf/parse-document.ts'
 import type { ProtoDocument, DocumentField, DocumentMessage } from '../../decoders/protobuf/proto-document.ts'
-import { parseProto, protoFileOf, type ProtoMessage } from '../../decoders/protobuf/proto-source.ts'
+import { parseProto, toProtoFile, type ProtoMessage } from '../../decoders/protobuf/proto-source.ts'
 
 /** Rejects what the parser of Confluent's registry rejects, even though the wire format would allow it. */
 export function checkDocument(document: ProtoDocument): void {
@@ -47,7 +47,7 @@ export function readProtoSchema(
   references: readonly { readonly name: string; readonly schema: string }[] = [],
 ): ProtoSchema {
   const document = parseDocument(text)
-  const own: KnownProto = { path: '', file: protoFileOf(document) }
+  const own: KnownProto = { path: '', file: toProtoFile(document) }
   const imported = references.map(({ name, schema }) => ({ path: name, file: parseReference(name, schema) }))
   const types = new ProtoTypes([own, ...imported])
   const [missing] = types.missingIn(own, 'has the unknown type')

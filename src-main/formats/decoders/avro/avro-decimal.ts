@@ -42,7 +42,7 @@ function toNumberText(json: ExactJson): string | undefined {
 }
 
 /** Parses a number or numeric string; undefined for anything else. `12e2` has the scale -2. */
-export function parseDecimal(json: ExactJson): DecimalDigits | undefined {
+export function parseDecimalDigits(json: ExactJson): DecimalDigits | undefined {
   const text = toNumberText(json)
   if (text === undefined || text.length > digitsMax) return undefined
   const groups = decimalPattern.exec(text)?.groups

@@ -1,7 +1,7 @@
 import { dashedUuid } from '../../../base/hex.ts'
 import { DecodeError } from '../decoder.ts'
 import { AvroCursor } from './avro-cursor.ts'
-import { rescale, encodeDecimal, parseDecimal, formatAvroDecimal, isShownScale } from './avro-decimal.ts'
+import { rescale, encodeDecimal, parseDecimalDigits, formatAvroDecimal, isShownScale } from './avro-decimal.ts'
 import { AvroOutput } from './avro-output.ts'
 import type { ExactJson } from '../../json/exact-json.ts'
 import * as times from './avro-times.ts'
@@ -95,7 +95,7 @@ function decimal(sizeBytes: number | undefined, { precision, scale = 0 }: Attrib
   return {
     show: bytes => formatAvroDecimal(bytes, fractionDigits, digits),
     parse(json) {
-      const written = parseDecimal(json)
+      const written = parseDecimalDigits(json)
       return written === undefined ? undefined : encodeDecimal(rescale(written, fractionDigits, digits), sizeBytes)
     },
   }
@@ -119,7 +119,7 @@ const bigDecimal: BytesLogical = {
     }
   },
   parse(json) {
-    const written = parseDecimal(json)
+    const written = parseDecimalDigits(json)
     if (written === undefined) return undefined
     const unscaled = encodeDecimal(written.digits)
     const out = new AvroOutput()

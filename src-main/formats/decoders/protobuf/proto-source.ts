@@ -99,10 +99,10 @@ export interface ProtoFile extends ProtoScope {
 }
 
 /** Parses a .proto file, reduced to what is needed to read values. Throws an Error that names the line. */
-export const parseProto = (text: string): ProtoFile => protoFileOf(parseDocument(text))
+export const parseProto = (text: string): ProtoFile => toProtoFile(parseDocument(text))
 
 /** Gives every part its full name and its scope, and turns groups into messages. */
-export function protoFileOf(document: ProtoDocument): ProtoFile {
+export function toProtoFile(document: ProtoDocument): ProtoFile {
   const [keyword, version] = document.syntax ?? []
   const scope = { fullName: document.package ?? '', outer: undefined, options: flattenOptions(document.options) }
   const classicSyntax = version === 'proto3' ? 'proto3' : 'proto2'

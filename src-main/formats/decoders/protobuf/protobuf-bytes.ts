@@ -10,7 +10,7 @@ export interface ProtobufTag {
 }
 
 /** How a value with this wire type encodes the field. `mismatch` usually means that the field once had another type. */
-export function encodingOf(field: FieldType, wireType: number): 'entry' | 'packed' | 'single' | 'mismatch' {
+export function classifyEncoding(field: FieldType, wireType: number): 'entry' | 'packed' | 'single' | 'mismatch' {
   if (field.keyType !== undefined) return wireType === 2 ? 'entry' : 'mismatch'
   if (wireType === field.wireType) return 'single'
   return wireType === 2 && field.isRepeated && field.wireType !== 3 ? 'packed' : 'mismatch'

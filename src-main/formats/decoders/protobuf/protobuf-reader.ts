@@ -1,6 +1,6 @@
 import { TextBudget } from '../avro/avro-cursor.ts'
 import { DecodeError, prependStep } from '../decoder.ts'
-import { ProtobufBytes, encodingOf, type ProtobufTag } from './protobuf-bytes.ts'
+import { ProtobufBytes, classifyEncoding, type ProtobufTag } from './protobuf-bytes.ts'
 import { formatWellKnown, isWellKnown } from './well-known-types.ts'
 import { defaultText, enumText, readScalarJson } from './protobuf-scalars.ts'
 import type { ScalarType } from './proto-source.ts'
@@ -159,7 +159,7 @@ export class ProtobufReader extends ProtobufBytes {
 
   /** Returns false when the bytes do not fit the field, which may have had another type in the past. */
   #readField(found: FieldStates, field: FieldType, tag: ProtobufTag, depth: number): boolean {
-    const encoding = encodingOf(field, tag.wireType)
+    const encoding = classifyEncoding(field, tag.wireType)
     const isMissing = typeof field.type === 'object' && field.type.kind === 'missing'
     if (!isMissing && encoding === 'mismatch') return false
     if (field.oneof !== undefined && !found.has(field.number)) found.choose(field.oneof, field.number)

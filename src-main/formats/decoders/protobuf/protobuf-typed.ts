@@ -1,7 +1,7 @@
 import { DecodeError, describeDecodeError, SchemaMismatch, formatErrorPath } from '../decoder.ts'
 import { parseProto, type ProtoFile, type ProtoMessage } from './proto-source.ts'
 import { ProtoTypes, type KnownProto, type MessageType, fieldTypeName } from './proto-types.ts'
-import { ProtobufBytes, encodingOf } from './protobuf-bytes.ts'
+import { ProtobufBytes, classifyEncoding } from './protobuf-bytes.ts'
 import { ProtobufOutput } from './protobuf-output.ts'
 import { ProtobufReader } from './protobuf-reader.ts'
 import type { ReferencedSchema } from '../schemas/schema-references.ts'
@@ -28,7 +28,7 @@ export function findWireTypeMismatch(type: MessageType, bytes: Uint8Array): stri
       const field = message.numbered(tag.number)
       const inner = typeof field?.type === 'object' ? field.type : undefined
       if (field === undefined || inner?.kind === 'missing' || mismatch !== undefined) return
-      const encoding = encodingOf(field, tag.wireType)
+      const encoding = classifyEncoding(field, tag.wireType)
       if (encoding !== 'mismatch' && inner?.kind !== 'message') return
       const path = [...parentPath, field.name]
       if (encoding === 'mismatch') {

@@ -1,4 +1,4 @@
-import { rescale, encodeDecimal, parseDecimal } from '../avro/avro-decimal.ts'
+import { rescale, encodeDecimal, parseDecimalDigits } from '../avro/avro-decimal.ts'
 import { LongNumber, abbreviateJson, type ExactJson } from '../../json/exact-json.ts'
 import { parseTimestamp } from '../avro/avro-times.ts'
 import { durationSecondsMax, hasSpecialJsonForm } from './well-known-types.ts'
@@ -71,7 +71,7 @@ function any(json: ExactJson, { types }: MessageType, write: WriteInner): Fields
 /** Reads a decimal number, which replaces the bytes in the message's JSON. */
 function decimal(json: ExactJson): Fields | undefined {
   const ordinary = json instanceof Map ? (json as Fields) : fields(['value', json])
-  const written = parseDecimal(ordinary.get('value') ?? null)
+  const written = parseDecimalDigits(ordinary.get('value') ?? null)
   if (written === undefined) return undefined
   const scale = ordinary.get('scale') ?? Math.max(0, written.scale)
   if (typeof scale !== 'number' || !(scale >= 0 && scale <= 1_000)) throw new Error('its scale must be a number from 0 to 1000')

@@ -4,7 +4,7 @@ import { glueDecoder } from '../aws-glue.ts'
 import type { Decoder } from '../decoder.ts'
 import { hasInternalDecoder, internalDecoder } from '../internal-topics.ts'
 import type { FindMessage } from '../protobuf/protobuf-typed.ts'
-import { framedSchemaId, type Framing, headerFraming, readFraming } from './framings.ts'
+import { framedSchemaId, type Framing, readHeaderFraming, readFraming } from './framings.ts'
 import type { LocalSchemas } from './local-schemas.ts'
 import { framedDecoder, isSchema, type SchemaLookup, type Schemas } from './schemas.ts'
 import { readSpringFraming } from './spring-header.ts'
@@ -34,7 +34,7 @@ export function extraDecoders(
     const decoder = part === 'value' && key === null ? undefined : internalDecoder(topic, part === 'key' ? null : key)
     return decoder === undefined ? none : [decoder]
   }
-  const framing = framingIn(sources, part, bytes, context)
+  const framing = detectFraming(sources, part, bytes, context)
   const found = framing === undefined ? undefined : schemas?.get(framing.schema)
   const framed = framing === undefined ? undefined : framedDecoderOrReason(framing, found, bytes, local?.message)
   const own = local?.ofFingerprint(bytes) ?? local?.ofTopic(topic, part)
@@ -45,7 +45,7 @@ export function extraDecoders(
 }
 
 /** Assumes that subjects are named after the topic, which is the default of producers. */
-export function framingIn(
+export function detectFraming(
   sources: TopicSchemas,
   part: 'key' | 'value' | 'header',
   bytes: Uint8Array,
@@ -65,7 +65,9 @@ export function isNamedInHeaders(
 ): boolean {
   if (schemas === undefined || part === 'header' || context === undefined || context.headers.length === 0) return false
   const { headers } = context
-  return (readSpringFraming(part, headers) ?? headerFraming(part, headers, topic, schemas.hasGlobalIds === true)) !== undefined
+  return (
+    (readSpringFraming(part, headers) ?? readHeaderFraming(part, headers, topic, schemas.hasGlobalIds === true)) !== undefined
+  )
 }
 
 /** An invalid schema is shown as the reason why a value cannot be decoded, like a missing schema. */

@@ -51,7 +51,7 @@ export function readFraming(
 ): Framing | undefined {
   if (bytes[0] !== 0 && !hasEnvelopeHeader(part, headers)) return undefined
   const subject = `${topic}-${part}`
-  return headerFraming(part, headers, subject, hasGlobalIds) ?? framingOf(bytes, subject, hasGlobalIds)
+  return readHeaderFraming(part, headers, subject, hasGlobalIds) ?? readPrefixFraming(bytes, subject, hasGlobalIds)
 }
 
 /**
@@ -59,7 +59,7 @@ export function readFraming(
  * a zero byte too, so the id must still be looked up in the registry. Ids start at 1, so small 64-bit integers are not mistaken for
  * framed values.
  */
-export function framingOf(bytes: Uint8Array, subject: string, hasGlobalIds: boolean): Framing | undefined {
+export function readPrefixFraming(bytes: Uint8Array, subject: string, hasGlobalIds: boolean): Framing | undefined {
   const id = framedSchemaId(bytes)
   if (id === undefined) return undefined
   if (isId(id))
@@ -110,7 +110,7 @@ function readTextHeader(headers: readonly LogHeader[], name: string): string | u
 }
 
 /** Producers can be configured to name the schema in a header instead of the value. */
-export function headerFraming(
+export function readHeaderFraming(
   part: 'key' | 'value',
   headers: readonly LogHeader[],
   subject: string,

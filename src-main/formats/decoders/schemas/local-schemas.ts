@@ -3,7 +3,7 @@ import { readAvroFiles, detectType, type AvroFileSchema, classifyFiles, type Sch
 import { avroFingerprint, canonicalForm, singleObjectFingerprint } from '../avro/avro-fingerprint.ts'
 import { writeAvro } from '../avro/avro-write.ts'
 import { readAvro, locateAvroFields } from '../avro/avro.ts'
-import { type Decoder, DecodeError, type Layout, SchemaMismatch } from '../decoder.ts'
+import { type Decoder, DecodeError, type ValueLayout, SchemaMismatch } from '../decoder.ts'
 import { json } from '../json.ts'
 import { parseProto, type ProtoMessage } from '../protobuf/proto-source.ts'
 import { ProtoTypes, type KnownProto, type MessageType } from '../protobuf/proto-types.ts'
@@ -22,7 +22,7 @@ interface BareFormat {
   readonly name: 'avro' | 'protobuf'
   readonly read: (bytes: Uint8Array) => string
   readonly spans: (bytes: Uint8Array, from: number) => SpanTree
-  readonly layout: (bytes: Uint8Array, start: number) => Layout
+  readonly layout: (bytes: Uint8Array, start: number) => ValueLayout
   /** The name under which the encoder for these bytes is found. */
   readonly nameSchema: (bytes: Uint8Array) => string
   readonly fingerprint?: bigint

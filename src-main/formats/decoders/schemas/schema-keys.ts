@@ -49,4 +49,4 @@ export const versionsPath = (key: SchemaKey): string | undefined =>
 export const hasContexts = (key: SchemaKey): boolean => key.includes('?subject=')
 
 /** Strips the id, which leaves the same string for all keys, or all values, of one topic. */
-export const familyOf = (key: SchemaKey): string => key.replace(/\/(\d+|[0-9a-f-]{36})(?=[?#]|$)/, '/')
+export const stripSchemaId = (key: SchemaKey): string => key.replace(/\/(\d+|[0-9a-f-]{36})(?=[?#]|$)/, '/')

@@ -2,7 +2,7 @@
 import { minifyJson } from '../../../shared/json/json-scanner.ts'
 import type { SchemaKey } from './schema-keys.ts'
 import type { SubjectVersion } from '../../../contract/views/registry.ts'
-import { type Decoder, type Layout, type SchemaCheck, type SharedLayout, DecodeError, SchemaMismatch } from '../decoder.ts'
+import { type Decoder, type ValueLayout, type SchemaCheck, type SharedLayout, DecodeError, SchemaMismatch } from '../decoder.ts'
 import { detectDecoder } from '../decode.ts'
 import { type Framing, readMessageName } from './framings.ts'
 import type { Envelope, ProtobufMessage } from '../../../contract/envelope.ts'
@@ -235,7 +235,7 @@ function canRead(read: FramedReader['read'], bytes: Uint8Array): boolean {
 interface FramedReader {
   readonly read: (bytes: Uint8Array) => string
   readonly spans: (bytes: Uint8Array) => SpanTree
-  readonly layout: (bytes: Uint8Array) => Layout
+  readonly layout: (bytes: Uint8Array) => ValueLayout
   readonly findSharedLayout?: (bytes: Uint8Array) => SharedLayout | undefined
   readonly check?: (bytes: Uint8Array) => SchemaCheck
   readonly message?: (bytes: Uint8Array) => ProtobufMessage

@@ -1,5 +1,5 @@
 import { DecodeError } from '../decoder.ts'
-import { ProtobufBytes, encodingOf, type ProtobufTag } from '../protobuf/protobuf-bytes.ts'
+import { ProtobufBytes, classifyEncoding, type ProtobufTag } from '../protobuf/protobuf-bytes.ts'
 import { guessDepthMax, readableText } from '../protobuf/protobuf-guess.ts'
 import { hasSpecialJsonForm } from '../protobuf/well-known-types.ts'
 import { defaultText, readScalarJson } from '../protobuf/protobuf-scalars.ts'
@@ -53,7 +53,7 @@ function anySpans(reader: ProtobufBytes, type: MessageType, any: SpanTree, depth
 /** Returns one span, or one for each element of a packed field. */
 function fieldSpans(reader: ProtobufBytes, field: FieldType | undefined, tag: ProtobufTag, depth: number): SpanTree[] {
   return reader.within(tag, to => {
-    const encoding = field === undefined ? 'mismatch' : encodingOf(field, tag.wireType)
+    const encoding = field === undefined ? 'mismatch' : classifyEncoding(field, tag.wireType)
     if (field === undefined || encoding === 'mismatch') return [leaf(reader.at, to)]
     if (encoding === 'entry') return [entrySpan(reader, field, to, depth)]
     if (typeof field.type === 'object' && field.type.kind === 'message') return [messageSpans(reader, field.type, to, depth + 1)]

@@ -1,6 +1,6 @@
 import { formatWindowSize, type StreamsLayout } from '../../../contract/decoders.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
-import { shareOf, type SampledRecord } from '../topic-format/guess.ts'
+import { measureShare, type RecordToDecode } from '../topic-format/guess.ts'
 import { splitRecentKey, type StreamsKey } from './streams-key.ts'
 
 /** How the keys of a topic are shown. A layout that is merely possible is only offered in the hint. */
@@ -9,7 +9,7 @@ interface LayoutGuess {
   readonly hint?: FormatHint
 }
 
-export interface SampledKey extends SampledRecord {
+export interface KeyedSample extends RecordToDecode {
   readonly key: Uint8Array
 }
 
@@ -21,26 +21,26 @@ const keyBytesMax = 4_096
 interface TopicSource {
   readonly topic: string
   /** Reads the topic's oldest records. */
-  readonly readMore: () => Promise<readonly SampledRecord[]>
+  readonly readMore: () => Promise<readonly RecordToDecode[]>
   /** Returns the keys that can be decoded as they are. CBOR, MessagePack and Avro can end with the same bytes as a window. */
-  readonly listDecodable: (sample: readonly SampledKey[]) => Promise<readonly SampledKey[]>
+  readonly listDecodable: (sample: readonly KeyedSample[]) => Promise<readonly KeyedSample[]>
 }
 
 /** Detects the keys of Kafka Streams from a topic's name and the records that are read anyway. */
 export class SampledLayout {
   guess: LayoutGuess = {}
-  readonly #sample: SampledKey[] = []
+  readonly #sample: KeyedSample[] = []
   #hasOldest = false
   #decision: Promise<void> = Promise.resolve()
 
   /** Views share the sample, so each one also waits for a decision that another has started. */
-  learn(records: readonly SampledRecord[], source: TopicSource): Promise<void> {
+  learn(records: readonly RecordToDecode[], source: TopicSource): Promise<void> {
     if (this.#add(records)) this.#decision = this.#decision.then(() => this.#decide(source))
     return this.#decision
   }
 
   /** Returns whether the sample has grown. */
-  #add(records: readonly SampledRecord[]): boolean {
+  #add(records: readonly RecordToDecode[]): boolean {
     const before = this.#sample.length
     for (const { key, headers, timestampMs = -1 } of records) {
       if (this.#sample.length >= sampleMax) break
@@ -75,13 +75,13 @@ const fittingShareMin = 0.8
 const alignmentMs = 5_000
 
 /** Returns the layout that nearly all keys fit. The order matters: a session also fits `windowed`, and a windowed Long may fit `window-store`. */
-function findFittingLayout(topic: string, sample: readonly SampledKey[]): StreamsLayout | undefined {
+function findFittingLayout(topic: string, sample: readonly KeyedSample[]): StreamsLayout | undefined {
   const layouts: StreamsLayout[] = isOuterJoinStore(topic) ? ['outer-join'] : ['session', 'windowed', 'window-store']
-  return layouts.find(layout => shareOf(sample, ({ key }) => splitRecentKey(key, layout) !== undefined) > fittingShareMin)
+  return layouts.find(layout => measureShare(sample, ({ key }) => splitRecentKey(key, layout) !== undefined) > fittingShareMin)
 }
 
 /** An application's own key may end with a time too, so only the name of a changelog makes a layout certain. */
-function weighLayout(topic: string, layout: StreamsLayout, sample: readonly SampledKey[]): LayoutGuess {
+function weighLayout(topic: string, layout: StreamsLayout, sample: readonly KeyedSample[]): LayoutGuess {
   const keys = sample.flatMap(({ key }) => splitRecentKey(key, layout) ?? [])
   const isChangelog = topic.endsWith('-changelog')
   switch (layout) {
@@ -124,7 +124,7 @@ const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b))
  * The size of a time window is stored nowhere. Tumbling windows start at multiples of it, and the timestamps of their records lie
  * within it. If one lies in the second half, no smaller size fits. Hopping windows that barely overlap can pass too, so it is only offered.
  */
-function findTumblingChoices(layout: StreamsLayout, keys: readonly StreamsKey[], sample: readonly SampledKey[]) {
+function findTumblingChoices(layout: StreamsLayout, keys: readonly StreamsKey[], sample: readonly KeyedSample[]) {
   const sizeMs = keys.reduce((divisor, { startMs }) => gcd(divisor, startMs), 0)
   const delaysMs = sample.map(({ key, timestampMs = -1 }) => timestampMs - (splitRecentKey(key, layout)?.startMs ?? timestampMs))
   const longestMs = Math.max(...delaysMs)

@@ -4,8 +4,8 @@ import { decodeFormatted } from '../decode.ts'
 import type { ChosenDecoder, DecodingChoice, InnerDecoding, Part, PartDecoding } from '../decoding.ts'
 import { noShortcuts, unlessWrapped } from '../shortcuts.ts'
 import { createTopicFormat, SampledFormat, type TopicFormat } from '../topic-format/topic-format.ts'
-import type { SampledRecord } from '../topic-format/guess.ts'
-import { isOuterJoinStore, type SampledKey } from './guess-layout.ts'
+import type { RecordToDecode } from '../topic-format/guess.ts'
+import { isOuterJoinStore, type KeyedSample } from './guess-layout.ts'
 import { splitJoinValues, splitKey, splitRecentKey, type StreamsKey } from './streams-key.ts'
 import { decodeInner, decodeWhole, formatAsJson, formatPreview, type Unwrapped } from './streams-text.ts'
 
@@ -105,13 +105,13 @@ class Wrapping {
     return this.#hasJoinValues
   }
 
-  async learn(records: readonly SampledRecord[]): Promise<void> {
+  async learn(records: readonly RecordToDecode[]): Promise<void> {
     const { topic, key } = this.#choice
     const { streams, readMore } = this.#format
     if (key === 'auto') await streams.learn(records, { topic, readMore, listDecodable: it => this.#listDecodable(it) })
   }
 
-  async #listDecodable(sample: readonly SampledKey[]): Promise<SampledKey[]> {
+  async #listDecodable(sample: readonly KeyedSample[]): Promise<KeyedSample[]> {
     const whole = this.#createInner(this.#choice, createTopicFormat())
     await whole.prepare(sample)
     return sample.filter(it => whole.preview('key', it.key, it).decoder !== 'hex')
@@ -131,7 +131,7 @@ class Wrapping {
   }
 
   /** Returns a record for each inner value. */
-  unwrapRecords(records: readonly SampledRecord[]): readonly SampledRecord[] {
+  unwrapRecords(records: readonly RecordToDecode[]): readonly RecordToDecode[] {
     if (this.#layout === undefined && !this.#hasJoinValues) return records
     return records.flatMap(({ key, value, headers }) => {
       const joinValues = value !== null && this.#hasJoinValues ? splitJoinValues(value) : undefined

@@ -1,8 +1,8 @@
 import { formatCount } from '../../../shared/text/numbers.ts'
 import type { RecordContext } from '../../log-record.ts'
-import { glueVersionOf } from '../aws-glue.ts'
+import { readGlueVersion } from '../aws-glue.ts'
 import { DecodeError, type Decoder, type SchemaCheck, SchemaMismatch } from '../decoder.ts'
-import { extraDecoders, framingIn, hasPlausibleId, type TopicSchemas } from '../schemas/find-decoders.ts'
+import { extraDecoders, detectFraming, hasPlausibleId, type TopicSchemas } from '../schemas/find-decoders.ts'
 import { glueKey } from '../schemas/schema-keys.ts'
 import { isSchema, type RegisteredSchema, type SchemaLookup } from '../schemas/schemas.ts'
 
@@ -52,13 +52,13 @@ export const hasNumberSize = ({ length }: Uint8Array): boolean => length === 8 |
 
 function findNamedSchema(sources: TopicSchemas, ...[part, bytes, context]: CheckedPart): NamedSchema | undefined {
   const { topic, schemas, glue } = sources
-  const version = glueVersionOf(bytes)
+  const version = readGlueVersion(bytes)
   const unconfigured = (problem: string) => ({ problem, isRegistered: false })
   if (version !== undefined) {
     const found = glue === undefined ? unconfigured('AWS Glue is not configured') : glue.get(glueKey(version, topic))
     return { name: `schema version ${version}`, found, isCertain: true }
   }
-  const framing = framingIn(sources, part, bytes, context)
+  const framing = detectFraming(sources, part, bytes, context)
   if (framing !== undefined) return { name: framing.name, found: schemas?.get(framing.schema), isCertain: framing.isInHeaders }
   if (!hasPlausibleId(bytes)) return undefined
   return { name: 'its schema', found: unconfigured('no schema registry is configured'), isCertain: false }

@@ -1,7 +1,7 @@
 import { ChunkDecoder, type OtherEncoding } from '../../../shared/text/decode-text.ts'
 import { encodedText } from '../encoded-text.ts'
 import { hasControlBytes, readText } from '../text.ts'
-import { type Guess, isMarkup, isOtherBinary, type SampledValue, shareOf } from './guess.ts'
+import { type Guess, isMarkup, isOtherBinary, type SampledValue, measureShare } from './guess.ts'
 
 const matchShare = (text: string, pattern: RegExp): number => (text.match(pattern)?.length ?? 0) / Math.max(1, text.length)
 
@@ -64,7 +64,7 @@ function rankEncodings(values: readonly Buffer[]): OtherEncoding[] {
   const pairs = [...new Set(raw.match(/[\x80-\xff]./g))]
   const common = pairs.filter(pair => commonChinese.test(pair))
   // Korean has the same byte pairs as common Chinese characters, but none from C9 on.
-  const isClear = common.length >= Math.max(6, 0.8 * pairs.length) && shareOf(common, pair => pair >= '\xc9') >= 0.1
+  const isClear = common.length >= Math.max(6, 0.8 * pairs.length) && measureShare(common, pair => pair >= '\xc9') >= 0.1
   if (isClear && likely[0] === 'gb18030') return ['gb18030']
   if (hasMarkup || isChinese || (likely.length > 0 && raw.length >= 8)) return [...all, 'windows-1252']
   return []

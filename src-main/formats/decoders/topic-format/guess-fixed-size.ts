@@ -1,6 +1,15 @@
 // Guesses whether values of 2, 4, 8 or 16 bytes are integers, floats, UUIDs, short text or other binary data.
 import type { DecoderName } from '../../../contract/decoders.ts'
-import { digitsOf, float32, float64Decoder, hex, int16Decoder, int32Decoder, int64Decoder, uuidDecoder } from '../binary.ts'
+import {
+  countSignificantDigits,
+  float32,
+  float64Decoder,
+  hex,
+  int16Decoder,
+  int32Decoder,
+  int64Decoder,
+  uuidDecoder,
+} from '../binary.ts'
 import { detectDecoder } from '../decode.ts'
 import type { Decoder } from '../decoder.ts'
 import { separatedText } from '../text.ts'
@@ -14,7 +23,7 @@ import {
   isSelfDescribing,
   isTextName,
   type SampledValue,
-  shareOf,
+  measureShare,
 } from './guess.ts'
 import { guessEncoding } from './guess-encoding.ts'
 
@@ -38,7 +47,7 @@ export function guessFixedSize(
   others: readonly SampledValue[],
   part: Part = 'value',
 ): Guess {
-  if (shareOf(values, ({ bytes, format }) => isSelfDescribing(format) || (size > 4 && isMarkup(bytes))) >= 0.9) return {}
+  if (measureShare(values, ({ bytes, format }) => isSelfDescribing(format) || (size > 4 && isMarkup(bytes))) >= 0.9) return {}
   const isAmongText = others.filter(isText).length >= values.length
   if (isAmongText && values.every(isText)) return {}
   const recognise = (bytes: Uint8Array) => (bytes.length === size ? separatedText.recognise(bytes, true) : undefined)
@@ -62,7 +71,8 @@ function guessTextWithOutliers(size: FixedSize, values: readonly SampledValue[])
   // The last byte of a counter passes through the printable characters.
   const prefixes = new Set(readable.map(({ bytes }) => bytes.toString('hex', 0, size - 1)))
   const outliers = values.filter(({ format }) => !isSelfDescribing(format))
-  if (!isRepeated && shareOf(outliers, ({ bytes }) => prefixes.has(bytes.toString('hex', 0, size - 1))) > 0.5) return undefined
+  if (!isRepeated && measureShare(outliers, ({ bytes }) => prefixes.has(bytes.toString('hex', 0, size - 1))) > 0.5)
+    return undefined
   const isClear = size > 4 || (isRepeated && (size === 4 || readable.length > 1))
   return isClear ? {} : { ambiguity: { current: readable[0]?.format ?? 'text', others: [integers[size].name] } }
 }
@@ -86,7 +96,9 @@ function guessWords(values: readonly SampledValue[], { decoder = hex, ambiguity 
 
 function guessUuid(values: readonly Buffer[]): Guess {
   const isUuid = (bytes: Uint8Array) => uuidDecoder.recognise(bytes, true) !== undefined
-  return { decoder: shareOf(values, isUuid) > 0.5 ? applyToSize(uuidDecoder, 16, isUuid) : applyToSize(hex, 16, () => false) }
+  return {
+    decoder: measureShare(values, isUuid) > 0.5 ? applyToSize(uuidDecoder, 16, isUuid) : applyToSize(hex, 16, () => false),
+  }
 }
 
 function guessNumber(size: 2 | 4 | 8, values: readonly Buffer[], others: readonly SampledValue[], part: Part): Guess {
@@ -95,7 +107,7 @@ function guessNumber(size: 2 | 4 | 8, values: readonly Buffer[], others: readonl
   const isFloat = (bytes: Uint8Array) => isFloatOnItsOwn(bytes, part)
   const nonFloats = values.filter(bytes => !isFloat(bytes))
   // Small integers never look like another format. Beside them, a value that does is a stray record.
-  const hasLarge = size === 2 || shareOf(nonFloats, isSmallInteger) < 0.9
+  const hasLarge = size === 2 || measureShare(nonFloats, isSmallInteger) < 0.9
   const asIntegers = applyToSize(integer, size, bytes => hasLarge || isSmallInteger(bytes), isFloat)
   const asFloats = applyToSize(float, size, bytes => isOrdinary(readFloat(bytes)) || isScientificDouble(bytes), isIntegerOnItsOwn)
   const ambiguous = (decoder: Decoder, other: DecoderName) => ({ decoder, ambiguity: { current: decoder.name, others: [other] } })
@@ -140,8 +152,8 @@ type Alternative = Omit<Ambiguity, 'current'>
 /** Without a byte order mark, short words in UTF-16 have the size of a number. */
 function findUtf16(values: readonly Buffer[]): Alternative | undefined {
   const isAscii = (bytes: Buffer) => /^[ -~]{2,}$/.test(bytes.toString('utf16le'))
-  if (shareOf(values, isAscii) >= 0.9) return { others: ['utf-16le'] }
-  return shareOf(values, bytes => isAscii(Buffer.from(bytes).swap16())) >= 0.9 ? { others: ['utf-16be'] } : undefined
+  if (measureShare(values, isAscii) >= 0.9) return { others: ['utf-16le'] }
+  return measureShare(values, bytes => isAscii(Buffer.from(bytes).swap16())) >= 0.9 ? { others: ['utf-16be'] } : undefined
 }
 
 /** Confluent's five-byte header and three bytes of Avro have the size of a long. */
@@ -168,7 +180,7 @@ function findLittleEndian(size: 2 | 4 | 8, values: readonly Buffer[]): Alternati
   const likelihood = size === 2 ? 'no' : estimateFloatLikelihood(reversed)
   if ((likelihood === 'certain' || likelihood === 'likely') && (isFirstByteVaried || reversed.every(isRound)))
     return { others: ['hex'], unsupported: 'little-endian floats' }
-  const areIntegers = isFirstByteVaried && shareOf(reversed, isSmallInteger) >= 0.9
+  const areIntegers = isFirstByteVaried && measureShare(reversed, isSmallInteger) >= 0.9
   return areIntegers ? { others: ['hex'], unsupported: 'little-endian integers' } : undefined
 }
 
@@ -217,20 +229,20 @@ function isRound(bytes: Uint8Array): boolean {
   const value = readFloat(bytes)
   if (!Number.isFinite(value)) return bytes.subarray(2).every(byte => byte === 0)
   if (isSmallInteger(bytes) || value === 0) return false
-  return bytes.length === 4 ? digitsOf(shortestFloat32(value)) <= 5 : digitsOf(value) <= 12
+  return bytes.length === 4 ? countSignificantDigits(shortestFloat32(value)) <= 5 : countSignificantDigits(value) <= 12
 }
 
 /** Estimates how likely it is that the values are floats rather than integers. */
 function estimateFloatLikelihood(values: readonly Buffer[]): 'certain' | 'likely' | 'possible' | 'no' {
   const isFloat32 = values[0]?.length === 4
-  const roundShare = shareOf(values, isRound)
+  const roundShare = measureShare(values, isRound)
   if (roundShare >= 0.9) {
     const mayBeChance = isFloat32 && values.length === 1 && !values.every(bytes => isOrdinary(readFloat(bytes)))
     return mayBeChance ? 'possible' : 'certain'
   }
-  const ordinaryShare = shareOf(values, bytes => isOrdinary(readFloat(bytes)) || isRound(bytes))
+  const ordinaryShare = measureShare(values, bytes => isOrdinary(readFloat(bytes)) || isRound(bytes))
   if (ordinaryShare >= 0.9) return estimateForOrdinary(values, isFloat32)
-  const areScientific = values.length > 1 && shareOf(values, isScientificDouble) >= 0.9 && !areClose(values)
+  const areScientific = values.length > 1 && measureShare(values, isScientificDouble) >= 0.9 && !areClose(values)
   if (areScientific) return values.length >= convincingCount ? 'certain' : 'likely'
   return ordinaryShare >= 0.5 || roundShare >= 0.2 ? 'possible' : 'no'
 }
@@ -260,5 +272,5 @@ function computeGaps(values: readonly Buffer[]): bigint[] {
 /** Whether neighbours differ as ids do. As floats, they would differ only in their last digits. */
 function areClose(values: readonly Buffer[]): boolean {
   const gaps = computeGaps(values)
-  return shareOf(gaps, gap => gap <= 16n) > 0.5 || (gaps.length > 0 && gaps.reduce((sum, gap) => sum + gap) < 8_192n)
+  return measureShare(gaps, gap => gap <= 16n) > 0.5 || (gaps.length > 0 && gaps.reduce((sum, gap) => sum + gap) < 8_192n)
 }

@@ -2,7 +2,7 @@ import type { DecoderName } from '../../../contract/decoders.ts'
 import type { LogRecord } from '../../log-record.ts'
 import type { Decoder } from '../decoder.ts'
 
-export type SampledRecord = Pick<LogRecord, 'key' | 'value' | 'headers'> & { readonly timestampMs?: number }
+export type RecordToDecode = Pick<LogRecord, 'key' | 'value' | 'headers'> & { readonly timestampMs?: number }
 
 /** A key or value of a topic's sample. */
 export interface SampledValue {
@@ -38,7 +38,7 @@ export const isTextName = (format: DecoderName): boolean => textFormats.has(form
 /** Whether the format can be told from one value, apart from coincidences. */
 export const isSelfDescribing = (format: DecoderName): boolean => textFormats.has(format) || taggedFormats.has(format)
 
-export const shareOf = <T>(items: readonly T[], test: (item: T) => boolean): number =>
+export const measureShare = <T>(items: readonly T[], test: (item: T) => boolean): number =>
   items.filter(test).length / Math.max(1, items.length)
 
 export const countRecords = (values: readonly SampledValue[]): number => values.reduce((sum, { count }) => sum + count, 0)

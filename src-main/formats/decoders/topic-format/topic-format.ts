@@ -7,7 +7,7 @@ import type { Decoder } from '../decoder.ts'
 import { SampledLayout } from '../streams/guess-layout.ts'
 import { hasControlBytes } from '../text.ts'
 import { declaredAvro, declaredAvroHint, declaresAvro } from './declared-avro.ts'
-import { type Guess, isSelfDescribing, isTextName, type SampledRecord, type SampledValue } from './guess.ts'
+import { type Guess, isSelfDescribing, isTextName, type RecordToDecode, type SampledValue } from './guess.ts'
 import { guessEncoding } from './guess-encoding.ts'
 import { type FixedSize, fixedSizes, guessFixedSize } from './guess-fixed-size.ts'
 import { suggestDecoder } from './suggest-decoder.ts'
@@ -20,14 +20,14 @@ export interface TopicFormat {
   readonly streams: SampledLayout
   readonly usual: UsualFormatCache
   /** Reads some more records, at most once. Never rejects. */
-  readonly readMore: () => Promise<readonly SampledRecord[]>
+  readonly readMore: () => Promise<readonly RecordToDecode[]>
 }
 
 export function createTopicFormat(
-  readSample: () => Promise<readonly SampledRecord[]> = () => Promise.resolve([]),
+  readSample: () => Promise<readonly RecordToDecode[]> = () => Promise.resolve([]),
   spread?: SampleSource,
 ): TopicFormat {
-  let sample: Promise<readonly SampledRecord[]> | undefined
+  let sample: Promise<readonly RecordToDecode[]> | undefined
   return {
     key: new SampledFormat('key'),
     value: new SampledFormat('value'),
@@ -103,8 +103,8 @@ export class SampledFormat {
 
   /** Adds records to the sample, except those that a schema describes. Returns true if the topic's oldest records are needed. */
   learn(
-    records: readonly SampledRecord[],
-    findSchema: (bytes: Uint8Array, record: SampledRecord) => Decoder | undefined,
+    records: readonly RecordToDecode[],
+    findSchema: (bytes: Uint8Array, record: RecordToDecode) => Decoder | undefined,
     areOldest: boolean,
   ): boolean {
     const shapesToDecide = new Set<Shape>(areOldest ? this.#findPending() : [])
@@ -146,11 +146,11 @@ export class SampledFormat {
     return this.#describeAmbiguity() ?? this.#describeMixture()
   }
 
-  #isDeclaredAvro({ headers }: SampledRecord): boolean {
+  #isDeclaredAvro({ headers }: RecordToDecode): boolean {
     return this.#part === 'value' && declaresAvro(headers)
   }
 
-  #suggest(bytes: Uint8Array, record: SampledRecord, ofSchema: Decoder | undefined): FormatHint | undefined {
+  #suggest(bytes: Uint8Array, record: RecordToDecode, ofSchema: Decoder | undefined): FormatHint | undefined {
     const lacksSchema =
       ofSchema === undefined && this.#isDeclaredAvro(record) && declaredAvro.recognise(bytes, true) !== undefined
     return suggestDecoder(this.#part, bytes, ofSchema) ?? (lacksSchema ? declaredAvroHint : undefined)

@@ -1,11 +1,11 @@
-import type { SampledRecord } from './guess.ts'
+import type { RecordToDecode } from './guess.ts'
 import type { UsualFormat } from './usual-format.ts'
 
 export type UsualFormats = Readonly<Record<'key' | 'value', UsualFormat>>
 
 /** Runs of records from several positions in a topic, oldest first. */
 export interface SpreadSample {
-  readonly windows: readonly (readonly SampledRecord[])[]
+  readonly windows: readonly (readonly RecordToDecode[])[]
   /** The topic has so few records that the next ones may change its usual format. */
   readonly isProvisional: boolean
 }

@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import type { HttpAddress } from '../../../connections/http/http-address.ts'
 import { registrySchemas, registrySubjects } from '../../../connections/registry/registry-schemas.ts'
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
-import { type Framing, framingOf, headerFraming } from '../../../formats/decoders/schemas/framings.ts'
+import { type Framing, readPrefixFraming, readHeaderFraming } from '../../../formats/decoders/schemas/framings.ts'
 import { framedDecoder, isSchema, type Schemas } from '../../../formats/decoders/schemas/schemas.ts'
 import type { LogRecord } from '../../../formats/log-record.ts'
 import type { Format, RecordFormats } from './odd-records.ts'
@@ -20,7 +20,7 @@ export async function openFormatReader(registry: HttpAddress | null) {
     const bytes = record[part]
     if (bytes === null || bytes.length === 0) return { kind: bytes === null ? 'null' : 'empty' }
     const subject = `${topic}-${part}`
-    const framing = headerFraming(part, record.headers, subject, false) ?? framingOf(bytes, subject, false)
+    const framing = readHeaderFraming(part, record.headers, subject, false) ?? readPrefixFraming(bytes, subject, false)
     if (framing === undefined || !plausibleId.test(framing.name)) return { kind: classifyPlain(bytes) }
     await schemas?.load([framing.schema])
     return { kind: 'framed', schema: framing.name, state: checkFramed(bytes, framing, schemas) }

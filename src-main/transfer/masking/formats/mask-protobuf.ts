@@ -1,7 +1,7 @@
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
 import { scalarWireType, type ScalarType } from '../../../formats/decoders/protobuf/proto-source.ts'
 import type { EnumType, FieldType, MessageType } from '../../../formats/decoders/protobuf/proto-types.ts'
-import { encodingOf, ProtobufBytes, type ProtobufTag } from '../../../formats/decoders/protobuf/protobuf-bytes.ts'
+import { classifyEncoding, ProtobufBytes, type ProtobufTag } from '../../../formats/decoders/protobuf/protobuf-bytes.ts'
 import { readScalarJson } from '../../../formats/decoders/protobuf/protobuf-scalars.ts'
 import type { LeafType } from '../pseudonyms/domain.ts'
 import { declaredNodesMax, type FieldNode } from '../survey/field-node.ts'
@@ -110,7 +110,7 @@ function maskMessage(type: MessageType, bytes: Buffer, node: FieldNode, depth: n
 }
 
 function maskField(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, node: FieldNode, depth: number): Replacement {
-  const encoding = encodingOf(field, tag.wireType)
+  const encoding = classifyEncoding(field, tag.wireType)
   if (encoding === 'mismatch') return maskUnknownField(node, reader, tag)
   if (encoding === 'entry') return maskMapEntry(field, readValueBytes(reader, tag), node, depth)
   if (encoding === 'single') return maskValue(field, tag, reader, node, depth)

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { formatShare, mergeExplanations, withoutValues } from '../../../../src-main/shared/query/explanation.ts'
+import { formatTermShare, mergeExplanations, withoutValues } from '../../../../src-main/shared/query/explanation.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { CountingFilter } from '../../../../src-main/records/search/counting-filter.ts'
 import { searchBatch } from './search-batch.ts'
@@ -49,14 +49,16 @@ describe('the terms of a query', () => {
     ['id:ORD-1007', '[id is ORD-1007 1%]'],
   ])('%s are shown as they were understood', async ([text = '', expected]) => {
     const { terms } = (await run(text)).explanation
-    expect(terms.map(term => `${term.before} [${term.text} ${formatShare(term)}]${term.after}`.trim()).join(' ')).toBe(expected)
+    expect(terms.map(term => `${term.before} [${term.text} ${formatTermShare(term)}]${term.after}`.trim()).join(' ')).toBe(
+      expected,
+    )
   })
 
   it('get their shares from a small sample of the whole range, without changing what is found', async () => {
     const { explanation, offsets, scanned } = await run('id:ORD-20999 offset>=15000 status:PAID', { count: 20_000 })
     const [id, late, paid] = explanation.terms
     expect([offsets, scanned, explanation.hints]).toEqual([[19_999], 20_000, []])
-    expect(id && formatShare(id)).toBe('<1%')
+    expect(id && formatTermShare(id)).toBe('<1%')
     expect([late?.isEstimate, late?.share, paid?.share]).toEqual([true, expect.closeTo(0.25, 1), expect.closeTo(0.33, 1)])
   })
 })
