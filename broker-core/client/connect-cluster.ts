@@ -138,14 +138,14 @@ class Client implements KafkaClient {
     options: SendOptions = {},
   ): Promise<Res> {
     if (this.#isClosed) throw new KafkaClientError('CLOSED')
-    return this.#at(destination, options, endpoint => {
+    return this.#withEndpoint(destination, options, endpoint => {
       const response = this.#request(api, body, endpoint, contextOf(destination), options)
       return options.connectionName === undefined ? this.#pool.trackPending(endpoint, response) : response
     })
   }
 
-  /** If another cluster answers at the address, the metadata may only be old. So the address is looked up once more. */
-  async #at<T>(destination: Destination, { signal }: SendOptions, use: (endpoint: Endpoint) => Promise<T>): Promise<T> {
+  /** Calls `use` with the destination's address. If that leads to another cluster, the metadata may be stale, so it is refreshed once. */
+  async #withEndpoint<T>(destination: Destination, { signal }: SendOptions, use: (endpoint: Endpoint) => Promise<T>): Promise<T> {
     for (let isFirst = true; ; isFirst = false) {
       const endpoint = await orCancelled(this.#router.endpointOf(destination), signal)
       try {
@@ -181,7 +181,7 @@ class Client implements KafkaClient {
   }
 
   async versionsOf(api: Api, destination: Destination): Promise<readonly [min: number, max: number] | undefined> {
-    const connection = await this.#at(destination, {}, endpoint =>
+    const connection = await this.#withEndpoint(destination, {}, endpoint =>
       this.#connection(endpoint, sharedConnection, { broker: this.#nameOf(endpoint) }),
     )
     const theirs = connection.apiRanges.byKey.get(api.key)
@@ -205,7 +205,7 @@ class Client implements KafkaClient {
     destination: Destination,
     options: SendOptions = {},
   ): Promise<void> {
-    const call = await this.#at(destination, options, endpoint =>
+    const call = await this.#withEndpoint(destination, options, endpoint =>
       this.#prepare(api, body, endpoint, contextOf(destination), options),
     )
     call.connection.send(api, call.version, call.request)

@@ -47,12 +47,12 @@ export class Router {
     }
   }
 
-  /** Chooses a random one of the least loaded brokers, so that a slow one gets no backlog. A broker that fails disappears with the next metadata. */
+  /** Chooses a random one of the least loaded brokers, so that a slow one gets no backlog. Avoids those that have failed recently. */
   async #someBroker(): Promise<Endpoint> {
     if (this.#metadata.brokersAreStale()) await this.#metadata.refresh([])
     const all = [...this.#metadata.cluster().brokers.values()]
-    const lively = all.filter(node => !this.#pool.failedRecently(node))
-    const candidates = lively.length > 0 ? lively : all
+    const healthy = all.filter(node => !this.#pool.failedRecently(node))
+    const candidates = healthy.length > 0 ? healthy : all
     const pendingMin = Math.min(...candidates.map(node => this.#pool.countPending(node)))
     const nodes = candidates.filter(node => this.#pool.countPending(node) === pendingMin)
     const node = nodes[Math.floor(this.#random.fraction() * nodes.length)]
@@ -76,12 +76,12 @@ export class Router {
   async #leader(topic: string, partition: number): Promise<BrokerNode> {
     const known = await this.freshTopic(topic)
     const context = { topic, partition }
-    const at = known.partitions[partition]
-    if (at === undefined) throw new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', context)
-    if (at.leaderId < 0) throw new KafkaClientError('LEADER_NOT_AVAILABLE', context)
-    const node = this.#metadata.cluster().brokers.get(at.leaderId)
+    const state = known.partitions[partition]
+    if (state === undefined) throw new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', context)
+    if (state.leaderId < 0) throw new KafkaClientError('LEADER_NOT_AVAILABLE', context)
+    const node = this.#metadata.cluster().brokers.get(state.leaderId)
     if (node === undefined)
-      throw new KafkaClientError('LEADER_NOT_AVAILABLE', context, `broker ${at.leaderId}, its leader, is not there`)
+      throw new KafkaClientError('LEADER_NOT_AVAILABLE', context, `broker ${state.leaderId}, its leader, is not there`)
     return node
   }
 

@@ -48,6 +48,7 @@ export interface ClientActivity {
   readonly wrongPorts: readonly WrongPort[]
 }
 
+/** The fields of `ClientActivity` that are lists of rows. */
 type TableName = {
   [Name in keyof ClientActivity]: ClientActivity[Name] extends readonly object[] ? Name : never
 }[keyof ClientActivity]
@@ -110,19 +111,22 @@ const mergeCounted = <Row extends { readonly count: Count }>(one: Row, other: Ro
   count: mergeCounts(one.count, other.count),
 })
 
+/** Returns `one` if both measure the same. */
+const pickGreater = <T>(one: T, other: T, measure: (value: T) => number): T => (measure(other) > measure(one) ? other : one)
+
 const mergeClients = (one: ObservedClient, other: ObservedClient): ObservedClient => ({
   ...mergeRows(one, other),
   connections: one.connections + other.connections,
   apis: mergeByKey([...one.apis, ...other.apis], it => it.api, mergeCounted),
-  lastClosing: (other.lastClosing?.atMs ?? 0) > (one.lastClosing?.atMs ?? 0) ? other.lastClosing : one.lastClosing,
+  lastClosing: pickGreater(one.lastClosing, other.lastClosing, closing => closing?.atMs ?? 0),
 })
 
 function mergeProducedTopics(one: ProducedTopic, other: ProducedTopic): ProducedTopic {
   const first = one.sample
   const second = other.sample
   const partitions = mergeByKey([...first.partitions, ...second.partitions], it => String(it.partition), mergeCounted)
-  const { gzipTrial } = (second.gzipTrial?.bytes ?? 0) > (first.gzipTrial?.bytes ?? 0) ? second : first
-  const { oldestBatch } = (other.oldestBatch?.ageMs ?? 0) > (one.oldestBatch?.ageMs ?? 0) ? other : one
+  const gzipTrial = pickGreater(first.gzipTrial, second.gzipTrial, trial => trial?.bytes ?? 0)
+  const oldestBatch = pickGreater(one.oldestBatch, other.oldestBatch, batch => batch?.ageMs ?? 0)
   return { ...mergeRows(one, other), oldestBatch, sample: { partitions, keys: [...first.keys, ...second.keys], gzipTrial } }
 }
 

@@ -86,7 +86,8 @@ export class CommitTracker {
     if (errorCode !== 0) return row.tallies.refused.add(nowMs)
     row.tallies.commits.add(nowMs)
     const pauseMs = nowMs - (row.acceptedMs ?? nowMs)
-    if (pauseMs >= pauseMinMs && row.pausesMs.push(pauseMs) > pausesMax) row.pausesMs.shift()
+    if (pauseMs >= pauseMinMs) row.pausesMs.push(pauseMs)
+    if (row.pausesMs.length > pausesMax) row.pausesMs.shift()
     row.acceptedMs = nowMs
   }
 
@@ -101,6 +102,7 @@ export class CommitTracker {
   }
 }
 
+/** Returns the first error code among the partitions of a commit response, or 0. */
 export function firstError(response: CommitResponse | undefined): number {
   for (const { partitions } of response?.topics ?? [])
     for (const { errorCode } of partitions) if (errorCode !== 0) return errorCode

@@ -9,6 +9,7 @@ import type { Client } from './clients.ts'
 import {
   type CodecBits,
   codecNames,
+  hasSavedProgress,
   recordDelivery,
   retractDelivery,
   leaveSession,
@@ -141,15 +142,16 @@ export class FetchTracker {
     const isInSession = request.sessionEpoch >= 0
     const known = row.positions.get(partition)
     const position = known ?? newPosition(offset, isInSession, connection, startedMs)
-    const isStart = known?.connection !== connection && position.others?.has(connection) !== true
+    const isStart = known?.connection !== connection && !hasSavedProgress(position, connection)
     if (isStart && this.#listedEnds.get(`${row.client.id} ${row.topic} ${partition}`) === offset)
       position.startAtEnd = { offset, atMs: startedMs }
     if (known === undefined) {
       row.positions.set(partition, position)
       return this.table.grew(1)
     }
-    if (position.connection !== connection && (position.connection.closedMs === null || !isStart))
-      switchConsumer(position, connection)
+    // A new connection that replaces a closed one is taken for the same consumer after a restart.
+    const isRestart = isStart && position.connection.closedMs !== null
+    if (position.connection !== connection && !isRestart) switchConsumer(position, connection)
     if (offset !== position.offset) movePosition(row, position, offset, connection, startedMs)
     position.requestedMs = startedMs
     position.isInSession = isInSession
@@ -214,8 +216,8 @@ export class FetchTracker {
       for (const { partitionIndex, timestamp } of partitions) {
         const end = timestamp === latestTimestamp ? (listed.get(partitionIndex) ?? 0) : 0
         if (end > 0) setNewest(this.#listedEnds, `${client.id} ${name} ${partitionIndex}`, end, listedEndsMax)
-        const lost = positions?.get(partitionIndex)?.lost
-        if (lost) lost.isToEnd = timestamp === latestTimestamp
+        const reset = positions?.get(partitionIndex)?.pendingReset
+        if (reset) reset.isToEnd = timestamp === latestTimestamp
       }
     }
   }

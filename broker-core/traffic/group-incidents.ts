@@ -54,6 +54,7 @@ interface Membership {
   committedMs: number
   /** When the member gave up its partitions in the current rebalance. */
   stoppedMs: number | null
+  /** `isSuspect`: the member probably left because it exceeded its poll interval. That is counted only when its client rejoins. */
   end: { readonly atMs: number; readonly isSuspect: boolean } | null
 }
 
@@ -67,6 +68,7 @@ const commitIntervalMs = 5_500
 const resubscribeMs = 200
 const unknownMember = errorCode('UNKNOWN_MEMBER_ID')
 
+/** Detects members that exceed their poll interval or session timeout, and rebalances that stop them. */
 export class GroupIncidentTracker {
   readonly table = new ActivityTable<IncidentRow>(rowsMax)
   readonly observers: readonly ApiObserver[] = [
@@ -107,7 +109,8 @@ export class GroupIncidentTracker {
   #synced(exchange: Exchange<typeof syncGroup>, code: number, nowMs: number): void {
     const membership = this.#touch(exchange, code, nowMs)
     if (membership === undefined || membership.stoppedMs === null || code !== 0) return
-    this.#count(exchange, 'stops', nowMs).tallies.stoppedMs.add(nowMs, nowMs - membership.stoppedMs)
+    const row = this.#count(exchange, 'stops', nowMs)
+    row.tallies.stoppedMs.add(nowMs, nowMs - membership.stoppedMs)
     membership.stoppedMs = null
   }
 
@@ -133,17 +136,20 @@ export class GroupIncidentTracker {
 
   #left(exchange: Exchange<GroupApi>, reason: string | null | undefined, atMs: number): void {
     const membership = this.#membershipOf(exchange)
-    const isLate = /poll timeout|max\.poll\.interval/i.test(reason ?? '')
-    const wasPaused = this.#pauses.resumedMs > (membership?.committedMs || membership?.joinedMs || atMs)
-    if (isLate && !wasPaused) this.#count(exchange, 'latePolls', atMs).limitMs = membership?.pollIntervalMs ?? 0
+    const reportsLatePoll = /poll timeout|max\.poll\.interval/i.test(reason ?? '')
+    // If this process was paused, as when the computer slept, a late poll is not the application's fault.
+    const lastProgressMs = membership?.committedMs || membership?.joinedMs || atMs
+    const wasPaused = this.#pauses.resumedMs > lastProgressMs
+    if (reportsLatePoll && !wasPaused) {
+      const row = this.#count(exchange, 'latePolls', atMs)
+      row.limitMs = membership?.pollIntervalMs ?? 0
+    }
     if (membership === undefined || membership.end !== null) return
     this.#departures.set(exchange.client, membership)
-    const { committedMs, joinedMs, pollIntervalMs } = membership
-    const wasIdle = atMs - committedMs >= Math.max(resubscribeMs, pollIntervalMs - commitIntervalMs)
-    const isSuspect = !reason && !wasPaused && wasIdle && pollIntervalMs > 0 && atMs - joinedMs >= pollIntervalMs
+    const isSuspect = !reason && !wasPaused && wasIdleForPollInterval(membership, atMs)
     membership.end = { atMs, isSuspect }
-    if (isLate || isSuspect)
-      this.#markEvicted(membership, { limit: 'poll-interval', limitMs: pollIntervalMs, isInferred: !isLate })
+    if (reportsLatePoll || isSuspect)
+      this.#markEvicted(membership, { limit: 'poll-interval', limitMs: membership.pollIntervalMs, isInferred: !reportsLatePoll })
   }
 
   #markEvicted({ groupId, memberId }: Membership, eviction: Eviction): void {
@@ -154,7 +160,10 @@ export class GroupIncidentTracker {
     const membership = this.#membershipOf(exchange) ?? this.#departures.get(exchange.client)
     if (!membership?.end?.isSuspect || membership.groupId !== exchange.request.groupId) return
     const { atMs } = membership.end
-    if (exchange.startedMs - atMs >= resubscribeMs) this.#count(exchange, 'absences', nowMs).limitMs = membership.pollIntervalMs
+    if (exchange.startedMs - atMs >= resubscribeMs) {
+      const row = this.#count(exchange, 'absences', nowMs)
+      row.limitMs = membership.pollIntervalMs
+    }
     membership.end = { atMs, isSuspect: false }
   }
 
@@ -169,7 +178,9 @@ export class GroupIncidentTracker {
     const silentMs = exchange.startedMs - membership.heardMs
     const limitMs = membership.sessionTimeoutMs
     if (silentMs >= limitMs && membership.heardMs >= this.#pauses.resumedMs) {
-      Object.assign(this.#count(exchange, 'silences', nowMs), { silentMs, limitMs })
+      const row = this.#count(exchange, 'silences', nowMs)
+      row.silentMs = silentMs
+      row.limitMs = limitMs
       this.#markEvicted(membership, { limit: 'session-timeout', limitMs, isInferred: false })
     }
     membership.end = { atMs: nowMs, isSuspect: false }
@@ -196,4 +207,10 @@ export class GroupIncidentTracker {
     row.tallies[name].add(lastMs)
     return row
   }
+}
+
+/** Whether the member has been in its group for a whole poll interval, and has not committed during it. */
+function wasIdleForPollInterval({ committedMs, joinedMs, pollIntervalMs }: Membership, atMs: number): boolean {
+  if (pollIntervalMs <= 0 || atMs - joinedMs < pollIntervalMs) return false
+  return atMs - committedMs >= Math.max(resubscribeMs, pollIntervalMs - commitIntervalMs)
 }

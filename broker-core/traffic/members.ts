@@ -61,7 +61,7 @@ export interface ObservedMember {
   readonly joiningSinceMs: number | null
   /** When the connection of the most recent request closed. Null while it is open. */
   readonly disconnectedMs: number | null
-  /** `onLeave`: the member left the group, possibly with a reason. `expelled`: it sent a request after the coordinator had removed it. */
+  /** `left`: the member left the group, possibly with a reason. `expelled`: it sent a request after the coordinator had removed it. */
   readonly end: { readonly how: 'left' | 'expelled'; readonly reason: string | null; readonly atMs: number } | null
   readonly counts: Counts<(typeof memberCountNames)[number]>
 }
@@ -105,7 +105,7 @@ export interface Eviction {
 }
 
 export interface Ownership extends OwnedPartition {
-  /** May be in the near future. */
+  /** For a partition that is still assigned, this is an estimate that can lie a few seconds in the future. */
   readonly untilMs: number
   /** True if it ended with an assignment that lacks the partition. */
   readonly isRevoked: boolean
@@ -131,6 +131,7 @@ const revokedMax = 64
 const departuresMax = 16
 const statusesMax = 8
 const detailLengthMax = 1_000
+const topicNameLengthMax = 249
 /** A member is assumed to keep its partitions for this long after a request, which covers the usual heartbeat intervals. */
 const ownedAfterRequestMs = 6_000
 /** A member that has vanished stays in its group until its session times out: after 45 s by default, and 30 minutes at most. */
@@ -168,8 +169,7 @@ export class MemberTracker {
   }
 
   activity(scope: Scope, nowMs: number): ObservedMember[] {
-    const isKept = ({ end, lastMs, sessionTimeoutMs }: MemberRow) =>
-      nowMs - lastMs < (end === null ? Math.min(vanishedRetentionMs, (sessionTimeoutMs ?? 0) + leftRetentionMs) : leftRetentionMs)
+    const isKept = (row: MemberRow) => nowMs - row.lastMs < getRetentionMs(row)
     return this.table.rows(scope, nowMs, isKept).map(({ client, connection, tallies, ...row }) => ({
       ...row,
       client: client.identity.key,
@@ -230,14 +230,17 @@ export class MemberTracker {
   #onJoinRequest(exchange: Exchange<typeof joinGroup>): void {
     const { request, startedMs } = exchange
     const row = this.table.get(keyOf(request.groupId, request.memberId))
-    if (row !== undefined) touch(row, exchange, startedMs).joiningSinceMs = startedMs
+    if (row === undefined) return
+    touch(row, exchange, startedMs)
+    row.joiningSinceMs = startedMs
   }
 
   #onJoinResponse(exchange: Exchange<typeof joinGroup>, response: ResponseOf<typeof joinGroup> | undefined, nowMs: number): void {
     const { request } = exchange
     const code = response?.errorCode ?? 0
-    const isNamed = code === 0 || code === errorCode('MEMBER_ID_REQUIRED')
-    const row = this.#member(exchange, (isNamed && response?.memberId) || request.memberId, code, nowMs, isNamed)
+    const assignsMemberId = code === 0 || code === errorCode('MEMBER_ID_REQUIRED')
+    const assignedId = assignsMemberId ? response?.memberId : undefined
+    const row = this.#member(exchange, assignedId || request.memberId, code, nowMs, assignsMemberId)
     if (row === undefined) return
     row.joiningSinceMs = null
     row.heartbeatMs = null
@@ -249,7 +252,8 @@ export class MemberTracker {
     row.sessionTimeoutMs = request.sessionTimeoutMs
     row.rebalanceTimeoutMs = request.rebalanceTimeoutMs < 0 ? null : request.rebalanceTimeoutMs
     row.assignors = request.protocols.slice(0, assignorsMax).map(({ name }) => truncateText(name))
-    this.#subscribe(row, (isConsumer && tryDecode(consumerProtocolSubscription, preferred.metadata)?.topics) || null, nowMs)
+    const subscription = isConsumer ? tryDecode(consumerProtocolSubscription, preferred.metadata) : undefined
+    this.#subscribe(row, subscription?.topics ?? null, nowMs)
   }
 
   #onSyncResponse(exchange: Exchange<typeof syncGroup>, response: ResponseOf<typeof syncGroup> | undefined, nowMs: number): void {
@@ -278,7 +282,8 @@ export class MemberTracker {
     const { protocol, instanceId, rebalanceTimeoutMs = -1, assignor, topics, assigned, statuses } = seen
     const row = this.#member(exchange, seen.memberId, code, nowMs)
     if (row === undefined) return
-    row.protocol = row.protocolType = protocol
+    row.protocol = protocol
+    row.protocolType = protocol
     if (memberEpoch < 0) return this.#end(row, { how: 'left', reason: null, atMs: nowMs })
     if (memberEpoch === 0) row.tallies.joins.add(nowMs)
     countHeartbeat(row, nowMs)
@@ -288,8 +293,11 @@ export class MemberTracker {
     if (topics !== undefined) this.#subscribe(row, topics, nowMs)
     // The checks that use assignments assume that a partition has only one consumer in a group.
     if (assigned !== undefined && protocol !== 'share') this.#assign(row, assigned, nowMs)
-    if (statuses === undefined) return
-    // Streams exits on some statuses, and their findings need the client for as long as they have the member.
+    if (statuses !== undefined) this.#updateStatuses(row, statuses, nowMs)
+  }
+
+  #updateStatuses(row: MemberRow, statuses: NonNullable<Heartbeat['statuses']>, nowMs: number): void {
+    // Kafka Streams exits on some statuses. Keep its client as long as the member, so that the finding can still name it.
     const hasTrouble = statuses.some(it => it.statusCode !== streamsStatus.ASSIGNMENT_DELAYED)
     row.client.keptUntilMs = hasTrouble ? nowMs + leftRetentionMs : 0
     row.statuses = statuses.slice(0, statusesMax).map(({ statusCode, statusDetail }) => ({
@@ -326,24 +334,37 @@ export class MemberTracker {
   #subscribe(row: MemberRow, topics: readonly string[] | null, nowMs: number): void {
     const before = row.topics?.length ?? 0
     if (row.topics?.toSorted().join() !== topics?.toSorted().join()) row.topicsSinceMs = nowMs
-    row.topics = topics?.map(topic => (topic.length > 249 ? truncateText(topic) : topic)) ?? null
+    row.topics = topics?.map(topic => (topic.length > topicNameLengthMax ? truncateText(topic) : topic)) ?? null
     this.table.grew(Math.max(0, (topics?.length ?? 0) - before))
   }
 
   #assign(row: MemberRow, topics: readonly AssignedTopic[], nowMs: number): void {
-    const partitions = topics.flatMap(
-      ({ topicId = '', topic = this.#names(topicId) ?? topicId, partitions: numbers, changelogs }) =>
-        numbers.map((partition): AssignedPartition => ({ topic, partition, ...(changelogs && { changelogs }) })),
-    )
+    const partitions = topics.flatMap(topic => this.#listPartitions(topic))
     row.connection.assignments += 1
-    const before = new Map(row.assigned?.map(it => [partitionName(it.topic, it.partition), it.sinceMs]))
-    const kept = new Set(partitions.map(it => partitionName(it.topic, it.partition)))
-    const revoked = row.assigned?.filter(it => !kept.has(partitionName(it.topic, it.partition))) ?? []
-    const all = [...(this.#revoked.get(row) ?? []), ...revoked.map(it => ({ ...it, untilMs: nowMs, isRevoked: true }))]
-    this.#revoked.set(row, all.slice(-revokedMax))
-    row.assigned = partitions.map(it => ({ ...it, sinceMs: before.get(partitionName(it.topic, it.partition)) ?? nowMs }))
-    this.table.grew(Math.max(0, partitions.length - before.size) + revoked.length)
+    const previous = row.assigned ?? []
+    const ownedSinceMs = new Map(previous.map(owned => [toPartitionName(owned), owned.sinceMs]))
+    const assignedNames = new Set(partitions.map(toPartitionName))
+    const revoked = previous
+      .filter(owned => !assignedNames.has(toPartitionName(owned)))
+      .map(owned => ({ ...owned, untilMs: nowMs, isRevoked: true }))
+    const revokedEarlier = this.#revoked.get(row) ?? []
+    this.#revoked.set(row, [...revokedEarlier, ...revoked].slice(-revokedMax))
+    row.assigned = partitions.map(partition => ({ ...partition, sinceMs: ownedSinceMs.get(toPartitionName(partition)) ?? nowMs }))
+    this.table.grew(Math.max(0, partitions.length - ownedSinceMs.size) + revoked.length)
   }
+
+  /** A topic whose name is unknown is listed under its id. */
+  #listPartitions({ topic: name, topicId = '', partitions, changelogs }: AssignedTopic): AssignedPartition[] {
+    const topic = name ?? this.#names(topicId) ?? topicId
+    return partitions.map(partition => ({ topic, partition, ...(changelogs && { changelogs }) }))
+  }
+}
+
+const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
+
+function getRetentionMs({ end, sessionTimeoutMs }: MemberRow): number {
+  if (end !== null) return leftRetentionMs
+  return Math.min(vanishedRetentionMs, (sessionTimeoutMs ?? 0) + leftRetentionMs)
 }
 
 const keyOf = (groupId: string, memberId: string): string => `${memberId} ${groupId}`

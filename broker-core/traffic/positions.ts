@@ -1,3 +1,6 @@
+// Follows a client's fetch position in each partition, to detect rewinds, redeliveries and offset resets. A Fetch request names no group
+// or member, so consumers with the same client id share one row, and are told apart by their connections.
+
 import { type CompressionName, compressionNames } from '../kafka/env/codec.ts'
 import type { Records } from '../kafka/protocol/api.ts'
 import type { Connection } from './exchange.ts'
@@ -78,6 +81,7 @@ interface Jump {
   readonly atMs: number
 }
 
+/** The mutable state behind a `Position`. Its progress is that of `connection`, which sent the most recent request. */
 export interface PositionRow {
   offset: number
   sinceMs: number
@@ -90,23 +94,27 @@ export interface PositionRow {
   connection: Connection
   readonly batches: DeliveredBatches
   /** All records before this offset are known to have been delivered. -1 if none were. */
-  reached: number
-  /** The previous delivery may have gone to another consumer with the same client id, so the next one is no redelivery. */
-  isShared: boolean
+  deliveredUpTo: number
+  /** The previous delivery may have gone to another consumer with the same client id, so going back is no sign of a rewind. */
+  followsOtherConsumer: boolean
   /** The progress of other open connections with the same client id. Undefined until there is one. */
-  others: WeakMap<Connection, ConnectionProgress> | undefined
+  savedProgress: WeakMap<Connection, ConnectionProgress> | undefined
   /** The id of the connection that received the most recent delivery. */
   deliveredTo: number
   startAtEnd: Position['startAtEnd']
+  /** True if the consumer reached `offset` by consuming, not by seeking or by a reset. */
   wasReading: boolean
   /** Set after OFFSET_OUT_OF_RANGE, until the consumer requests another offset. */
-  lost: { isToEnd: boolean } | null
-  /** With `times` 0, a row only remembers where a connection has started. */
+  pendingReset: { isToEnd: boolean } | null
+  /** An entry with `times` 0 is not a repeat yet: it only remembers the offset at which a connection started. */
   repeats: readonly RepeatRow[]
   jump: Jump | null
 }
 
-type ConnectionProgress = Pick<PositionRow, 'offset' | 'sinceMs' | 'deliveries' | 'reached' | 'wasReading' | 'isShared'>
+type ConnectionProgress = Pick<
+  PositionRow,
+  'offset' | 'sinceMs' | 'deliveries' | 'deliveredUpTo' | 'wasReading' | 'followsOtherConsumer'
+>
 
 /** The state that all positions of one client in one topic share. */
 interface TopicRow {
@@ -116,54 +124,69 @@ interface TopicRow {
   readonly positions: ReadonlyMap<number, PositionRow>
 }
 
+/** Call this when a request names another offset than the current one. */
 export function movePosition(row: TopicRow, position: PositionRow, to: number, connection: Connection, atMs: number): void {
-  const { lost, offset: from, wasReading } = position
-  const hasReadOn = to > from && position.deliveries > 0 && position.connection === connection
-  if (lost !== null && to > from) {
-    position.jump = { from, to, wasReading, isToEnd: lost.isToEnd, atMs }
+  const { pendingReset, offset: from, wasReading } = position
+  const hasConsumed = to > from && position.deliveries > 0 && position.connection === connection
+  if (pendingReset !== null && to > from) {
+    position.jump = { from, to, wasReading, isToEnd: pendingReset.isToEnd, atMs }
     row.tallies.jumps.add(atMs)
-  } else if (hasReadOn) {
+  } else if (hasConsumed) {
     row.tallies.offsets.add(atMs, to - from)
     row.codecsRead |= position.batches.codecs
-    position.reached = Math.max(position.reached, to)
+    position.deliveredUpTo = Math.max(position.deliveredUpTo, to)
   }
   if (to < from) row.tallies.rewinds.add(atMs)
-  if (!hasReadOn) position.batches.forgetTransactions()
-  position.wasReading = hasReadOn && lost === null
-  position.lost = null
+  if (!hasConsumed) position.batches.forgetTransactions()
+  position.wasReading = hasConsumed && pendingReset === null
+  position.pendingReset = null
   position.offset = to
   position.sinceMs = atMs
   position.deliveries = 0
 }
 
+export const hasSavedProgress = (position: PositionRow, connection: Connection): boolean =>
+  position.savedProgress?.has(connection) === true
+
 /**
- * Switches to another consumer with the same client id, and resumes its own progress if it has fetched this partition before. Redeliveries
- * are kept: a rebalance may have handed it the record that the other one failed on, or it may belong to another group.
+ * Switches to another consumer with the same client id, and restores its progress if it has fetched this partition before. The repeats
+ * are kept, because a rebalance may have given this consumer the record that the previous one failed on.
  */
 export function switchConsumer(position: PositionRow, connection: Connection): void {
-  const { offset, sinceMs, deliveries, reached, wasReading, isShared } = position
-  const others = (position.others ??= new WeakMap())
-  others.set(position.connection, { offset, sinceMs, deliveries, reached, wasReading, isShared })
-  const own = others.get(connection)
-  Object.assign(position, own === undefined ? { isShared: true } : { ...own, connection })
-  position.lost = null
+  const { offset, sinceMs, deliveries, deliveredUpTo, wasReading, followsOtherConsumer } = position
+  position.savedProgress ??= new WeakMap()
+  position.savedProgress.set(position.connection, {
+    offset,
+    sinceMs,
+    deliveries,
+    deliveredUpTo,
+    wasReading,
+    followsOtherConsumer,
+  })
+  const progress = position.savedProgress.get(connection)
+  if (progress === undefined) {
+    position.followsOtherConsumer = true
+  } else {
+    Object.assign(position, progress)
+    position.connection = connection
+  }
+  position.pendingReset = null
   position.batches.forgetTransactions()
 }
 
 export function markOutOfRange(position: PositionRow | undefined): void {
-  if (position !== undefined) position.lost ??= { isToEnd: false }
+  if (position !== undefined) position.pendingReset ??= { isToEnd: false }
 }
 
 export function recordDelivery(row: TopicRow, partition: number, records: Records, connection: Connection, nowMs: number): void {
   const position = row.positions.get(partition)
   if (position === undefined) return
-  const { connection: lastRequester } = position
-  if (connection === lastRequester || position.others?.has(connection) !== true)
-    return deliver(row, position, records, connection, nowMs)
-  // Another consumer with the same client id has sent its request in the meantime.
-  switchConsumer(position, connection)
+  const lastRequester = position.connection
+  // Another consumer with the same client id may have sent a request while this one was waiting for its response.
+  const mustSwitch = connection !== lastRequester && hasSavedProgress(position, connection)
+  if (mustSwitch) switchConsumer(position, connection)
   deliver(row, position, records, connection, nowMs)
-  switchConsumer(position, lastRequester)
+  if (mustSwitch) switchConsumer(position, lastRequester)
 }
 
 function deliver(row: TopicRow, position: PositionRow, records: Records, connection: Connection, nowMs: number): void {
@@ -171,47 +194,77 @@ function deliver(row: TopicRow, position: PositionRow, records: Records, connect
   if (position.deliveries > 0) batches.forgetTransactions()
   const aborted = batches.take(records, row.isReadCommitted)
   if (aborted > 0) row.tallies.aborted.add(nowMs, aborted)
-  // After a rewind, the consumer reads on through records that it already had. Only the first such response counts as a repeat.
-  const hasComeBack = offset < position.reached && (position.deliveries > 0 || !position.wasReading)
-  // A fetch session also delivers partitions that its request did not name.
-  const isToOther = connection !== position.connection
-  const isReconnect = position.deliveredTo !== connection.id && position.others?.has(connection) !== true
-  if (isReconnect || position.receivingSinceMs === 0) position.receivingSinceMs = nowMs
-  if (!isToOther && (position.isShared ? isReconnect : hasComeBack)) {
-    // Next to another consumer, a new connection repeats only if a closed one has started at the same offset.
-    const isRepeat = !position.isShared || hasClosedAt(position, offset)
-    noteRepeat(position, isRepeat, isReconnect, nowMs)
-    if (isRepeat) row.tallies.repeats.add(nowMs)
-  }
-  position.isShared = isToOther
+  const isNewConnection = position.deliveredTo !== connection.id && !hasSavedProgress(position, connection)
+  if (isNewConnection || position.receivingSinceMs === 0) position.receivingSinceMs = nowMs
+  // A fetch session also delivers partitions that its request did not name, so `offset` may be that of another connection.
+  const isOwnOffset = connection === position.connection
+  if (isOwnOffset) detectRepeat(row, position, isNewConnection, nowMs)
+  position.followsOtherConsumer = !isOwnOffset
   position.deliveredTo = connection.id
-  position.reached = Math.max(position.reached, offset + 1)
+  position.deliveredUpTo = Math.max(position.deliveredUpTo, offset + 1)
   position.deliveries += 1
   position.deliveredMs = nowMs
   position.firstDelivery ??= { offset, atMs: nowMs }
 }
 
-const hasClosedAt = ({ repeats }: PositionRow, offset: number): boolean =>
-  repeats.some(it => it.offset === offset && it.connections.some(connection => connection.closedMs !== null))
-
-/** A connection that rewinds to a new offset ends its own earlier loop, but not those of the others. */
-function noteRepeat(position: PositionRow, isRepeat: boolean, isReconnect: boolean, nowMs: number): void {
-  const { connection, offset, repeats } = position
-  const known = repeats.find(it => it.offset === offset)
-  if (known !== undefined && !isRepeat) return
-  const isFirst = known === undefined || known.times === 0
-  const others = isFirst ? [] : known.connections.filter(it => it !== connection && it.closedMs === null)
-  const connections = [...others, connection].slice(-repeatConnectionsMax)
-  const repeat = {
-    offset,
-    times: (known?.times ?? 0) + Number(isRepeat),
-    reconnects: (known?.reconnects ?? 0) + Number(isRepeat && isReconnect),
-    consumers: Math.max(known?.consumers ?? 0, connections.length),
-    connections,
-    sinceMs: isFirst ? nowMs : known.sinceMs,
-    lastMs: nowMs,
+/** Counts a delivery as a repeat if the same consumer, or one that has disconnected, has received these records before. */
+function detectRepeat(row: TopicRow, position: PositionRow, isNewConnection: boolean, nowMs: number): void {
+  if (!position.followsOtherConsumer) {
+    if (hasRewound(position)) countRepeat(row, position, isNewConnection, nowMs)
+    return
   }
-  const kept = repeats.filter(it => it !== known && it.connections.some(other => other !== connection))
+  if (!isNewConnection) return
+  // A new connection next to a running consumer may belong to another group. It counts as a restart only if a closed one began here too.
+  if (hasClosedConnectionAtOffset(position)) countRepeat(row, position, isNewConnection, nowMs)
+  else rememberStart(position, nowMs)
+}
+
+/** After a rewind, the consumer continues through records that it already had. Only the response at the rewind's offset counts. */
+function hasRewound({ offset, deliveredUpTo, deliveries, wasReading }: PositionRow): boolean {
+  const isContinuing = wasReading && deliveries === 0
+  return offset < deliveredUpTo && !isContinuing
+}
+
+const hasClosedConnectionAtOffset = ({ repeats, offset }: PositionRow): boolean =>
+  repeats.some(repeat => repeat.offset === offset && repeat.connections.some(connection => connection.closedMs !== null))
+
+function rememberStart(position: PositionRow, nowMs: number): void {
+  const { connection, offset, repeats } = position
+  if (repeats.some(repeat => repeat.offset === offset)) return
+  storeRepeat(position, {
+    offset,
+    times: 0,
+    reconnects: 0,
+    consumers: 1,
+    connections: [connection],
+    sinceMs: nowMs,
+    lastMs: nowMs,
+  })
+}
+
+function countRepeat(row: TopicRow, position: PositionRow, isNewConnection: boolean, nowMs: number): void {
+  const { connection, offset, repeats } = position
+  const previous = repeats.find(repeat => repeat.offset === offset)
+  const isFirst = previous === undefined || previous.times === 0
+  const stillOpen = isFirst ? [] : previous.connections.filter(other => other !== connection && other.closedMs === null)
+  const connections = [...stillOpen, connection].slice(-repeatConnectionsMax)
+  storeRepeat(position, {
+    offset,
+    times: (previous?.times ?? 0) + 1,
+    reconnects: (previous?.reconnects ?? 0) + (isNewConnection ? 1 : 0),
+    consumers: Math.max(previous?.consumers ?? 0, connections.length),
+    connections,
+    sinceMs: isFirst ? nowMs : previous.sinceMs,
+    lastMs: nowMs,
+  })
+  row.tallies.repeats.add(nowMs)
+}
+
+/** Replaces the entry for the same offset. Drops those that only the current connection was repeating, because it has moved on. */
+function storeRepeat(position: PositionRow, repeat: RepeatRow): void {
+  const kept = position.repeats.filter(
+    ({ offset, connections }) => offset !== repeat.offset && connections.some(other => other !== position.connection),
+  )
   position.repeats = [...kept, repeat].slice(-repeatsMax)
 }
 
@@ -219,12 +272,13 @@ function noteRepeat(position: PositionRow, isRepeat: boolean, isReconnect: boole
 export function retractDelivery(position: PositionRow): void {
   if (position.firstDelivery?.atMs === position.deliveredMs) position.firstDelivery = null
   position.deliveries = 0
-  position.reached = Math.min(position.reached, position.offset)
+  position.deliveredUpTo = Math.min(position.deliveredUpTo, position.offset)
   position.repeats = noRepeats
   position.batches.endOffset = -1
   position.batches.forgetTransactions()
 }
 
+/** Call this when a request removes the partition from its fetch session, which ends the implicit fetches. */
 export function leaveSession(position: PositionRow | undefined, connection: Connection): void {
   if (position?.connection !== connection) return
   position.requestedMs = connection.lastFetchMs
@@ -249,8 +303,13 @@ export function toPosition(partition: number, row: PositionRow): Position {
 }
 
 function toRepeat(row: PositionRow, { connections, ...repeat }: RepeatRow): Repeat {
-  const progresses = [row, ...connections.flatMap(it => (it === row.connection ? [] : (row.others?.get(it) ?? [])))]
-  return { ...repeat, deliveriesInPlace: Math.max(...progresses.map(it => (it.offset === repeat.offset ? it.deliveries : 0))) }
+  const otherConnections = connections.filter(connection => connection !== row.connection)
+  const consumers: ConnectionProgress[] = [
+    row,
+    ...otherConnections.flatMap(connection => row.savedProgress?.get(connection) ?? []),
+  ]
+  const stillAtOffset = consumers.filter(({ offset }) => offset === repeat.offset)
+  return { ...repeat, deliveriesInPlace: Math.max(0, ...stillAtOffset.map(({ deliveries }) => deliveries)) }
 }
 
 export const newPosition = (offset: number, isInSession: boolean, connection: Connection, nowMs: number): PositionRow => ({
@@ -264,13 +323,13 @@ export const newPosition = (offset: number, isInSession: boolean, connection: Co
   isInSession,
   connection,
   batches: new DeliveredBatches(),
-  reached: -1,
-  isShared: false,
-  others: undefined,
+  deliveredUpTo: -1,
+  followsOtherConsumer: false,
+  savedProgress: undefined,
   deliveredTo: -1,
   startAtEnd: null,
   wasReading: false,
-  lost: null,
+  pendingReset: null,
   repeats: noRepeats,
   jump: null,
 })
@@ -304,7 +363,8 @@ class DeliveredBatches {
     for (const chunk of chunks) {
       for (let at = 0; at < chunk.length; at += batchSizeBytes(chunk, at)) {
         headers += 1
-        if (headers > (this.#open === undefined ? headersMax : transactionalHeadersMax) || !isCompleteBatch(chunk, at)) {
+        const limit = this.#open === undefined ? headersMax : transactionalHeadersMax
+        if (headers > limit || !isCompleteBatch(chunk, at)) {
           this.forgetTransactions()
           this.endOffset = -1
           return aborted
@@ -323,8 +383,10 @@ class DeliveredBatches {
     this.#open?.clear()
   }
 
+  /** Returns the record count of the transaction if this batch is its abort marker, and 0 otherwise. */
   #trackTransaction(chunk: Uint8Array, at: number): number {
-    const open = (this.#open ??= new Map<number, number>())
+    this.#open ??= new Map<number, number>()
+    const open = this.#open
     const producerId = batchProducerId(chunk, at)
     const records = open.get(producerId) ?? 0
     if (batchIsControl(chunk, at)) {

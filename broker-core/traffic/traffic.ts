@@ -143,7 +143,10 @@ export class Traffic implements TrafficQueries {
     const connection = this.#connectionOf(peer, clientId)
     if (connection === peerNode || decoded.kind === 'unknown-api') return undefined
     const { api } = decoded
-    if (api === apiVersions) return void (decoded.kind === 'request' && recordSoftware(connection, decoded.body, clientId))
+    if (api === apiVersions) {
+      if (decoded.kind === 'request') recordSoftware(connection, decoded.body, clientId)
+      return undefined
+    }
     const startedMs = this.#options.clock.nowMs()
     const client = this.#clients.of(connection, clientId, peer, startedMs)
     client.requested(api, version, frame.length, startedMs)
@@ -153,7 +156,10 @@ export class Traffic implements TrafficQueries {
     const request = decoded.kind === 'request' ? decoded.body : undefined
     const isFaulted = connection.faultedRequest === correlationId
     const exchange: Exchange = { api, version, request, connection, client, startedMs, isFaulted }
-    if (request === undefined) return void this.#errors.failed(exchange, { code: unsupportedVersion }, startedMs)
+    if (request === undefined) {
+      this.#errors.failed(exchange, { code: unsupportedVersion }, startedMs)
+      return undefined
+    }
     connection.waiting += 1
     for (const observer of this.#observersOf(api)) observer.requested?.(exchange)
     return exchange
@@ -188,10 +194,10 @@ export class Traffic implements TrafficQueries {
       const rejection = { client: client.identity, error: fault.error, atMs: nowMs }
       this.#history.rejections.add(body as RequestOf<typeof produce>, rejection, fault.topic)
     }
-    if (api === fetch) this.#retractFetch(connection, fault)
+    if (api === fetch) return this.#retractFetch(connection, fault)
     // An error for one topic leaves the response for the other topics intact.
-    else if (fault.error === undefined || fault.topic === undefined || fault.applied === true)
-      connection.faultedRequest = header.correlationId
+    const rejectsOneTopic = fault.error !== undefined && fault.topic !== undefined && fault.applied !== true
+    if (!rejectsOneTopic) connection.faultedRequest = header.correlationId
   }
 
   /** Call this every `tickIntervalMs` to have pauses of the process detected. */
@@ -264,6 +270,7 @@ export class Traffic implements TrafficQueries {
   forget(): void {
     this.#history.clear()
     this.#sinceMs = this.#options.clock.nowMs()
+    // Members and transactional producers send their settings only once, so `forgetPast` keeps the rows of those that are still there.
     const lasting: readonly object[] = [this.#members.table, this.#ids.table]
     for (const table of this.#tables())
       if (lasting.includes(table)) table.forgotten = 0
@@ -327,7 +334,8 @@ export class Traffic implements TrafficQueries {
 
   #closed(connection: Connection, peer: Peer, end: ConnectionEnd): void {
     const nowMs = this.#options.clock.nowMs()
-    connection.closedMs = connection.fetches.closedMs = nowMs
+    connection.closedMs = nowMs
+    connection.fetches.closedMs = nowMs
     this.#clients.of(connection, connection.clientId, peer, nowMs).closed(connection, end, nowMs)
   }
 }

@@ -59,15 +59,15 @@ export interface RunningBroker {
    */
   stop(how?: { readonly handsOver: boolean }): Promise<void>
   /**
-   * Lets members leave their groups whose connection has been closed, without waiting for the end of their sessions. Returns the
-   * transactional ids of producers that are connected.
+   * Removes group members whose connection has closed, without waiting for their sessions to expire. Returns the transactional ids
+   * of the producers that are still connected.
    */
   releaseLostClients(): Promise<readonly string[]>
-  /** What it has seen of its clients. */
+  /** The activity of its clients. */
   readonly traffic: TrafficQueries & { tick(): void }
-  /** The share partitions that it leads. Asking changes nothing. */
+  /** The records in flight in the share partitions that it leads. Read-only. */
   recordsInFlight(question: InFlightQuestion): readonly PartitionInFlight[]
-  /** For the reset of a test cluster: see ContinuedOffsets. Replaces those that it was told before. */
+  /** For the reset of a test cluster: see ContinuedOffsets. Replaces the offsets of earlier calls. */
   continueOffsets(offsets: readonly ContinuedOffset[]): void
   /**
    * For the baseline of a test cluster: replaces the cluster's settings if `replacement` is given, and returns those that it had before.
@@ -77,15 +77,15 @@ export interface RunningBroker {
   /** For slices: appends batches at the offsets that they have, if this broker leads the partition. */
   place(placed: PlacedBatches): KafkaErrorName
   /**
-   * After this, and until the thread goes on, the files of its first log directory may be copied or linked. Empty if that has
-   * failed: the copy is then like the directory after a crash.
+   * Prepares the first log directory for being copied or linked while this thread is blocked. Returns the files that a clean stop would
+   * add, or none if the preparation failed: the copy is then like the directory after a crash.
    */
   readyForCopy(): StopFiles
   /** Does one task for one replica now. Rejects with StorageFailure. */
   maintainNow(topic: string, partition: number, task: MaintenanceTask): Promise<MaintenanceResult>
   /**
-   * What users needed permission for. With `learning`, these users may do everything from now on, so that one sees all that they
-   * need. Undefined without an authorizer.
+   * The permissions that users have needed. The users in `learning` may do everything from now on, so that the report shows all that
+   * they need. Undefined without an authorizer.
    */
   permissions(learning?: readonly string[]): PermissionReport | undefined
   /** Changes listeners, certificates and the authorizer without a restart. One change at a time; it resolves after `ready`. */
@@ -112,11 +112,12 @@ type StartBroker = (config: BrokerConfig, env: Env, observer?: BrokerObserver, f
  * Opens directories and ports, joins the quorum and registers. Rejects with one clear error (LogDirectoryRefused, StorageFailure,
  * NewerLevelError, ConfigError, NetworkError for a port) and leaves nothing behind. Later events are reported by `ready` and `failed`.
  */
-export const startBroker: StartBroker = async (first, outside, observer = {}, faults) => {
-  if (!first.isBroker) return startControllerOnly(first, outside)
-  const given = new Map(first.given)
-  const config = { ...first, given }
-  const env = { ...outside, logger: new BrokerLoggers(outside.logger) }
+export const startBroker: StartBroker = async (initialConfig, hostEnv, observer = {}, faults) => {
+  if (!initialConfig.isBroker) return startControllerOnly(initialConfig, hostEnv)
+  // A copy, because `changeSecurity` changes the properties while the broker is running.
+  const given = new Map(initialConfig.given)
+  const config = { ...initialConfig, given }
+  const env = { ...hostEnv, logger: new BrokerLoggers(hostEnv.logger) }
   const failure = brokerFailure()
   // Storage asks for topic configurations before there is any metadata.
   const newest: { metadata?: MetadataView } = {}
@@ -131,6 +132,7 @@ export const startBroker: StartBroker = async (first, outside, observer = {}, fa
   const security = await brokerSecurity({ config, env, layers, traffic, readStoredConfigs: readConfigs })
   const shared = { config, given, env, layers, security, traffic, faults }
   const settings = coordinatorSettings(config, layers)
+  // A disk failure is fatal during the start. Once the broker is running, it only takes its directory offline.
   const diskFailed: { report(failure: StorageFailure): void } = { report: failure.fail }
   const storage = waitingForLocks(env, () =>
     openStorage(config, env, {
@@ -157,9 +159,9 @@ export const startBroker: StartBroker = async (first, outside, observer = {}, fa
       storageFailed: error => diskFailed.report(error),
     },
   )
-  const life = runBroker({ ...shared, ...serving, failure, storage, listeners, node }, observer.clusterReady)
-  diskFailed.report = life.diskFailed
-  return life.broker
+  const running = runBroker({ ...shared, ...serving, failure, storage, listeners, node }, observer.clusterReady)
+  diskFailed.report = running.diskFailed
+  return running.broker
 }
 
 interface SharedParts {

@@ -131,8 +131,8 @@ export function listenerDispatches(parts: DispatchParts): ListenerDispatches {
     bug,
   })
   const topicNames = (id: string) => image().topicsById.get(id)?.name
-  const place = { brokerId: config.nodeId, topicNames, topologies: parts.traffic.topologies, traffic: parts.traffic }
-  const throttled = faultyDispatch(throttling.dispatch(unlimited), parts.faults, place)
+  const faultContext = { brokerId: config.nodeId, topicNames, topologies: parts.traffic.topologies, traffic: parts.traffic }
+  const throttled = faultyDispatch(throttling.dispatch(unlimited), parts.faults, faultContext)
   const clientDispatch = (listener: string) => recordedDispatch(security.dispatch(listener, throttled), parts.traffic.recording)
   const controllerDispatch: Dispatch = createDispatch({
     handlers: controllerListenerHandlers({

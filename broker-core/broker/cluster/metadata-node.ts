@@ -87,21 +87,21 @@ export function metadataNode(options: MetadataNodeOptions): MetadataNode {
     raft,
     metadata,
     defaults: { ...controllerDefaults(config), ignoresCase: storage.directories.ignoresCase, ownIncarnationId: incarnationId },
-    bootstrap: bootstrapOf(config, env),
+    bootstrap: readBootstrap(config, env),
     watch: brokerWatch(env, options.bug),
   })
   const requestTimeoutMs = configNumber(config, 'controller.quorum.request.timeout.ms')
   const channel = controllerChannel({ nodeId: config.nodeId, raft, env, requestTimeoutMs, connect })
   let registration: RunningRegistration | undefined
   onNewLeader(raft, () => registration?.leaderChanged())
-  let stopRegistration = () => {}
+  let stopControllerRegistration = () => {}
   const join = () => {
     raft.start()
-    stopRegistration = registerAsController(config, channel, env)
+    stopControllerRegistration = registerAsController(config, channel, env)
   }
-  const silence = () => {
+  const stopComponents = () => {
     registration?.stop()
-    stopRegistration()
+    stopControllerRegistration()
     channel.close()
     controller.stop()
   }
@@ -120,16 +120,16 @@ export function metadataNode(options: MetadataNodeOptions): MetadataNode {
     },
     announce: async next => await registration?.announce(endpointsOf(next, options.listeners)),
     registerControllerAgain() {
-      stopRegistration()
-      stopRegistration = registerAsController(config, channel, env)
+      stopControllerRegistration()
+      stopControllerRegistration = registerAsController(config, channel, env)
     },
     async stop() {
-      silence()
+      stopComponents()
       await raft.stop()
       leave()
     },
     kill() {
-      silence()
+      stopComponents()
       raft.abandon()
       leave()
     },
@@ -155,22 +155,23 @@ function registerAsController({ controllerListener, ...config }: BrokerConfig, c
 }
 
 /** Only nodes that can lead the quorum write the first records of a cluster. */
-function bootstrapOf({ controllerListener, logDirectories: [first] }: BrokerConfig, env: Env) {
+function readBootstrap({ controllerListener, logDirectories: [first] }: BrokerConfig, env: Env) {
   return controllerListener === undefined || first === undefined ? undefined : readBootstrapFile(first, env)
 }
 
-/** The member of the quorum on this node, its way to other controllers, and a function that closes its log and connections. */
+/** Returns this node's raft node, its connector to other controllers, and a function that closes its log and connections. */
 function openQuorum(options: MetadataNodeOptions, env: Env) {
   const { config, storage } = options
   const { nodeId } = config
   const { clusterId, metadataLogPath: directory } = storage
-  const voters = votersOf(options)
+  const voters = listVoters(options)
   const directoryId = storage.directories.all[0]?.directoryId
   assert(directoryId !== undefined, 'metadata: no log directory')
   const disk = guardedDisk(storage.metadataDisk, options.bug)
   const hasLostLog = checkForLostLog(options, disk)
   const log = openRaftLog({ directory, disk, clock: env.clock, codecs: env, logger: env.logger })
   const requestTimeoutMs = configNumber(config, 'controller.quorum.request.timeout.ms')
+  // The connector and the peers need the raft node, which is created from them.
   const known: { raft?: RaftNode } = {}
   const connect = controllerConnector({ ...options, env }, () => known.raft?.leaderAndEpoch().leaderId)
   const peers = raftPeers({ nodeId, endpointsOf: id => known.raft?.endpointsOf(id) ?? [], requestTimeoutMs, connect })
@@ -179,7 +180,7 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
     directoryId,
     clusterId,
     voters,
-    bootstrapServers: config.bootstrapServers.filter(server => !isOwn(options, server)),
+    bootstrapServers: config.bootstrapServers.filter(server => !isOwnListener(options, server)),
     voterAddresses: readHostedNodes(config.given)?.voters,
     listeners: controllerListeners(options),
     autoJoins: configBoolean(config, 'controller.quorum.auto.join.enable'),
@@ -210,27 +211,28 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
 }
 
 /**
- * Whether the node has partitions, but no metadata log that names them, and the other voters can elect a leader without it. Throws
- * LogDirectoryRefused if there is no other voter to fetch the log from.
+ * Detects a node that has partitions, but has lost the metadata log that names them. Returns true if it must stay out of elections until
+ * it has fetched the log again. Throws LogDirectoryRefused if there is no other voter to fetch the log from.
  */
 function checkForLostLog({ config, storage }: MetadataNodeOptions, disk: Disk): boolean {
   const hasPartitions = storage.directories.all.some(directory => [...directory.logs()].length > 0)
   if (!hasPartitions || config.controllerListener === undefined || hasStoredRecords(storage.metadataLogPath, disk)) return false
   const voterCount = Math.max(config.voters.length, config.bootstrapServers.length)
-  const own = config.controllerListener
-  const isOnlyVoter =
-    config.voters.length > 0
-      ? config.voters.every(voter => voter.nodeId === config.nodeId)
-      : config.bootstrapServers.every(server => server.port === own.port) && voterCount <= 1
-  if (!isOnlyVoter) return voterCount > 2
+  const othersHaveMajority = voterCount > 2
+  if (!isOnlyVoter(config, config.controllerListener.port)) return othersHaveMajority
   throw new LogDirectoryRefused(
     `the metadata log in ${storage.metadataLogPath} is missing, and there is no other controller to fetch it from. ` +
       'Restore the log directory from a backup, or use an empty one. The records that are left can be read and exported with brokerbench open',
   )
 }
 
-/** By id. If any free port was requested, this node's own entry has the real one. */
-function votersOf({ config, listeners }: MetadataNodeOptions): Map<number, Endpoint> {
+function isOnlyVoter({ nodeId, voters, bootstrapServers }: BrokerConfig, controllerPort: number): boolean {
+  if (voters.length > 0) return voters.every(voter => voter.nodeId === nodeId)
+  return bootstrapServers.length <= 1 && bootstrapServers.every(server => server.port === controllerPort)
+}
+
+/** The static voters by id. If this node is configured with port 0, its entry gets the port that it has bound. */
+function listVoters({ config, listeners }: MetadataNodeOptions): Map<number, Endpoint> {
   const voters = new Map<number, Endpoint>(config.voters.map(({ nodeId, host, port }) => [nodeId, { host, port }]))
   const own = voters.get(config.nodeId)
   if (own?.port === 0 && listeners.controller !== undefined)
@@ -246,7 +248,7 @@ function controllerListeners({ config, listeners }: MetadataNodeOptions): VoterL
 }
 
 /** A node asks other nodes for the leader, never itself. */
-const isOwn = (options: MetadataNodeOptions, server: Endpoint): boolean =>
+const isOwnListener = (options: MetadataNodeOptions, server: Endpoint): boolean =>
   controllerListeners(options).some(listener => isSameEndpoint(listener, server))
 
 const protocolNumber = (config: Pick<BrokerConfig, 'given'>, listener: string): number =>

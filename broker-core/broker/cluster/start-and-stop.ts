@@ -23,7 +23,7 @@ import { maintenanceIntervals, type OpenStorage } from './open-storage.ts'
 /** The parts of one broker. */
 interface BrokerParts {
   readonly config: BrokerConfig
-  /** What `config.given` shows; its part about security may change. */
+  /** The mutable map behind `config.given`, whose security properties can change at run time. */
   readonly given: Map<string, string>
   readonly security: BrokerSecurity
   readonly env: Env
@@ -54,18 +54,18 @@ interface BrokerRun {
 const controlledShutdownMs = 1_500
 const progressEveryMs = 500
 
-/** Starts the parts in order, and ends them in order: once, for one reason. */
+/** Starts the parts of a broker in order, and returns the handle that stops them. */
 export function runBroker(wired: BrokerParts, clusterReady: Promise<number> | undefined): BrokerRun {
   const hold = new ClientHold()
   const parts: BrokerParts = { ...wired, clientDispatch: listener => hold.wrap(wired.clientDispatch(listener)) }
   const { config, data, env, failure, listeners, node, security, storage } = parts
+  /** Set by the first of stop, kill and failure. Later ones get the same promise. */
   let ending: Promise<void> | undefined
   const { controller } = listeners
   controller?.serve(security.dispatch(controller.name, parts.controllerDispatch), parts.controllerLimits)
   const registration = node.start()
-  const ready = Promise.all([whenRegistered(node, config.nodeId, registration).then(() => begin()), registration.ready]).then(
-    () => {},
-  )
+  const serving = whenRegistered(node, config.nodeId, registration).then(() => startServing())
+  const ready = Promise.all([serving, registration.ready]).then(() => {})
   ready.then(admitClients, (error: unknown) => {
     // Stopping during the start is not a failure; a refused registration is.
     if (ending === undefined) failure.fail(error)
@@ -75,7 +75,7 @@ export function runBroker(wired: BrokerParts, clusterReady: Promise<number> | un
     if (clusterReady !== undefined) await waitForCluster(clusterReady, node.metadata, env.timers)
     hold.release()
   }
-  async function begin(): Promise<void> {
+  async function startServing(): Promise<void> {
     if (ending !== undefined) return
     await followStores(security, node.metadata, config.nodeId)
     if (ending !== undefined) return
@@ -89,7 +89,7 @@ export function runBroker(wired: BrokerParts, clusterReady: Promise<number> | un
   }
   failure.onFail(error => {
     env.logger.write('error', 'broker.failed', { broker: config.nodeId, kind: error.name, error: failureText(error) })
-    ending ??= killLoudly(parts)
+    ending ??= killAndLogErrors(parts)
   })
 
   return {
@@ -127,7 +127,7 @@ export function runBroker(wired: BrokerParts, clusterReady: Promise<number> | un
   }
 }
 
-/** With a registration, other brokers take over first. */
+/** Stops cleanly. If `registration` is given, a controlled shutdown first moves leadership to other brokers. */
 async function stop(parts: BrokerParts, registration: RunningRegistration | undefined): Promise<void> {
   const { config, data, env, listeners, node, storage } = parts
   if (registration?.state() === 'running' && configBoolean(config, 'controlled.shutdown.enable')) {
@@ -147,15 +147,15 @@ async function stop(parts: BrokerParts, registration: RunningRegistration | unde
 
 /** A disk failure costs this directory its clean-shutdown marker, not the others. The lock is released anyway. */
 async function closeDirectory({ config, env, node }: BrokerParts, directory: LogDirectory): Promise<void> {
-  let toldMs = env.clock.monotonicMs()
+  let reportedMs = env.clock.monotonicMs()
   // Closing thousands of logs takes seconds. Report progress, so that the caller can tell this from a broker that hangs.
-  const tellProgress = (): void => {
-    if (env.clock.monotonicMs() - toldMs < progressEveryMs) return
-    toldMs = env.clock.monotonicMs()
+  const reportProgress = (): void => {
+    if (env.clock.monotonicMs() - reportedMs < progressEveryMs) return
+    reportedMs = env.clock.monotonicMs()
     env.logger.write('info', 'broker.closing-logs', { broker: config.nodeId, directory: directory.path })
   }
   try {
-    await directory.settleAndClose(node.brokerEpoch(), tellProgress)
+    await directory.settleAndClose(node.brokerEpoch(), reportProgress)
   } catch (error) {
     const { path } = directory
     env.logger.write('error', 'log-directory.close-failed', { broker: config.nodeId, directory: path, error: String(error) })
@@ -181,7 +181,7 @@ async function kill({ coordination, data, listeners, node, shares, storage }: Br
 }
 
 /** After a failure nobody waits for the end, so errors are logged. */
-async function killLoudly(parts: BrokerParts): Promise<void> {
+async function killAndLogErrors(parts: BrokerParts): Promise<void> {
   try {
     await kill(parts)
   } catch (error) {
@@ -196,13 +196,13 @@ function whenAlone(node: MetadataNode, nodeId: number): Promise<'alone'> {
       broker => broker.brokerId === nodeId || broker.fenced || broker.inControlledShutdown,
     )
   return new Promise(resolve => {
-    const unsubscribe = node.metadata.subscribe(() => look())
-    const look = () => {
+    const unsubscribe = node.metadata.subscribe(() => check())
+    const check = () => {
       if (!isAlone()) return
       unsubscribe()
       resolve('alone')
     }
-    look()
+    check()
   })
 }
 
@@ -211,19 +211,19 @@ function whenAlone(node: MetadataNode, nodeId: number): Promise<'alone'> {
  * of an earlier run is taken up on the way.
  */
 function whenRegistered(node: MetadataNode, nodeId: number, registration: RunningRegistration): Promise<void> {
-  const isThere = () => {
+  const isRegistered = () => {
     const epoch = registration.brokerEpoch()
     return epoch >= 0 && node.metadata.image().brokers.get(nodeId)?.brokerEpoch === epoch
   }
   return new Promise((resolve, reject) => {
-    const unsubscribe = node.metadata.subscribe(() => look())
-    const look = () => {
-      if (!isThere()) return
+    const unsubscribe = node.metadata.subscribe(() => check())
+    const check = () => {
+      if (!isRegistered()) return
       unsubscribe()
       resolve()
     }
-    registration.ready.then(look, reject)
-    look()
+    registration.ready.then(check, reject)
+    check()
   })
 }
 

@@ -73,7 +73,7 @@ interface Following {
   joinAgainMs: number
 }
 
-/** State shared by the parts of one raft node. Everything runs on one thread; a continuation after an `await` compares `turn`. */
+/** State shared by the parts of one raft node. Everything runs on one thread. */
 export interface Core {
   readonly options: RaftOptions
   readonly timeouts: RaftTimeouts
@@ -86,7 +86,7 @@ export interface Core {
   readonly canBeCandidate: boolean
   readonly otherVoters: readonly Voter[]
   role: Role
-  /** Counts role changes. */
+  /** Counts role changes. Code that continues after an `await` compares it, to find out whether its role has ended meanwhile. */
   turn: number
   /** This follower has received data from the leader of its epoch. Pre-votes are refused then. */
   hasFetched: boolean
@@ -236,7 +236,10 @@ class Node implements Core {
 
   spawn(work: Promise<void>): void {
     const { bug } = this.options
-    if (bug !== undefined) work.catch((error: unknown) => this.stopped || bug(error))
+    if (bug === undefined) return
+    work.catch((error: unknown) => {
+      if (!this.stopped) bug(error)
+    })
   }
 
   pause(delayMs: number): Promise<void> {

@@ -26,13 +26,14 @@ interface MembersOptions {
   readonly own: Endpoint | undefined
 }
 
-/** Addresses that are remembered of other nodes; beyond it the oldest is dropped. */
+/** How many addresses of other nodes are remembered. The oldest is dropped first. */
 const addressesMax = 32
 
 /** The members of the quorum according to this node's log, and their addresses. Call it whenever the log changes. */
 export class Members {
   readonly #options: MembersOptions
   readonly #history: VoterHistory
+  /** The offset up to which the log has been searched for membership records. */
   #seenTo = 0
   /** Addresses that nodes gave of themselves since this process started: more recent than any record. */
   readonly #ownAddresses = new Map<number, Endpoint>()
@@ -114,7 +115,7 @@ export class Members {
     this.#seenTo = id.endOffset
   }
 
-  /** `isOwnAddress`: `nodeId` itself gave this address. */
+  /** Remembers an address of a node. `isOwnAddress` is true if that node reported the address itself. */
   learn(nodeId: number, endpoint: Endpoint, isOwnAddress: boolean): void {
     if (nodeId < 0 || endpoint.host === '' || endpoint.port <= 0) return
     const book = isOwnAddress ? this.#ownAddresses : this.#reportedAddresses
@@ -128,7 +129,11 @@ export class Members {
    */
   endpointsOf(nodeId: number, leaderId: number | undefined): readonly Endpoint[] {
     const { bootstrapServers, voterAddresses } = this.#options
-    if (nodeId < -1) return bootstrapServers.slice(-2 - nodeId, -1 - nodeId)
+    if (nodeId < -1) {
+      // As in Kafka, the bootstrap servers have the ids -2, -3 and so on.
+      const index = -2 - nodeId
+      return bootstrapServers.slice(index, index + 1)
+    }
     if (voterAddresses !== undefined) return voterAddresses[nodeId] === undefined ? [] : [voterAddresses[nodeId]]
     const ownAddress = nodeId === this.#options.self.id ? this.#options.own : this.#ownAddresses.get(nodeId)
     if (ownAddress !== undefined && nodeId === leaderId) return [ownAddress]

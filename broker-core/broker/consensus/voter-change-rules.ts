@@ -23,7 +23,7 @@ export const acceptedChange: ChangeOutcome = { error: 'NONE', message: null }
 export const refusedChange = (error: KafkaErrorName, message: string): ChangeOutcome => ({ error, message })
 
 /** What the leader knows when a change is requested. */
-interface ChangeGround {
+interface LeaderState {
   readonly membership: QuorumMembership
   readonly highWatermark: number
   /** Offset of the record that opened this leader's epoch. */
@@ -37,10 +37,10 @@ interface ChangeGround {
  * the previous change must be committed, and by a record of this leader's own epoch: otherwise a replaced leader could have a
  * different change in its log (the flaw of Raft's first single-server changes).
  */
-export function whyNotNow(ground: ChangeGround): ChangeOutcome | undefined {
-  const { highWatermark, membership } = ground
-  if (ground.isBusy) return refusedChange('REQUEST_TIMED_OUT', 'The leader is still busy with an earlier change of the voters.')
-  if (highWatermark <= ground.epochStartOffset)
+export function whyNotNow(state: LeaderState): ChangeOutcome | undefined {
+  const { highWatermark, membership } = state
+  if (state.isBusy) return refusedChange('REQUEST_TIMED_OUT', 'The leader is still busy with an earlier change of the voters.')
+  if (highWatermark <= state.epochStartOffset)
     return refusedChange('REQUEST_TIMED_OUT', 'The leader has not committed a record of its epoch yet.')
   if (highWatermark <= membership.votersOffset)
     return refusedChange(
@@ -59,6 +59,7 @@ export const whyNever = (membership: QuorumMembership, what: string): ChangeOutc
         `The cluster cannot ${what} voters: its kraft.version is 0. Upgrade that feature to 1 first.`,
       )
 
+/** The voters after a change, or the reason why it is rejected. */
 type Judgement = { readonly voters: VoterSet } | ChangeOutcome
 export const isOutcome = (judgement: Judgement): judgement is ChangeOutcome => 'error' in judgement
 
@@ -67,7 +68,7 @@ export function judgeAdd({ voters, kraftVersion }: QuorumMembership, voter: Vote
   if (next === undefined)
     return refusedChange(
       'DUPLICATE_VOTER',
-      `${keyText(voter)} cannot be added: id ${voter.id} is a voter already, ${namesOf(voters)}.`,
+      `${keyText(voter)} cannot be added: id ${voter.id} is a voter already, ${formatVoters(voters)}.`,
     )
   if (!supportsKRaftVersion(voter, kraftVersion))
     return refusedChange('INVALID_REQUEST', `${keyText(voter)} does not support kraft.version ${kraftVersion}.`)
@@ -79,12 +80,13 @@ export function judgeRemove({ voters }: QuorumMembership, key: ReplicaKey): Judg
   if (next !== undefined) return { voters: next }
   if (voters.size === 1 && isVoterOf(voters, key))
     return refusedChange('INVALID_REQUEST', `${keyText(key)} is the last voter and cannot be removed.`)
-  return refusedChange('VOTER_NOT_FOUND', `${keyText(key)} cannot be removed: the voters are ${namesOf(voters)}.`)
+  return refusedChange('VOTER_NOT_FOUND', `${keyText(key)} cannot be removed: the voters are ${formatVoters(voters)}.`)
 }
 
 export function judgeUpdate({ voters, kraftVersion }: QuorumMembership, voter: Voter): Judgement {
   const next = withUpdatedVoter(voters, voter)
-  if (next === undefined) return refusedChange('VOTER_NOT_FOUND', `${keyText(voter)} is not among the voters ${namesOf(voters)}.`)
+  if (next === undefined)
+    return refusedChange('VOTER_NOT_FOUND', `${keyText(voter)} is not among the voters ${formatVoters(voters)}.`)
   if (!supportsKRaftVersion(voter, kraftVersion))
     return refusedChange('INVALID_REQUEST', `${keyText(voter)} does not support kraft.version ${kraftVersion}.`)
   return { voters: next }
@@ -109,4 +111,4 @@ export function judgeUpgrade(
   return { voters: new Map([...voters.keys()].map(id => [id, reportedVoters.get(id) as Voter])) }
 }
 
-const namesOf = (voters: VoterSet): string => [...voters.values()].map(keyText).join(', ')
+const formatVoters = (voters: VoterSet): string => [...voters.values()].map(keyText).join(', ')

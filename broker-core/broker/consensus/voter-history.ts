@@ -16,7 +16,7 @@ export type MembershipChange =
   | { readonly kind: 'kraft-version'; readonly level: number }
   | { readonly kind: 'voters'; readonly voters: VoterSet }
 
-const keysOf = (voters: VoterSet): string =>
+const joinKeys = (voters: VoterSet): string =>
   voterKeys(voters)
     .map(key => keyText(key))
     .join()
@@ -33,7 +33,7 @@ interface Entry {
  * Truncation removes memberships too. Snapshots bound the history, because what they cover is dropped.
  */
 export class VoterHistory {
-  /** Below the first entry. */
+  /** The membership that applies before the first entry. */
   #base: QuorumMembership
   #entries: Entry[] = []
 
@@ -55,11 +55,11 @@ export class VoterHistory {
    * change. Without any change since the base, returns the base at offset -1.
    */
   latestChange(): { readonly before: QuorumMembership; readonly offset: number } {
-    const keys = keysOf(this.latest().voters)
-    const last = this.#entries.findLastIndex(entry => keysOf(entry.membership.voters) !== keys)
-    const offset = this.#entries[last + 1]?.offset ?? -1
-    const before = this.#entries[last]?.membership ?? this.#base
-    return keysOf(before.voters) === keys ? { before, offset: -1 } : { before, offset }
+    const keys = joinKeys(this.latest().voters)
+    const lastDifferent = this.#entries.findLastIndex(entry => joinKeys(entry.membership.voters) !== keys)
+    const offset = this.#entries[lastDifferent + 1]?.offset ?? -1
+    const before = this.#entries[lastDifferent]?.membership ?? this.#base
+    return joinKeys(before.voters) === keys ? { before, offset: -1 } : { before, offset }
   }
 
   /** Adds the next control record of the log. */

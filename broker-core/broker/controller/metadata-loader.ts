@@ -114,7 +114,7 @@ class Loader implements MetadataLoader {
     const draft = draftImage(emptyImage(this.#options.clusterId))
     applyValues(draft, values, this.#options)
     this.forgetApplied()
-    this.#publish(replacement(this.#image, draft.finish(position)))
+    this.#publish(toReplacementDelta(this.#image, draft.finish(position)))
   }
 
   #commit(batch: RaftBatch): void {
@@ -142,7 +142,7 @@ class Loader implements MetadataLoader {
  */
 const recordsPerStep = 500
 
-/** Checks after each batch with records; the passing of time alone writes nothing. */
+/** Writes a snapshot when enough bytes were applied, or when the interval has passed since the first batch after the last snapshot. */
 class SnapshotWriter {
   readonly #raft: RaftNode
   readonly #limits: SnapshotLimits
@@ -203,7 +203,7 @@ function applyValues(
 }
 
 /** A snapshot replaces everything: what is missing in it was deleted, and the rest may have changed. */
-function replacement(previous: MetadataImage, loaded: MetadataDelta): MetadataDelta {
+function toReplacementDelta(previous: MetadataImage, loaded: MetadataDelta): MetadataDelta {
   const { next } = loaded
   return {
     previous,

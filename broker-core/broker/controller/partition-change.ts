@@ -72,8 +72,8 @@ export function changeRecordFor(
   // Without ELR the last replica stays in the ISR, so this state has to show that its log may be incomplete.
   else if (target.isr.length === 0 && partition.isr.some(replica => unclean.includes(replica))) target.recoveryState = 1
   const leader = elect(partition, context, target, wanted.recoveredLeader)
-  takeLeader(partition, target, leader)
-  return recordOf(partition, context, target, wanted)
+  applyElection(partition, target, leader)
+  return buildRecord(partition, context, target, wanted)
 }
 
 /** LEAD-07: the partition has no leader, and no replica is known to have all committed records. */
@@ -133,8 +133,8 @@ function elect(partition: PartitionImage, context: ChangeContext, target: Target
   const preferred = target.replicas[0]
   if (context.election === 'preferred' && preferred !== undefined && isClean(preferred))
     return { leader: preferred, isUnclean: false }
-  const isStill = target.replicas.includes(partition.leader)
-  if (isStill && isClean(partition.leader)) return { leader: partition.leader, isUnclean: false }
+  const isLeaderStillReplica = target.replicas.includes(partition.leader)
+  if (isLeaderStillReplica && isClean(partition.leader)) return { leader: partition.leader, isUnclean: false }
   const clean = target.replicas.find(isClean)
   if (clean !== undefined) return { leader: clean, isUnclean: false }
   // LEAD-07: a sole replica has no other log to be compared with.
@@ -148,7 +148,7 @@ function elect(partition: PartitionImage, context: ChangeContext, target: Target
   return { leader: noLeader, isUnclean: false }
 }
 
-function takeLeader(partition: PartitionImage, target: Target, elected: Elected): void {
+function applyElection(partition: PartitionImage, target: Target, elected: Elected): void {
   target.leader = elected.leader
   if (elected.leader === partition.leader) return
   if (elected.isUnclean) {
@@ -165,15 +165,15 @@ function takeLeader(partition: PartitionImage, target: Target, elected: Elected)
   }
 }
 
-function recordOf(
+function buildRecord(
   partition: PartitionImage,
   context: ChangeContext,
   target: Target,
   wanted: WantedChange,
 ): PartitionChangeRecord | undefined {
   const isr = target.isr.length === 0 && !context.hasElr ? keptIsr(partition, target) : target.isr
-  const hasLost = context.hasElr && isr.length === 0 && partition.isr.length > 0
-  if (hasLost && target.replicas.includes(partition.leader)) target.lastKnownElr = [partition.leader]
+  const isIsrEmptied = context.hasElr && isr.length === 0 && partition.isr.length > 0
+  if (isIsrEmptied && target.replicas.includes(partition.leader)) target.lastKnownElr = [partition.leader]
   const isRemoval = partition.replicas.some(replica => !target.replicas.includes(replica))
   const leaderMoves = target.leader !== partition.leader
   const record: PartitionChangeRecord = {
@@ -187,7 +187,7 @@ function recordOf(
     eligibleLeaderReplicas: changed(partition.eligibleLeaderReplicas, target.elr),
     lastKnownElr: changed(partition.lastKnownElr, target.lastKnownElr),
     leaderRecoveryState: target.recoveryState === partition.leaderRecoveryState ? -1 : target.recoveryState,
-    directories: directoriesOf(partition, target.replicas, wanted),
+    directories: changedDirectories(partition, target.replicas, wanted),
   }
   return isNoChange(record) ? undefined : record
 }
@@ -207,7 +207,11 @@ function keptIsr(partition: PartitionImage, target: Target): readonly number[] {
 }
 
 /** Each replica keeps its directory; a new one gets the directory from `wanted`. */
-function directoriesOf(partition: PartitionImage, replicas: readonly number[], wanted: WantedChange): readonly string[] | null {
+function changedDirectories(
+  partition: PartitionImage,
+  replicas: readonly number[],
+  wanted: WantedChange,
+): readonly string[] | null {
   const given = (replica: number) => wanted.directories?.[wanted.replicas?.indexOf(replica) ?? -1]
   const kept = (replica: number) => partition.directories[partition.replicas.indexOf(replica)]
   return changed(
@@ -229,6 +233,7 @@ const isNoChange = (record: PartitionChangeRecord): boolean =>
     record.lastKnownElr,
   ].every(list => list === null)
 
+/** Returns null for an unchanged list, as a PartitionChangeRecord has it. */
 function changed<T>(before: readonly T[], after: readonly T[]): readonly T[] | null {
   return sameList(before, after) ? null : after
 }

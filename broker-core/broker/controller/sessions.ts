@@ -40,8 +40,8 @@ export function openSessions(options: {
   const live = (image: MetadataImage) => [...image.brokers.values()].filter(broker => !broker.fenced)
   for (const broker of live(options.image()))
     sessions.set(broker.brokerId, { startedMs: options.nowMs(), lastContactMs: options.nowMs(), metadataOffset: -1 })
-  // A shutdown that an earlier controller decided. Its offset is at most that of the newest record, which the other brokers must
-  // read before this one may stop (REPL-19).
+  // REPL-19: the offset of a shutdown that an earlier controller decided is unknown. So the other brokers must have read the newest
+  // record before that broker may stop.
   for (const { brokerId, inControlledShutdown } of live(options.image()))
     if (inControlledShutdown) shutdowns.set(brokerId, options.image().offset - 1)
   const expiryOf = (brokerId: number): number =>

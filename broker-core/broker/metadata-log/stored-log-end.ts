@@ -11,9 +11,10 @@ import type { OffsetAndEpoch } from '../consensus/ports.ts'
  */
 export function findStoredLogEnd(log: string, disk: ReadableDisk): OffsetAndEpoch | undefined {
   const names = disk.exists(log) ? disk.list(log) : []
-  const [snapshot] = names.flatMap(name => parseCheckpointFileName(name) ?? []).sort((a, b) => b.endOffset - a.endOffset)
+  const snapshots = names.flatMap(name => parseCheckpointFileName(name) ?? [])
+  const snapshot = snapshots.toSorted((a, b) => b.endOffset - a.endOffset)[0]
   const bases = baseOffsetsIn(names, '.log')
-  // A formatted node has only its first snapshot. It creates a segment before it stores a vote.
+  // A freshly formatted node has only a snapshot. It creates a segment before `quorum-state`, so that file alone means a lost log.
   if (bases.length === 0) return names.includes('quorum-state') ? undefined : snapshot
   let end: OffsetAndEpoch = snapshot ?? { endOffset: 0, epoch: 0 }
   for (const [index, base] of bases.entries()) {

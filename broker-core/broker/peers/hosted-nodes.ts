@@ -24,7 +24,7 @@ export function readHostedNodes(properties: ReadonlyMap<string, string>): Hosted
   return text === undefined ? undefined : (JSON.parse(text) as HostedNodes)
 }
 
-/** Takes the second half of a random UUID, so that it is a valid end for any other UUID. */
+/** A run id is the second half of a random UUID, so that it can replace the second half of an incarnation id. */
 export const createRunId = (randomUuid: string): string => randomUuid.slice(randomUuid.length / 2)
 
 export const createIncarnationId = (randomUuid: string, hosted: HostedNodes | undefined): string =>

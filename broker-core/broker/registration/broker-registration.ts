@@ -107,7 +107,7 @@ class Registration implements RunningRegistration {
   }
 
   start(): void {
-    this.#unsubscribe = this.#options.metadata.subscribe(delta => this.#applied(delta))
+    this.#unsubscribe = this.#options.metadata.subscribe(delta => this.#onMetadataChange(delta))
     void this.#register()
   }
 
@@ -128,7 +128,7 @@ class Registration implements RunningRegistration {
         cancel()
         resolve('allowed')
       }
-      void this.#beat()
+      void this.#sendHeartbeat()
     })
   }
 
@@ -140,17 +140,17 @@ class Registration implements RunningRegistration {
     const { errorCode } = await channel.send(brokerRegistration, registrationRequest(next), { timeoutMs })
     if (errorCode !== 0) throw new Error(`broker ${nodeId} cannot register its listeners: ${errorName(errorCode)}`)
     this.#options = next
-    // A registration does not say which directories are cordoned.
-    void this.#beat()
+    // Only a heartbeat tells the controller which directories are cordoned.
+    void this.#sendHeartbeat()
   }
 
   leaderChanged(): void {
-    if (this.#state === 'running') void this.#beat()
+    if (this.#state === 'running') void this.#sendHeartbeat()
   }
 
   reportLogEnds(reports: () => readonly LogEndReport[]): void {
     this.#logEnds = reports
-    if (this.#state !== 'starting') void this.#beat()
+    if (this.#state !== 'starting') void this.#sendHeartbeat()
   }
 
   stop(): void {
@@ -166,14 +166,14 @@ class Registration implements RunningRegistration {
     const deadlineMs = env.clock.monotonicMs() + timeoutMs
     for (;;) {
       const request = registrationRequest(this.#options)
-      const response = await this.#ask(() => channel.send(brokerRegistration, request, { timeoutMs }))
+      const response = await this.#trySend(() => channel.send(brokerRegistration, request, { timeoutMs }))
       if (this.#isStopped) return
       if (response?.errorCode === 0) {
         this.#epoch = response.brokerEpoch
         this.#state = 'recovery'
         env.logger.write('info', 'broker.registered', { broker: nodeId, epoch: this.#epoch })
         await metadata.whenAtLeast(this.#epoch + 1, timeoutMs)
-        return this.#beat()
+        return this.#sendHeartbeat()
       }
       const problem = response === undefined ? 'no controller' : errorName(response.errorCode)
       env.logger.write('warn', 'broker.registration-refused', { broker: nodeId, error: problem })
@@ -188,7 +188,7 @@ class Registration implements RunningRegistration {
   }
 
   /** Sends one heartbeat at a time. If another one becomes due meanwhile, it follows at once. */
-  async #beat(): Promise<void> {
+  async #sendHeartbeat(): Promise<void> {
     if (this.#isStopped || this.#epoch < 0) return
     if (this.#isSending) {
       this.#isDueAgain = true
@@ -197,16 +197,16 @@ class Registration implements RunningRegistration {
     const { channel, env, sessionTimeoutMs } = this.#options
     this.#isSending = true
     this.#cancelTimer()
-    const response = await this.#ask(() =>
+    const response = await this.#trySend(() =>
       channel.send(brokerHeartbeat, withLogEnds(this.#heartbeatRequest(), this.#logEnds()), { timeoutMs: sessionTimeoutMs / 2 }),
     )
     this.#isSending = false
     if (this.#isStopped) return
-    if (response !== undefined) this.#answered(response)
+    if (response !== undefined) this.#onHeartbeatResponse(response)
     const isDueAgain = this.#isDueAgain
     this.#isDueAgain = false
-    if (isDueAgain) return this.#beat()
-    this.#cancelTimer = env.timers.after(this.#pauseMs(), () => void this.#beat())
+    if (isDueAgain) return this.#sendHeartbeat()
+    this.#cancelTimer = env.timers.after(this.#pauseMs(), () => void this.#sendHeartbeat())
   }
 
   #heartbeatRequest(): RequestOf<typeof brokerHeartbeat> {
@@ -221,9 +221,9 @@ class Registration implements RunningRegistration {
     }
   }
 
-  #answered(response: ResponseOf<typeof brokerHeartbeat>): void {
+  #onHeartbeatResponse(response: ResponseOf<typeof brokerHeartbeat>): void {
     const { env, nodeId } = this.#options
-    if (response.errorCode !== 0) return this.#refused(errorName(response.errorCode))
+    if (response.errorCode !== 0) return this.#onHeartbeatError(errorName(response.errorCode))
     if (response.isFenced !== this.#isFenced) {
       env.logger.write('info', response.isFenced ? 'broker.fenced' : 'broker.unfenced', { broker: nodeId, epoch: this.#epoch })
     }
@@ -238,7 +238,7 @@ class Registration implements RunningRegistration {
     }
   }
 
-  #refused(problem: string): void {
+  #onHeartbeatError(problem: string): void {
     const { env, nodeId } = this.#options
     env.logger.write('warn', 'broker.heartbeat-refused', { broker: nodeId, epoch: this.#epoch, error: problem })
     // The broker was unregistered while it runs, so it registers again.
@@ -256,17 +256,17 @@ class Registration implements RunningRegistration {
     if (this.#state === 'running' && metadata.image().brokers.get(nodeId)?.fenced === false) this.#settleReady.resolve()
   }
 
-  #applied(delta: MetadataDelta): void {
+  #onMetadataChange(delta: MetadataDelta): void {
     if (this.#isFenced) return
     // KIP-1066: the controller must learn of cordoned directories before it places more replicas there.
-    if (delta.changedConfigKeys.has(configKey(resourceTypes.broker, String(this.#options.nodeId)))) void this.#beat()
+    if (delta.changedConfigKeys.has(configKey(resourceTypes.broker, String(this.#options.nodeId)))) void this.#sendHeartbeat()
     if (!delta.brokersChanged) return
     this.#readyWhenSeen()
     // REPL-19: the controller allows a broker to stop when the others know the new leaders. A heartbeat at once saves it the
     // wait.
     for (const broker of delta.next.brokers.values()) {
       const before = delta.previous.brokers.get(broker.brokerId)
-      if (broker.inControlledShutdown && before?.inControlledShutdown === false) void this.#beat()
+      if (broker.inControlledShutdown && before?.inControlledShutdown === false) void this.#sendHeartbeat()
     }
   }
 
@@ -276,7 +276,7 @@ class Registration implements RunningRegistration {
     return this.#isFenced ? fencedPauseMs : this.#options.heartbeatIntervalMs
   }
 
-  async #ask<T>(send: () => Promise<T>): Promise<T | undefined> {
+  async #trySend<T>(send: () => Promise<T>): Promise<T | undefined> {
     try {
       return await send()
     } catch (error) {

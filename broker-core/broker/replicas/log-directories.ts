@@ -17,7 +17,7 @@ interface LogSpec {
 export interface LogDirectoriesOptions {
   /** Directories that could not be opened. */
   readonly unopened?: readonly string[]
-  /** KIP-1066: those that take no new replicas. */
+  /** KIP-1066: returns the paths that take no new replicas. */
   cordoned?(paths: readonly string[]): readonly string[]
 }
 
@@ -91,18 +91,18 @@ export class LogDirectories {
    * the controller chose this broker. Throws StorageFailure or DirectoryTaken.
    */
   createLog(spec: LogSpec, requestedPath?: string): PartitionLog {
-    const home = this.#homeOf(spec)
+    const home = this.#resolveDirectory(spec)
     const log = home?.createLog(spec) ?? this.#replaceMissingLog(spec, requestedPath)
     log.reconfigure(spec.config)
     return log
   }
 
-  /** If the log existed and was lost, the one that takes its place inherits the record of the loss (DISK-42). */
+  /** If the log existed and was lost, its replacement inherits the record of the loss (DISK-42). */
   #replaceMissingLog(spec: LogSpec, requestedPath: string | undefined): PartitionLog {
     const oldDirectory = this.online.find(
       directory => directory.log(spec.topic, spec.partition) === undefined && directory.missingRecords.get(spec).length > 0,
     )
-    const log = this.#promoted(spec) ?? (this.#directoryAt(requestedPath) ?? this.#emptiest()).createLog(spec)
+    const log = this.#promoteFutureLog(spec) ?? this.#chooseDirectory(requestedPath).createLog(spec)
     const newDirectory = this.online.find(directory => this.isInSame(log, directory))
     if (oldDirectory !== undefined && newDirectory !== oldDirectory) {
       newDirectory?.missingRecords.set(spec, oldDirectory.missingRecords.get(spec))
@@ -124,7 +124,7 @@ export class LogDirectories {
     missingRecords.flush()
   }
 
-  /** To be called when every assigned replica has its log: the other directories that were missing are of deleted partitions. */
+  /** Call this once every assigned replica has its log. A loss without a log then belongs to a partition that is no longer here. */
   forgetUnassignedLosses(): void {
     for (const directory of this.online) {
       const unassigned = directory.missingRecords.all().filter(loss => directory.log(loss.topic, loss.partition) === undefined)
@@ -133,9 +133,10 @@ export class LogDirectories {
   }
 
   /**
-   * After a crash during the swap of a move, the log and its complete copy have the same name (REPL-18). The longer one stays.
+   * Returns the directory that has the log. After a crash during the swap of a move, two directories have it (REPL-18). The shorter
+   * log is then deleted.
    */
-  #homeOf({ topic, partition, topicId }: LogSpec): LogDirectory | undefined {
+  #resolveDirectory({ topic, partition, topicId }: LogSpec): LogDirectory | undefined {
     const homes = this.#directories.flatMap(directory => {
       const log = directory.log(topic, partition)
       return log?.topicId === topicId ? [{ directory, log }] : []
@@ -150,13 +151,13 @@ export class LogDirectories {
    * The log is missing: lost with its disk, or set aside when the swap was interrupted. Its copy starts with the same records, so
    * it is better than nothing.
    */
-  #promoted({ topic, partition, topicId, config }: LogSpec): PartitionLog | undefined {
+  #promoteFutureLog({ topic, partition, topicId, config }: LogSpec): PartitionLog | undefined {
     const holder = this.online.find(directory => directory.future(topic, partition)?.topicId === topicId)
     return holder?.promoteFuture({ topic, partition, config })
   }
 
-  #directoryAt(path: string | undefined): LogDirectory | undefined {
-    return this.online.find(directory => directory.path === path)
+  #chooseDirectory(requestedPath: string | undefined): LogDirectory {
+    return this.online.find(directory => directory.path === requestedPath) ?? this.#emptiest()
   }
 
   isInSame(log: PartitionLog, directory: LogDirectory): boolean {
@@ -191,14 +192,14 @@ export class LogDirectories {
       path: directory.path,
       isOffline: directory.failure !== undefined,
       isCordoned: cordoned.has(directory.path),
-      space: this.#spaceOf(directory.path),
+      space: this.#readSpace(directory.path),
       replicas: directory.failure === undefined ? this.#replicasIn(directory) : [],
     }))
     const unopened = this.#unopened.map(path => ({
       path,
       isOffline: true,
       isCordoned: cordoned.has(path),
-      space: this.#spaceOf(path),
+      space: this.#readSpace(path),
       replicas: [],
     }))
     return [...opened, ...unopened]
@@ -223,7 +224,7 @@ export class LogDirectories {
     return chosen
   }
 
-  #spaceOf(path: string): LogDirectoryReport['space'] {
+  #readSpace(path: string): LogDirectoryReport['space'] {
     try {
       return this.#disk.space(path)
     } catch {

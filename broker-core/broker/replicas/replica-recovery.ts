@@ -100,7 +100,7 @@ function describeLogEnd({ topicId, partition, leaderEpoch, log }: Partition): Lo
   }
 }
 
-/** For a new leader, which may have fetched some of the records as a follower. */
+/** Returns the ranges that a new leader still lacks. It may have fetched some of the missing records while it was a follower. */
 function findLostAtLeader({ log }: Partition): MissingRange[] {
   return log.missing.flatMap(range => {
     if (isGap(range)) return [range]
@@ -110,7 +110,7 @@ function findLostAtLeader({ log }: Partition): MissingRange[] {
 }
 
 /**
- * For a follower that is in sync again. A leader from a clean election has all committed records. One from unclean recovery has only
+ * Returns the ranges that a follower still lacks when it is in sync again. A leader from a clean election has all committed records. One from unclean recovery has only
  * those below the offset where its epoch began.
  */
 function findLostAtFollower({ log }: Partition, recoveryEpoch: number | undefined): MissingRange[] {

@@ -145,7 +145,7 @@ export class Partition {
     }
   }
 
-  /** The followers fetch these batches like any others. */
+  /** For imports: appends batches at the offsets that they already have. The followers fetch them like any others. */
   place(placed: PlacedBatches): KafkaErrorName {
     if (!this.isLeader) return this.#offlineError ?? 'NOT_LEADER_OR_FOLLOWER'
     const outcome = this.#guardDisk(() => appendPlaced(this.#log, placed, this.leaderEpoch))

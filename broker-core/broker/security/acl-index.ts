@@ -80,10 +80,10 @@ export class AclIndex<A extends Acl = Acl> {
     }
     const { patternType, resourceName } = entry
     if (patternType !== aclPattern.literal && patternType !== aclPattern.prefixed) return
-    const place = patternType === aclPattern.literal ? known.literal : known.prefixed
+    const byName = patternType === aclPattern.literal ? known.literal : known.prefixed
     if (patternType === aclPattern.prefixed) known.lengths.add(resourceName.length)
-    const present = place.get(resourceName)
-    if (present === undefined) place.set(resourceName, [entry])
+    const present = byName.get(resourceName)
+    if (present === undefined) byName.set(resourceName, [entry])
     else present.push(entry)
   }
 

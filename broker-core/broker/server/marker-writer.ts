@@ -27,9 +27,9 @@ export function markerWriter(deps: MarkerWriterDeps) {
     })
     if (!outcome.ok) return outcome.error
     const { leaderEpoch } = replica
-    const standing = () => replica.acknowledgement(outcome.lastOffset, leaderEpoch)
-    await waitForPartitions(() => standing() !== 'waiting', [replica.watermarkMoved], deps.timeoutMs, deps.timers)
-    const state = standing()
+    const checkReplication = () => replica.acknowledgement(outcome.lastOffset, leaderEpoch)
+    await waitForPartitions(() => checkReplication() !== 'waiting', [replica.watermarkMoved], deps.timeoutMs, deps.timers)
+    const state = checkReplication()
     return state === 'waiting' ? 'REQUEST_TIMED_OUT' : state
   }
 }

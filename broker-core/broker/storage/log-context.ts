@@ -14,15 +14,15 @@ export interface LogContext {
   readonly missingRecords: MissingRecords
   /** An unused path for a `-stray` directory of this partition. */
   newStrayPath(partition: TopicPartition): string
-  /** IDEM-08 */
+  /** `producer.id.expiration.ms` (IDEM-08). */
   producerIdExpirationMs(): number
-  /** Removes a file later that is already named `.deleted` (RET-06). */
+  /** Removes a file that is already named `.deleted` after a delay (RET-06). */
   removeLater(path: string, delayMs: number): void
   /** Makes the names of recently created partition directories durable; one sync covers all of them. */
   makeNamesDurable(): void
-  /** Makes the checkpoint on disk match the logs: never higher (a recovery point was lowered), never lower (compaction). */
+  /** Rewrites the checkpoint at once. Needed after a recovery point was lowered, and before compaction leaves gaps below one. */
   writeRecoveryPoints(): void
-  /** The same for compacted offsets, high watermarks and log starts, after a truncation lowered them. */
+  /** These three rewrite their checkpoints at once, after a truncation has lowered an offset. */
   writeHighWatermarks(): void
   writeCleanerOffsets(): void
   writeLogStartOffsets(): void

@@ -102,7 +102,9 @@ export class Log implements PartitionLog {
   get missing(): readonly MissingRange[] {
     const ranges = this.#state.context.missingRecords.get(this)
     if (ranges.length === 0) return ranges
-    return ranges.filter(({ kind }) => kind !== 'reported-gap' && !(kind === 'possible-gap' && this.config.compact))
+    const unreported = ranges.filter(({ kind }) => kind !== 'reported-gap')
+    // Compaction leaves gaps of its own.
+    return this.config.compact ? unreported.filter(({ kind }) => kind !== 'possible-gap') : unreported
   }
 
   get lastStableOffset(): number {
@@ -244,8 +246,9 @@ export class Log implements PartitionLog {
   }
 
   isRestored(offset: number): boolean {
-    const epoch = this.epochOfOffset(Math.max(offset, this.logStartOffset)) ?? Number.POSITIVE_INFINITY
-    return epoch < (this.#state.context.restoredEpoch(this) ?? 0)
+    const epoch = this.epochOfOffset(Math.max(offset, this.logStartOffset))
+    const firstEpochAfterRestore = this.#state.context.restoredEpoch(this) ?? 0
+    return epoch !== undefined && epoch < firstEpochAfterRestore
   }
 
   offsetForTime(timestampMs: number, belowOffset: number): TimedOffset | undefined {

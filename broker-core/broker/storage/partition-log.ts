@@ -33,7 +33,7 @@ export interface PartitionLog {
    */
   appendAsFollower(batches: Uint8Array, options: { leaderEpochMax: number }): { lastOffset: number; batchCount: number }
   /**
-   * Whole batches from the one that contains `fromOffset` (FETCH-03), below `maxOffsetExclusive`. They are views, not copies,
+   * Whole batches from the one that contains `fromOffset` (FETCH-03), below `belowOffset`. They are views, not copies,
    * while they are in memory.
    */
   read(query: ReadQuery): ReadResult
@@ -63,9 +63,9 @@ export interface PartitionLog {
   isRestored(offset: number): boolean
   /** LO-05: the first record below `belowOffset` with a timestamp >= `timestampMs`. */
   offsetForTime(timestampMs: number, belowOffset: number): TimedOffset | undefined
-  /** -3 MAX_TIMESTAMP. */
+  /** The record with the largest timestamp, for ListOffsets with MAX_TIMESTAMP (-3). */
   offsetOfMaxTimestamp(belowOffset: number): TimedOffset | undefined
-  /** TXN-31/32. */
+  /** The aborted transactions that overlap these offsets (TXN-31, TXN-32). */
   abortedTransactions(fromOffset: number, toOffset: number): readonly AbortedRange[]
   producers(): readonly ProducerStateView[]
   /** The newest epoch that the log knows; undefined for an unknown producer. */
@@ -136,7 +136,7 @@ export interface TimedOffset {
   readonly leaderEpoch: number
 }
 
-/** IDEM-11. */
+/** A producer as DescribeProducers reports it (IDEM-11). */
 export interface ProducerStateView {
   readonly producerId: number
   readonly producerEpoch: number

@@ -60,7 +60,7 @@ interface DescribeOptions extends RetryOptions {
   readonly synonyms?: boolean
 }
 
-/** The answer about one topic has some 3 kB, and a broker must write all of it within the time of one request. */
+/** The response takes about 3 kB per topic, and a broker must write all of it within the time of one request. */
 const resourcesPerRequest = 500
 
 /** Sends the resources of a broker to that broker, and all others to any broker. Returns one result per resource. */
@@ -72,8 +72,10 @@ export async function describeConfigs(
   const byBroker = groupedBy(resources, resource => (isOneBroker(resource) ? resource.name : ''))
   const requests = [...byBroker].map(async ([brokerId, some]) => {
     const described: DescribedConfigs[] = []
-    for (let at = 0; at < some.length; at += resourcesPerRequest)
-      described.push(...(await describeAt(client, destinationOf(brokerId), some.slice(at, at + resourcesPerRequest), options)))
+    for (let at = 0; at < some.length; at += resourcesPerRequest) {
+      const batch = some.slice(at, at + resourcesPerRequest)
+      described.push(...(await describeAt(client, destinationOf(brokerId), batch, options)))
+    }
     return described
   })
   return (await Promise.all(requests)).flat()
@@ -118,15 +120,15 @@ function describedConfigs(result: Result): DescribedConfigs {
   return {
     resource: { type: typeOf(result.resourceType), name: result.resourceName },
     ...outcomeOf(result.errorCode, result.errorMessage),
-    configs: result.configs.map(it => ({
-      name: it.name,
-      value: it.value,
-      source: sources[it.configSource] ?? 'unknown',
-      type: types[it.configType] ?? 'unknown',
-      isReadOnly: it.readOnly,
-      isSensitive: it.isSensitive,
-      synonyms: it.synonyms.map(({ name, value, source }) => ({ name, value, source: sources[source] ?? 'unknown' })),
-      documentation: it.documentation,
+    configs: result.configs.map(config => ({
+      name: config.name,
+      value: config.value,
+      source: sources[config.configSource] ?? 'unknown',
+      type: types[config.configType] ?? 'unknown',
+      isReadOnly: config.readOnly,
+      isSensitive: config.isSensitive,
+      synonyms: config.synonyms.map(({ name, value, source }) => ({ name, value, source: sources[source] ?? 'unknown' })),
+      documentation: config.documentation,
     })),
   }
 }

@@ -8,7 +8,7 @@ import { shareGroupDescribe } from '../../kafka/protocol/messages/77-share-group
 import { listInputTopics } from '../../kafka/protocol/streams-group-parts.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { KafkaClientError, throwOnError } from '../client-error.ts'
-import type { KafkaClient, RetryOptions } from '../kafka-client.ts'
+import type { Destination, KafkaClient, RetryOptions } from '../kafka-client.ts'
 import { signalOf } from './controller-call.ts'
 import type { GroupType, ListedGroup } from './groups.ts'
 import { findRestoringTasks, partitionsOfTasks, streamsGroupOf } from './streams-group.ts'
@@ -56,14 +56,15 @@ export async function describeGroup(
 ): Promise<GroupDescription> {
   const kinds = { consumer: describeConsumer, classic: describeClassic, share: describeShare, streams: describeStreams }
   const { type = 'unknown' } = options
-  const order = new Set([...(type === 'unknown' ? [] : [kinds[type]]), ...Object.values(kinds)])
+  const expected = type === 'unknown' ? [] : [kinds[type]]
+  const order = new Set([...expected, ...Object.values(kinds)])
   let failure: unknown
   for (const describe of order) {
     try {
       return await client.retry(() => describe(client, groupId, options), options)
     } catch (error) {
       if (!(error instanceof KafkaClientError) || !wrongType.has(error.code)) throw error
-      // Each answer only denies one type, which misleads whoever has misspelt the name.
+      // The broker's message says only that the group is not of this type, which would mislead someone who has misspelled its name.
       if (error.code === 'GROUP_ID_NOT_FOUND')
         failure = new KafkaClientError(error.code, { group: groupId }, `Group ${groupId} not found.`)
       failure ??= error
@@ -96,14 +97,15 @@ export async function describeListedGroups(
     const ids = some.map(it => it.groupId)
     return await describeAt(coordinatorId, type, ids).catch(() => [])
   })
-  return new Map((await Promise.all(batches)).flat().map(it => [it.groupId, it]))
+  const described = (await Promise.all(batches)).flat()
+  return new Map(described.map(group => [group.groupId, group]))
 }
 
 const wrongType: ReadonlySet<string> = new Set(['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION', 'INVALID_REQUEST'])
 
 type Describe = (client: KafkaClient, groupId: string, options: RetryOptions) => Promise<GroupDescription>
 
-export const coordinatorOf = (groupId: string) => ({ to: 'coordinator', of: 'group', key: groupId }) as const
+export const coordinatorOf = (groupId: string): Destination => ({ to: 'coordinator', of: 'group', key: groupId })
 
 const describeConsumer: Describe = async (client, groupId, options) => {
   const body = { groupIds: [groupId], includeAuthorizedOperations: false }
@@ -129,8 +131,12 @@ const describeStreams: Describe = async (client, groupId, options) => {
   // A subtopology has as many tasks as its largest input has partitions, so its other inputs may lack some of those numbers.
   const shared = new Set(inputs.filter(it => it.length > 1).flat())
   const cluster = shared.size > 0 && group.members.length > 0 ? await client.refresh([...shared], options) : undefined
-  const exists = ({ topic, partition }: TopicPartition): boolean =>
-    !shared.has(topic) || partition < (cluster?.topics.get(topic)?.partitions.length || Number.POSITIVE_INFINITY)
+  const exists = ({ topic, partition }: TopicPartition): boolean => {
+    if (!shared.has(topic)) return true
+    const partitionCount = cluster?.topics.get(topic)?.partitions.length ?? 0
+    const isCountUnknown = partitionCount === 0
+    return isCountUnknown || partition < partitionCount
+  }
   const members = group.members.map(({ memberId, instanceId, clientId, rackId, memberEpoch, ...member }) => ({
     memberId,
     instanceId,

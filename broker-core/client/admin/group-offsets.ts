@@ -110,13 +110,13 @@ type FetchedTopics = FetchReply['topics'] | FetchReply['groups'][number]['topics
 
 function committedIn(topics: FetchedTopics): readonly CommittedOffset[] {
   return topics.flatMap(({ name, partitions }) =>
-    partitions.map(it => ({
+    partitions.map(fetched => ({
       topic: name,
-      partition: it.partitionIndex,
-      offset: it.committedOffset,
-      leaderEpoch: it.committedLeaderEpoch,
-      metadata: it.metadata ?? '',
-      error: errorName(it.errorCode),
+      partition: fetched.partitionIndex,
+      offset: fetched.committedOffset,
+      leaderEpoch: fetched.committedLeaderEpoch,
+      metadata: fetched.metadata ?? '',
+      error: errorName(fetched.errorCode),
     })),
   )
 }
@@ -183,11 +183,11 @@ function commitOffsets(
     topics: groupByTopic(offsets).map(([name, some]) => ({
       name,
       topicId: zeroUuid,
-      partitions: some.map(it => ({
-        partitionIndex: it.partition,
-        committedOffset: it.offset,
-        committedLeaderEpoch: it.leaderEpoch ?? -1,
-        committedMetadata: it.metadata ?? '',
+      partitions: some.map(stored => ({
+        partitionIndex: stored.partition,
+        committedOffset: stored.offset,
+        committedLeaderEpoch: stored.leaderEpoch ?? -1,
+        committedMetadata: stored.metadata ?? '',
       })),
     })),
   }
@@ -227,7 +227,7 @@ type Topics = readonly {
  * again.
  */
 function outcomesIn(topics: Topics, groupId: string): readonly (TopicPartition & Outcome)[] {
-  for (const { partitions } of topics) for (const it of partitions) throwIfCoordinatorMoved(it.errorCode, groupId)
+  for (const { partitions } of topics) for (const { errorCode } of partitions) throwIfCoordinatorMoved(errorCode, groupId)
   return topics.flatMap(({ name, partitions }) =>
     partitions.map(it => ({ topic: name, partition: it.partitionIndex, ...outcomeOf(it.errorCode) })),
   )

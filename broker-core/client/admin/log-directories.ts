@@ -38,13 +38,17 @@ export async function describeLogDirectories(
   options: LogDirOptions = {},
 ): Promise<readonly DescribedLogDir[]> {
   const brokerIds = options.brokerIds ?? [...client.cluster().brokers.keys()]
-  const answers = await Promise.allSettled(brokerIds.map(brokerId => directoriesOf(client, brokerId, options)))
-  const [failed] = answers.filter(it => it.status === 'rejected')
-  if (failed !== undefined && answers.every(it => it.status === 'rejected')) throw failed.reason
-  return answers.flatMap(it => (it.status === 'fulfilled' ? it.value : []))
+  const results = await Promise.allSettled(brokerIds.map(brokerId => describeAtBroker(client, brokerId, options)))
+  const [failed] = results.filter(it => it.status === 'rejected')
+  if (failed !== undefined && results.every(it => it.status === 'rejected')) throw failed.reason
+  return results.flatMap(it => (it.status === 'fulfilled' ? it.value : []))
 }
 
-async function directoriesOf(client: KafkaClient, brokerId: number, options: LogDirOptions): Promise<readonly DescribedLogDir[]> {
+async function describeAtBroker(
+  client: KafkaClient,
+  brokerId: number,
+  options: LogDirOptions,
+): Promise<readonly DescribedLogDir[]> {
   const topics = await selectPartitions(client, options)
   return client.retry(async () => {
     const reply = await client.send(describeLogDirs, { topics }, { to: 'broker', nodeId: brokerId }, signalOf(options))
@@ -56,12 +60,12 @@ async function directoriesOf(client: KafkaClient, brokerId: number, options: Log
       usableBytes: result.usableBytes,
       ...outcomeOf(result.errorCode),
       replicas: result.topics.flatMap(({ name, partitions }) =>
-        partitions.map(it => ({
+        partitions.map(replica => ({
           topic: name,
-          partition: it.partitionIndex,
-          sizeBytes: it.partitionSize,
-          offsetLag: it.offsetLag,
-          isFuture: it.isFutureKey,
+          partition: replica.partitionIndex,
+          sizeBytes: replica.partitionSize,
+          offsetLag: replica.offsetLag,
+          isFuture: replica.isFutureKey,
         })),
       ),
     }))

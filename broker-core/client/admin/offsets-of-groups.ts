@@ -66,6 +66,7 @@ async function readSingly(
   options: OffsetFetchOptions,
   results: Map<string, OffsetsOrError>,
 ): Promise<void> {
+  // The concurrent readers share this iterator, so each group is read once.
   const waiting = groups.values()
   // Once the coordinator has used up the timeout, each further group would wait for it again.
   let outage: KafkaClientError | undefined

@@ -55,6 +55,7 @@ export async function listOffsets(
     if (failure !== undefined) throw failure
   }
   await client.retry(round, options).catch((error: unknown) => {
+    // When the retries are used up, the failures of single partitions become their results.
     if (!(error instanceof KafkaClientError) || error.code === 'INCONSISTENT_CLUSTER_ID' || failures.size === 0) throw error
   })
   return queries.map(it => answers.get(it) ?? unanswered(it, failures.get(it)?.code ?? 'UNKNOWN_SERVER_ERROR'))
@@ -84,8 +85,8 @@ interface Round {
   readonly failures: Map<OffsetQuery, KafkaClientError>
 }
 
-/** The queries are about one topic. They share an error, because creating one for each of 100,000 partitions takes seconds. */
-function note(client: KafkaClient, round: Round, queries: readonly OffsetQuery[], code: ClientErrorCode): void {
+/** Records an error for queries of one topic. They share one Error object, because creating 100,000 of them takes seconds. */
+function noteError(client: KafkaClient, round: Round, queries: readonly OffsetQuery[], code: ClientErrorCode): void {
   const [{ topic, partition }] = queries as [OffsetQuery]
   const failure = new KafkaClientError(code, { topic, partition })
   if (failure.retriable) client.noteFailure(failure)
@@ -106,29 +107,30 @@ async function queryLeaders(
   round: Round,
   options: ListOffsetsOptions,
 ): Promise<void> {
-  const byLeader = new Map<number, QueryWithEpoch[]>()
-  const topics = groupByTopic(queries).map(async ([topic, some]) => ({
-    topic,
-    some,
-    leaders: await leadersOf(client, topic, options),
+  const lookups = groupByTopic(queries).map(async ([topic, ofTopic]) => ({
+    ofTopic,
+    leaders: await findLeaders(client, topic, options),
   }))
-  for (const { topic, some, leaders } of await Promise.all(topics)) {
-    for (const it of some) {
+  const byLeader = new Map<number, QueryWithEpoch[]>()
+  for (const { ofTopic, leaders } of await Promise.all(lookups)) {
+    for (const query of ofTopic) {
       if (typeof leaders === 'string') {
-        round.answers.set(it, unanswered(it, leaders))
+        round.answers.set(query, unanswered(query, leaders))
         continue
       }
-      const leader = leaders[it.partition]
-      if (leader === undefined) note(client, round, [it], 'UNKNOWN_TOPIC_OR_PARTITION')
-      else if (leader.leaderId < 0) note(client, round, [it], leader.error === 'NONE' ? 'LEADER_NOT_AVAILABLE' : leader.error)
-      else {
-        const some = byLeader.get(leader.leaderId) ?? []
-        some.push({ topic, partition: it.partition, query: it, currentLeaderEpoch: leader.leaderEpoch })
-        byLeader.set(leader.leaderId, some)
+      const leader = leaders[query.partition]
+      if (leader === undefined) {
+        noteError(client, round, [query], 'UNKNOWN_TOPIC_OR_PARTITION')
+      } else if (leader.leaderId < 0) {
+        noteError(client, round, [query], leader.error === 'NONE' ? 'LEADER_NOT_AVAILABLE' : leader.error)
+      } else {
+        const led = byLeader.get(leader.leaderId) ?? []
+        led.push({ topic: query.topic, partition: query.partition, query, currentLeaderEpoch: leader.leaderEpoch })
+        byLeader.set(leader.leaderId, led)
       }
     }
   }
-  const requests = [...byLeader].flatMap(([nodeId, some]) => withoutRepeats(some).map(part => ({ nodeId, part })))
+  const requests = [...byLeader].flatMap(([nodeId, led]) => splitRepeatedPartitions(led).map(part => ({ nodeId, part })))
   await Promise.all(requests.map(({ nodeId, part }) => queryLeader(client, nodeId, part, round, options)))
 }
 
@@ -136,21 +138,21 @@ async function queryLeaders(
  * A request may contain each partition only once. Several queries for a partition, as for a histogram, are spread over several
  * requests.
  */
-function withoutRepeats(queries: readonly QueryWithEpoch[]): readonly (readonly QueryWithEpoch[])[] {
+function splitRepeatedPartitions(queries: readonly QueryWithEpoch[]): readonly (readonly QueryWithEpoch[])[] {
   const parts: QueryWithEpoch[][] = []
   const timesSeen = new Map<string, number>()
-  for (const it of queries) {
-    const name = partitionName(it.topic, it.partition)
+  for (const query of queries) {
+    const name = partitionName(query.topic, query.partition)
     const index = timesSeen.get(name) ?? 0
     timesSeen.set(name, index + 1)
-    const part = (parts[index] ??= [])
-    part.push(it)
+    parts[index] ??= []
+    parts[index].push(query)
   }
   return parts
 }
 
 /** Returns the partitions with their leaders, or the error of the topic if it does not go away. */
-async function leadersOf(
+async function findLeaders(
   client: KafkaClient,
   topic: string,
   options: TopicOptions,
@@ -190,16 +192,17 @@ async function queryLeader(
     const bounds = { versionMin: versionNeeded(queries), ...signalOf(options) }
     const reply = await client.send(listOffsetsApi, body, { to: 'broker', nodeId }, bounds)
     const found = new Map(reply.topics.flatMap(topic => topic.partitions.map(it => [`${it.partitionIndex} ${topic.name}`, it])))
-    for (const it of queries) {
-      const partition = found.get(`${it.partition} ${it.topic}`)
-      if (partition === undefined || partition.errorCode !== 0) note(client, round, [it], errorName(partition?.errorCode ?? -1))
+    for (const query of queries) {
+      const partition = found.get(`${query.partition} ${query.topic}`)
+      if (partition === undefined || partition.errorCode !== 0)
+        noteError(client, round, [query], errorName(partition?.errorCode ?? -1))
       else {
         const { offset, timestamp, leaderEpoch } = partition
         // Spreading the query would take most of the time of a request for thousands of partitions.
-        round.answers.set(it, {
-          topic: it.topic,
-          partition: it.partition,
-          at: it.at,
+        round.answers.set(query, {
+          topic: query.topic,
+          partition: query.partition,
+          at: query.at,
           offset,
           timestampMs: timestamp,
           leaderEpoch,
@@ -210,7 +213,7 @@ async function queryLeader(
   } catch (error) {
     if (!(error instanceof KafkaClientError) || ['CANCELLED', 'CLOSED', 'INCONSISTENT_CLUSTER_ID'].includes(error.code))
       throw error
-    for (const [, ofTopic] of groupByTopic(queries)) note(client, round, ofTopic, ofLeader(error).code)
+    for (const [, ofTopic] of groupByTopic(queries)) noteError(client, round, ofTopic, ofLeader(error).code)
   }
 }
 
@@ -241,7 +244,7 @@ export async function offsetRanges(
   const [starts, ends] = await Promise.all([offsetsAt('earliest'), offsetsAt('latest')])
   return starts.map((start, index) => {
     const end = ends[index] as OffsetAnswer
-    for (const it of [start, end]) if (it.error !== 'NONE') throw new KafkaClientError(it.error, it)
+    for (const result of [start, end]) if (result.error !== 'NONE') throw new KafkaClientError(result.error, result)
     return { topic: start.topic, partition: start.partition, startOffset: start.offset, endOffset: end.offset }
   })
 }

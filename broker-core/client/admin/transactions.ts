@@ -72,7 +72,7 @@ export async function describeTransaction(
     const reply = await client.send(describeTransactions, { transactionalIds: [transactionalId] }, destination, signalOf(options))
     const found = reply.transactionStates[0]
     throwOnError(found?.errorCode ?? -1, { api: describeTransactions.name, transactionalId })
-    return descriptionOf(found as DescribedState)
+    return toDescription(found as DescribedState)
   }, options)
 }
 
@@ -94,21 +94,21 @@ export async function describeListedTransactions(
     it => it.transactionalId,
   )
   const described = new Map<string, TransactionDescription>()
-  const askAll = async (nodeId: number, ids: readonly string[]) => {
+  const describeAt = async (nodeId: number, ids: readonly string[]) => {
     for (let from = 0; from < ids.length; from += describedAtOnce) {
       const transactionalIds = ids.slice(from, from + describedAtOnce)
-      const ask = () => client.send(describeTransactions, { transactionalIds }, { to: 'broker', nodeId }, signalOf(options))
-      const { transactionStates } = await client.retry(ask, options)
-      for (const state of transactionStates) if (state.errorCode === 0) described.set(state.transactionalId, descriptionOf(state))
+      const send = () => client.send(describeTransactions, { transactionalIds }, { to: 'broker', nodeId }, signalOf(options))
+      const { transactionStates } = await client.retry(send, options)
+      for (const state of transactionStates) if (state.errorCode === 0) described.set(state.transactionalId, toDescription(state))
     }
   }
-  await Promise.all([...byCoordinator].map(([nodeId, ids]) => askAll(nodeId, ids)))
+  await Promise.all([...byCoordinator].map(([nodeId, ids]) => describeAt(nodeId, ids)))
   return described
 }
 
 type DescribedState = ResponseOf<typeof describeTransactions>['transactionStates'][number]
 
-const descriptionOf = (state: DescribedState): TransactionDescription => ({
+const toDescription = (state: DescribedState): TransactionDescription => ({
   transactionalId: state.transactionalId,
   state: state.transactionState,
   timeoutMs: state.transactionTimeoutMs,
@@ -149,7 +149,7 @@ export async function describeProducers(
     const reply = await client.send(describeProducersApi, body, { to: 'leader', topic, partition }, signalOf(options))
     const found = reply.topics[0]?.partitions[0]
     throwOnError(found?.errorCode ?? -1, { api: describeProducersApi.name, topic, partition }, found?.errorMessage)
-    return (found?.activeProducers ?? []).map(activeProducer)
+    return (found?.activeProducers ?? []).map(toActiveProducer)
   }, options)
 }
 
@@ -166,12 +166,12 @@ export async function describeProducersOn(
   const body = {
     topics: groupByTopic(partitions).map(([name, own]) => ({ name, partitionIndexes: own.map(it => it.partition) })),
   }
-  const ask = () => client.send(describeProducersApi, body, { to: 'broker', nodeId }, signalOf(options))
-  const { topics } = await client.retry(ask, options)
-  return topics.flatMap(({ name, partitions: answers }) =>
-    answers
+  const send = () => client.send(describeProducersApi, body, { to: 'broker', nodeId }, signalOf(options))
+  const { topics } = await client.retry(send, options)
+  return topics.flatMap(({ name, partitions: results }) =>
+    results
       .filter(it => it.errorCode === 0)
-      .map(it => ({ topic: name, partition: it.partitionIndex, producers: it.activeProducers.map(activeProducer) })),
+      .map(it => ({ topic: name, partition: it.partitionIndex, producers: it.activeProducers.map(toActiveProducer) })),
   )
 }
 
@@ -179,13 +179,13 @@ type DescribedProducer = ResponseOf<
   typeof describeProducersApi
 >['topics'][number]['partitions'][number]['activeProducers'][number]
 
-const activeProducer = (it: DescribedProducer): ActiveProducer => ({
-  producerId: it.producerId,
-  producerEpoch: it.producerEpoch,
-  lastSequence: it.lastSequence,
-  lastTimestampMs: it.lastTimestamp,
-  coordinatorEpoch: it.coordinatorEpoch,
-  transactionStartOffset: it.currentTxnStartOffset,
+const toActiveProducer = (producer: DescribedProducer): ActiveProducer => ({
+  producerId: producer.producerId,
+  producerEpoch: producer.producerEpoch,
+  lastSequence: producer.lastSequence,
+  lastTimestampMs: producer.lastTimestamp,
+  coordinatorEpoch: producer.coordinatorEpoch,
+  transactionStartOffset: producer.currentTxnStartOffset,
 })
 
 /**

@@ -82,6 +82,7 @@ export class ClusterGuard {
     }
   }
 
+  /** Adopts the cluster id that the pin expects: before the first connection, and later only if the pin may move its clients. */
   #followPin(): void {
     const { pin } = this.#settings
     const before = this.#cluster
@@ -93,6 +94,7 @@ export class ClusterGuard {
     if (before !== undefined) this.#ports.onReplaced()
   }
 
+  /** Throws if this address is known to belong to another cluster, so that the credentials are not sent there again. */
   #checkMismatches(endpoint: Endpoint): void {
     const { pin, sasl } = this.#settings
     if (sasl === undefined || this.#cluster === undefined) return
@@ -100,18 +102,20 @@ export class ClusterGuard {
     if (mismatch !== undefined) throw this.#toError(mismatch, this.#cluster)
   }
 
+  /** Throws unless `id` is that of the client's cluster. Remembers the bootstrap addresses that have reported it. */
   #admit(endpoint: Endpoint, id: ClusterId): void {
     const { pin, bootstrap, sasl } = this.#settings
     this.#cluster ??= { id: pin.learn(id), givenBy: [] }
     const cluster = this.#cluster
     const isBootstrap = bootstrap.some(it => isSameEndpoint(it, endpoint))
-    const gaveId = cluster.givenBy.some(it => isSameEndpoint(it, endpoint))
+    const hasReportedOwnId = cluster.givenBy.some(it => isSameEndpoint(it, endpoint))
     if (cluster.id === id) {
-      if (isBootstrap && !gaveId)
+      if (isBootstrap && !hasReportedOwnId)
         this.#cluster = { id, givenBy: [...cluster.givenBy, { host: endpoint.host, port: endpoint.port }] }
       return
     }
-    const isReplacement = gaveId || (isBootstrap && cluster.givenBy.length === 0)
+    // The cluster was replaced if this address used to lead to it, or if no bootstrap address has led to the expected one yet.
+    const isReplacement = hasReportedOwnId || (isBootstrap && cluster.givenBy.length === 0)
     const mismatch = { address: addressOf(endpoint), expectedId: cluster.id, foundId: id, isReplacement }
     if (sasl !== undefined) pin.mismatches?.add(mismatch)
     throw this.#toError(mismatch, cluster)
@@ -119,13 +123,13 @@ export class ClusterGuard {
 
   #toError({ address, foundId, isReplacement }: Mismatch, cluster: ClusterIdentity): KafkaClientError {
     const { pin, bootstrap } = this.#settings
-    if (!isReplacement) return otherCluster(address, foundId, cluster, bootstrap.map(addressOf).includes(address))
+    if (!isReplacement) return createOtherClusterError(address, foundId, cluster, bootstrap.map(addressOf).includes(address))
     const replaced = new ClusterReplacedError(address, cluster.id, foundId, pin.advice)
     return new KafkaClientError('INCONSISTENT_CLUSTER_ID', {}, replaced.message, replaced)
   }
 }
 
-function otherCluster(address: string, id: ClusterId, own: ClusterIdentity, isBootstrap: boolean): KafkaClientError {
+function createOtherClusterError(address: string, id: ClusterId, own: ClusterIdentity, isBootstrap: boolean): KafkaClientError {
   const [origin] = own.givenBy
   const expected =
     origin === undefined

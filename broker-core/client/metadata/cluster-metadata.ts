@@ -24,7 +24,7 @@ export interface PartitionMetadata {
   readonly error: KafkaErrorName
 }
 
-/** An opened log directory has only the partitions of its broker. */
+/** Whether the partition is on another broker. This occurs when a log directory is opened, which has only its own broker's partitions. */
 export const isElsewhere = ({ leaderId, error }: PartitionMetadata): boolean => leaderId < 0 && error === 'REPLICA_NOT_AVAILABLE'
 
 export interface TopicMetadata {
@@ -102,6 +102,7 @@ type ShareIds = (brokerIds: readonly number[]) => readonly number[]
 
 /** Equal lists of brokers share one array, because a large cluster has 300,000 lists but few different ones. */
 function createIdSharing(): ShareIds {
+  /** A node of a trie, which has one level for each broker id in a list. */
   interface Prefix {
     ids?: readonly number[]
     readonly longer: Map<number, Prefix>

@@ -11,7 +11,7 @@ import type { SendOptions } from '../kafka-client.ts'
 import type { BrokerPool } from '../connections/broker-pool.ts'
 import { isOtherCluster, replacementOf } from '../connections/cluster-guard.ts'
 import { type BrokerNode, type ClusterMetadata, noMetadata, RepliedTopics, withLeader, withReply } from './cluster-metadata.ts'
-import { firstAnswer } from './first-answer.ts'
+import { sendHedged } from './hedged-request.ts'
 import { LargeReply, largeReplyBytes } from './large-reply.ts'
 
 type Reply = ResponseOf<typeof metadata>
@@ -21,10 +21,10 @@ type SendRequest = (endpoint: Endpoint, body: RequestOf<typeof metadata>, option
 
 type Pool = Pick<BrokerPool, 'failedRecently' | 'checkRefused' | 'noteSilent'>
 
-/** The next broker is asked as well after this time and twice that of the last answer, which may be large. */
-const patienceMs = 500
+/** A request is also sent to the next broker after this time, plus twice the duration of the last request. */
+const hedgeDelayMs = 500
 /** A second download of a large response would slow down the first, so it is a last resort. */
-const largePatienceMs = 10_000
+const largeHedgeDelayMs = 10_000
 
 /** Keeps the latest metadata. Old topics are kept for `cluster()`, so their number is not limited. */
 export class MetadataCache {
@@ -33,7 +33,7 @@ export class MetadataCache {
   readonly #pool: Pool
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #timers: Timers
-  /** How long the last answer about all topics took, and that about some. */
+  /** The duration of the last request for all topics, and of the last one for selected topics. */
   readonly #tookMs = { all: 0, some: 0 }
   readonly #listeners = new Set<(cluster: ClusterMetadata) => void>()
   readonly #running = new Map<string, Promise<ClusterMetadata>>()
@@ -154,21 +154,22 @@ export class MetadataCache {
     }
   }
 
-  /** Goes on after an address of another cluster, because a broker may have moved away from it. */
+  /** An address that leads to another cluster does not end the search, because the broker may only have moved to a new one. */
   async #firstReply(body: RequestOf<typeof metadata>): Promise<Reply | LargeReply> {
     let failure: unknown = new KafkaClientError('CONNECTION_FAILED')
     const size = body.topics === null ? 'all' : 'some'
-    const baseMs = size === 'all' && this.#allTopicsBytes > largeReplyBytes ? largePatienceMs : patienceMs
+    const baseMs = size === 'all' && this.#allTopicsBytes > largeReplyBytes ? largeHedgeDelayMs : hedgeDelayMs
     let isArriving = false
-    const first = await firstAnswer(this.#candidates(), {
-      ask: endpoint =>
+    const first = await sendHedged(this.#candidates(), {
+      send: endpoint =>
         this.#timedReply(endpoint, body, () => (isArriving = true)).catch((error: unknown) => {
           if (!(error instanceof KafkaClientError) || isFinal(error)) throw error
+          // A wrong cluster explains more than later failures do, and a replaced cluster explains most.
           if (!isOtherCluster(failure) || replacementOf(error) !== undefined) failure = error
           return undefined
         }),
-      // The first answer decides which cluster the client belongs to, so the bootstrap addresses keep their order.
-      patienceMs: () => (this.#cluster.brokers.size > 1 ? baseMs + 2 * this.#tookMs[size] : undefined),
+      // The first response decides which cluster the client belongs to, so the bootstrap addresses keep their order.
+      hedgeAfterMs: () => (this.#cluster.brokers.size > 1 ? baseMs + 2 * this.#tookMs[size] : undefined),
       isArriving: () => {
         const wasArriving = isArriving
         isArriving = false
@@ -217,7 +218,8 @@ export class MetadataCache {
    */
   #candidates(): readonly Endpoint[] {
     const known = [...this.#cluster.brokers.values()]
-    const from = known.length === 0 ? 0 : this.#requestCount++ % known.length
+    const from = known.length === 0 ? 0 : this.#requestCount % known.length
+    if (known.length > 0) this.#requestCount += 1
     const all = [...known.slice(from), ...known.slice(0, from), ...this.#settings.bootstrap]
     const seen = new Set<string>()
     const distinct: Endpoint[] = []

@@ -60,7 +60,7 @@ function saslOf(given: SecurityProperties): SaslCredentials {
   const token = given['sasl.login.callback.handler.class']
   switch (mechanism) {
     case 'OAUTHBEARER':
-      if (typeof token === 'function') return { mechanism, token: patiently(token), extensions: extensionsOf(given) }
+      if (typeof token === 'function') return { mechanism, token: wrapTokenErrors(token), extensions: extensionsOf(given) }
       throw invalidConfig(
         'sasl.mechanism=OAUTHBEARER needs a function in sasl.login.callback.handler.class that resolves with a token.',
       )
@@ -79,7 +79,7 @@ function saslOf(given: SecurityProperties): SaslCredentials {
  * As in Java's client, a first token that cannot be had is an error at once, because the settings are probably wrong. Later, the
  * identity provider is probably away for a moment, and the client tries again.
  */
-function patiently(token: () => Promise<string>): () => Promise<string> {
+function wrapTokenErrors(token: () => Promise<string>): () => Promise<string> {
   let hasWorked = false
   return async () => {
     try {

@@ -145,7 +145,7 @@ async function fetchOne(
     if (leaderId < 0) throw new KafkaClientError('LEADER_NOT_AVAILABLE', context)
     const { offset, bytesMax } = request
     const position = { topic, partition, offset, bytesMax, ...(leaderEpoch === undefined ? {} : { leaderEpoch }) }
-    const ownConnection = waitMs === 0 ? {} : { connectionName: 'patient' }
+    const ownConnection = waitMs === 0 ? {} : { connectionName: 'waiting reads' }
     const options = { isolation, waitMs, bytesMax, ...ownConnection, ...(signal === undefined ? {} : { signal }) }
     const shared =
       isolation === 'read_committed' && waitMs === 0 ? await request.together?.(leaderId, position, signal) : undefined

@@ -52,7 +52,7 @@ const partitionBytesMax = 1_048_576
 const answerBytesMax = 8_388_608
 const waitMs = 100
 const backoffMs = 250
-const patienceDefaultMs = 30_000
+const idleTimeoutDefaultMs = 30_000
 export const scanConnectionName = 'scan'
 
 /**
@@ -61,7 +61,7 @@ export const scanConnectionName = 'scan'
  * temporarily have no leader.
  */
 export async function readRanges(reading: RangeReading): Promise<void> {
-  const { client, topic, signal, ranges, idleTimeoutMs = patienceDefaultMs } = reading
+  const { client, topic, signal, ranges, idleTimeoutMs = idleTimeoutDefaultMs } = reading
   const { clock, timers } = client.env
   const state: ReadingState = {
     isEnded: false,
@@ -309,7 +309,7 @@ function skipTo({ onDeleted }: RangeReading, range: ReadRange, to: number): Step
 
 /** Reads once from a single partition. This needs more requests, but skips damage and also reads after the last stable offset. */
 async function stepAlone(reading: RangeReading, range: ReadRange): Promise<Step> {
-  const { client, topic, isolation, known, signal, idleTimeoutMs: timeoutMs = patienceDefaultMs } = reading
+  const { client, topic, isolation, known, signal, idleTimeoutMs: timeoutMs = idleTimeoutDefaultMs } = reading
   const request = { topic, partition: range.partition, offset: range.next, isolation, bytesMax: partitionBytesMax }
   const response = await readPartition(client, { ...request, known, signal, timeoutMs })
   if (response.batches.length > 0) return advance(reading, range, response)

@@ -1,9 +1,8 @@
+// Finds the largest possible size of compressed data from its framing alone, so that nothing is decompressed that could exceed a limit.
+// The size is exact for snappy. For lz4 and zstd frames without a content size, each block counts with its maximum.
+
 import { CompressionError, type CompressionName } from './codec.ts'
 
-/**
- * The largest possible size of compressed data, read from its framing alone, so that nothing is decompressed that could exceed a
- * limit. Exact for snappy. For lz4 and zstd frames without a content size, each block counts with its maximum.
- */
 const xerialHeaderBytes = 16
 /** `82 SNAPPY 00`, version 1, compatible with 1. */
 export const xerialMagic = new Uint8Array([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0, 0, 0, 0, 1, 0, 0, 0, 1])
@@ -44,7 +43,12 @@ export function snappyBlockBytes(block: Uint8Array): number {
 }
 
 const lz4Magic = 0x184d2204
+// The bits of a frame's FLG byte.
 const lz4IndependentBlocksBit = 0x20
+const lz4BlockChecksumBit = 0x10
+const lz4ContentSizeBit = 0x08
+const lz4ContentChecksumBit = 0x04
+const lz4DictionaryIdBit = 0x01
 export const lz4BlockBytes: Readonly<Record<number, number>> = { 4: 65536, 5: 262144, 6: 1048576, 7: 4194304 }
 export const lz4BlockBytesMax = 4194304
 /** An LZ4 block decompresses to at most 255 times its size. */
@@ -61,15 +65,16 @@ export function measureLz4Frame(bytes: Uint8Array): { readonly bound: number; re
   const flags = bytes[4]!
   const blockMax = lz4BlockBytes[(bytes[5]! >> 4) & 7]
   if (blockMax === undefined) throw new CompressionError('lz4: block size')
-  const blockChecksumBytes = flags & 0x10 ? 4 : 0
-  let at = 7 + (flags & 0x08 ? 8 : 0) + (flags & 0x01 ? 4 : 0)
+  const blockChecksumBytes = flags & lz4BlockChecksumBit ? 4 : 0
+  let at = 7 + (flags & lz4ContentSizeBit ? 8 : 0) + (flags & lz4DictionaryIdBit ? 4 : 0)
   let bound = 0
   for (;;) {
     if (at + 4 > bytes.length) throw new CompressionError('lz4: block cut off')
     const header = view.getUint32(at, true)
-    if (header === 0) return { bound, end: at + 4 + (flags & 0x04 ? 4 : 0) }
+    if (header === 0) return { bound, end: at + 4 + (flags & lz4ContentChecksumBit ? 4 : 0) }
     const size = header & 0x7fffffff
-    bound += header >>> 31 ? size : Math.min(blockMax, size * lz4RatioMax)
+    const isUncompressed = header >>> 31 === 1
+    bound += isUncompressed ? size : Math.min(blockMax, size * lz4RatioMax)
     at += 4 + size + blockChecksumBytes
   }
 }
@@ -78,6 +83,8 @@ export function measureLz4Frame(bytes: Uint8Array): { readonly bound: number; re
 export const isSkippableMagic = (magic: number): boolean => magic >>> 4 === 0x184d2a5
 
 const zstdMagic = 0xfd2fb528
+const zstdRleBlock = 1
+const zstdCompressedBlock = 2
 export const zstdBlockBytesMax = 128 * 1024
 
 interface ZstdFrames {
@@ -98,7 +105,7 @@ export function findZstdFrames(bytes: Uint8Array): ZstdFrames {
       continue
     }
     if (magic !== zstdMagic) break
-    const { bound, end } = zstdFrame(bytes, view, at)
+    const { bound, end } = measureZstdFrame(bytes, view, at)
     frames.push({ bytes: bytes.subarray(at, end), bound })
     at = end
   }
@@ -108,35 +115,32 @@ export function findZstdFrames(bytes: Uint8Array): ZstdFrames {
 }
 
 /** RFC 8878 section 3.1.1: header, then blocks until the one marked last, then an optional checksum. */
-function zstdFrame(bytes: Uint8Array, view: DataView, start: number): { bound: number; end: number } {
+function measureZstdFrame(bytes: Uint8Array, view: DataView, start: number): { bound: number; end: number } {
   const descriptor = bytes[start + 4]!
-  const singleSegment = (descriptor & 0x20) !== 0
+  const isSingleSegment = (descriptor & 0x20) !== 0
+  const windowBytes = isSingleSegment ? 0 : 1
   const dictionaryBytes = [0, 1, 2, 4][descriptor & 3]!
+  const checksumBytes = descriptor & 4 ? 4 : 0
   const sizeFlag = descriptor >> 6
-  const sizeBytes = sizeFlag === 0 ? (singleSegment ? 1 : 0) : 1 << sizeFlag
-  let at = start + 5 + (singleSegment ? 0 : 1) + dictionaryBytes + sizeBytes
+  const hasContentSize = sizeFlag !== 0 || isSingleSegment
+  const contentSizeAt = start + 5 + windowBytes + dictionaryBytes
+  let at = contentSizeAt + (hasContentSize ? 1 << sizeFlag : 0)
   let bound = 0
-  for (let last = false; !last; ) {
+  for (let isLast = false; !isLast; ) {
     if (at + 3 > bytes.length) throw new CompressionError('zstd: block cut off')
     const header = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16)
     const size = header >> 3
     const type = (header >> 1) & 3
-    last = (header & 1) !== 0
-    bound += type === 2 ? zstdBlockBytesMax : size
-    at += 3 + (type === 1 ? 1 : size)
+    isLast = (header & 1) !== 0
+    bound += type === zstdCompressedBlock ? zstdBlockBytesMax : size
+    at += 3 + (type === zstdRleBlock ? 1 : size)
   }
-  const stated = statedContentSize(view, at <= bytes.length ? start : -1, { singleSegment, dictionaryBytes, sizeFlag, sizeBytes })
-  return { bound: stated === undefined ? bound : Math.min(bound, stated), end: at + (descriptor & 4 ? 4 : 0) }
+  if (hasContentSize && at <= bytes.length) bound = Math.min(bound, readContentSize(view, contentSizeAt, sizeFlag))
+  return { bound, end: at + checksumBytes }
 }
 
-function statedContentSize(
-  view: DataView,
-  start: number,
-  header: { singleSegment: boolean; dictionaryBytes: number; sizeFlag: number; sizeBytes: number },
-): number | undefined {
-  if (start < 0 || header.sizeBytes === 0) return undefined
-  const at = start + 5 + (header.singleSegment ? 0 : 1) + header.dictionaryBytes
-  switch (header.sizeFlag) {
+function readContentSize(view: DataView, at: number, sizeFlag: number): number {
+  switch (sizeFlag) {
     case 0:
       return view.getUint8(at)
     case 1:

@@ -30,29 +30,31 @@ export function isDefaultValue({ fallback, type }: BrokerConfigEntry, value: str
   if (type === 'list') return listItemsOf(value).join() === listItemsOf(fallback ?? '').join()
   if (type === 'boolean') return value.trim().toLowerCase() === fallback
   const isNumber = type !== 'string' && type !== 'class' && type !== 'password'
-  return value.trim() === (fallback ?? '') || (isNumber && fallback !== null && Number(value) === Number(fallback))
+  if (value.trim() === (fallback ?? '')) return true
+  return isNumber && fallback !== null && Number(value) === Number(fallback)
 }
 
-type Texts = (name: string) => string | null
-type Numbers = (name: string) => number
-interface TogetherRule {
-  /** The properties concerned; the problem is reported for the first one. */
+type ReadText = (name: string) => string | null
+type ReadNumber = (name: string) => number
+interface CombinationRule {
+  /** The properties concerned. The message is about the first one. */
   readonly names: readonly string[]
-  readonly isBroken: (numbers: Numbers, texts: Texts) => boolean
+  readonly isBroken: (numbers: ReadNumber, texts: ReadText) => boolean
   readonly must: string
 }
 
-const atMost = (name: string, other: string): TogetherRule => ({
+const atMost = (name: string, other: string): CombinationRule => ({
   names: [name, other],
   isBroken: numbers => numbers(name) > numbers(other),
   must: `must be less than or equal to ${other}`,
 })
-const bounded = (prefix: string, ...names: readonly string[]): TogetherRule[] =>
+/** For example, `group.share.session.timeout.ms` must lie between `group.share.min.…` and `group.share.max.…`. */
+const bounded = (prefix: string, ...names: readonly string[]): CombinationRule[] =>
   names.flatMap(name => [
     atMost(`${prefix}.min.${name}`, `${prefix}.${name}`),
     atMost(`${prefix}.${name}`, `${prefix}.max.${name}`),
   ])
-const unlimitedOrPositive = (name: string): TogetherRule => ({
+const unlimitedOrPositive = (name: string): CombinationRule => ({
   names: [name],
   isBroken: numbers => numbers(name) === 0,
   must: 'must be -1 (unlimited) or at least 1',
@@ -60,7 +62,7 @@ const unlimitedOrPositive = (name: string): TogetherRule => ({
 
 const cleanerBytesMin = 1_048_576
 const groupTimes = ['session.timeout.ms', 'heartbeat.interval.ms', 'assignment.interval.ms']
-const togetherRules: readonly TogetherRule[] = [
+const combinationRules: readonly CombinationRule[] = [
   ...['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'].map(unlimitedOrPositive),
   atMost('replica.fetch.wait.max.ms', 'replica.socket.timeout.ms'),
   atMost('replica.fetch.wait.max.ms', 'replica.lag.time.max.ms'),
@@ -97,13 +99,12 @@ const togetherRules: readonly TogetherRule[] = [
 
 /** Combinations that Kafka refuses although each value is valid. Reported for a property that was `given`. */
 export function togetherProblems(given: ReadonlyMap<string, string>): { name: string; message: string }[] {
-  const texts: Texts = name => given.get(name) ?? brokerConfigEntry(name)?.fallback ?? null
-  const numbers: Numbers = name => Number(texts(name) ?? Number.NaN)
-  return togetherRules.flatMap(({ isBroken, must, names }) => {
+  const texts: ReadText = name => given.get(name) ?? brokerConfigEntry(name)?.fallback ?? null
+  const numbers: ReadNumber = name => Number(texts(name) ?? Number.NaN)
+  return combinationRules.flatMap(({ isBroken, must, names }) => {
     const blamed = names.find(name => given.has(name))
-    const [first = ''] = names
-    return blamed !== undefined && isBroken(numbers, texts)
-      ? [{ name: blamed, message: `${first} ${must}, and is ${texts(first)}` }]
-      : []
+    if (blamed === undefined || !isBroken(numbers, texts)) return []
+    const subject = names[0] ?? ''
+    return [{ name: blamed, message: `${subject} ${must}, and is ${texts(subject)}` }]
   })
 }

@@ -1,10 +1,6 @@
 import { listItemsOf } from './config-value.ts'
 import { localRetentionConfigs, remoteStorageConfigs } from './tiered-storage-configs.ts'
 
-/**
- * Every topic configuration: type, built-in default, limits, the broker property with the cluster's default, and a description
- * (DescribeConfigs v3). CreateTopics, IncrementalAlterConfigs and storage all check values with this table.
- */
 type ConfigType = 'boolean' | 'string' | 'int' | 'long' | 'double' | 'list'
 
 export interface TopicConfigDefinition {
@@ -29,6 +25,10 @@ export interface TopicConfigDefinition {
 
 const longMax = '9223372036854775807'
 
+/**
+ * Every topic configuration: type, built-in default, limits, the broker property with the cluster's default, and a description
+ * (DescribeConfigs v3). CreateTopics, IncrementalAlterConfigs and storage all check values with this table.
+ */
 export const topicConfigs: readonly TopicConfigDefinition[] = [
   {
     name: 'cleanup.policy',

@@ -69,7 +69,7 @@ export interface OutboundConnection {
 }
 
 /**
- * Connects, sends ApiVersions (falling back to version 0, KIP-511) and signs in, again whenever the broker requires it. Rejects
+ * Connects, sends ApiVersions (falling back to version 0, KIP-511) and authenticates, again whenever the broker requires it. Rejects
  * with NetworkError, ClosedAtFirstRequest, ConnectionLost, RequestTimeout or AuthenticationFailed.
  */
 export async function openConnection(
@@ -129,8 +129,9 @@ function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptio
     },
     drained: () => queue.drained(),
     closed(error?: NetworkError) {
-      queue.rejectAll(new ConnectionLost(`${where}: ${(failure ?? error)?.message ?? 'closed'}`, { cause: failure ?? error }))
-      resolveClosed(failure ?? error)
+      const cause = failure ?? error
+      queue.rejectAll(new ConnectionLost(`${where}: ${cause?.message ?? 'closed'}`, { cause }))
+      resolveClosed(cause)
     },
   })
   return {
@@ -170,7 +171,7 @@ const spread = 0.1
 /** Brokers refuse a second authentication within a second. */
 const pauseMsMin = 1_050
 
-/** Signs in, and again whenever the session is about to end (KIP-368). Requests wait meanwhile, and none is lost. */
+/** Authenticates, and does so again whenever the session is about to end (KIP-368). Requests wait meanwhile, and none is lost. */
 export async function openSession(
   connection: Parameters<typeof authenticate>[0] & Pick<Link, 'endpoint' | 'closed' | 'giveUp'>,
   credentials: SaslCredentials,
@@ -192,5 +193,6 @@ export async function openSession(
     }
   }
   void connection.closed.then(() => cancel?.())
-  renewIn(await authenticate(connection, credentials.mechanism, await exchangeOf(credentials, connection.endpoint, env)))
+  const firstExchange = await exchangeOf(credentials, connection.endpoint, env)
+  renewIn(await authenticate(connection, credentials.mechanism, firstExchange))
 }

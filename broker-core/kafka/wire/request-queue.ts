@@ -62,7 +62,7 @@ interface Received {
   readonly responses: number
 }
 
-/** Less than this is a trickle, which must not keep a request waiting forever. Many connections may be sharing a slow link. */
+/** The lowest rate that counts as progress, so that a trickle cannot keep a request waiting forever. Many connections may share a slow link. */
 const progressBytesPerMs = 0.25
 
 /** Closes the connection: a response is overdue, or a frame is not a valid response. */
@@ -77,7 +77,7 @@ export function createRequestQueue(socket: Socket, limits: Limits, timers: Timer
   let lost: ConnectionLost | undefined
   const received = { bytes: 0, responses: 0 }
 
-  function takeTurn(): number {
+  function reserveCorrelationId(): number {
     if (lost !== undefined) throw lost
     if (waiting.length >= limits.waitingMax) throw new ConnectionBusy(`${waiting.length} calls are already waiting`)
     lastCorrelationId = (lastCorrelationId + 1) & 0x7fffffff
@@ -97,21 +97,24 @@ export function createRequestQueue(socket: Socket, limits: Limits, timers: Timer
   }
   function sendWaiting(): void {
     let count = 0
-    for (; count < waiting.length && maySend(waiting[count] as Entry); count++) sendNow(waiting[count] as Entry)
+    while (count < waiting.length && maySend(waiting[count] as Entry)) {
+      sendNow(waiting[count] as Entry)
+      count += 1
+    }
     if (count > 0) waiting = waiting.slice(count)
   }
 
   return {
     ask: request =>
       new Promise((resolve, reject) => {
-        const entry = encodeEntry(takeTurn(), request)
-        const cancelTimer = deadline(timers, request, received, [reject, giveUp])
+        const entry = encodeEntry(reserveCorrelationId(), request)
+        const cancelTimer = startTimeout(timers, request, received, reject, giveUp)
         entry.expected = { decode: frame => resolve(request.decode(frame)), reject, cancelTimer, onBytes: request.onBytes }
         enqueue(entry)
       }),
-    send: encode => enqueue(encodeEntry(takeTurn(), { encode })),
+    send: encode => enqueue(encodeEntry(reserveCorrelationId(), { encode })),
     answer(frame) {
-      answerFirst(inFlight, frame)
+      completeOldest(inFlight, frame)
       received.responses += 1
       sendWaiting()
     },
@@ -148,7 +151,7 @@ function encodeEntry(correlationId: number, request: Pick<PendingRequest<unknown
 }
 
 /** The entry stays in the list when the frame does not answer it. */
-function answerFirst(inFlight: Entry[], frame: Uint8Array): void {
+function completeOldest(inFlight: Entry[], frame: Uint8Array): void {
   const entry = inFlight[0]
   checkCorrelation(entry, correlationIdOf(frame))
   entry?.expected?.decode(frame)
@@ -156,11 +159,13 @@ function answerFirst(inFlight: Entry[], frame: Uint8Array): void {
   inFlight.shift()
 }
 
-function deadline(
+/** On a timeout, rejects the request and closes the connection, because later responses would have to wait behind this one. */
+function startTimeout(
   timers: Timers,
   request: PendingRequest<unknown>,
   received: Received,
-  callbacks: readonly GiveUp[],
+  reject: (reason: Error) => void,
+  giveUp: GiveUp,
 ): CancelTimer {
   let before = { ...received }
   let cancel = timers.after(request.timeoutMs, expire)
@@ -173,8 +178,9 @@ function deadline(
       cancel = timers.after(request.timeoutMs, expire)
       return
     }
-    const late = overdue(request)
-    for (const send of callbacks) send(late)
+    const error = createTimeoutError(request)
+    reject(error)
+    giveUp(error)
   }
   return () => cancel()
 }
@@ -186,7 +192,7 @@ function rejectEntries(entries: readonly Entry[], reason: ConnectionLost): void 
   }
 }
 
-const overdue = ({ label, timeoutMs }: PendingRequest<unknown>): RequestTimeout =>
+const createTimeoutError = ({ label, timeoutMs }: PendingRequest<unknown>): RequestTimeout =>
   new RequestTimeout(`${label()}: no answer within ${Math.round(timeoutMs)} ms`)
 
 function checkCorrelation(entry: Entry | undefined, correlationId: number): void {

@@ -105,12 +105,12 @@ export class Session implements ClientServer, Peer {
       const { faults, topics } = this.#parts
       if (this.#tokensLeft > 0) return this.#passToken(frame, keep)
       if (!faults.isOn) return this.#passOn(frame, keep)
-      const place = {
+      const faultContext = {
         brokerId: this.#nodeId === anyBroker ? undefined : this.#nodeId,
         topicNames: topics.nameOf,
         traffic: this.#traffic,
       }
-      return faults.handle(frame, this, place, given => this.#passOn(given, keep))
+      return faults.handle(frame, this, faultContext, given => this.#passOn(given, keep))
     }
     return this.#traffic.recording.handle({ apis: apisByKey, awaitsBareToken: () => this.#tokensLeft > 0, handle }, frame, this)
   }

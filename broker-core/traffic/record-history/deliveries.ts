@@ -41,9 +41,9 @@ export interface Delivery {
   request: number
   /** Where the records of that response begin. */
   responseOffset: number
-  /** From here on, each offset held a record. Before, compaction may have left gaps. */
+  /** From this offset on, each offset held a record. Before it, compaction may have left gaps. */
   denseOffset: number
-  /** From here on, each offset held a record outside a transaction. */
+  /** From this offset on, each offset held a record outside a transaction. */
   plainOffset: number
 }
 
@@ -60,7 +60,9 @@ export class DeliveryTracker {
       answered: (...seen) => this.#onResponse(...seen),
     }),
     observe(shareFetch, {
-      requested: ({ connection }) => void (connection.fetches.count += 1),
+      requested: ({ connection }) => {
+        connection.fetches.count += 1
+      },
       answered: (...seen) => this.#onShareResponse(...seen),
     }),
   ]
@@ -91,7 +93,8 @@ export class DeliveryTracker {
         const { outOfRange } = run.source.fetcher
         if (outOfRange?.to === -1) outOfRange.to = fetchOffset
         run.source.fetcher.fetchOffset = fetchOffset
-        run.source.fetcher.lastMs = run.lastMs = startedMs
+        run.source.fetcher.lastMs = startedMs
+        run.lastMs = startedMs
       }
     }
   }
@@ -118,7 +121,11 @@ export class DeliveryTracker {
   #addBatches(newest: Run<Delivery>, records: Records, nowMs: number): void {
     const { fetchOffset } = newest.source.fetcher
     let run = newest
-    visitSentRanges(records, fetchOffset, range => void (run = this.#addRange(run, range, fetchOffset < 0, nowMs)))
+    // Without the fetch offset, it is unknown how many records of the first batch the client skips.
+    const isDoubtful = fetchOffset < 0
+    visitSentRanges(records, fetchOffset, range => {
+      run = this.#addRange(run, range, isDoubtful, nowMs)
+    })
   }
 
   #onShareResponse(exchange: Exchange<typeof shareFetch>, response: ResponseOf<typeof shareFetch> | undefined, nowMs: number) {
@@ -164,6 +171,7 @@ export class DeliveryTracker {
     return run
   }
 
+  /** Returns the connection's newest run in a partition, unless its client, share member or isolation level has changed since. */
   #newest(topicKey: string, partition: number, { client, connection, request }: FetchExchange): Run<Delivery> | undefined {
     const run = this.runs.newest(topicKey, partition, connection.id)
     if (run?.source.fetcher.client !== client.identity) return undefined

@@ -43,20 +43,12 @@ export function selectHistory(history: TrafficHistory, { topic, topicId, positio
   const isOfPartition = (run: PartitionKey) => run.partition === position?.partition && isOfTopic(run)
   const contains = (run: Run<unknown>) =>
     position !== null && run.firstOffset <= position.offset && position.offset < run.endOffset
-  // The other runs of a partition still show who fetched it.
-  const trim = <Source>(run: Run<Source>) => (contains(run) ? run : { ...run, spans: [] })
-  const fetchers = new Set<unknown>()
-  const isNeeded = (run: Run<Delivery>): boolean => {
-    const isFirstOfFetcher = !fetchers.has(run.source.fetcher)
-    fetchers.add(run.source.fetcher)
-    return isFirstOfFetcher || contains(run)
-  }
   const appends = history.appends.filter(isOfPartition)
   return {
     ...history,
     appends: appends.filter(contains),
     acks: [...new Set(appends.map(it => it.source.acks))],
-    deliveries: history.deliveries.filter(it => isOfPartition(it) && isNeeded(it)).map(trim),
+    deliveries: selectDeliveries(history.deliveries.filter(isOfPartition), contains),
     offsetMoves: history.offsetMoves.filter(isOfPartition),
     offsetLookups: history.offsetLookups.filter(isOfPartition),
     rejectedCommits: history.rejectedCommits.filter(it => contains(it) && isOfPartition(it)),
@@ -68,6 +60,18 @@ export function selectHistory(history: TrafficHistory, { topic, topicId, positio
       ownerships: member.ownerships.filter(it => it.topic === topic && it.partition === position?.partition),
     })),
   }
+}
+
+/** Keeps the runs that contain the record. Each fetcher's first run is kept too, without its spans, to show who fetched the partition. */
+function selectDeliveries(runs: readonly Run<Delivery>[], containsRecord: (run: Run<Delivery>) => boolean): Run<Delivery>[] {
+  const selected: Run<Delivery>[] = []
+  const seenFetchers = new Set<Delivery['fetcher']>()
+  for (const run of runs) {
+    if (containsRecord(run)) selected.push(run)
+    else if (!seenFetchers.has(run.source.fetcher)) selected.push({ ...run, spans: [] })
+    seenFetchers.add(run.source.fetcher)
+  }
+  return selected
 }
 
 export class HistoryTracker {
@@ -136,22 +140,40 @@ export class HistoryTracker {
     this.#pendingDeletions.set(exchange, runs)
   }
 
-  /** A request that times out has taken effect at the leader, and one whose leader was replaced may have. */
+  /** Replaces the provisional runs of the request by its result. */
   #deleted(exchange: Exchange<typeof deleteRecords>, response: ResponseOf<typeof deleteRecords> | undefined, nowMs: number) {
     if (response === undefined) return
     for (const run of this.#pendingDeletions.get(exchange) ?? []) run.endOffset = 0
     for (const { name, partitions } of response.topics) {
       const topicKey = findTopicKey(this.#topics, name, '')
+      if (topicKey === undefined) continue
       const requested = exchange.request.topics.find(it => it.name === name)?.partitions ?? []
       const offsets = new Map(requested.map(it => [it.partitionIndex, it.offset]))
       for (const { partitionIndex: partition, lowWatermark, errorCode } of partitions) {
         const offset = offsets.get(partition) ?? 0
-        const isCertain = errorCode === 0 || errorName(errorCode) === 'REQUEST_TIMED_OUT'
-        if (topicKey === undefined || (!isCertain && errorName(errorCode) !== 'NOT_LEADER_OR_FOLLOWER')) continue
-        const isKnown = isCertain && (offset >= 0 || errorCode === 0)
-        const run = this.#deletions.start({ topicKey, partition }, 0, isKnown ? exchange.client.identity : null, 0, nowMs)
-        extendRun(run, offset >= 0 ? offset : isKnown ? lowWatermark : Number.MAX_SAFE_INTEGER, exchange.startedMs, nowMs)
+        const effect = classifyDeletion(offset, errorCode)
+        if (effect === 'none') continue
+        const author = effect === 'known' ? exchange.client.identity : null
+        const highWatermark = effect === 'known' ? lowWatermark : Number.MAX_SAFE_INTEGER
+        const run = this.#deletions.start({ topicKey, partition }, 0, author, 0, nowMs)
+        extendRun(run, offset >= 0 ? offset : highWatermark, exchange.startedMs, nowMs)
       }
     }
+  }
+}
+
+/** What the response to DeleteRecords says about its effect on one partition. A negative `offset` stands for the high watermark. */
+function classifyDeletion(offset: number, errorCode: number): 'known' | 'unknown' | 'none' {
+  switch (errorName(errorCode)) {
+    case 'NONE':
+      return 'known'
+    // The leader has deleted the records, but the response does not say where its high watermark was.
+    case 'REQUEST_TIMED_OUT':
+      return offset >= 0 ? 'known' : 'unknown'
+    // The leader may have been replaced after it had deleted the records.
+    case 'NOT_LEADER_OR_FOLLOWER':
+      return 'unknown'
+    default:
+      return 'none'
   }
 }

@@ -96,6 +96,7 @@ export class OffsetMoveTracker {
     }
   }
 
+  /** Continues the group's newest run if the same member commits further ahead, and starts a new run otherwise. */
   #runFor(key: PartitionKey, offset: number, { client, request, startedMs }: Exchange<typeof offsetCommit>) {
     const groupId = truncateText(request.groupId)
     const memberId = truncateText(request.memberId)
@@ -119,7 +120,7 @@ export class OffsetMoveTracker {
     }
   }
 
-  /** A transactional commit, or one that failed, may or may not take effect. */
+  /** Ends the group's runs, because a transactional commit, or one that failed, may or may not take effect. */
   #loseTrack({ request }: Exchange<typeof offsetCommit> | Exchange<typeof txnOffsetCommit>): void {
     for (const topic of request.topics) {
       const topicKey = findTopicKey(this.#topics, topic.name, 'topicId' in topic ? topic.topicId : '') ?? ''

@@ -55,13 +55,14 @@ export function extendRun(run: Run<unknown>, endOffset: number, fromMs: number, 
   const last = spans.length - spanLength
   run.lastMs = toMs
   if (endOffset <= run.endOffset) return
-  if (last >= 0 && toMs - spans[last + fromMsAt]! < spanMs) spans[last + toMsAt] = toMs
+  const fitsLastSpan = last >= 0 && toMs - spans[last + fromMsAt]! < spanMs
+  if (fitsLastSpan) spans[last + toMsAt] = toMs
   else spans.push(run.endOffset, fromMs, toMs)
   if (spans.length > spansMax * spanLength) mergeSpans(spans, toMs)
   run.endOffset = endOffset
 }
 
-/** Merges the two neighbours that together are shortest for their age, so that recent times stay precise. */
+/** Merges the two adjacent spans whose combined duration is smallest relative to their age, so that recent times stay precise. */
 function mergeSpans(spans: number[], nowMs: number): void {
   let best = 0
   let leastShare = Number.POSITIVE_INFINITY
@@ -78,7 +79,10 @@ function mergeSpans(spans: number[], nowMs: number): void {
 }
 
 /** Returns when an offset was handled, and where its span ends. Undefined if the run does not contain the offset. */
-export function findSpan({ firstOffset, endOffset, spans }: Run<unknown>, offset: number) {
+export function findSpan(
+  { firstOffset, endOffset, spans }: Run<unknown>,
+  offset: number,
+): { time: Period; endOffset: number } | undefined {
   if (offset < firstOffset || offset >= endOffset) return undefined
   let at = spans.length - spanLength
   while (spans[at + firstOffsetAt]! > offset) at -= spanLength
@@ -104,12 +108,20 @@ export class OffsetRuns<Source> {
   }
 
   /** Adds an empty run, which becomes the owner's newest. */
-  start({ topicKey, partition }: PartitionKey, owner: string | number, source: Source, offset: number, nowMs: number) {
+  start(
+    { topicKey, partition }: PartitionKey,
+    owner: string | number,
+    source: Source,
+    offset: number,
+    nowMs: number,
+  ): Run<Source> {
     if (this.all.length >= this.#runsMax) this.#evict()
     const run: Run<Source> = { topicKey, partition, source, firstOffset: offset, endOffset: offset, lastMs: nowMs, spans: [] }
     const partitions = this.#newest.get(topicKey) ?? new Map<number, Map<string | number, Run<Source>>>()
     const owners = partitions.get(partition) ?? new Map<string | number, Run<Source>>()
-    this.#newest.set(topicKey, partitions.set(partition, owners.set(owner, run)))
+    owners.set(owner, run)
+    partitions.set(partition, owners)
+    this.#newest.set(topicKey, partitions)
     this.all.push(run)
     return run
   }
@@ -125,7 +137,8 @@ export class OffsetRuns<Source> {
   }
 
   #evict(): void {
-    const evicted = new Set(this.all.toSorted((one, other) => one.lastMs - other.lastMs).slice(0, this.#runsMax / 4))
+    const oldestFirst = this.all.toSorted((one, other) => one.lastMs - other.lastMs)
+    const evicted = new Set(oldestFirst.slice(0, this.#runsMax / 4))
     for (const { lastMs } of evicted) this.evictedUntilMs = Math.max(this.evictedUntilMs, lastMs)
     this.all = this.all.filter(run => !evicted.has(run))
     for (const [topicKey, partitions] of this.#newest) {

@@ -23,9 +23,9 @@ export const voterMutants: readonly Mutant[] = [
     name: 'two changes at once',
     seed: 3,
     file: 'voter-change-rules.ts',
-    find: 'export function whyNotNow(ground: ChangeGround): ChangeOutcome | undefined {',
+    find: 'export function whyNotNow(state: LeaderState): ChangeOutcome | undefined {',
     replace:
-      'export function whyNotNow(ground: ChangeGround): ChangeOutcome | undefined {\n  if (ground.highWatermark >= 0) return undefined',
+      'export function whyNotNow(state: LeaderState): ChangeOutcome | undefined {\n  if (state.highWatermark >= 0) return undefined',
   },
   {
     name: 'adds a voter and removes another in one step',

@@ -24,7 +24,10 @@ export interface DelegationTokenRules {
 type Created = ResponseOf<typeof createDelegationToken>
 type Renewed = ResponseOf<typeof renewDelegationToken>
 
-const refused = (error: KafkaErrorName): Renewed => ({ errorCode: errorCode(error), expiryTimestampMs: -1, throttleTimeMs: 0 })
+const reject = (error: KafkaErrorName): ControllerDecision<Renewed> => ({
+  records: [],
+  reply: { errorCode: errorCode(error), expiryTimestampMs: -1, throttleTimeMs: 0 },
+})
 
 /** CreateDelegationToken (38), TOKEN rules of KIP-48. Expired tokens are removed on this occasion. */
 export function decideCreateToken(
@@ -34,12 +37,12 @@ export function decideCreateToken(
   rules: DelegationTokenRules,
 ): ControllerDecision<Created> {
   const owner = request.ownerPrincipalName ? `${request.ownerPrincipalType || 'User'}:${request.ownerPrincipalName}` : requester
-  const none = { ...createDelegationToken.response.zero, ...parseTokenOwner(owner), ...requesterPartsOf(requester) }
+  const emptyReply = { ...createDelegationToken.response.zero, ...parseTokenOwner(owner), ...requesterPartsOf(requester) }
   if (request.renewers.some(({ principalType }) => principalType !== 'User'))
-    return { records: [], reply: { ...none, errorCode: errorCode('INVALID_PRINCIPAL_TYPE') } }
+    return { records: [], reply: { ...emptyReply, errorCode: errorCode('INVALID_PRINCIPAL_TYPE') } }
   const nowMs = rules.nowMs()
-  const maxTimestamp =
-    nowMs + (request.maxLifetimeMs > 0 ? Math.min(rules.maxLifetimeMs, request.maxLifetimeMs) : rules.maxLifetimeMs)
+  const lifetimeMs = request.maxLifetimeMs > 0 ? Math.min(rules.maxLifetimeMs, request.maxLifetimeMs) : rules.maxLifetimeMs
+  const maxTimestamp = nowMs + lifetimeMs
   const token: MetadataRecord & { type: 'DelegationTokenRecord' } = {
     type: 'DelegationTokenRecord',
     owner,
@@ -53,7 +56,7 @@ export function decideCreateToken(
   const expired = [...state.image.delegationTokens.values()].filter(({ expirationTimestamp }) => expirationTimestamp < nowMs)
   const removals = expired.map(({ tokenId }): MetadataRecord => ({ type: 'RemoveDelegationTokenRecord', tokenId }))
   const reply = {
-    ...none,
+    ...emptyReply,
     issueTimestampMs: nowMs,
     expiryTimestampMs: token.expirationTimestamp,
     maxTimestampMs: maxTimestamp,
@@ -70,12 +73,13 @@ export function decideRenewToken(
   user: string,
   rules: DelegationTokenRules,
 ): ControllerDecision<Renewed> {
-  const token = tokenWith(state, hmac, rules)
+  const token = findToken(state, hmac, rules)
   const nowMs = rules.nowMs()
-  const error = token === undefined ? 'DELEGATION_TOKEN_NOT_FOUND' : (expiryError(token, nowMs) ?? ownerError(token, user))
-  if (token === undefined || error !== undefined) return { records: [], reply: refused(error ?? 'DELEGATION_TOKEN_NOT_FOUND') }
+  if (token === undefined) return reject('DELEGATION_TOKEN_NOT_FOUND')
+  if (isExpired(token, nowMs)) return reject('DELEGATION_TOKEN_EXPIRED')
+  if (!mayRenew(token, user)) return reject('DELEGATION_TOKEN_OWNER_MISMATCH')
   const periodMs = renewPeriodMs > 0 ? Math.min(rules.renewalMs, renewPeriodMs) : rules.renewalMs
-  return changed(token, Math.min(token.maxTimestamp, nowMs + periodMs))
+  return setExpiry(token, Math.min(token.maxTimestamp, nowMs + periodMs))
 }
 
 /** ExpireDelegationToken (40): a negative period removes the token at once. */
@@ -85,45 +89,41 @@ export function decideExpireToken(
   user: string,
   rules: DelegationTokenRules,
 ): ControllerDecision<ResponseOf<typeof expireDelegationToken>> {
-  const token = tokenWith(state, hmac, rules)
+  const token = findToken(state, hmac, rules)
   const nowMs = rules.nowMs()
-  const error = token === undefined ? 'DELEGATION_TOKEN_NOT_FOUND' : ownerError(token, user)
-  if (token === undefined || error !== undefined) return { records: [], reply: refused(error ?? 'DELEGATION_TOKEN_NOT_FOUND') }
+  if (token === undefined) return reject('DELEGATION_TOKEN_NOT_FOUND')
+  if (!mayRenew(token, user)) return reject('DELEGATION_TOKEN_OWNER_MISMATCH')
   if (expiryTimePeriodMs < 0) {
     const { tokenId } = token
     const reply = { errorCode: 0, expiryTimestampMs: nowMs, throttleTimeMs: 0 }
     return { records: [{ type: 'RemoveDelegationTokenRecord', tokenId }], reply }
   }
-  const expired = expiryError(token, nowMs)
-  if (expired !== undefined) return { records: [], reply: refused(expired) }
-  return changed(token, Math.min(token.maxTimestamp, nowMs + expiryTimePeriodMs))
+  if (isExpired(token, nowMs)) return reject('DELEGATION_TOKEN_EXPIRED')
+  return setExpiry(token, Math.min(token.maxTimestamp, nowMs + expiryTimePeriodMs))
 }
 
-const changed = (token: DelegationToken, expirationTimestamp: number): ControllerDecision<Renewed> => ({
+const setExpiry = (token: DelegationToken, expirationTimestamp: number): ControllerDecision<Renewed> => ({
   records: [{ ...token, type: 'DelegationTokenRecord', expirationTimestamp }],
   reply: { errorCode: 0, expiryTimestampMs: expirationTimestamp, throttleTimeMs: 0 },
 })
 
-const tokenWith = ({ image }: ControllerState, hmac: Uint8Array, rules: DelegationTokenRules): DelegationToken | undefined =>
+const findToken = ({ image }: ControllerState, hmac: Uint8Array, rules: DelegationTokenRules): DelegationToken | undefined =>
   [...image.delegationTokens.values()].find(({ tokenId }) => rules.equals(rules.keyOf(tokenId), hmac))
 
-const expiryError = ({ expirationTimestamp, maxTimestamp }: DelegationToken, nowMs: number): KafkaErrorName | undefined =>
-  maxTimestamp < nowMs || expirationTimestamp < nowMs ? 'DELEGATION_TOKEN_EXPIRED' : undefined
+const isExpired = ({ expirationTimestamp, maxTimestamp }: DelegationToken, nowMs: number): boolean =>
+  maxTimestamp < nowMs || expirationTimestamp < nowMs
 
 /** As in Kafka, a user who requested a token on behalf of another may not renew or expire it. */
 export const mayRenew = ({ owner, renewers }: DelegationToken, user: string): boolean => [owner, ...renewers].includes(user)
 
-const ownerError = (token: DelegationToken, user: string): KafkaErrorName | undefined =>
-  mayRenew(token, user) ? undefined : 'DELEGATION_TOKEN_OWNER_MISMATCH'
-
-const split = (principal: string): [type: string, name: string] => {
+const splitPrincipal = (principal: string): [type: string, name: string] => {
   const colon = principal.indexOf(':')
   return [principal.slice(0, colon), principal.slice(colon + 1)]
 }
 
-/** The owner as the protocol has it. */
+/** Splits a principal such as `User:alice` into the fields of a response. */
 export function parseTokenOwner(owner: string): { principalType: string; principalName: string } {
-  const [principalType, principalName] = split(owner)
+  const [principalType, principalName] = splitPrincipal(owner)
   return { principalType, principalName }
 }
 
@@ -131,6 +131,6 @@ export function requesterPartsOf(requester: string): {
   tokenRequesterPrincipalType: string
   tokenRequesterPrincipalName: string
 } {
-  const [tokenRequesterPrincipalType, tokenRequesterPrincipalName] = split(requester)
+  const [tokenRequesterPrincipalType, tokenRequesterPrincipalName] = splitPrincipal(requester)
   return { tokenRequesterPrincipalType, tokenRequesterPrincipalName }
 }

@@ -22,22 +22,22 @@ import { replyOnly, brokerEpochProblem } from './decision.ts'
 type Request = RequestOf<typeof brokerHeartbeat>
 type Response = ResponseOf<typeof brokerHeartbeat>
 
-type BrokerStanding = 'fenced' | 'unfenced' | 'controlled-shutdown' | 'shutdown-now'
+type BrokerControlState = 'fenced' | 'unfenced' | 'controlled-shutdown' | 'shutdown-now'
 
 /** The present state of a broker according to the log. */
-const standingOf = (broker: BrokerRegistration): BrokerStanding => {
+const getControlState = (broker: BrokerRegistration): BrokerControlState => {
   if (broker.fenced) return 'fenced'
   return broker.inControlledShutdown ? 'controlled-shutdown' : 'unfenced'
 }
 
 /** KIP-631: the next state of a broker after this heartbeat. */
-export function nextStanding(state: ControllerState, broker: BrokerRegistration, request: Request): BrokerStanding {
-  const mayGo = (): boolean => {
+export function nextStanding(state: ControllerState, broker: BrokerRegistration, request: Request): BrokerControlState {
+  const mayShutDown = (): boolean => {
     if (hasLeaderships(state, broker.brokerId)) return false
     const decidedAt = state.sessions.shutdownOffset(broker.brokerId)
     return decidedAt === undefined || decidedAt <= state.sessions.lowestActiveOffset()
   }
-  switch (standingOf(broker)) {
+  switch (getControlState(broker)) {
     case 'fenced':
       if (request.wantShutDown) return 'shutdown-now'
       // REPL-19: the broker was silent since its controlled shutdown began. Whatever this late heartbeat says, it is about to
@@ -48,7 +48,7 @@ export function nextStanding(state: ControllerState, broker: BrokerRegistration,
       if (request.wantFence) return request.wantShutDown ? 'shutdown-now' : 'fenced'
       return request.wantShutDown ? 'controlled-shutdown' : 'unfenced'
     case 'controlled-shutdown':
-      return mayGo() ? 'shutdown-now' : 'controlled-shutdown'
+      return mayShutDown() ? 'shutdown-now' : 'controlled-shutdown'
     case 'shutdown-now':
       return 'shutdown-now'
   }
@@ -62,14 +62,16 @@ export function decideBrokerHeartbeat(state: ControllerState, request: Request):
     const error = problem ?? 'BROKER_ID_NOT_REGISTERED'
     return replyOnly({ throttleTimeMs: 0, errorCode: errorCode(error), isCaughtUp: false, isFenced: true, shouldShutDown: false })
   }
-  const before = standingOf(broker)
+  const before = getControlState(broker)
   const next = nextStanding(state, broker, request)
   const directoryChanges = directoryRecords(state, broker, request)
   // A broker that is unfenced by the same heartbeat must not lead replicas in a directory that just failed.
   const withDirectories = applyRecords(state, directoryChanges)
-  const stateChanges = recordsFor(withDirectories, broker, before, next)
+  const stateChanges = transitionRecords(withDirectories, broker, before, next)
   const reports = readLogEnds(request)
-  const mayRecover = reports === undefined ? before === 'fenced' && next === 'unfenced' : reports.length > 0
+  // LEAD-07: a broker that never reports its log ends, such as Apache Kafka, is considered for unclean recovery when it is unfenced.
+  const isUnfencing = before === 'fenced' && next === 'unfenced'
+  const mayRecover = reports === undefined ? isUnfencing : reports.length > 0
   const elections = mayRecover
     ? uncleanRecoveryRecords(applyRecords(withDirectories, stateChanges), broker.brokerId, reports)
     : []
@@ -88,11 +90,11 @@ export function decideBrokerHeartbeat(state: ControllerState, request: Request):
 const applyRecords = (state: ControllerState, records: readonly MetadataRecord[]): ControllerState =>
   records.length === 0 ? state : { ...state, image: evolveImage(state.image, records, state.image) }
 
-function recordsFor(
+function transitionRecords(
   state: ControllerState,
   broker: BrokerRegistration,
-  before: BrokerStanding,
-  next: BrokerStanding,
+  before: BrokerControlState,
+  next: BrokerControlState,
 ): MetadataRecord[] {
   if (next === 'controlled-shutdown') return controlledShutdownRecords(state, broker)
   if (before === next) return []

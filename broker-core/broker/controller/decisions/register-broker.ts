@@ -84,8 +84,9 @@ function supportsFinalized(state: ControllerState, request: Request): boolean {
   for (const [name, level] of state.image.features) {
     const supported = request.features.find(feature => feature.name === name)
     // An older broker does not list features that it does not know; only the metadata version is required.
-    if (supported === undefined && (name !== 'metadata.version' || request.features.length === 0)) continue
-    if (supported === undefined || !withFeatureLevel(supported, level)) return false
+    const isRequired = name === 'metadata.version' && request.features.length > 0
+    const isCompatible = supported === undefined ? !isRequired : withFeatureLevel(supported, level)
+    if (!isCompatible) return false
   }
   return true
 }

@@ -94,7 +94,7 @@ export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSe
   const unwatch = ports.metadata.watchTopics(({ deleted }) => {
     metadataVersion++
     if (deleted.length === 0) return
-    for (const shard of shards.all()) void shard.ask(() => ({ kind: 'topics-deleted', topics: deleted }), same)
+    for (const shard of shards.all()) void shard.ask(() => ({ kind: 'topics-deleted', topics: deleted }), errorAsReply)
   })
   return {
     leadership: shards,
@@ -111,7 +111,9 @@ export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSe
     deleteGroup: groupId => deleteGroup(share, groupId),
     async listGroups(filters) {
       const lists = await Promise.all(
-        shards.all().map(shard => shard.query<GroupInList[] | KafkaErrorName>(state => listGroupsIn(state, filters), same)),
+        shards
+          .all()
+          .map(shard => shard.query<GroupInList[] | KafkaErrorName>(state => listGroupsIn(state, filters), errorAsReply)),
       )
       const groups = lists.flatMap(list => (typeof list === 'string' ? [] : list))
       const error = lists.find(list => list === 'COORDINATOR_LOAD_IN_PROGRESS')
@@ -124,7 +126,8 @@ export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSe
   }
 }
 
-const same = (error: KafkaErrorName): KafkaErrorName => error
+/** For requests whose reply to a coordinator error is just that error. */
+const errorAsReply = (error: KafkaErrorName): KafkaErrorName => error
 
 function groupRequests(shards: GroupShards, ports: CoordinatorPorts) {
   const groupIdError = (groupId: string): KafkaErrorName | undefined => (groupId === '' ? 'INVALID_GROUP_ID' : undefined)
@@ -155,7 +158,11 @@ function groupRequests(shards: GroupShards, ports: CoordinatorPorts) {
       return shards.ask(request.groupId, (ticket: Ticket<LeaveReply>) => ({ ...request, kind: 'leave', ticket }), refuse)
     },
     describeGroup: (groupId: string): Promise<GroupReport | KafkaErrorName | undefined> =>
-      shards.query<GroupReport | KafkaErrorName | undefined>(groupId, state => describeClassicGroup(state, groupId), same),
+      shards.query<GroupReport | KafkaErrorName | undefined>(
+        groupId,
+        state => describeClassicGroup(state, groupId),
+        errorAsReply,
+      ),
   }
 }
 
@@ -163,7 +170,11 @@ function groupRequests(shards: GroupShards, ports: CoordinatorPorts) {
 async function deleteGroup(share: ShareParts, groupId: string): Promise<KafkaErrorName> {
   if (groupId === '') return 'INVALID_GROUP_ID'
   const remove = () =>
-    share.shards.ask<KafkaErrorName | 'has-share-state'>(groupId, ticket => ({ kind: 'delete-group', ticket, groupId }), same)
+    share.shards.ask<KafkaErrorName | 'has-share-state'>(
+      groupId,
+      ticket => ({ kind: 'delete-group', ticket, groupId }),
+      errorAsReply,
+    )
   const first = await remove()
   if (first !== 'has-share-state') return first
   await share.work.change(groupId, { kind: 'delete-group' })
@@ -174,18 +185,20 @@ async function deleteGroup(share: ShareParts, groupId: string): Promise<KafkaErr
 /** The consumer protocol exists from this level of `group.version` on. */
 const consumerProtocolSince = 1
 
+/** META-11: an operator may have switched the protocol off. */
+function checkConsumerProtocolEnabled({ metadata }: CoordinatorPorts, settings: GroupSettings): GroupHeartbeatReply | undefined {
+  if (metadata.featureLevel('group.version') < consumerProtocolSince)
+    return refusedHeartbeat('UNSUPPORTED_VERSION', 'The feature group.version is below 1.')
+  if (!settings.hasConsumerProtocol)
+    return refusedHeartbeat('UNSUPPORTED_VERSION', 'group.coordinator.rebalance.protocols of the broker has no consumer.')
+  return undefined
+}
+
 function consumerRequests(shards: GroupShards, ports: CoordinatorPorts, context: GroupContext) {
   return {
     consumerHeartbeat(request: Requested<ConsumerHeartbeatCommand>): Promise<GroupHeartbeatReply> {
-      // META-11: an operator may have switched the protocol off.
-      const isBelow = ports.metadata.featureLevel('group.version') < consumerProtocolSince
-      const isOff = isBelow || !context.settings.hasConsumerProtocol
-      const offReason = isBelow
-        ? 'The feature group.version is below 1.'
-        : 'group.coordinator.rebalance.protocols of the broker has no consumer.'
-      const invalid = isOff
-        ? refusedHeartbeat('UNSUPPORTED_VERSION', offReason)
-        : requestRefusal(request, context.settings.consumerAssignors)
+      const invalid =
+        checkConsumerProtocolEnabled(ports, context.settings) ?? requestRefusal(request, context.settings.consumerAssignors)
       if (invalid !== undefined) return Promise.resolve(invalid)
       const freshId = uuidFromRandom(ports.random.bytes(16))
       return shards.ask(
@@ -201,7 +214,7 @@ function consumerRequests(shards: GroupShards, ports: CoordinatorPorts, context:
           const group = consumerGroupIn(state, groupId)
           return group && describeConsumerGroup(group, context)
         },
-        same,
+        errorAsReply,
       ),
   }
 }
@@ -209,7 +222,11 @@ function consumerRequests(shards: GroupShards, ports: CoordinatorPorts, context:
 function offsetRequests(shards: GroupShards) {
   return {
     commitOffsets: (request: Requested<CommitOffsetsCommand>): Promise<CommitReply> =>
-      shards.ask(request.groupId, (ticket: Ticket<CommitReply>) => ({ ...request, kind: 'commit-offsets', ticket }), same),
+      shards.ask(
+        request.groupId,
+        (ticket: Ticket<CommitReply>) => ({ ...request, kind: 'commit-offsets', ticket }),
+        errorAsReply,
+      ),
     fetchOffsets: (request: OffsetsToFetch): Promise<FetchedOffsets> =>
       shards.query<FetchedOffsets>(
         request.groupId,
@@ -217,11 +234,15 @@ function offsetRequests(shards: GroupShards) {
         error => ({ error, topics: [] }),
       ),
     deleteOffsets: (request: Requested<DeleteOffsetsCommand>): Promise<CommitReply> =>
-      shards.ask(request.groupId, (ticket: Ticket<CommitReply>) => ({ ...request, kind: 'delete-offsets', ticket }), same),
+      shards.ask(
+        request.groupId,
+        (ticket: Ticket<CommitReply>) => ({ ...request, kind: 'delete-offsets', ticket }),
+        errorAsReply,
+      ),
     endTransaction(partition: number, end: TransactionEnd): Promise<KafkaErrorName> {
       const shard = shards.shard(partition)
       if (shard === undefined) return Promise.resolve('NOT_LEADER_OR_FOLLOWER')
-      return shard.ask<KafkaErrorName>(ticket => ({ ...end, kind: 'complete-transaction', ticket }), same)
+      return shard.ask<KafkaErrorName>(ticket => ({ ...end, kind: 'complete-transaction', ticket }), errorAsReply)
     },
   }
 }

@@ -172,7 +172,7 @@ function zombieRefusal({ offsets }: GroupsState, command: GroupCommand): GroupDe
   return isZombie ? answer(command.ticket, 'INVALID_PRODUCER_EPOCH') : undefined
 }
 
-/** A group that only assigned a member id, which was never used, leaves nothing behind. */
+/** Removes a group that exists only because it assigned a member id, once that id has expired unused. */
 function withoutLeftover({ offsets }: GroupsState, decision: GroupDecision): GroupDecision {
   const [fact] = decision.facts
   if (fact?.kind !== 'classic-group' || fact.group === undefined) return decision
@@ -222,7 +222,8 @@ function decideCompleteTransaction(state: GroupsState, command: CompleteTransact
   const { producer, coordinatorEpoch, committed, ticket } = command
   const openEpoch = state.offsets.pendingEpoch(producer.producerId)
   // With an epoch per transaction, a marker with the epoch of the open transaction belongs to the previous one.
-  const isLate = openEpoch !== undefined && producer.producerEpoch < openEpoch + (command.transactionVersion >= 2 ? 1 : 0)
+  const epochBump = command.transactionVersion >= 2 ? 1 : 0
+  const isLate = openEpoch !== undefined && producer.producerEpoch < openEpoch + epochBump
   if (isLate) return answer(ticket, 'INVALID_PRODUCER_EPOCH')
   return {
     ...nothing,
@@ -251,7 +252,7 @@ function evolve(state: GroupsState, fact: GroupFact): void {
   }
 }
 
-/** If the id has another type now, only values count: tombstones from its time as this type are ignored. */
+/** Stores the evolved group. `present` is undefined if the id now belongs to another type of group, which a tombstone must not delete. */
 function replace<G extends Group>(
   { groups }: GroupsState,
   present: G | undefined,

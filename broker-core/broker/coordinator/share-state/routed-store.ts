@@ -15,7 +15,7 @@ interface RoutedStoreOptions {
   storeAt(nodeId: number): ShareStateStore
 }
 
-const patienceMs = 10_000
+const retryTimeoutMs = 10_000
 const firstPauseMs = 5
 const longestPauseMs = 250
 
@@ -31,7 +31,7 @@ export function routedStore(options: RoutedStoreOptions): ShareStateStore & { cl
   const pauses = new Pauses(timers)
 
   async function call<Value>(id: SharePartitionId, run: (store: ShareStateStore) => Promise<StoreAnswer<Value>>) {
-    const deadlineMs = clock.monotonicMs() + patienceMs
+    const deadlineMs = clock.monotonicMs() + retryTimeoutMs
     for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
       if (!pauses.isClosed && metadata.topic(shareStateTopic) === undefined) await options.createTopic()
       const nodeId = pauses.isClosed ? -1 : coordinatorOf(id, metadata)

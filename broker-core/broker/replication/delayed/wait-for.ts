@@ -17,13 +17,13 @@ export function waitForPartitions(
     const finish = (): void => {
       isDone = true
       cancelDeadline()
-      for (const list of lists) list.leave(look)
+      for (const list of lists) list.leave(check)
       resolve()
     }
-    const look = (): void => {
+    const check = (): void => {
       if (!isDone && isOver()) finish()
     }
     const cancelDeadline = timers.after(timeoutMs, finish)
-    for (const list of lists) list.join(look)
+    for (const list of lists) list.join(check)
   })
 }

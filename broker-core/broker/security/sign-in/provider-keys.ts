@@ -5,7 +5,7 @@ type KeysEnv = Pick<Env, 'clock' | 'logger' | 'timers' | 'tokenKeys'>
 
 const loadTimeoutMs = 10_000
 /** While there are older keys, sign-ins wait only so long for a provider that is slow. */
-const patienceMs = 2_000
+const refreshWaitMs = 2_000
 /** While there are older keys, neither a failure nor tokens with an unknown key make them load more often than this. */
 const reloadPauseMs = 10_000
 
@@ -56,7 +56,7 @@ export class ProviderKeys {
   #begin(): Load {
     const ended = this.#fetch()
     const endedOrSlow = new Promise<void>(resolve => {
-      const cancel = this.#env.timers.after(patienceMs, resolve)
+      const cancel = this.#env.timers.after(refreshWaitMs, resolve)
       void ended.then(cancel).then(resolve)
     })
     return { ended, endedOrSlow }

@@ -54,7 +54,7 @@ export function scramServer(options: ScramServerOptions): ServerExchange {
     if (authorizationId !== '' && authorizationId !== saslName) throw refuse(name, 'another authorization id')
     const isToken = /,tokenauth=true\b/i.test(extensions)
     const found = options.find(name, isToken)
-    const password = found?.password ?? standIn(name, options)
+    const password = found?.password ?? createFakePassword(name, options)
     const fullNonce = nonce + toBase64(env.random.bytes(18))
     const serverFirst = `r=${fullNonce},s=${toBase64(password.salt)},i=${password.iterations}`
     return { header, bare, name, isToken, found, password, nonce: fullNonce, serverFirst }
@@ -101,7 +101,7 @@ interface Begun {
 }
 
 /** SEC-03: an unknown user is refused only after the proof, and has a salt like any other. */
-function standIn(name: string, { env, hash, secret }: ScramServerOptions): StoredPassword {
+function createFakePassword(name: string, { env, hash, secret }: ScramServerOptions): StoredPassword {
   const salt = env.digest.hmac(hash, secret, encoder.encode(name)).subarray(0, 26)
   const key = env.digest.hmac(hash, secret, salt)
   return { salt, storedKey: key, serverKey: key, iterations: iterationsOfUnknown }

@@ -15,7 +15,7 @@ import { preferredReplica } from './preferred-replica.ts'
 export type FetchPartitionResponse = ResponseOf<typeof fetch>['responses'][number]['partitions'][number]
 type AbortedTransactions = FetchPartitionResponse['abortedTransactions']
 
-/** The reader and the rules for it. */
+/** The consumer or follower that sent a Fetch, and the rules that apply to it. */
 export interface FetchReader {
   readonly byId: boolean
   readonly version: number
@@ -23,7 +23,7 @@ export interface FetchReader {
   readonly replicaId: number
   /** KIP-903; -1 unknown. */
   readonly replicaEpoch: number
-  /** TXN-31. */
+  /** The isolation level is read_committed (TXN-31). */
   readonly readCommitted: boolean
   /** REPL-01: a follower's position is recorded when its fetch arrives, not again when a waiting fetch is answered. */
   isFirstRead: boolean
@@ -83,20 +83,21 @@ export function readForFetch(
   if (refusal !== undefined) return failed(directory, reader, entry, refusal)
   const isFollower = reader.replicaId >= 0
   if (isFollower && !replica.isReplica(reader.replicaId)) return failed(directory, reader, entry, 'UNKNOWN_TOPIC_OR_PARTITION')
-  const diverging = divergence(replica, target.fetchOffset, target.lastFetchedEpoch)
-  if (diverging !== undefined) return withoutRecords(entry, { ...responseOf(replica, entry), divergingEpoch: diverging })
-  const now = replica.log
-  if (target.fetchOffset < now.logStartOffset || target.fetchOffset > now.logEndOffset) {
-    const isBehind = !isFollower && target.fetchOffset >= 0 && target.fetchOffset < now.logStartOffset
-    if (!isBehind || !directory.replicas.continued.explainsStart(replica, now.logStartOffset))
-      return failed(directory, reader, entry, 'OFFSET_OUT_OF_RANGE')
-    entry.target = { ...target, fetchOffset: now.logStartOffset }
+  const diverging = findDivergence(replica, target.fetchOffset, target.lastFetchedEpoch)
+  if (diverging !== undefined) return withoutRecords(entry, { ...buildResponse(replica, entry), divergingEpoch: diverging })
+  const { logStartOffset, logEndOffset } = replica.log
+  if (target.fetchOffset < logStartOffset || target.fetchOffset > logEndOffset) {
+    // After the reset of a test cluster, a running consumer continues at the new log start instead of getting an error.
+    const isConsumerBelowStart = !isFollower && target.fetchOffset >= 0 && target.fetchOffset < logStartOffset
+    const skipsToStart = isConsumerBelowStart && directory.replicas.continued.explainsStart(replica, logStartOffset)
+    if (!skipsToStart) return failed(directory, reader, entry, 'OFFSET_OUT_OF_RANGE')
+    entry.target = { ...target, fetchOffset: logStartOffset }
     return readForFetch(directory, reader, entry, budget)
   }
   if (isFollower && reader.isFirstRead) noteFollower(replica, reader, target)
-  const preferred = preferredOf(directory, replica, reader, target)
-  if (preferred !== undefined) return withoutRecords(entry, { ...responseOf(replica, entry), preferredReadReplica: preferred })
-  return readRecords(directory, replica, reader, entry, isLimited(replica, reader) ? limited(budget) : budget)
+  const preferred = findPreferredReplica(directory, replica, reader, target)
+  if (preferred !== undefined) return withoutRecords(entry, { ...buildResponse(replica, entry), preferredReadReplica: preferred })
+  return readRecords(directory, replica, reader, entry, isLimited(replica, reader) ? applyThrottle(budget) : budget)
 }
 
 /** FETCH-08: a session remembers the name behind a topic id, so it can tell a deleted topic from a recreated one. */
@@ -114,7 +115,7 @@ function mayFetch(directory: PartitionDirectory, { access, replicaId }: FetchRea
 }
 
 /** FF-01. A follower never redirects its readers. */
-function preferredOf(
+function findPreferredReplica(
   directory: PartitionDirectory,
   replica: Partition,
   reader: FetchReader,
@@ -147,7 +148,7 @@ export function isQuiet(directory: PartitionDirectory, replica: Partition, reade
     entry.lastStableOffset === log.lastStableOffset
   if (!isSame || replica.accessRefusal(target.currentLeaderEpoch, mayReadAtFollower(reader)) !== undefined) return false
   // FF-01: a consumer that waits at the end of a quiet partition must also learn of a better replica.
-  if (!isFollower) return preferredOf(directory, replica, reader, target) === undefined
+  if (!isFollower) return findPreferredReplica(directory, replica, reader, target) === undefined
   return !reader.isFirstRead || replica.followerIsStillThere(reader.replicaId, target, reader)
 }
 
@@ -157,7 +158,7 @@ export function isLimited(replica: Partition, { limit, replicaId }: FetchReader)
 }
 
 /** One batch may be sent as long as there is any room; otherwise a rate below the size of a batch would stop everything. */
-const limited = ({ maxBytes, limitedBytes }: ReadBudget): ReadBudget => ({
+const applyThrottle = ({ maxBytes, limitedBytes }: ReadBudget): ReadBudget => ({
   maxBytes: Math.min(maxBytes, limitedBytes),
   atLeastOneBatch: maxBytes > 0 && limitedBytes > 0,
   limitedBytes,
@@ -169,7 +170,7 @@ export function readableEnd(replica: Partition, reader: FetchReader): number {
   return reader.readCommitted ? replica.log.lastStableOffset : replica.log.highWatermark
 }
 
-/** Also with the id -2 of Kafka's tool that compares replicas. */
+/** Any negative replica id counts as a consumer, including the -2 of Kafka's replica verification tool. */
 const mayReadAtFollower = (reader: FetchReader) => reader.replicaId < 0 && reader.version >= followerReadSince
 
 function noteFollower(replica: Partition, reader: FetchReader, target: FetchTarget): void {
@@ -192,7 +193,7 @@ function readRecords(
   const { target } = entry
   const belowOffset = readableEnd(replica, reader)
   const hasData = target.fetchOffset < belowOffset && (maxBytes > 0 || atLeastOneBatch)
-  if (!hasData) return withoutRecords(entry, responseOf(replica, entry, reader.readCommitted ? noneAborted : null))
+  if (!hasData) return withoutRecords(entry, buildResponse(replica, entry, reader.readCommitted ? noneAborted : null))
   const limitBytes = Math.min(maxBytes, target.maxBytes)
   const read = replica.read({
     fromOffset: target.fetchOffset,
@@ -210,7 +211,7 @@ function readRecords(
   const records = { chunks: read.chunks, sizeBytes: read.sizeBytes }
   return {
     entry,
-    response: responseOf(replica, entry, aborted, records),
+    response: buildResponse(replica, entry, aborted, records),
     sizeBytes: read.sizeBytes,
     availableBytes: read.nextOffset < belowOffset ? Math.max(limitBytes, read.sizeBytes) : read.sizeBytes,
     endsAtSegment: read.endsAtSegment === true,
@@ -230,7 +231,7 @@ const withoutRecords = (entry: FetchEntry, response: FetchPartitionResponse): Pa
   endsAtSegment: false,
 })
 
-function responseOf(
+function buildResponse(
   replica: Partition,
   entry: FetchEntry,
   abortedTransactions: AbortedTransactions = null,
@@ -271,7 +272,7 @@ function failed(directory: PartitionDirectory, reader: FetchReader, entry: Fetch
 }
 
 /** FETCH-07: the end of the history that the follower shares with this leader; undefined when it has not diverged. */
-function divergence({ log }: Partition, fetchOffset: number, lastFetchedEpoch: number) {
+function findDivergence({ log }: Partition, fetchOffset: number, lastFetchedEpoch: number) {
   if (lastFetchedEpoch < 0) return undefined
   const end = log.endOffsetOfEpoch(lastFetchedEpoch)
   const isSame = end.epoch === lastFetchedEpoch && end.endOffset >= fetchOffset

@@ -137,14 +137,14 @@ function refused(index: number, error: KafkaErrorName, deps?: ProduceDeps, addre
 function whenReplicated(deps: ProduceDeps, timeoutMs: number, written: readonly Written[]): Promise<void> {
   let firstWaiting = 0
   const isOver = () => {
-    while (firstWaiting < written.length && standing(written[firstWaiting]) !== 'waiting') firstWaiting += 1
+    while (firstWaiting < written.length && checkReplication(written[firstWaiting]) !== 'waiting') firstWaiting += 1
     return firstWaiting === written.length
   }
   const lists = written.map(one => one.replica.watermarkMoved)
   return waitForPartitions(isOver, lists, timeoutMs, deps.timers)
 }
 
-function standing(one: Written | undefined): 'waiting' | KafkaErrorName {
+function checkReplication(one: Written | undefined): 'waiting' | KafkaErrorName {
   return one === undefined ? 'NONE' : one.replica.acknowledgement(one.lastOffset, one.leaderEpoch)
 }
 
@@ -153,10 +153,10 @@ function settled(
   written: readonly Written[],
   hints: ProduceDeps | undefined,
 ): Response['responses'] {
-  if (written.every(one => standing(one) === 'NONE')) return responses
+  if (written.every(one => checkReplication(one) === 'NONE')) return responses
   const changed = new Map<PartitionResponse, PartitionResponse>()
   for (const one of written) {
-    const state = standing(one)
+    const state = checkReplication(one)
     if (state === 'NONE') continue
     const error = state === 'waiting' ? 'REQUEST_TIMED_OUT' : state
     changed.set(one.response, refused(one.response.index, error, hints, one.address))

@@ -22,15 +22,13 @@ export function offsetCommitHandler(deps: {
 }): Handler<typeof offsetCommit> {
   return handler(offsetCommit, async (request, { apiVersion }) => {
     const { offsets, errors } = offsetsToCommit(deps.topics, request.topics, apiVersion >= topicIdsSince)
-    const reply: CommitReply =
-      offsets.length === 0 && request.topics.length > 0
-        ? []
-        : await deps.groups.commitOffsets({ ...request, apiVersion, offsets })
+    const areAllUnknown = offsets.length === 0 && request.topics.length > 0
+    const reply: CommitReply = areAllUnknown ? [] : await deps.groups.commitOffsets({ ...request, apiVersion, offsets })
     return { throttleTimeMs: 0, topics: commitResults(request.topics, errors, reply) }
   })
 }
 
-/** TxnOffsetCommit has the same form. */
+/** Separates the offsets of existing partitions from the errors of unknown ones. Also used for TxnOffsetCommit. */
 export function offsetsToCommit(
   topics: TopicNames,
   wanted: readonly TopicRequest[],
@@ -67,8 +65,11 @@ export function commitResults(
     name,
     topicId,
     partitions: partitions.map(({ partitionIndex }, index) => {
-      const error = errors[at]?.[index] ?? (typeof reply === 'string' ? reply : (reply[next++] ?? 'UNKNOWN_SERVER_ERROR'))
-      return { partitionIndex, errorCode: errorCode(error) }
+      const addressError = errors[at]?.[index]
+      if (addressError !== undefined) return { partitionIndex, errorCode: errorCode(addressError) }
+      const error = typeof reply === 'string' ? reply : reply[next]
+      next += 1
+      return { partitionIndex, errorCode: errorCode(error ?? 'UNKNOWN_SERVER_ERROR') }
     }),
   }))
 }

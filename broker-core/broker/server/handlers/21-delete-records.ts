@@ -45,7 +45,7 @@ export function deleteRecordsHandler(deps: DeleteRecordsDeps): Handler<typeof de
       })),
     })
     if (waiting.length === 0) return answer()
-    const isOver = () => waiting.every(one => standing(one) !== 'REQUEST_TIMED_OUT')
+    const isOver = () => waiting.every(one => checkDeletion(one) !== 'REQUEST_TIMED_OUT')
     const lists = waiting.map(one => one.replica.lowWatermarkMoved)
     return waitForPartitions(isOver, lists, request.timeoutMs, deps.timers).then(answer)
   })
@@ -67,14 +67,14 @@ function begin(deps: DeleteRecordsDeps, topic: string, partition: number, offset
 /** Without any policy, only this request can make the log smaller. */
 const isCompactedOnly = (policy: readonly string[]): boolean => policy.includes('compact') && !policy.includes('delete')
 
-function standing({ replica, leaderEpoch, offset }: Waiting): KafkaErrorName {
+function checkDeletion({ replica, leaderEpoch, offset }: Waiting): KafkaErrorName {
   if (replica.isOffline) return 'KAFKA_STORAGE_ERROR'
   if (!replica.isLeader || replica.leaderEpoch !== leaderEpoch) return 'NOT_LEADER_OR_FOLLOWER'
   return replica.lowWatermark >= offset ? 'NONE' : 'REQUEST_TIMED_OUT'
 }
 
 function resultOf(partitionIndex: number, state: Waiting | KafkaErrorName): PartitionResult {
-  const error = typeof state === 'string' ? state : standing(state)
+  const error = typeof state === 'string' ? state : checkDeletion(state)
   const isDone = error === 'NONE' && typeof state !== 'string'
   return { partitionIndex, errorCode: errorCode(error), lowWatermark: isDone ? state.replica.lowWatermark : -1 }
 }

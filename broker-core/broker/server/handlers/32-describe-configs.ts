@@ -34,7 +34,7 @@ interface Described {
   readonly type: string
   readonly doc: string | null
   readonly readOnly: boolean
-  /** The value in force first. */
+  /** In order of precedence, so the first one has the effective value. */
   readonly layers: readonly ConfigLayer[]
   readonly synonyms: readonly ConfigLayer[]
 }
@@ -45,7 +45,7 @@ export function describeConfigsHandler(deps: BrokerLayers): Handler<typeof descr
     throttleTimeMs: 0,
     results: request.resources.map(resource => {
       const found = describe(deps, resource)
-      return 'error' in found ? refused(resource, found) : answered(request, resource, found)
+      return 'error' in found ? refused(resource, found) : toResult(request, resource, found)
     }),
   }))
 }
@@ -127,7 +127,7 @@ function describeBroker(deps: BrokerLayers, name: string): readonly Described[] 
     const synonyms = synonymsOf(brokerLayers(deps, property), property)
     // Kafka does not parse a property with a listener's prefix.
     const entry = Object.hasOwn(brokerConfigTable, property) ? brokerConfigTable[property] : undefined
-    return { ...kindOf(property), layers: entry === undefined ? synonyms : normalizeLayers(entry, synonyms), synonyms }
+    return { ...describeProperty(property), layers: entry === undefined ? synonyms : normalizeLayers(entry, synonyms), synonyms }
   })
 }
 
@@ -140,17 +140,17 @@ function brokerProperties({ given, image, nodeId }: BrokerLayers): ReadonlySet<s
   return names
 }
 
-/** An unknown property may be a secret. */
-function kindOf(property: string): Pick<Described, 'name' | 'type' | 'doc' | 'readOnly'> {
+/** An unknown property gets the type `unknown`, whose value is hidden because it may be a secret. */
+function describeProperty(property: string): Pick<Described, 'name' | 'type' | 'doc' | 'readOnly'> {
   const entry = brokerConfigEntry(property)
-  const isWhole = Object.hasOwn(brokerConfigTable, property)
-  return { name: property, type: entry?.type ?? 'unknown', doc: null, readOnly: !isWhole || entry?.readOnly === true }
+  const isUnprefixed = Object.hasOwn(brokerConfigTable, property)
+  return { name: property, type: entry?.type ?? 'unknown', doc: null, readOnly: !isUnprefixed || entry?.readOnly === true }
 }
 
 function brokerDefaults(deps: BrokerLayers): readonly Described[] {
   return [...dynamicConfigs(deps.image(), resourceTypes.broker, '')].map(([property, value]) => {
     const layers = [{ name: property, value, source: configSource.dynamicBrokerDefault }]
-    return { ...kindOf(property), layers, synonyms: layers }
+    return { ...describeProperty(property), layers, synonyms: layers }
   })
 }
 
@@ -172,7 +172,7 @@ function describeNamed(deps: BrokerLayers, type: number, name: string, source: C
   })
 }
 
-function answered(request: Request, resource: Resource, described: readonly Described[]): Result {
+function toResult(request: Request, resource: Resource, described: readonly Described[]): Result {
   const wanted = resource.configurationKeys
   const shown = wanted === null || wanted.length === 0 ? described : described.filter(config => wanted.includes(config.name))
   return {
@@ -180,11 +180,11 @@ function answered(request: Request, resource: Resource, described: readonly Desc
     errorMessage: null,
     resourceType: resource.resourceType,
     resourceName: resource.resourceName,
-    configs: shown.map(config => entryOf(request, config)),
+    configs: shown.map(config => toEntry(request, config)),
   }
 }
 
-function entryOf(request: Request, config: Described): Entry {
+function toEntry(request: Request, config: Described): Entry {
   const isSensitive = config.type === 'password' || config.type === 'unknown'
   const [inForce] = config.layers
   const valueOf = (layer: ConfigLayer | undefined) => (isSensitive ? null : (layer?.value ?? null))

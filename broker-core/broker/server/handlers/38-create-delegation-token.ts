@@ -14,7 +14,7 @@ import { handler, type Handler, type RequestContext } from '../handler.ts'
 export interface TokenGate {
   /** False without `delegation.token.secret.key`. */
   isEnabled(): boolean
-  /** Tokens are only given on listeners that know their users, and not to users who signed in with one. */
+  /** Tokens are only given on listeners that know their users, and not to users who authenticated with one. */
   mayAsk(context: RequestContext): boolean
 }
 
@@ -44,7 +44,7 @@ export const askedTokenHandler = (
     return { ...refused, errorCode: errorCode('DELEGATION_TOKEN_AUTHORIZATION_FAILED') }
   })
 
-/** Responses name who asked for a token from version 3 on, and older versions cannot be written with that name. */
+/** Clears the requester of a token for responses before version 3, which have no fields for it. */
 export const tokenInVersion = <T extends object>(token: T, { apiVersion }: RequestContext): T =>
   apiVersion >= 3 ? token : { ...token, tokenRequesterPrincipalType: '', tokenRequesterPrincipalName: '' }
 

@@ -20,9 +20,12 @@ export function offsetDeleteHandler(deps: {
       .filter(({ topic, partition }) => exists(topic, partition))
     const reply = await deps.groups.deleteOffsets({ groupId, partitions })
     if (typeof reply === 'string') return { ...offsetDelete.response.zero, errorCode: errorCode(reply) }
-    let next = 0
-    const result = (topic: string, partition: number): KafkaErrorName =>
-      exists(topic, partition) ? (reply[next++] ?? 'UNKNOWN_SERVER_ERROR') : 'UNKNOWN_TOPIC_OR_PARTITION'
+    // The reply has one error for each existing partition, in the order of the request.
+    const errors = reply.values()
+    const takeResult = (topic: string, partition: number): KafkaErrorName => {
+      if (!exists(topic, partition)) return 'UNKNOWN_TOPIC_OR_PARTITION'
+      return errors.next().value ?? 'UNKNOWN_SERVER_ERROR'
+    }
     return {
       errorCode: 0,
       throttleTimeMs: 0,
@@ -30,7 +33,7 @@ export function offsetDeleteHandler(deps: {
         name: topic.name,
         partitions: topic.partitions.map(({ partitionIndex }) => ({
           partitionIndex,
-          errorCode: errorCode(result(topic.name, partitionIndex)),
+          errorCode: errorCode(takeResult(topic.name, partitionIndex)),
         })),
       })),
     }

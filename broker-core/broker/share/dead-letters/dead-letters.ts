@@ -30,7 +30,7 @@ const sharePartitionsMax = 64
 const callsMax = 10_000
 const batchBytesMax = 1024 * 1024
 /** Long enough for the election of a new leader. After that the broker warns, and the records wait for the next call. */
-const patienceMs = 30_000
+const retryTimeoutMs = 30_000
 const firstPauseMs = 10
 const longestPauseMs = 1_000
 const later = { status: 'later' } as const
@@ -73,7 +73,7 @@ export class DeadLetterWriter implements DeadLetters {
 
   async #deliver(id: SharePartitionId, ranges: readonly GivenUp[]): Promise<DeadLetterResult> {
     const { clock } = this.#ports.env
-    const deadlineMs = clock.monotonicMs() + patienceMs
+    const deadlineMs = clock.monotonicMs() + retryTimeoutMs
     for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
       const source = this.#ports.sourceOf(id)
       if (source === undefined || this.#pauses.isClosed) return later

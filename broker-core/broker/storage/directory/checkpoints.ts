@@ -1,6 +1,7 @@
+// The format of the text checkpoints (docs/rules/files.md): a line `0`, the number of entries, and one line for each entry.
+
 import type { EpochStart } from '../epoch-cache.ts'
 
-/** The text checkpoints (docs/rules/files.md): a line `0`, the number of entries, and the entries. */
 export class CorruptCheckpoint extends Error {
   override readonly name = 'CorruptCheckpoint'
 }
@@ -11,7 +12,7 @@ export interface CheckpointEntry {
   readonly offset: number
 }
 
-/** A damaged file can hold any bytes. */
+/** Makes a piece of a damaged file, which can hold any bytes, fit for an error message. */
 const toPrintable = (text = ''): string => text.slice(0, 200).replaceAll(/[^ -~]+/g, '?')
 
 export const encodeLines = (lines: readonly string[]): string => ['0', String(lines.length), ...lines].join('\n') + '\n'

@@ -26,7 +26,7 @@ export class DirectoryFiles {
   readonly #open = new Map<string, DiskFile>()
   readonly #openMax: number
   #syncCount = 0
-  /** At most one for each log and checkpoint. */
+  /** The background syncs that are waiting for their turn: at most one for each log and checkpoint. */
   readonly #waitingSyncs: (() => void)[] = []
   #toleratesLocks = false
   #toleratesFullDisk = false
@@ -67,8 +67,10 @@ export class DirectoryFiles {
 
   /** Uses a file handle of its own that is not closed early. Rejects with StorageFailure, or like `toleratingLocks`. */
   async syncInBackground(path: string, { toleratesLocks } = { toleratesLocks: false }): Promise<void> {
+    const mustWait = this.#syncCount >= backgroundSyncsMax
+    this.#syncCount++
     try {
-      if (this.#syncCount++ >= backgroundSyncsMax) {
+      if (mustWait) {
         await new Promise<void>(resolve => this.#waitingSyncs.push(resolve))
         if (this.#isReleased || !this.exists(path)) return
       }
@@ -174,7 +176,7 @@ export class DirectoryFiles {
     this.syncDirectory(path.slice(0, path.lastIndexOf('/')))
   }
 
-  /** The same, but durable only after the caller has synced the directory. */
+  /** Like `replaceText`, but durable only after the caller has synced the directory. */
   replaceTextIn(path: string, content: string): void {
     const temporary = `${path}.tmp`
     this.writeWhole(temporary, utf8.encode(content), true)
@@ -182,7 +184,7 @@ export class DirectoryFiles {
   }
 
   /**
-   * The same in the background, for files that are rewritten often. After a crash the old file may come back, but never a torn
+   * Like `replaceText`, but in the background, for files that are rewritten often. After a crash the old file may come back, but never a torn
    * one. `isStillWanted` is called before the rename. Rejects with StorageFailure, or DiskError `no-space`.
    */
   async replaceTextInBackground(path: string, content: string, isStillWanted: () => boolean): Promise<void> {
@@ -267,14 +269,20 @@ export class DirectoryFiles {
     const open = this.#open.get(path)
     if (open !== undefined) {
       if (this.#open.size < this.#openMax) return open
+      // At the limit, the order of the map decides which file is closed next, so move this one to the end.
       this.#open.delete(path)
       this.#open.set(path, open)
       return open
     }
-    if (this.#open.size >= this.#openMax) for (const oldest of this.#open.keys()) return (this.close(oldest), this.#file(path))
+    if (this.#open.size >= this.#openMax) this.#closeLeastRecentlyUsed()
     const file = this.#disk.open(path, 'create')
     this.#open.set(path, file)
     return file
+  }
+
+  #closeLeastRecentlyUsed(): void {
+    const [oldest] = this.#open.keys()
+    if (oldest !== undefined) this.close(oldest)
   }
 
   /** `writtenPath` is given by the operations that may be repeated after a full disk. */

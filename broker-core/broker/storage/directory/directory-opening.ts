@@ -118,7 +118,7 @@ interface Opening {
 export function loadLogs(opening: Opening, onLoaded: (log: Log, found: FoundPartition) => void): void {
   const { options, context } = opening
   noteMissingDirectories(opening)
-  const found = partitionsFound(context)
+  const found = findPartitions(context)
   const toScan = found.map(one => ({ partition: one.name, bytes: bytesToRecover(opening, one) }))
   const report = new RecoveryReport(options.path, toScan, context.env.clock, options.onRecoveryProgress)
   for (const [index, one] of found.entries()) {
@@ -133,7 +133,10 @@ function findExpectedEnd({ checkpoints, context }: Opening, name: string): numbe
   return Math.max(recoveryPoint, highWatermark, context.journal.found.get(name) ?? 0)
 }
 
-/** DISK-42. Only the metadata can tell whether such a partition still belongs to this broker. */
+/**
+ * DISK-42: records a loss for each partition that the checkpoints or the journal list, but whose directory is gone. The metadata
+ * decides later whether the partition still belongs to this broker.
+ */
 function noteMissingDirectories(opening: Opening): void {
   const { checkpoints, context, wasClean } = opening
   const { files, journal, missingRecords } = context
@@ -148,7 +151,8 @@ function noteMissingDirectories(opening: Opening): void {
   const twins = checkpoints.findCaseTwins()
   for (const name of new Set([...checkpoints.foundNames(), ...journal.found.keys()])) {
     const wasRemoved = journal.found.get(name) === 0
-    if (accountedFor.has(name) || wasRemoved || (twins.has(name.toLowerCase()) && opening.ignoresCase)) continue
+    const wasSetAsideAsTwin = opening.ignoresCase && twins.has(name.toLowerCase())
+    if (accountedFor.has(name) || wasRemoved || wasSetAsideAsTwin) continue
     const partition = parsePartitionDirectoryName(name)
     const to = findExpectedEnd(opening, name)
     if (partition === undefined || to === 0) continue
@@ -158,7 +162,7 @@ function noteMissingDirectories(opening: Opening): void {
 }
 
 /** Finds partition directories, and continues to remove deleted ones. */
-function partitionsFound(context: LogContext): FoundPartition[] {
+function findPartitions(context: LogContext): FoundPartition[] {
   const { files } = context
   const found = files.list(files.root).flatMap(name => {
     const parsed = name === metadataDirectoryName ? undefined : parsePartitionDirectoryName(name)
@@ -168,15 +172,15 @@ function partitionsFound(context: LogContext): FoundPartition[] {
     const isFuture = suffix === '-future'
     return suffix === undefined || isFuture ? [{ name, topic, partition, isFuture }] : []
   })
-  return found.filter(one => !one.isFuture || isFirstOfItsName(context, one, found))
+  const redundant = found.filter(one => one.isFuture && isRedundantCopy(one, found))
+  for (const { name } of redundant) context.removeLater(`${files.root}/${name}`, 0)
+  return found.filter(one => !redundant.includes(one))
 }
 
-/** A copy next to its own log, or next to another copy, was left by a repair or by hand. It is removed. */
-function isFirstOfItsName(context: LogContext, future: FoundPartition, found: readonly FoundPartition[]): boolean {
-  const isSame = (one: FoundPartition) => one.topic === future.topic && one.partition === future.partition
-  const isFirst = found.filter(isSame).every(one => one === future || (one.isFuture && one.name > future.name))
-  if (!isFirst) context.removeLater(`${context.files.root}/${future.name}`, 0)
-  return isFirst
+/** A future log next to its own log, or next to another copy, was left by a repair or by hand. Of several copies, the first by name stays. */
+function isRedundantCopy(future: FoundPartition, found: readonly FoundPartition[]): boolean {
+  const others = found.filter(one => one !== future && one.topic === future.topic && one.partition === future.partition)
+  return others.some(other => !other.isFuture || other.name < future.name)
 }
 
 function bytesToRecover(

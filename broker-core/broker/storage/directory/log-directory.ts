@@ -48,8 +48,8 @@ import { encodeEpochs } from './checkpoints.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 
 /**
- * Prepares a directory for being copied with links while its broker stands still: completes the indexes. The
- * rest is returned and not written, because that would take a sync for each file.
+ * Prepares a directory for being copied with links while its broker is blocked. Completes the indexes, and returns the other files of a
+ * clean stop instead of writing them, because that would take a sync for each file.
  */
 function readyForCopy(
   logs: readonly Log[],
@@ -71,7 +71,7 @@ function readyForCopy(
   return texts.set(cleanShutdownName, formatCleanShutdown(brokerEpoch))
 }
 
-/** Followers and live consumers are only moments behind. Any steady traffic fills the cache, so more would be wasted. */
+/** The cache of recent batches can be small, because followers and live consumers are only moments behind. */
 const tailBytesMaxDefault = 2 * 1024 * 1024
 /** Room for about four million keys. Allocated only during a pass, and never more than the dirty part needs. */
 const cleanerMapBytesMaxDefault = 128 * 1024 * 1024
@@ -113,7 +113,7 @@ class OpenLogDirectory implements LogDirectory {
   readonly #logs = new Map<string, Log>()
   readonly #futures: FutureLogs
   #stopMaintenance: (() => void) | undefined
-  /** Unknown after an earlier run, so assume that there are unsynced names. */
+  /** Whether partition directories were created since the last sync of this directory. An earlier run may have left some. */
   #hasNewNames = true
   #isClosed = false
 
@@ -308,7 +308,7 @@ class OpenLogDirectory implements LogDirectory {
     try {
       this.#stopCleanly(brokerEpoch, onProgress)
     } finally {
-      this.#letGo()
+      this.#release()
     }
   }
 
@@ -318,7 +318,7 @@ class OpenLogDirectory implements LogDirectory {
       this.#stopCleanly(brokerEpoch, onProgress)
       if (this.disk.hasPostponedChanges) await this.disk.settle(settleAtStopMs)
     } finally {
-      this.#letGo()
+      this.#release()
     }
   }
 
@@ -330,7 +330,7 @@ class OpenLogDirectory implements LogDirectory {
   abandon(): void {
     if (this.#isClosed) return
     this.#stop()
-    this.#letGo()
+    this.#release()
   }
 
   #makeNamesDurable(): void {
@@ -360,7 +360,7 @@ class OpenLogDirectory implements LogDirectory {
     this.#files.replaceText(`${this.path}/${cleanShutdownName}`, formatCleanShutdown(brokerEpoch))
   }
 
-  #letGo(): void {
+  #release(): void {
     for (const log of this.#logsAndFutures()) log.abandon()
     this.#files.closeAll()
     this.disk.close()
@@ -403,9 +403,10 @@ class OpenLogDirectory implements LogDirectory {
     const inUse = found.filter(({ suffix }) => suffix === undefined || suffix === '-future')
     const byName = groupedBy(inUse, ({ topic, partition }) => partitionDirectoryName(topic, partition).toLowerCase())
     const strays = [...twins].flatMap(name => {
-      const [shared, other] = byName.get(name) ?? []
+      const directories = byName.get(name) ?? []
+      const [shared] = directories
       // Twins that are being moved here have a directory each.
-      if (shared === undefined || shared.suffix !== undefined || other !== undefined) return []
+      if (shared === undefined || shared.suffix !== undefined || directories.length > 1) return []
       const path = `${this.path}/${suffixedDirectoryName(shared.topic, shared.partition, this.#uniqueHex(), '-stray')}`
       this.#files.renameDirectory(`${this.path}/${partitionDirectoryName(shared.topic, shared.partition)}`, path)
       return [path]
@@ -431,7 +432,7 @@ class OpenLogDirectory implements LogDirectory {
 
   #makePartitionDirectory(directory: string, { topic, partition, topicId }: PartitionIdentity): void {
     // After a crash, entries of an earlier partition with this name would be taken for those of the new one.
-    if (this.checkpoints.names(topic, partition)) this.checkpoints.writeAll()
+    if (this.checkpoints.lists(topic, partition)) this.checkpoints.writeAll()
     this.#files.makeDirectory(directory)
     this.#hasNewNames = true
     this.#writePartitionMetadata(directory, topicId)

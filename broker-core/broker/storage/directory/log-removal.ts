@@ -57,7 +57,7 @@ function removeFrom(log: LogState, offset: number): void {
   // The newest first, so that a crash leaves no gap in the middle.
   drop(log, log.segments.all.filter(segment => segment.baseOffset > offset).reverse())
   log.segments.active.truncateTo(offset)
-  truncationIsDurable(log)
+  syncTruncation(log)
   log.segments.active.activate(log.config.segmentIndexBytes)
   log.tail.truncateTo(offset)
   // Not `offset`, which may be within a gap: a restart also derives the end from the last batch.
@@ -77,7 +77,7 @@ export function truncateFullyAndStartAt(log: LogState, offset: number): void {
   drop(log, [...log.segments.all].reverse())
   log.tail.clear()
   log.segments.add(startSegment(log.context, log.directory, offset, log.config))
-  truncationIsDurable(log)
+  syncTruncation(log)
   log.epochs.clear()
   lowerTo(log, offset)
   log.logStartOffset = offset
@@ -110,7 +110,10 @@ export function applyRetention(log: LogState, what: 'due' | 'below-start'): numb
   return bytes
 }
 
-/** Epochs below the first segment would look like a lost segment (DISK-42). Retention must be able to free a full disk, though. */
+/**
+ * Rewrites the epoch checkpoint, because epochs below the first segment would look like a lost segment (DISK-42). A full disk is
+ * tolerated, so that retention can free it.
+ */
 function storeLogStartInEpochs({ context, durability, logEndOffset }: LogState): void {
   try {
     context.files.toleratingFullDisk(() => durability.writeEpochs(logEndOffset))
@@ -128,18 +131,19 @@ export function replaceSegments(log: LogState, old: readonly Segment[], fresh: S
   for (const segment of [...old, fresh]) segment.close()
   log.context.files.setModifiedMs(fresh.logPath, old[old.length - 1]!.lastModifiedMs)
   replaceSegmentFiles(log.context, log.directory, old, fresh, log.config.fileDeleteDelayMs)
-  const placed = loadSegment(log.context, log.directory, fresh.baseOffset, log.config)
-  log.segments.replace(old, [placed])
+  const replacement = loadSegment(log.context, log.directory, fresh.baseOffset, log.config)
+  log.segments.replace(old, [replacement])
   log.tail.dropBelow(endOffset)
   log.snapshots.removeStray(log.segments.baseOffsets)
 }
 
 /** Otherwise removed records could come back after a loss of power, behind or between newer ones. */
-function truncationIsDurable(log: LogState): void {
+function syncTruncation(log: LogState): void {
   log.context.files.sync(log.segments.active.logPath)
   log.context.files.syncDirectory(log.directory)
 }
 
+/** Lowers every offset and checkpoint of the log that lies above `offset`. */
 function lowerTo(log: LogState, offset: number): void {
   log.copying.truncated(offset)
   log.epochs.truncateFromEnd(offset)

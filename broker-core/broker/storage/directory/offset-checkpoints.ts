@@ -11,7 +11,7 @@ type OffsetCheckpointName =
   | 'replication-offset-checkpoint'
   | 'cleaner-offset-checkpoint'
 
-/** Written by a restore of the local cluster, and only read here. It has topic ids in place of names, and leader epochs in place of offsets. */
+/** Written by a restore of the local cluster, and only read here. It has topic ids instead of names, and leader epochs instead of offsets. */
 export const restoredEpochsName = 'restored-epoch-checkpoint'
 
 /** `now`: durable when the call returns. `background`: the thread does not wait for the disk; used by periodic work. */
@@ -39,7 +39,7 @@ export class DirectoryCheckpoints {
   }
 
   /** What the files said about `<topic>-<partition>` when the directory was opened. */
-  found(name: string) {
+  found(name: string): Record<'recoveryPoint' | 'logStartOffset' | 'highWatermark' | 'firstDirtyOffset', number | undefined> {
     return {
       recoveryPoint: this.#recoveryPoints.offsets.get(name),
       logStartOffset: this.#logStartOffsets.offsets.get(name),
@@ -57,7 +57,7 @@ export class DirectoryCheckpoints {
     return this.#highWatermarks.offsets.size > 0
   }
 
-  /** A clean shutdown writes both. Without one of them, a shorter log might go unnoticed. */
+  /** Whether recovery points and high watermarks were both found, as after a clean shutdown. Otherwise a shortened log might go unnoticed. */
   get hasFoundLogEnds(): boolean {
     return this.#recoveryPoints.wasFound && this.#highWatermarks.wasFound
   }
@@ -68,8 +68,9 @@ export class DirectoryCheckpoints {
     return new Set(groups.filter(([, spellings]) => spellings.length > 1).map(([name]) => name))
   }
 
-  names(topic: string, partition: number): boolean {
-    return this.#all.some(checkpoint => checkpoint.names(topic, partition))
+  /** Whether any of the checkpoints has an entry for this partition. */
+  lists(topic: string, partition: number): boolean {
+    return this.#all.some(checkpoint => checkpoint.lists(topic, partition))
   }
 
   writeAll(): void {
@@ -152,7 +153,8 @@ class OffsetCheckpoint {
   #written: string | undefined
   /** The text that is being written to the disk. */
   #pending: string | undefined
-  #named: { readonly of: string | undefined; readonly names: ReadonlySet<string> } = { of: undefined, names: new Set() }
+  /** A cache of the partitions in `#written`, with the text that it was built from. */
+  #listed: { readonly text: string | undefined; readonly names: ReadonlySet<string> } = { text: undefined, names: new Set() }
   readonly offsets: ReadonlyMap<string, number>
   readonly wasFound: boolean
 
@@ -166,11 +168,11 @@ class OffsetCheckpoint {
   }
 
   /** Whether the file, or the text being written to it, contains a partition of this name. */
-  names(topic: string, partition: number): boolean {
+  lists(topic: string, partition: number): boolean {
     if (this.#pending?.includes(`\n${topic} ${partition} `) === true) return true
     // Must be fast, because thousands of partitions may be created at once.
-    if (this.#named.of !== this.#written) this.#named = { of: this.#written, names: namesIn(this.#written ?? '') }
-    return this.#named.names.has(`${topic} ${partition}`)
+    if (this.#listed.text !== this.#written) this.#listed = { text: this.#written, names: namesIn(this.#written ?? '') }
+    return this.#listed.names.has(`${topic} ${partition}`)
   }
 
   write(entries: readonly CheckpointEntry[], how: CheckpointWrite): void {
@@ -190,7 +192,7 @@ class OffsetCheckpoint {
   #writeInBackground(text: string): void {
     if (text === this.#written || this.#pending !== undefined) return
     this.#pending = text
-    // A write in between has newer offsets, and this one is dropped.
+    // A synchronous write in the meantime has newer offsets, and supersedes this one.
     const isStillWanted = () => this.#pending === text
     this.#files
       .replaceTextInBackground(this.#path, text, isStillWanted)

@@ -35,7 +35,8 @@ export class LogEndJournal {
   reset(ends: Iterable<readonly [name: string, offset: number]>): void {
     this.#ends = new Map([...ends].filter(([, offset]) => offset > 0))
     this.#lineCount = this.#ends.size
-    const text = this.#ends.size === 0 ? '' : header + [...this.#ends].map(([name, offset]) => `${name} ${offset}\n`).join('')
+    const lines = [...this.#ends].map(([name, offset]) => `${name} ${offset}\n`)
+    const text = lines.length === 0 ? '' : header + lines.join('')
     this.#sizeBytes = utf8.encode(text).length
     if (text !== '') return this.#files.replaceText(this.#path, text)
     if (!this.#files.exists(this.#path)) return
@@ -54,7 +55,7 @@ export class LogEndJournal {
     this.#append(name, offset, { isDurable: true })
   }
 
-  /** The checkpoints list a removed log until they are next written, which must not look like a loss. */
+  /** Records a removal, because the checkpoints still list the log until they are next written, which would look like a loss. */
   noteRemoved(name: string): void {
     const isListed = this.#ends.delete(name)
     this.#append(name, 0, { isDurable: isListed })

@@ -29,7 +29,7 @@ interface LogToLoad {
   readonly topicId: string
   readonly directory: string
   readonly config: LogConfigInput
-  /** DISK-32: no scan. */
+  /** DISK-32: after a clean shutdown, the segments are not scanned. */
   readonly wasClean: boolean
   /** It was just created, and nothing of it is durable yet. */
   readonly isNew: boolean
@@ -95,11 +95,12 @@ class LoadingLog {
     this.#rebuildBrokenIndexes(flushed)
     if (firstEpochOffset === undefined) this.#rebuildEpochs(flushed)
     const recovered = this.#recover(unflushed)
-    if (this.#segments.count === 0) this.#addSegment(spec.logStartOffset ?? 0)
+    const storedStartOffset = spec.logStartOffset ?? 0
+    if (this.#segments.count === 0) this.#addSegment(storedStartOffset)
     let logEndOffset = recovered ?? this.#findEndOfFlushedLog()
     this.#segments.active.findMaxTimestamp()
-    if (logEndOffset < (spec.logStartOffset ?? 0)) logEndOffset = this.#restartAt(spec.logStartOffset!)
-    const logStartOffset = Math.max(spec.logStartOffset ?? 0, this.#segments.first.baseOffset)
+    if (logEndOffset < storedStartOffset) logEndOffset = this.#restartAt(storedStartOffset)
+    const logStartOffset = Math.max(storedStartOffset, this.#segments.first.baseOffset)
     this.#noteMissingRecords({ logStartOffset, logEndOffset }, firstEpochOffset, leftovers)
     this.#epochs.truncateFromEnd(logEndOffset)
     this.#epochs.truncateFromStart(logStartOffset)
@@ -173,21 +174,21 @@ class LoadingLog {
     }
   }
 
-  /** DISK-13, DISK-30 (g). */
+  /** Rebuilds indexes that are missing or invalid (DISK-13, DISK-30 (g)). */
   #rebuildBrokenIndexes(flushed: readonly Segment[]): void {
     for (const segment of flushed) {
       if (hasSoundIndexes(segment, this.#context.files)) continue
       const { isWhole, nextOffset } = this.#recoverOne(segment, segment.baseOffset, undefined)
-      if (!isWhole) this.#tellCut(nextOffset, 0)
+      if (!isWhole) this.#logTruncation(nextOffset, 0)
     }
   }
 
-  /** DISK-31: returns the log end. */
+  /** DISK-31: checks these segments, and truncates the log at the first damage. Returns the log end, or undefined without segments. */
   #recover(unflushed: readonly Segment[]): number | undefined {
     const first = unflushed[0]
     if (first === undefined) return undefined
     this.#epochs.truncateFromEnd(first.baseOffset)
-    this.#snapshots.reload(this.#producers, this.#segments, this.#before(first))
+    this.#snapshots.reload(this.#producers, this.#segments, this.#rangeBefore(first))
     const totalBytes = unflushed.reduce((sum, segment) => sum + segment.sizeBytes, 0)
     let doneBytes = 0
     let nextOffset = first.baseOffset
@@ -218,6 +219,7 @@ class LoadingLog {
     return segment.baseOffset > nextOffset && nextOffset >= (this.#spec.firstDirtyOffset ?? 0)
   }
 
+  /** Without `onProgress`, it only rebuilds the indexes of a flushed segment, and leaves the log's producers and epochs alone. */
   #recoverOne(segment: Segment, nextOffset: number, onProgress: ((bytes: number) => void) | undefined) {
     const isRebuild = onProgress === undefined
     const result = recoverSegment(segment, nextOffset, {
@@ -243,15 +245,15 @@ class LoadingLog {
 
   #producersBefore(segment: Segment): ProducerStates {
     const states = new ProducerStates()
-    this.#snapshots.reload(states, this.#segments, this.#before(segment))
+    this.#snapshots.reload(states, this.#segments, this.#rangeBefore(segment))
     return states
   }
 
-  #before({ baseOffset }: Segment) {
+  #rangeBefore({ baseOffset }: Segment) {
     return { logStartOffset: this.#spec.logStartOffset ?? 0, logEndOffset: baseOffset, highWatermark: undefined }
   }
 
-  /** DISK-33. */
+  /** DISK-33: empties a log that ends below its start offset. Returns the new log end. */
   #restartAt(offset: number): number {
     this.#drop([...this.#segments.all].reverse())
     this.#epochs.clear()
@@ -263,7 +265,7 @@ class LoadingLog {
     this.#segments.add(startSegment(this.#context, this.#spec.directory, baseOffset, this.#config))
   }
 
-  #tellCut(offset: number, segmentsDropped: number): void {
+  #logTruncation(offset: number, segmentsDropped: number): void {
     const partition = `${this.#spec.topic}-${this.#spec.partition}`
     this.#context.env.logger.write('warn', 'log.truncated', {
       partition,
@@ -276,7 +278,7 @@ class LoadingLog {
   #dropLost(segments: readonly Segment[], nextOffset: number): void {
     const newestFirst = segments.toReversed()
     if (this.#wasStored(nextOffset)) this.#kept.moveSegments(newestFirst)
-    this.#tellCut(nextOffset, segments.length)
+    this.#logTruncation(nextOffset, segments.length)
     this.#drop(newestFirst)
     this.#context.files.syncDirectory(this.#spec.directory)
   }
@@ -304,7 +306,7 @@ function loadEpochs(context: LogContext, directory: string): EpochCache {
   return new EpochCache(text === undefined ? [] : decodeEpochs(text))
 }
 
-/** Ascending. */
+/** The base offsets of the segments in a directory, in ascending order. */
 export function logFileOffsets(files: DirectoryFiles, directory: string): number[] {
   return files
     .list(directory)

@@ -31,7 +31,7 @@ interface RecoveryTargets {
 
 /**
  * DISK-31: checks every batch of the segment, including its CRC, and rebuilds indexes, epochs and producers. At the first invalid
- * batch it truncates the segment and returns false.
+ * batch it truncates the segment, and `isWhole` is false.
  */
 export function recoverSegment(
   segment: Segment,
@@ -49,10 +49,12 @@ export function recoverSegment(
     next = walked.nextOffset
     position += walked.bytes
     targets.onProgress?.(walked.bytes)
-    if (walked.bytes > 0 && !walked.isBroken) continue
-    const wanted = walked.isBroken ? 0 : sizeWanted(block.subarray(0, read))
-    if (wanted <= block.length || wanted > fileBytes - position) break
-    block = new Uint8Array(wanted)
+    if (walked.isBroken) break
+    if (walked.bytes > 0) continue
+    // The block held no complete batch. Read it again with a larger block if that is the only reason.
+    const batchBytes = readFirstBatchSize(block.subarray(0, read))
+    if (batchBytes <= block.length || batchBytes > fileBytes - position) break
+    block = new Uint8Array(batchBytes)
   }
   const isWhole = position === fileBytes
   if (!isWhole) {
@@ -62,7 +64,8 @@ export function recoverSegment(
   return { isWhole, nextOffset: next }
 }
 
-const sizeWanted = (bytes: Uint8Array): number => (bytes.length < 12 ? 0 : batchSizeBytes(bytes, 0))
+/** Returns 0 if the bytes end before the batch's length field does. */
+const readFirstBatchSize = (bytes: Uint8Array): number => (bytes.length < 12 ? 0 : batchSizeBytes(bytes, 0))
 
 function takeValidBatches(segment: Segment, bytes: Uint8Array, nextOffset: number, targets: RecoveryTargets) {
   let next = nextOffset

@@ -88,7 +88,7 @@ export class Segment {
   get sizeBytes(): number {
     return this.#sizeBytes
   }
-  /** Its indexes have room for appends. A loaded segment gets that with its first append, so that an unused one needs no closing. */
+  /** Whether its indexes have room for appends. A loaded segment is activated by its first append, so an unused one needs no sealing. */
   get isActive(): boolean {
     return this.#isActive
   }
@@ -178,7 +178,8 @@ export class Segment {
   }
 
   noteReadEnd(offset: number, position: number): void {
-    if (this.#readEnds.push({ offset, position }) > readEndsMax) this.#readEnds.shift()
+    this.#readEnds.push({ offset, position })
+    if (this.#readEnds.length > readEndsMax) this.#readEnds.shift()
   }
 
   read(position: number, sizeBytes: number, allocate?: (sizeBytes: number) => Uint8Array): Uint8Array {

@@ -4,7 +4,7 @@ import { delayMsMax, nodeTimers } from './timers.ts'
 interface Timer {
   readonly dueMs: number
   readonly callback: () => void
-  /** Its place in `heap`; -1 after it fired or was cancelled. */
+  /** Its index in `heap`; -1 after it fired or was cancelled. */
   index: number
 }
 
@@ -64,10 +64,10 @@ function remove(timer: Timer): void {
   if (heap.length === 0) alarm?.unref()
 }
 
-/** Puts the timer into the free place `from`, or as far above or below it as its time requires. */
+/** Puts the timer into the free heap slot `from`, or as far above or below it as its time requires. */
 function settle(timer: Timer, from: number): void {
   let at = from
-  for (let next = nextPlace(timer, at); next !== at; next = nextPlace(timer, at)) {
+  for (let next = findNextIndex(timer, at); next !== at; next = findNextIndex(timer, at)) {
     const other = heap[next] as Timer
     heap[at] = other
     other.index = at
@@ -78,7 +78,7 @@ function settle(timer: Timer, from: number): void {
   timer.index = at
 }
 
-function nextPlace({ dueMs }: Timer, at: number): number {
+function findNextIndex({ dueMs }: Timer, at: number): number {
   const parent = (at - 1) >> 1
   if (at > 0 && dueMs < dueMsAt(parent)) return parent
   const child = dueMsAt(2 * at + 2) < dueMsAt(2 * at + 1) ? 2 * at + 2 : 2 * at + 1

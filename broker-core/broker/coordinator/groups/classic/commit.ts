@@ -20,11 +20,11 @@ export function decideCommit(
   if (refusal !== undefined) return answer(command.ticket, refusal)
   const draft = new ClassicDraft(group ?? emptyClassicGroup(command.groupId, nowMs), nowMs, group === undefined)
   touchSession(draft, command.memberId)
-  const soft = draft.decision()
+  const sessionUpdate = draft.decision()
   const written = writeOffsets(command, nowMs, settings)
   return {
-    ...soft,
-    facts: [...soft.facts, ...written.facts],
+    ...sessionUpdate,
+    facts: [...sessionUpdate.facts, ...written.facts],
     replies: [replyTo(command.ticket, written.errors)],
   }
 }
@@ -33,7 +33,8 @@ function commitRefusal(group: ClassicGroup, command: CommitOffsetsCommand): Kafk
   const { generationIdOrMemberEpoch: generationId, memberId, groupInstanceId } = command
   const isTransactional = command.producer !== undefined
   if (generationId < 0 && group.state === 'Empty') return undefined
-  if (generationId >= 0 || memberId !== '' || groupInstanceId !== null) {
+  const namesMember = generationId >= 0 || memberId !== '' || groupInstanceId !== null
+  if (namesMember) {
     const refusal = memberRefusal(group, command)
     if (refusal !== undefined) return refusal
     if (generationId !== group.generationId) return 'ILLEGAL_GENERATION'

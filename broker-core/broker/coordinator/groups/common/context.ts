@@ -11,19 +11,19 @@ export interface GroupContext {
 
 /** CG-13: the group's own setting, within the broker's limits. */
 export function sessionTimeoutMs({ metadata, settings }: GroupContext, groupId: string): number {
-  const configured = numberOf(metadata.groupConfig(groupId).get('consumer.session.timeout.ms'))
+  const configured = parseSetting(metadata.groupConfig(groupId).get('consumer.session.timeout.ms'))
   if (configured === undefined) return settings.consumerSessionTimeoutMs
   return Math.min(Math.max(configured, settings.consumerSessionTimeoutMsMin), settings.consumerSessionTimeoutMsMax)
 }
 
 export function heartbeatIntervalMs({ metadata, settings }: GroupContext, groupId: string): number {
-  const configured = numberOf(metadata.groupConfig(groupId).get('consumer.heartbeat.interval.ms'))
+  const configured = parseSetting(metadata.groupConfig(groupId).get('consumer.heartbeat.interval.ms'))
   if (configured === undefined) return settings.consumerHeartbeatIntervalMs
   return Math.min(Math.max(configured, settings.consumerHeartbeatIntervalMsMin), settings.consumerHeartbeatIntervalMsMax)
 }
 
 export function assignmentIntervalMs({ metadata, settings }: GroupContext, groupId: string): number {
-  const configured = numberOf(metadata.groupConfig(groupId).get('consumer.assignment.interval.ms'))
+  const configured = parseSetting(metadata.groupConfig(groupId).get('consumer.assignment.interval.ms'))
   if (configured === undefined) return settings.consumerAssignmentIntervalMs()
   return Math.min(Math.max(configured, settings.consumerAssignmentIntervalMsMin), settings.consumerAssignmentIntervalMsMax)
 }
@@ -37,9 +37,9 @@ export const streamsSetting = (context: GroupContext, groupId: string, name: key
   readSetting(context.settings.streams[name], context.metadata.groupConfig(groupId).get(`streams.${name}`))
 
 function readSetting({ usual, min, max }: BoundedSetting, own: string | undefined): number {
-  const configured = numberOf(own)
+  const configured = parseSetting(own)
   return configured === undefined ? usual() : Math.min(Math.max(configured, min), max)
 }
 
-const numberOf = (text: string | undefined): number | undefined =>
+const parseSetting = (text: string | undefined): number | undefined =>
   text === undefined || !/^\d+$/.test(text) ? undefined : Number(text)

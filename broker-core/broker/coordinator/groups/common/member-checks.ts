@@ -37,10 +37,12 @@ export function checkMember({ members, holder, sizeMax }: Membership, heartbeat:
   const isNew = member === undefined && holder === undefined
   if (isNew && members.size >= Math.min(sizeMax, membersPerGroupMax))
     return { error: 'GROUP_MAX_SIZE_REACHED', message: `The group has ${members.size} members already.` }
-  const instance = checkInstance(holder, heartbeat)
-  if (instance !== undefined || memberEpoch === joinEpoch) return instance
+  const instanceRejection = checkInstance(holder, heartbeat)
+  if (instanceRejection !== undefined) return instanceRejection
+  if (memberEpoch === joinEpoch) return undefined
   if (member === undefined) return { error: 'UNKNOWN_MEMBER_ID', message: `Member ${memberId} is not in the group.` }
-  return memberEpoch < 0 ? undefined : checkEpoch(member, heartbeat)
+  const isLeaving = memberEpoch < 0
+  return isLeaving ? undefined : checkEpoch(member, heartbeat)
 }
 
 /** CG-09: an instance id belongs to one member at a time. */

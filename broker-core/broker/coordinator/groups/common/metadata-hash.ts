@@ -15,6 +15,7 @@ export function hashTopicMetadata(topics: ReadonlySet<string>, { metadata }: Gro
   return topics.size === 0 ? 0n : hashLines(lines)
 }
 
+/** A 53-bit hash from two FNV-like halves. It is stored with the group, and only has to detect changes. */
 export function hashLines(lines: readonly string[]): bigint {
   let high = 0x9dc5811c
   let low = 0x01000193

@@ -46,6 +46,7 @@ export interface ConsumerGroup {
   readonly unconfirmed: ReadonlySet<string>
   /** In order of joining. */
   readonly members: ReadonlyMap<string, ConsumerMember>
+  /** Member ids by instance id. */
   readonly staticMembers: ReadonlyMap<string, string>
   readonly targets: ReadonlyMap<string, TargetAssignment>
   readonly regexes: ReadonlyMap<string, ResolvedRegex>
@@ -109,9 +110,9 @@ export function evolveConsumerGroup(present: ConsumerGroup | undefined, fact: Co
       return { ...group, seenVersion: fact.version }
     case 'consumer-awaited':
       if (present === undefined || present.awaited.has(fact.memberId) === fact.isAwaited) return present
-      return { ...present, awaited: marked(present.awaited, fact.memberId, fact.isAwaited) }
+      return { ...present, awaited: withMark(present.awaited, fact.memberId, fact.isAwaited) }
     case 'consumer-unconfirmed':
-      return present && { ...present, unconfirmed: marked(present.unconfirmed, fact.memberId, fact.isUnconfirmed) }
+      return present && { ...present, unconfirmed: withMark(present.unconfirmed, fact.memberId, fact.isUnconfirmed) }
     case 'consumer-target-epoch':
       if (fact.epoch === undefined && present === undefined) return undefined
       return { ...group, targetEpoch: fact.epoch ?? 0, targetSinceMs: fact.timestampMs }
@@ -136,12 +137,11 @@ function withMember(group: ConsumerGroup, memberId: string, part: MemberMetadata
   const before = group.members.get(memberId)
   const member: ConsumerMember = { ...freshProgress, ...before, ...part, memberId }
   // CG-09: a member can rejoin with another instance id.
-  const others =
-    before === undefined || before.instanceId === member.instanceId ? group.staticMembers : withoutInstance(group, before)
-  const staticMembers =
-    member.instanceId === null || others.get(member.instanceId) === memberId
-      ? others
-      : withEntry(others, member.instanceId, memberId)
+  const { instanceId } = member
+  let { staticMembers } = group
+  if (before !== undefined && before.instanceId !== instanceId) staticMembers = withoutInstance(group, before)
+  if (instanceId !== null && staticMembers.get(instanceId) !== memberId)
+    staticMembers = withEntry(staticMembers, instanceId, memberId)
   return { ...group, members: new Map(group.members).set(memberId, member), staticMembers }
 }
 
@@ -150,8 +150,8 @@ function withoutMember(group: ConsumerGroup | undefined, memberId: string): Cons
   if (group === undefined || member === undefined) return group
   return {
     ...group,
-    awaited: marked(group.awaited, memberId, false),
-    unconfirmed: marked(group.unconfirmed, memberId, false),
+    awaited: withMark(group.awaited, memberId, false),
+    unconfirmed: withMark(group.unconfirmed, memberId, false),
     members: withEntry(group.members, memberId, undefined),
     staticMembers: withoutInstance(group, member),
   }
@@ -165,21 +165,21 @@ function withoutInstance(
   return isHolder ? withEntry(staticMembers, instanceId, undefined) : staticMembers
 }
 
-function marked(memberIds: ReadonlySet<string>, memberId: string, isMarked: boolean): ReadonlySet<string> {
+function withMark(memberIds: ReadonlySet<string>, memberId: string, isMarked: boolean): ReadonlySet<string> {
   const next = new Set(memberIds)
   if (isMarked) next.add(memberId)
   else next.delete(memberId)
   return next
 }
 
-const ownersOf = new WeakMap<ConsumerGroup['members'], ReadonlyMap<string, ReadonlyMap<number, string>>>()
+const ownersCache = new WeakMap<ConsumerGroup['members'], ReadonlyMap<string, ReadonlyMap<number, string>>>()
 
 /** CG-05: the member that has a partition or still has to give it up; undefined when the partition is free. */
 export function ownerOf(group: ConsumerGroup, topicId: string, partition: number): string | undefined {
-  let owners = ownersOf.get(group.members)
+  let owners = ownersCache.get(group.members)
   if (owners === undefined) {
     owners = computeOwners(group)
-    ownersOf.set(group.members, owners)
+    ownersCache.set(group.members, owners)
   }
   return owners.get(topicId)?.get(partition)
 }

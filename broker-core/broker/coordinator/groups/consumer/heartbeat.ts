@@ -45,7 +45,7 @@ export function decideConsumerHeartbeat(
   const before = group?.members.get(memberId)
   replaceInstance(draft, memberId, command)
   if (command.memberEpoch === joinEpoch && before !== undefined) restart(draft, before)
-  const hasNewSubscription = takeMetadata(draft, memberId, command)
+  const hasNewSubscription = updateMetadata(draft, memberId, command)
   refreshEpoch(draft, context, nowMs, hasNewSubscription, command.viewer ?? seesAllTopics)
   updateTarget(draft, context, nowMs)
   advance(draft, memberId, command.ownedPartitions, hasNewSubscription)
@@ -53,7 +53,7 @@ export function decideConsumerHeartbeat(
   if (before === undefined) draft.sessionTimer(memberId, timeoutMs)
   else draft.renewSession(memberId, timeoutMs)
   noteUnconfirmed(draft, memberId, command, before)
-  draft.reply(command.ticket, answerTo(draft, memberId, command, context))
+  draft.reply(command.ticket, buildReply(draft, memberId, command, context))
   return draft.decision()
 }
 
@@ -140,8 +140,8 @@ function restart(draft: ConsumerDraft, { memberId }: ConsumerMember): void {
   })
 }
 
-/** Returns true when the group needs a new assignment. */
-function takeMetadata(draft: ConsumerDraft, memberId: string, command: ConsumerHeartbeatCommand): boolean {
+/** Stores what the heartbeat says about its member. Returns true when the group needs a new assignment. */
+function updateMetadata(draft: ConsumerDraft, memberId: string, command: ConsumerHeartbeatCommand): boolean {
   const before = draft.group.members.get(memberId)
   const next: MemberMetadata = {
     instanceId: command.instanceId ?? before?.instanceId ?? null,
@@ -189,14 +189,15 @@ function noteUnconfirmed(
   const { groupId, unconfirmed } = draft.group
   const { assigned } = draft.member(memberId)
   const wasUnconfirmed = unconfirmed.has(memberId)
-  const isNews = before !== undefined && !sameOwned(before.assigned, assigned)
-  // A member that misses the response to its join joins again.
-  const isUnconfirmed = memberEpoch !== joinEpoch && (isNews || (wasUnconfirmed && !isAllOf(ownedPartitions, assigned)))
+  const hasChanged = before !== undefined && !sameOwned(before.assigned, assigned)
+  const isStillUnconfirmed = wasUnconfirmed && !isAllOf(ownedPartitions, assigned)
+  // A join needs no confirmation, because a member that misses its response joins again.
+  const isUnconfirmed = memberEpoch !== joinEpoch && (hasChanged || isStillUnconfirmed)
   if (isUnconfirmed !== wasUnconfirmed) draft.emit({ kind: 'consumer-unconfirmed', groupId, memberId, isUnconfirmed })
 }
 
 /** CG-08: builds the response, which includes the assignment only if the member may not know it. */
-function answerTo(
+function buildReply(
   draft: ConsumerDraft,
   memberId: string,
   command: ConsumerHeartbeatCommand,
@@ -207,13 +208,13 @@ function answerTo(
     command.rebalanceTimeoutMs >= 0 &&
     (command.subscribedTopicNames !== null || command.subscribedTopicRegex !== null) &&
     command.ownedPartitions !== null
-  const isNews = draft.group.unconfirmed.has(memberId)
+  const needsAssignment = command.memberEpoch === joinEpoch || isFullRequest || draft.group.unconfirmed.has(memberId)
   return {
     error: 'NONE',
     message: null,
     memberId,
     memberEpoch: member.epoch,
     heartbeatIntervalMs: heartbeatIntervalMs(context, command.groupId),
-    assignment: command.memberEpoch === joinEpoch || isFullRequest || isNews ? listPartitions(member.assigned) : null,
+    assignment: needsAssignment ? listPartitions(member.assigned) : null,
   }
 }

@@ -17,10 +17,10 @@ export function decideConsumerLeave(
   context: GroupContext,
 ): GroupDecision {
   const { instanceId, memberEpoch, memberId, ticket } = command
-  const holder = instanceId === null ? memberId : group.staticMembers.get(instanceId)
-  const member = holder === undefined ? undefined : group.members.get(holder)
-  if (member === undefined) return answer(ticket, left('UNKNOWN_MEMBER_ID', memberId, 0))
-  if (member.memberId !== memberId) return answer(ticket, left('FENCED_INSTANCE_ID', memberId, 0))
+  const holderId = instanceId === null ? memberId : group.staticMembers.get(instanceId)
+  const member = holderId === undefined ? undefined : group.members.get(holderId)
+  if (member === undefined) return answer(ticket, leaveReply('UNKNOWN_MEMBER_ID', memberId, 0))
+  if (member.memberId !== memberId) return answer(ticket, leaveReply('FENCED_INSTANCE_ID', memberId, 0))
   const draft = new ConsumerDraft(group, command.groupId)
   if (memberEpoch === staticLeaveEpoch) {
     draft.putProgress(memberId, {
@@ -34,11 +34,11 @@ export function decideConsumerLeave(
   } else {
     fence(draft, memberId, nowMs, context)
   }
-  draft.reply(ticket, left('NONE', memberId, memberEpoch === staticLeaveEpoch ? staticLeaveEpoch : leaveEpoch))
+  draft.reply(ticket, leaveReply('NONE', memberId, memberEpoch === staticLeaveEpoch ? staticLeaveEpoch : leaveEpoch))
   return draft.decision()
 }
 
-const left = (error: GroupHeartbeatReply['error'], memberId: string, memberEpoch: number): GroupHeartbeatReply => ({
+const leaveReply = (error: GroupHeartbeatReply['error'], memberId: string, memberEpoch: number): GroupHeartbeatReply => ({
   error,
   message: null,
   memberId,

@@ -35,14 +35,14 @@ export function groupForConsumer(
   const group = consumerGroupIn(state, groupId) ?? classicGroupIn(state, groupId)
   if (group === undefined || group.type === 'consumer') return { group, draft: () => new ConsumerDraft(group, groupId) }
   if (command.memberEpoch === joinEpoch && isEmptyGroup(group)) {
-    return { group: undefined, draft: () => startedAnew(group) }
+    return { group: undefined, draft: () => replaceEmptyGroup(group) }
   }
   const upgraded = command.memberEpoch === joinEpoch && mayUpgrade(group, context) ? upgrade(group, nowMs, context) : undefined
   if (upgraded !== undefined) return { group: upgraded.group, draft: () => upgraded }
   return { group: undefined, draft: () => new ConsumerDraft(undefined, groupId), isRefused: true }
 }
 
-function startedAnew(group: ClassicGroup): ConsumerDraft {
+function replaceEmptyGroup(group: ClassicGroup): ConsumerDraft {
   const draft = new ConsumerDraft(undefined, group.groupId)
   draft.include({ facts: groupTombstones(group), replies: [], timers: [] })
   return draft

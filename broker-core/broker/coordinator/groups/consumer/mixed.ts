@@ -24,19 +24,17 @@ export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowM
   const { caller, groupInstanceId, ticket } = command
   const metadata = command.protocols[0]?.metadata
   const subscription = metadata && subscriptionIn(metadata)
-  const refusal =
-    mixedJoinRefusal(group, command, context) ?? (subscription === undefined ? 'INCONSISTENT_GROUP_PROTOCOL' : undefined)
-  if (refusal !== undefined || subscription === undefined) {
-    return answer(ticket, joinRefusal(refusal ?? 'INCONSISTENT_GROUP_PROTOCOL', command.memberId))
-  }
-  const isNameless = command.memberId === ''
-  const memberId = isNameless ? `${groupInstanceId ?? caller.clientId}-${command.freshId}` : command.memberId
-  if (isNameless && groupInstanceId === null && caller.apiVersion >= 4) {
+  const refusal = mixedJoinRefusal(group, command, context)
+  if (refusal !== undefined) return answer(ticket, joinRefusal(refusal, command.memberId))
+  if (subscription === undefined) return answer(ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
+  const needsMemberId = command.memberId === ''
+  const memberId = needsMemberId ? `${groupInstanceId ?? caller.clientId}-${command.freshId}` : command.memberId
+  if (needsMemberId && groupInstanceId === null && caller.apiVersion >= 4) {
     return answer(ticket, joinRefusal('MEMBER_ID_REQUIRED', memberId))
   }
   const draft = new ConsumerDraft(group, command.groupId)
   const replaced = replaceInstance(draft, memberId, groupInstanceId)
-  const hasNewSubscription = takeSubscription(draft, memberId, command, subscription)
+  const hasNewSubscription = updateSubscription(draft, memberId, command, subscription)
   refreshEpoch(draft, context, nowMs, hasNewSubscription)
   updateTarget(draft, context, nowMs)
   advance(draft, memberId, withTopicIds(subscription.ownedPartitions, context.metadata), hasNewSubscription)
@@ -48,6 +46,7 @@ export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowM
     protocolType: consumerProtocolType,
     protocolName: command.protocols[0]?.name ?? null,
   })
+  // The group becomes classic if this member has replaced the last one that used the consumer protocol.
   const isLastReplaced = replaced !== undefined && replaced.classic === null && mayDowngrade(draft.group, context)
   if (isLastReplaced) downgrade(draft, nowMs, context)
   return draft.decision()
@@ -96,7 +95,8 @@ function replaceInstance(draft: ConsumerDraft, memberId: string, instanceId: str
   return former
 }
 
-function takeSubscription(
+/** Stores what the join says about its member. Returns true when the group needs a new assignment. */
+function updateSubscription(
   draft: ConsumerDraft,
   memberId: string,
   command: JoinCommand,
@@ -125,8 +125,8 @@ function classicMemberIn(group: ConsumerGroup, identity: MemberIdentity): Consum
   const holder = groupInstanceId === null ? memberId : group.staticMembers.get(groupInstanceId)
   const member = holder === undefined ? undefined : group.members.get(holder)
   if (member === undefined) return 'UNKNOWN_MEMBER_ID'
-  // GRP-12, whatever protocol the instance uses now. With "unknown member" the former member would return and take its place
-  // back.
+  // GRP-12: fence a replaced member, whichever protocol its instance uses now. After UNKNOWN_MEMBER_ID it would rejoin, and take the
+  // instance id back.
   if (member.memberId !== memberId) return 'FENCED_INSTANCE_ID'
   return member.classic === null ? 'UNKNOWN_MEMBER_ID' : member
 }
@@ -138,9 +138,9 @@ export function decideMixedSync(group: ConsumerGroup, command: SyncCommand, { me
   if (typeof member === 'string') return answer(ticket, syncRefusal(member))
   if (command.generationId !== member.epoch) return answer(ticket, syncRefusal('ILLEGAL_GENERATION'))
   const own = member.classic?.protocols[0]
-  const isOther =
-    (protocolType !== null && protocolType !== consumerProtocolType) || (protocolName !== null && protocolName !== own?.name)
-  if (isOther) return answer(ticket, syncRefusal('INCONSISTENT_GROUP_PROTOCOL'))
+  const isOtherType = protocolType !== null && protocolType !== consumerProtocolType
+  const isOtherName = protocolName !== null && protocolName !== own?.name
+  if (isOtherType || isOtherName) return answer(ticket, syncRefusal('INCONSISTENT_GROUP_PROTOCOL'))
   const draft = new ConsumerDraft(group, command.groupId)
   draft.sessionTimer(member.memberId, member.classic?.sessionTimeoutMs ?? 0)
   if (group.epoch > member.epoch && member.state !== 'unrevoked') {
@@ -196,6 +196,7 @@ export function decideMixedLeave(
     return { ...identity, error: 'NONE' }
   })
   const draft = new ConsumerDraft(group, command.groupId)
+  // Only the last member is fenced, so that the group epoch increases once.
   const last = [...leavers].at(-1)
   for (const memberId of leavers) {
     if (memberId === last) fence(draft, memberId, nowMs, context)

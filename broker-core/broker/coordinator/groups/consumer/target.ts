@@ -23,7 +23,7 @@ export function refreshEpoch(
 ): void {
   const isStale = draft.group.seenVersion !== versionFor(draft, context, viewer)
   if (!isStale && !hasChangedMembers) return
-  const due = regexesInUse(draft).filter(regex => isStale || !draft.group.regexes.has(regex))
+  const due = pruneRegexes(draft).filter(regex => isStale || !draft.group.regexes.has(regex))
   if (viewer !== undefined) resolveRegexes(draft, due, { ...context, viewer }, nowMs)
   const hash = hashTopicMetadata(subscribedTopicsIn(draft.group), context)
   if (hasChangedMembers || hash !== draft.group.metadataHash) draft.bumpEpoch(hash)
@@ -33,12 +33,14 @@ export function refreshEpoch(
   if (version !== draft.group.seenVersion) draft.emit({ kind: 'consumer-seen', groupId: draft.group.groupId, version })
 }
 
-/** A change of permissions matters only to a group with patterns. */
-const versionFor = ({ group }: ConsumerDraft, context: GroupContext, viewer: TopicViewer | undefined): number =>
-  context.metadataVersion() + (group.regexes.size > 0 ? (viewer?.version ?? 0) : 0)
+/** A number that increases when topics change. For a group with patterns, it also increases when permissions do. */
+function versionFor({ group }: ConsumerDraft, context: GroupContext, viewer: TopicViewer | undefined): number {
+  const permissionsVersion = group.regexes.size > 0 && viewer !== undefined ? viewer.version : 0
+  return context.metadataVersion() + permissionsVersion
+}
 
 /** CG-10: returns the patterns of the members, and forgets all others. */
-function regexesInUse(draft: ConsumerDraft): readonly string[] {
+function pruneRegexes(draft: ConsumerDraft): readonly string[] {
   const { groupId } = draft.group
   const used = new Set<string>()
   for (const { subscribedRegex } of draft.group.members.values()) if (subscribedRegex) used.add(subscribedRegex)
@@ -71,7 +73,7 @@ function resolveRegexes(
   }
 }
 
-/** Empty for a pattern from another coordinator that is invalid here: its member waits, the others continue. */
+/** A pattern that another coordinator accepted may be invalid here. It then matches nothing, so that the other members can continue. */
 function matchingTopics(regex: string, metadata: GroupContext['metadata']): readonly string[] {
   try {
     const pattern = topicPattern(regex)
@@ -121,7 +123,7 @@ export function preferredAssignor({ group }: Pick<ConsumerDraft, 'group'>, { set
   for (const { serverAssignor } of group.members.values()) {
     if (serverAssignor !== null) votes.set(serverAssignor, (votes.get(serverAssignor) ?? 0) + 1)
   }
-  const [winner] = [...votes].toSorted((a, b) => b[1] - a[1])
-  const wanted = winner?.[0] ?? settings.consumerAssignors[0]
+  const mostVotesFirst = [...votes].map(([name, count]) => ({ name, count })).toSorted((a, b) => b.count - a.count)
+  const wanted = mostVotesFirst[0]?.name ?? settings.consumerAssignors[0]
   return assignorNames.find(name => name === wanted) ?? 'uniform'
 }

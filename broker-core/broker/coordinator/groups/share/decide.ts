@@ -36,11 +36,11 @@ export function decideShare(state: GroupsState, command: ShareCommand, nowMs: nu
       break
     case 'share-done':
       noteOutcome(draft, command.outcome)
-      goOn(draft, command.outcome.hasFailures, nowMs, context)
+      continueCatchUp(draft, command.outcome.hasFailures, nowMs, context)
       draft.reply(command.ticket, 'NONE')
       break
     case 'share-retry':
-      goOn(draft, false, nowMs, context)
+      continueCatchUp(draft, false, nowMs, context)
   }
   return draft.decision()
 }
@@ -53,7 +53,7 @@ export const createsShareGroup = (command: ShareCommand): boolean =>
 const createdGroup = (state: GroupsState, command: ShareCommand): ShareGroup | undefined =>
   createsShareGroup(command) && !state.groups.has(command.groupId) ? emptyShareGroup(command.groupId) : undefined
 
-/** SH-08 */
+/** SH-08: the error for an id that is unknown, or belongs to another type of group. */
 export const noShareGroup = (state: GroupsState, groupId: string): Required<ShareRefusal> => ({
   error: 'GROUP_ID_NOT_FOUND',
   message: state.groups.has(groupId) ? `Group ${groupId} is not a share group.` : `Group ${groupId} not found.`,
@@ -72,11 +72,11 @@ export function refusedShareCommand(command: ShareCommand, refusal: ShareRefusal
   }
 }
 
-/** SH-10, SH-11 */
+/** SH-10, SH-11: decides which state the share coordinators must initialize or delete, and notes that in the group's ledger. */
 function plan(draft: ShareDraft, purpose: StatePurpose, { metadata }: GroupContext): StatePlan | ShareRefusal {
   const { group } = draft
   if (purpose.kind !== 'catch-up' && group.members.size > 0) return { error: 'NON_EMPTY_GROUP' }
-  const wanted = wantedFor(group, purpose, metadata)
+  const wanted = listStateWork(group, purpose, metadata)
   // Skip topics whose state is being deleted: the pending deletion would also remove the new state.
   const toInitialize = wanted.partitions.filter(({ topicId }) => !group.ledger.deleting.has(topicId))
   // A new state epoch fences the leaders of these partitions, and an earlier attempt that is still on its way.
@@ -89,7 +89,7 @@ function plan(draft: ShareDraft, purpose: StatePurpose, { metadata }: GroupConte
 }
 
 /** The partitions to initialize, and the topics whose state is to be deleted. */
-function wantedFor(
+function listStateWork(
   group: ShareGroup,
   purpose: StatePurpose,
   metadata: GroupContext['metadata'],
@@ -118,7 +118,7 @@ function noteOutcome(draft: ShareDraft, { initialized, deletedTopicIds }: StateO
   draft.putLedger(withoutTopics(withInitialized(ledger, initialized), isDeleted))
 }
 
-function goOn(draft: ShareDraft, hasFailed: boolean, nowMs: number, { metadata }: GroupContext): void {
+function continueCatchUp(draft: ShareDraft, hasFailed: boolean, nowMs: number, { metadata }: GroupContext): void {
   if (!isBehind(draft.group, metadata)) draft.stopWaiting()
   else if (hasFailed) draft.retryLater(nowMs)
   else draft.catchUp(nowMs)
@@ -129,7 +129,7 @@ export function shareGroupResumed(group: ShareGroup, nowMs: number, context: Gro
   const draft = new ShareDraft(group)
   const timeoutMs = shareTimeMs(context, group.groupId, 'session.timeout.ms')
   for (const memberId of group.members.keys()) draft.sessionTimer(memberId, timeoutMs)
-  goOn(draft, false, nowMs, context)
+  continueCatchUp(draft, false, nowMs, context)
   return draft.decision()
 }
 

@@ -41,13 +41,14 @@ export function decideShareHeartbeat(
     draft.reply(ticket, { ...refusedHeartbeat('NONE'), memberId, memberEpoch: leaveEpoch })
     return draft.decision()
   }
-  refreshAssignment(draft, takeSubscription(draft, command), nowMs, context)
+  const hasNewTopics = updateSubscription(draft, command)
+  refreshAssignment(draft, hasNewTopics, nowMs, context)
   advance(draft, memberId)
   draft.sessionTimer(memberId, shareTimeMs(context, groupId, 'session.timeout.ms'))
   const isIncomplete = uninitializedPartitions(draft.group, context.metadata).length > 0
   if (isIncomplete && group.waitingSinceMs === undefined) draft.catchUp(nowMs)
   const heartbeatIntervalMs = intervalMs(draft.group, isIncomplete, nowMs, context)
-  draft.reply(ticket, { ...answerTo(draft.group, command), heartbeatIntervalMs, isIncomplete })
+  draft.reply(ticket, { ...buildReply(draft.group, command), heartbeatIntervalMs, isIncomplete })
   return draft.decision()
 }
 
@@ -75,7 +76,7 @@ function memberRefusal(
 }
 
 /** Returns true when the group needs a new assignment. */
-function takeSubscription(draft: ShareDraft, { caller, groupId, memberId, ...request }: ShareHeartbeat): boolean {
+function updateSubscription(draft: ShareDraft, { caller, groupId, memberId, ...request }: ShareHeartbeat): boolean {
   const before = draft.group.members.get(memberId)
   const subscription: ShareSubscription = {
     rackId: request.rackId ?? before?.rackId ?? null,
@@ -100,12 +101,12 @@ function refreshAssignment(draft: ShareDraft, hasNewTopics: boolean, nowMs: numb
   const elapsedMs = nowMs - targetSinceMs
   const isSoon = elapsedMs >= 0 && elapsedMs < shareTimeMs(context, groupId, 'assignment.interval.ms')
   if (isSoon && [...targets.values()].some(target => target.size > 0)) return
-  const sharing = [...members.values()].map(({ memberId, subscribedTopics }) => ({
+  const subscribers = [...members.values()].map(({ memberId, subscribedTopics }) => ({
     memberId,
     topics: new Set(subscribedTopics.flatMap(name => context.metadata.topic(name)?.topicId ?? [])),
     present: targets.get(memberId) ?? noTarget,
   }))
-  for (const [memberId, target] of assignShares(sharing, assignable)) {
+  for (const [memberId, target] of assignShares(subscribers, assignable)) {
     if (!sameTarget(targets.get(memberId), target)) draft.emit({ kind: 'share-target', groupId, memberId, target })
   }
   draft.emit({ kind: 'share-target-epoch', groupId, epoch, timestampMs: nowMs })
@@ -120,14 +121,16 @@ function advance(draft: ShareDraft, memberId: string): void {
 }
 
 /** An assignment changes only with the epoch, so a member that names the present epoch knows it. */
-function answerTo(group: ShareGroup, request: ShareHeartbeat): ShareHeartbeatReply {
+function buildReply(group: ShareGroup, request: ShareHeartbeat): ShareHeartbeatReply {
   const { memberId } = request
-  const { epoch = joinEpoch, assigned = noTarget } = group.members.get(memberId) ?? {}
+  const member = group.members.get(memberId)
+  const epoch = member?.epoch ?? joinEpoch
+  const assigned = member?.assigned ?? noTarget
   const isKnown = request.memberEpoch === epoch && request.subscribedTopicNames === null
   return { ...refusedHeartbeat('NONE'), memberId, memberEpoch: epoch, assignment: isKnown ? null : listPartitions(assigned) }
 }
 
-/** While partitions are being initialized, members return soon; the longer it takes, the less often. */
+/** While partitions are being initialized, the heartbeat interval is short, and grows with the time that this has taken. */
 function intervalMs(group: ShareGroup, isIncomplete: boolean, nowMs: number, context: GroupContext): number {
   const usualMs = shareTimeMs(context, group.groupId, 'heartbeat.interval.ms')
   if (!isIncomplete) return usualMs

@@ -27,7 +27,7 @@ export function encodeShareFact(fact: ShareFact): PersistedRecord | undefined {
       return groupRecord(shareGroupMetadataRecord, fact, epoch === undefined ? undefined : { epoch, metadataHash })
     }
     case 'share-member':
-      return groupRecord(shareGroupMemberMetadataRecord, fact, fact.subscription && storedSubscription(fact.subscription))
+      return groupRecord(shareGroupMemberMetadataRecord, fact, fact.subscription && encodeSubscription(fact.subscription))
     case 'share-target-epoch': {
       const value = fact.epoch === undefined ? undefined : { assignmentEpoch: fact.epoch, assignmentTimestamp: fact.timestampMs }
       return groupRecord(shareGroupTargetAssignmentMetadataRecord, fact, value)
@@ -39,9 +39,9 @@ export function encodeShareFact(fact: ShareFact): PersistedRecord | undefined {
         fact.target && { topicPartitions: listPartitions(fact.target) },
       )
     case 'share-current':
-      return groupRecord(shareGroupCurrentMemberAssignmentRecord, fact, fact.progress && storedProgress(fact.progress))
+      return groupRecord(shareGroupCurrentMemberAssignmentRecord, fact, fact.progress && encodeProgress(fact.progress))
     case 'share-ledger':
-      return groupRecord(shareGroupStatePartitionMetadataRecord, fact, fact.ledger && storedLedger(fact.ledger))
+      return groupRecord(shareGroupStatePartitionMetadataRecord, fact, fact.ledger && encodeLedger(fact.ledger))
     case 'share-waiting':
       return undefined
   }
@@ -53,66 +53,66 @@ export function shareFactOf({ type, key, value }: GroupRecord): ShareFact | unde
     case 'ShareGroupMetadata':
       return { kind: 'share-epoch', ...key, epoch: value?.epoch, metadataHash: value?.metadataHash ?? 0n }
     case 'ShareGroupMemberMetadata':
-      return { kind: 'share-member', ...key, subscription: value ? subscriptionOf(value) : undefined }
+      return { kind: 'share-member', ...key, subscription: value ? decodeSubscription(value) : undefined }
     case 'ShareGroupTargetAssignmentMetadata':
       return { kind: 'share-target-epoch', ...key, epoch: value?.assignmentEpoch, timestampMs: value?.assignmentTimestamp ?? 0 }
     case 'ShareGroupTargetAssignmentMember':
-      return { kind: 'share-target', ...key, target: value ? assignmentOf(value.topicPartitions) : undefined }
+      return { kind: 'share-target', ...key, target: value ? decodeAssignment(value.topicPartitions) : undefined }
     case 'ShareGroupCurrentMemberAssignment':
-      return { kind: 'share-current', ...key, progress: value ? progressOf(value) : undefined }
+      return { kind: 'share-current', ...key, progress: value ? decodeProgress(value) : undefined }
     case 'ShareGroupStatePartitionMetadata':
-      return { kind: 'share-ledger', ...key, ledger: value ? ledgerOf(value) : undefined }
+      return { kind: 'share-ledger', ...key, ledger: value ? decodeLedger(value) : undefined }
     default:
       return undefined
   }
 }
 
-const storedSubscription = ({ subscribedTopics, ...client }: ShareSubscription): StoredSubscription => ({
+const encodeSubscription = ({ subscribedTopics, ...client }: ShareSubscription): StoredSubscription => ({
   ...client,
   subscribedTopicNames: subscribedTopics,
 })
 
-const subscriptionOf = ({ subscribedTopicNames, ...client }: StoredSubscription): ShareSubscription => ({
+const decodeSubscription = ({ subscribedTopicNames, ...client }: StoredSubscription): ShareSubscription => ({
   ...client,
   subscribedTopics: subscribedTopicNames.toSorted(),
 })
 
-const storedProgress = (progress: ShareProgress): StoredProgress => ({
+const encodeProgress = (progress: ShareProgress): StoredProgress => ({
   memberEpoch: progress.epoch,
   previousMemberEpoch: progress.previousEpoch,
   state: memberStates.indexOf('stable'),
   assignedPartitions: listPartitions(progress.assigned),
 })
 
-const progressOf = (stored: StoredProgress): ShareProgress => ({
+const decodeProgress = (stored: StoredProgress): ShareProgress => ({
   epoch: stored.memberEpoch,
   previousEpoch: stored.previousMemberEpoch,
-  assigned: assignmentOf(stored.assignedPartitions),
+  assigned: decodeAssignment(stored.assignedPartitions),
 })
 
-const assignmentOf = (topics: readonly TopicIdPartitions[]): TargetAssignment =>
+const decodeAssignment = (topics: readonly TopicIdPartitions[]): TargetAssignment =>
   new Map(topics.map(({ topicId, partitions }) => [topicId, new Set(partitions)]))
 
-const storedLedger = (ledger: StateLedger): StoredLedger => ({
-  initializingTopics: storedPartitions(ledger.initializing),
-  initializedTopics: storedPartitions(ledger.initialized),
+const encodeLedger = (ledger: StateLedger): StoredLedger => ({
+  initializingTopics: encodePartitions(ledger.initializing),
+  initializedTopics: encodePartitions(ledger.initialized),
   deletingTopics: [...ledger.deleting].map(([topicId, topicName]) => ({ topicId, topicName })),
 })
 
 /** While Kafka alters an offset, it lists the partition as both initializing and initialized. It must keep its state. */
-function ledgerOf(stored: StoredLedger): StateLedger {
+function decodeLedger(stored: StoredLedger): StateLedger {
   const initializing = stored.initializingTopics.flatMap(({ topicId, topicName: name, partitions }) =>
     partitions.map(partition => ({ topicId, name, partition })),
   )
   const deleting = new Map(stored.deletingTopics.map(({ topicId, topicName }) => [topicId, topicName]))
   return withInitializing(
-    { initializing: new Map(), initialized: partitionsOf(stored.initializedTopics), deleting },
+    { initializing: new Map(), initialized: decodePartitions(stored.initializedTopics), deleting },
     initializing,
   )
 }
 
-const storedPartitions = (topics: NamedPartitions): StoredLedger['initializedTopics'] =>
+const encodePartitions = (topics: NamedPartitions): StoredLedger['initializedTopics'] =>
   [...topics].map(([topicId, { name, partitions }]) => ({ topicId, topicName: name, partitions: [...partitions] }))
 
-const partitionsOf = (stored: StoredLedger['initializedTopics']): NamedPartitions =>
+const decodePartitions = (stored: StoredLedger['initializedTopics']): NamedPartitions =>
   new Map(stored.map(({ topicId, topicName, partitions }) => [topicId, { name: topicName, partitions: new Set(partitions) }]))

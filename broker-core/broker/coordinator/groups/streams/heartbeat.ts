@@ -44,7 +44,7 @@ export function decideStreamsHeartbeat(
     draft.remember({ shutdownMemberId: command.memberId })
   if (memberEpoch < 0) leave(draft, command, nowMs, context)
   else {
-    const invalid = stay(draft, command, { reported, nowMs }, context)
+    const invalid = joinOrRenew(draft, command, { reported, nowMs }, context)
     if (invalid !== undefined) return reject(invalid)
   }
   return draft.decision()
@@ -80,7 +80,7 @@ function leave(draft: StreamsDraft, command: StreamsHeartbeatCommand, nowMs: num
 }
 
 /** A heartbeat of a member that joins or is in the group. */
-function stay(
+function joinOrRenew(
   draft: StreamsDraft,
   command: StreamsHeartbeatCommand,
   { reported, nowMs }: { readonly reported: ReportedTasks; readonly nowMs: number },
@@ -89,12 +89,12 @@ function stay(
   const { groupId, memberId } = command
   const topology = draft.group.topology ?? command.topology
   if (topology === null) return { error: 'UNKNOWN_MEMBER_ID', message: 'The group has no topology. Join it again.' }
-  if (command.topology !== null && isUpdate(topology, command.topology)) return topologyChanged(groupId)
+  if (command.topology !== null && isTopologyChange(topology, command.topology)) return topologyChanged(groupId)
   if (draft.group.topology === undefined) draft.emit({ kind: 'streams-topology', groupId, topology })
   if (draft.group.members.size === 0) draft.remember({ delayedSinceMs: nowMs })
   const before = draft.group.members.get(memberId)
   const hasChangedMember = updateMember(draft, command)
-  takeOffsets(draft, command, topology)
+  updateOffsets(draft, command, topology)
   const resolved = refreshStreamsEpoch(draft, { topology, hasChangedMember }, nowMs, context)
   const invalid = checkTasks(resolved, reported)
   if (invalid !== undefined) return invalid
@@ -109,7 +109,7 @@ function stay(
 }
 
 /** STR-02: a member with an older epoch may have any topology. It gets the status STALE_TOPOLOGY. */
-function isUpdate(present: Topology, sent: Topology): boolean {
+function isTopologyChange(present: Topology, sent: Topology): boolean {
   const encode = (topology: Topology): Uint8Array =>
     encodeRecordValue(streamsGroupTopologyRecord, { epoch: topology.epoch, subtopologies: sortSubtopologies(topology) })
   return sent !== present && sent.epoch >= present.epoch && !bytes.equals(encode(present), encode(sent))
@@ -142,6 +142,7 @@ function updateMember(draft: StreamsDraft, command: StreamsHeartbeat): boolean {
   const changed = (Object.keys(member) as (keyof StreamsMemberMetadata)[]).filter(differs)
   if (before !== undefined && before !== own) {
     replaceInstance(draft, before, memberId, member)
+    // The member was already in the group, so the group has lost one member.
     if (own !== undefined) return true
   } else {
     if (changed.length > 0) draft.emit({ kind: 'streams-member', groupId, memberId, member })
@@ -151,7 +152,7 @@ function updateMember(draft: StreamsDraft, command: StreamsHeartbeat): boolean {
   return member.instanceId === null ? changed.length > 0 : changed.some(name => assignmentInputs.includes(name))
 }
 
-/** A static member can restart with any other change, without a rebalance. */
+/** The fields that the assignment depends on. A static member can change all others without causing a rebalance. */
 const assignmentInputs: readonly (keyof StreamsMemberMetadata)[] = ['topologyEpoch', 'rackId', 'clientTags', 'processId']
 
 function mergeMetadata(before: StreamsMember | undefined, command: StreamsHeartbeat): StreamsMemberMetadata {
@@ -176,11 +177,11 @@ function replaceInstance(draft: StreamsDraft, holder: StreamsMember, memberId: s
   draft.emit({ kind: 'streams-member', groupId, memberId, member })
   draft.emit({ kind: 'streams-target', groupId, memberId, target: targets.get(holder.memberId) ?? noTarget })
   draft.putProgress(memberId, { ...freshProgress, assigned: holder.assigned })
-  // The group may have looked empty for a moment.
+  // Removing the last member clears a shutdown request, which must survive a replacement.
   draft.remember({ shutdownMemberId })
 }
 
-function takeOffsets(draft: StreamsDraft, { groupId, memberId, ...sent }: StreamsHeartbeat, topology: Topology): void {
+function updateOffsets(draft: StreamsDraft, { groupId, memberId, ...sent }: StreamsHeartbeat, topology: Topology): void {
   if (sent.taskOffsets === null && sent.taskEndOffsets === null) return
   const ids = new Set(topology.subtopologies.map(it => it.subtopologyId))
   const merge = (name: 'taskOffsets' | 'taskEndOffsets'): TaskOffsets =>

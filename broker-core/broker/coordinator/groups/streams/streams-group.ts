@@ -12,7 +12,6 @@ import {
 } from '../common/members.ts'
 import { sameOwned } from '../common/reconcile.ts'
 import { withEntry } from '../common/with-entry.ts'
-import type { GroupFact } from '../facts.ts'
 import type { StreamsHeartbeat } from './commands.ts'
 import type { ResolvedTopology, Topology } from './topology.ts'
 
@@ -55,7 +54,7 @@ export interface StreamsGroup extends StreamsMetadata, SoftState {
   readonly targetEpoch: number
   readonly targetSinceMs: number
   readonly topology: Topology | undefined
-  /** STR-11, encoded. */
+  /** STR-11: the encoded description of the topology. */
   readonly description: Uint8Array | undefined
   /** In order of joining. */
   readonly members: ReadonlyMap<string, StreamsMember>
@@ -74,9 +73,9 @@ export type StreamsFact = { readonly groupId: string } & (
   | { readonly kind: 'streams-soft'; readonly change: Partial<SoftState> }
 )
 
-export const isStreamsFact = (fact: GroupFact): fact is StreamsFact => fact.kind.startsWith('streams-')
+export const isStreamsFact = (fact: { readonly kind: string }): fact is StreamsFact => fact.kind.startsWith('streams-')
 
-/** Both epochs start at 1, so that a member has left epoch 0, which means joining, even before the first assignment. */
+/** Both epochs start at 1, because member epoch 0 means joining, and a member must get past it even before the first assignment. */
 export const emptyStreamsGroup = (groupId: string): StreamsGroup => ({
   ...streamsGroupMetadataRecord.valueBody.zero,
   type: 'streams',
@@ -97,7 +96,7 @@ export const emptyStreamsGroup = (groupId: string): StreamsGroup => ({
   isDescriptionRejected: false,
 })
 
-/** STR-05 */
+/** STR-05: a group with members is not ready until its topology has been validated. */
 export const streamsGroupState = (group: StreamsGroup): AssignmentState | 'NotReady' =>
   group.members.size > 0 && group.validatedTopologyEpoch !== group.topology?.epoch ? 'NotReady' : computeAssignmentState(group)
 

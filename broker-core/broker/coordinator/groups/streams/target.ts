@@ -64,11 +64,12 @@ export function updateStreamsTarget(
   if (isWaiting('initial.rebalance.delay.ms', delayedSinceMs)) return 'streams.initial.rebalance.delay.ms'
   if (isWaiting('assignment.interval.ms', targetSinceMs)) return 'streams.assignment.interval.ms'
   const threads = [...members.values()].map(member => ({ ...member, present: targets.get(member.memberId) ?? noTarget }))
-  const subtopologies = [...resolved.subtopologies.values()].map(it => ({
-    ...it,
-    isStateful: it.stateChangelogTopics.length > 0,
+  const subtopologies = [...resolved.subtopologies.values()].map(subtopology => ({
+    ...subtopology,
+    isStateful: subtopology.stateChangelogTopics.length > 0,
   }))
-  for (const [memberId, target] of assignTasks(threads, subtopologies, streamsSetting(context, groupId, 'num.standby.replicas')))
+  const standbyCount = streamsSetting(context, groupId, 'num.standby.replicas')
+  for (const [memberId, target] of assignTasks(threads, subtopologies, standbyCount))
     if (!sameTarget(targets.get(memberId), target)) draft.emit({ kind: 'streams-target', groupId, memberId, target })
   draft.emit({ kind: 'streams-target-epoch', groupId, epoch, timestampMs: nowMs })
   if (delayedSinceMs !== undefined) draft.remember({ delayedSinceMs: undefined })
@@ -96,7 +97,8 @@ function isTaken(group: StreamsGroup, member: StreamsMember, key: string, partit
   const exclusiveKeys = key.startsWith('activeTasks') ? [key] : []
   for (const other of group.members.values()) {
     if (other === member) continue
-    for (const held of other.processId === member.processId ? allKeys : exclusiveKeys)
+    const conflictingKeys = other.processId === member.processId ? allKeys : exclusiveKeys
+    for (const held of conflictingKeys)
       if (other.assigned.get(held)?.has(partition) || other.pendingRevocation.get(held)?.has(partition)) return true
   }
   return false

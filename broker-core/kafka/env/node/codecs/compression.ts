@@ -49,7 +49,7 @@ export function createCompression({ lz4, snappy }: Codecs, zstd: Zstd): Compress
         return decompressors[codec](bytes, maxBytes)
       } catch (cause) {
         if (cause instanceof CompressionError) throw cause
-        // The codecs of Node have words of their own for the limit.
+        // Node's own codecs report an exceeded limit with this code.
         if ((cause as { code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE') throw new DecompressionLimitError(maxBytes)
         throw new CompressionError(`${codec}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause })
       }

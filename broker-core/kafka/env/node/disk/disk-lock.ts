@@ -10,7 +10,7 @@ import { systemCodeOf, diskError, withDiskErrors } from './disk-error.ts'
  * - macOS and Windows: the file opened with O_EXLOCK, which the system honours between all openers;
  * - Linux: a socket in the abstract namespace, named by the file's device and inode, so that every path to the file means one lock.
  *   It excludes within one network namespace; two containers that share a directory but no network are not kept apart.
- * The file also tells a person who holds it. It is never removed: a waiting opener could otherwise lock a file that is gone.
+ * The file's content names the holder, for people to read. It is never removed: a waiting opener could otherwise lock a file that is gone.
  */
 export function lockFile(path: string, platform: NodeJS.Platform = process.platform): DiskLock | undefined {
   return platform === 'linux' ? lockBySocket(path) : lockByOpening(path, platform)
@@ -23,7 +23,7 @@ function lockByOpening(path: string, platform: NodeJS.Platform): DiskLock | unde
   const exclusive = platform === 'win32' ? exclusiveOpen.win32 : exclusiveOpen.darwin | constants.O_NONBLOCK
   try {
     const fd = openSync(path, constants.O_RDWR | constants.O_CREAT | exclusive)
-    signHolder(fd)
+    writeHolder(fd)
     return { release: once(() => closeSync(fd)) }
   } catch (error) {
     if (['EAGAIN', 'EWOULDBLOCK', 'EBUSY'].includes(systemCodeOf(error) ?? '')) return undefined
@@ -46,7 +46,7 @@ function lockBySocket(path: string): DiskLock | undefined {
       release()
       return undefined
     }
-    signHolder(fd)
+    writeHolder(fd)
     return { release }
   } catch (error) {
     release()
@@ -66,7 +66,7 @@ function socketNames(name: string): string[] {
   return Number.parseInt(process.versions.node, 10) < 22 ? [padded] : [padded, name]
 }
 
-/** Node binds within `listen` and only reports later; `listening` tells at once. */
+/** Returns undefined if the name is taken. `listen` binds synchronously and emits its error later, but `listening` is set at once. */
 function bindAbstract(name: string): Server | undefined {
   const server = createServer(socket => socket.destroy())
   let failure: Error | undefined
@@ -77,7 +77,7 @@ function bindAbstract(name: string): Server | undefined {
   return server
 }
 
-function signHolder(fd: number): void {
+function writeHolder(fd: number): void {
   ftruncateSync(fd, 0)
   writeSync(fd, `process ${process.pid} thread ${threadId}\n`, 0)
 }
