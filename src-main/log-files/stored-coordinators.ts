@@ -14,7 +14,7 @@ import { transactionMachine } from '../../broker-core/broker/coordinator/transac
 import { defaultTransactionSettings } from '../../broker-core/broker/coordinator/transactions/settings.ts'
 import type { TransactionCoordinator } from '../../broker-core/broker/coordinator/transactions/transaction-coordinator.ts'
 import { type Compression, CompressionError } from '../../broker-core/kafka/env/codec.ts'
-import type { TopicNames } from '../../broker-core/broker/server/topic-address.ts'
+import type { TopicFinder } from '../../broker-core/broker/server/topic-address.ts'
 import type { DirectoryTopic, OpenedDirectory } from './opened-directory.ts'
 import { factsIn } from '../../broker-core/broker/coordinator/runtime/fact-reader.ts'
 import type { Machine } from '../../broker-core/broker/coordinator/runtime/machine.ts'
@@ -28,7 +28,7 @@ export interface StoredParts {
   readonly nowMs: () => number
 }
 
-export function storedTopicNames(directory: OpenedDirectory): TopicNames {
+export function storedTopicNames(directory: OpenedDirectory): TopicFinder {
   const named = (topic: DirectoryTopic | undefined): CoordinatorTopic | undefined =>
     topic && { name: topic.name, topicId: topic.topicId, partitionCount: (topic.partitions.at(-1)?.partition ?? -1) + 1 }
   return {

@@ -39,9 +39,9 @@ import { describeConfigsHandler } from '../server/handlers/32-describe-configs.t
 import { alterReplicaLogDirsHandler } from '../server/handlers/34-alter-replica-log-dirs.ts'
 import { describeLogDirsHandler } from '../server/handlers/35-describe-log-dirs.ts'
 import { saslAuthenticateHandler } from '../server/handlers/36-sasl-authenticate.ts'
-import { askedTokenHandler, createDelegationTokenHandler } from '../server/handlers/38-create-delegation-token.ts'
+import { checkedCreateTokenHandler, createDelegationTokenHandler } from '../server/handlers/38-create-delegation-token.ts'
 import {
-  changedTokenHandler,
+  checkedChangeTokenHandler,
   expireDelegationTokenHandler,
   renewDelegationTokenHandler,
 } from '../server/handlers/39-renew-delegation-token.ts'
@@ -184,9 +184,9 @@ function forwardedSecurity({ node: { channel }, security: { tokens } }: Security
   return [
     byAuthorizer(forwardedHandler(createAcls, channel), createNoAclsHandler()),
     byAuthorizer(forwardedHandler(deleteAcls, channel), deleteNoAclsHandler()),
-    askedTokenHandler(tokens, forwardedHandler(createDelegationToken, channel)),
-    changedTokenHandler(renewDelegationToken, tokens, forwardedHandler(renewDelegationToken, channel)),
-    changedTokenHandler(expireDelegationToken, tokens, forwardedHandler(expireDelegationToken, channel)),
+    checkedCreateTokenHandler(tokens, forwardedHandler(createDelegationToken, channel)),
+    checkedChangeTokenHandler(renewDelegationToken, tokens, forwardedHandler(renewDelegationToken, channel)),
+    checkedChangeTokenHandler(expireDelegationToken, tokens, forwardedHandler(expireDelegationToken, channel)),
   ]
 }
 
@@ -195,9 +195,9 @@ function decidedSecurity({ node: { controller }, security: { tokens } }: Securit
   return [
     byAuthorizer(createAclsHandler(controller), createNoAclsHandler()),
     byAuthorizer(deleteAclsHandler(controller), deleteNoAclsHandler()),
-    askedTokenHandler(tokens, createDelegationTokenHandler(controller, tokens)),
-    changedTokenHandler(renewDelegationToken, tokens, renewDelegationTokenHandler(controller, tokens)),
-    changedTokenHandler(expireDelegationToken, tokens, expireDelegationTokenHandler(controller, tokens)),
+    checkedCreateTokenHandler(tokens, createDelegationTokenHandler(controller, tokens)),
+    checkedChangeTokenHandler(renewDelegationToken, tokens, renewDelegationTokenHandler(controller, tokens)),
+    checkedChangeTokenHandler(expireDelegationToken, tokens, expireDelegationTokenHandler(controller, tokens)),
   ]
 }
 

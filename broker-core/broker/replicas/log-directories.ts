@@ -1,10 +1,9 @@
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { Disk } from '../../kafka/env/disk.ts'
 import type { TopicPartition } from '../../kafka/model/ids.ts'
-import type { LogDirectory } from '../storage/directory/log-directory-port.ts'
+import type { LogDirectory, MaintenanceResult, MaintenanceTask } from '../storage/directory/log-directory-port.ts'
 import { unknownEnd } from '../storage/recovery/missing-ranges.ts'
 import type { LogConfigInput, PartitionLog } from '../storage/partition-log.ts'
-import type { MaintenanceResult, MaintenanceTask } from '../storage/directory/requested-maintenance.ts'
 import type { LogDirectoryReport, ReplicaSize } from '../server/handlers/35-describe-log-dirs.ts'
 
 interface LogSpec {

@@ -110,8 +110,8 @@ function findLostAtLeader({ log }: Partition): MissingRange[] {
 }
 
 /**
- * Returns the ranges that a follower still lacks when it is in sync again. A leader from a clean election has all committed records. One from unclean recovery has only
- * those below the offset where its epoch began.
+ * Returns the ranges that a follower still lacks when it is in sync again. A leader from a clean election has all committed
+ * records. One from unclean recovery has only those below the offset where its epoch began.
  */
 function findLostAtFollower({ log }: Partition, recoveryEpoch: number | undefined): MissingRange[] {
   if (recoveryEpoch === undefined) return []

@@ -1,9 +1,8 @@
-import type { CancelTimer, Clock, Timers } from '../../kafka/env/clock.ts'
-import type { Logger } from '../../kafka/env/logger.ts'
+import type { CancelTimer } from '../../kafka/env/clock.ts'
 import type { PartitionLog } from '../storage/partition-log.ts'
 import { commitIsr, maximalIsr, propose, settle, type IsrState } from './isr-change.ts'
-import type { PartitionAssignment } from './partition-types.ts'
-import type { IsrChange, IsrChannel } from './ports.ts'
+import type { PartitionAssignment, LeadershipPorts } from './partition-types.ts'
+import type { IsrChange } from './ports.ts'
 import {
   forgetCaughtUp,
   hasReached,
@@ -18,22 +17,6 @@ import {
   type FetchSeen,
   type ReplicaProgress,
 } from './replica-progress.ts'
-
-export interface LeadershipPorts {
-  readonly clock: Clock
-  readonly timers: Timers
-  readonly logger: Logger
-  readonly isrChannel: IsrChannel
-  readonly brokers: BrokerStates
-  readonly replicaLagTimeMaxMs: number
-}
-
-/** What leaders need to know about other brokers (KIP-841, KIP-903). */
-interface BrokerStates {
-  /** The epoch of the live registration; -1 when there is none, or the broker is fenced or shutting down. */
-  activeEpochOf(brokerId: number): number
-  isAlive(brokerId: number): boolean
-}
 
 const retryDelayMs = 500
 

@@ -1,8 +1,8 @@
-import type { Clock } from '../../kafka/env/clock.ts'
+import type { Clock, Timers } from '../../kafka/env/clock.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
 import type { BatchRejection } from '../../kafka/records/batch-validation.ts'
 import { StorageFailure } from '../storage/partition-log.ts'
-import type { LeadershipPorts } from './leadership.ts'
+import type { IsrChannel } from './ports.ts'
 
 /** The metadata of this partition; the controller's PartitionImage has this form. */
 export interface PartitionAssignment {
@@ -12,6 +12,22 @@ export interface PartitionAssignment {
   readonly leaderEpoch: number
   readonly partitionEpoch: number
   readonly leaderRecoveryState: 0 | 1
+}
+
+export interface LeadershipPorts {
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly logger: Logger
+  readonly isrChannel: IsrChannel
+  readonly brokers: BrokerStates
+  readonly replicaLagTimeMaxMs: number
+}
+
+/** What leaders need to know about other brokers (KIP-841, KIP-903). */
+interface BrokerStates {
+  /** The epoch of the live registration; -1 when there is none, or the broker is fenced or shutting down. */
+  activeEpochOf(brokerId: number): number
+  isAlive(brokerId: number): boolean
 }
 
 export interface PartitionPorts extends LeadershipPorts {

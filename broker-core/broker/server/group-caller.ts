@@ -1,4 +1,4 @@
-import type { GroupCaller } from '../coordinator/groups/commands.ts'
+import type { GroupCaller } from '../coordinator/groups/common/context.ts'
 import { hostOf } from './address-bytes.ts'
 import type { RequestContext } from './handler.ts'
 

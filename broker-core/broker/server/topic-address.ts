@@ -2,14 +2,14 @@ import type { CoordinatorTopic } from '../coordinator/ports.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 
 /** The names and ids of topics that exist. */
-export interface TopicNames {
+export interface TopicFinder {
   topic(name: string): CoordinatorTopic | undefined
   topicById(topicId: string): CoordinatorTopic | undefined
 }
 
 /** From some version on, requests about offsets name topics by id (OFF-07). */
 export function findTopic(
-  topics: TopicNames,
+  topics: TopicFinder,
   address: { readonly name: string; readonly topicId: string },
   byId: boolean,
 ): CoordinatorTopic | Extract<KafkaErrorName, 'UNKNOWN_TOPIC_ID' | 'UNKNOWN_TOPIC_OR_PARTITION'> {

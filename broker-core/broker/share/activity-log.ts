@@ -1,6 +1,6 @@
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 import type { DroppedRecords, WorkerCounts } from '../../kafka/model/records-in-flight.ts'
-import type { Outcome } from './ledger.ts'
+import type { DeliveryOutcome } from './ledger.ts'
 import { type OffsetRange, sizeOf } from './runs.ts'
 
 export interface Worker {
@@ -29,7 +29,7 @@ export class ShareActivityLog {
     setNewest(this.#workers, memberId, counts, workersMax)
   }
 
-  ended(outcome: Outcome, atMs: number): void {
+  ended(outcome: DeliveryOutcome, atMs: number): void {
     const { firstOffset, lastOffset, deliveryCount, memberId, how, state } = outcome
     const counts = this.#workers.get(memberId)
     if (counts !== undefined) counts[how] += sizeOf(outcome)

@@ -6,7 +6,7 @@ import type { Acknowledgement } from './acknowledgements.ts'
 import { Acquisition, nextAcquirable, type Wanted } from './acquisition.ts'
 import type { DeadLetters } from './dead-letter-port.ts'
 import type { ShareActivityLog, Worker } from './activity-log.ts'
-import type { DeliveryRules, Ledger, Outcome } from './ledger.ts'
+import type { DeliveryRules, Ledger, DeliveryOutcome } from './ledger.ts'
 import { type Lock, type OffsetRange, rangesFrom, rangesUpTo, type Run, sizeOf } from './runs.ts'
 import type { ShareSettings } from './settings.ts'
 import type { ShareLog } from './share-log.ts'
@@ -205,7 +205,7 @@ export class Deliveries {
     return { deliveryCountLimit: this.settings.deliveryCountLimit, keepsDeadLetters }
   }
 
-  #ended(outcomes: readonly Outcome[]): void {
+  #ended(outcomes: readonly DeliveryOutcome[]): void {
     const nowMs = this.#ports.clock.monotonicMs()
     for (const outcome of outcomes) this.history.ended(outcome, nowMs)
     this.#partition.changed.notify()

@@ -15,7 +15,7 @@ export interface DeliveryRules {
 }
 
 /** How the delivery of some records has ended. */
-export interface Outcome extends OffsetRange {
+export interface DeliveryOutcome extends OffsetRange {
   readonly memberId: string
   readonly deliveryCount: number
   readonly how: 'accepted' | 'released' | 'rejected' | 'expired'
@@ -143,8 +143,8 @@ export class Ledger {
   }
 
   /** Only after `refusalOf`. Renewed records get `renewed` as their lock (SH-17). */
-  acknowledge(acknowledgements: readonly Acknowledgement[], rules: DeliveryRules, renewed: Lock): Outcome[] {
-    const outcomes: Outcome[] = []
+  acknowledge(acknowledgements: readonly Acknowledgement[], rules: DeliveryRules, renewed: Lock): DeliveryOutcome[] {
+    const outcomes: DeliveryOutcome[] = []
     for (const acknowledgement of acknowledgements) {
       const { type } = acknowledgement
       this.#runs.change(acknowledgement, run => {
@@ -159,12 +159,12 @@ export class Ledger {
   }
 
   /** SH-12 */
-  releaseAllOf(memberId: string, rules: DeliveryRules): Outcome[] {
+  releaseAllOf(memberId: string, rules: DeliveryRules): DeliveryOutcome[] {
     return this.#endDeliveries(lock => lock.memberId === memberId && isRunning(lock), 'released', rules)
   }
 
   /** SH-14 */
-  expireLocks(nowMs: number, rules: DeliveryRules): Outcome[] {
+  expireLocks(nowMs: number, rules: DeliveryRules): DeliveryOutcome[] {
     return this.#endDeliveries(lock => lock.endMs <= nowMs, 'expired', rules)
   }
 
@@ -195,8 +195,8 @@ export class Ledger {
     return { startOffset: this.startOffset, stateBatches, deliveryCompleteCount, keep: () => this.#changed(range) }
   }
 
-  #endDeliveries(isEnded: (lock: Lock) => boolean, how: Outcome['how'], rules: DeliveryRules): Outcome[] {
-    const outcomes: Outcome[] = []
+  #endDeliveries(isEnded: (lock: Lock) => boolean, how: DeliveryOutcome['how'], rules: DeliveryRules): DeliveryOutcome[] {
+    const outcomes: DeliveryOutcome[] = []
     this.#changeLocked(isEnded, run => outcomes.push(this.#endDelivery(run, how, rules)))
     this.#runs.dropDone()
     return outcomes
@@ -208,7 +208,7 @@ export class Ledger {
     })
   }
 
-  #endDelivery(run: Run, how: Outcome['how'], rules: DeliveryRules): Outcome {
+  #endDelivery(run: Run, how: DeliveryOutcome['how'], rules: DeliveryRules): DeliveryOutcome {
     const { firstOffset, lastOffset, deliveryCount } = run
     const memberId = run.lock?.memberId ?? ''
     const state = stateAfter(how, deliveryCount, rules)
@@ -247,7 +247,7 @@ const isHeldBy = (memberId: string, { lock }: Readonly<Run>): boolean => lock?.m
 const holdsNothing = ({ state, deliveryCount }: Readonly<Run>): boolean => state === 'archived' && deliveryCount === 0
 
 /** SH-14 */
-function stateAfter(how: Outcome['how'], deliveryCount: number, rules: DeliveryRules): RecordState {
+function stateAfter(how: DeliveryOutcome['how'], deliveryCount: number, rules: DeliveryRules): RecordState {
   if (how === 'accepted') return 'acknowledged'
   if (how !== 'rejected' && deliveryCount < rules.deliveryCountLimit) return 'available'
   return rules.keepsDeadLetters ? 'archiving' : 'archived'

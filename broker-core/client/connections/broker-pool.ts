@@ -6,7 +6,7 @@ import { type ErrorContext, KafkaClientError } from '../client-error.ts'
 import type { ClientEnv, ClientSettings, ClusterIdentity } from '../client-options.ts'
 import { brokerOpener } from './broker-opener.ts'
 import { asClientError } from './as-client-error.ts'
-import { addressOf, ClusterGuard, type GuardPorts, isOtherCluster } from './cluster-guard.ts'
+import { addressOf, ClusterGuard, type ClusterGuardPorts, isOtherCluster } from './cluster-guard.ts'
 
 export const sharedConnection = 'general'
 
@@ -47,7 +47,7 @@ export class BrokerPool {
   #isClosed = false
   #cancelSweep: CancelTimer | undefined
 
-  constructor(settings: ClientSettings, env: ClientEnv, cluster: Pick<GuardPorts, 'onReplaced'>) {
+  constructor(settings: ClientSettings, env: ClientEnv, cluster: Pick<ClusterGuardPorts, 'onReplaced'>) {
     this.#settings = settings
     this.#env = env
     const { tls, sasl, clientId, connectTimeoutMs } = settings

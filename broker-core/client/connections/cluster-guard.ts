@@ -13,7 +13,7 @@ import { KafkaClientError } from '../client-error.ts'
 import type { ClientSettings, ClusterIdentity } from '../client-options.ts'
 import { clusterIdOf } from './cluster-id.ts'
 
-export interface GuardPorts {
+export interface ClusterGuardPorts {
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly open: (endpoint: Endpoint) => Promise<OutboundConnection>
   /** The pin has moved the client to another cluster, so what it knows about the old one is out of date. */
@@ -43,11 +43,11 @@ export const replacementOf = (error: unknown): ClusterReplacedError | undefined 
  */
 export class ClusterGuard {
   readonly #settings: GuardSettings
-  readonly #ports: GuardPorts
+  readonly #ports: ClusterGuardPorts
   readonly #refusals = new Map<string, { readonly error: KafkaClientError; readonly atMs: number }>()
   #cluster: ClusterIdentity | undefined
 
-  constructor(settings: GuardSettings, ports: GuardPorts) {
+  constructor(settings: GuardSettings, ports: ClusterGuardPorts) {
     this.#settings = settings
     this.#ports = ports
   }

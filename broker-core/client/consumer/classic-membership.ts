@@ -12,7 +12,7 @@ import {
   sendSync,
   subscriptionsIn,
 } from './classic-requests.ts'
-import { type MemberStanding, type GroupMembership, type MembershipEvents, without } from './membership.ts'
+import { type GroupMemberIdentity, type GroupMembership, type MembershipEvents, without } from './membership.ts'
 import { WakeablePause, whileBeating } from './wakeable-pause.ts'
 import type { Holdings } from './sticky-user-data.ts'
 
@@ -39,7 +39,7 @@ export class ClassicMembership implements GroupMembership {
     this.#pause.wake()
   }
 
-  identity(): MemberStanding {
+  identity(): GroupMemberIdentity {
     const { memberId, generation, protocolName } = this.#member
     return { memberId, generation, assignor: protocolName, isLeader: this.#isLeader }
   }

@@ -8,7 +8,7 @@ import { KafkaClientError } from '../client-error.ts'
 import { unsupportedApi } from '../unsupported-api.ts'
 import type { SendOptions } from '../kafka-client.ts'
 import type { GroupConnection } from './classic-requests.ts'
-import { type MemberStanding, type GroupMembership, type MembershipEvents, without } from './membership.ts'
+import { type GroupMemberIdentity, type GroupMembership, type MembershipEvents, without } from './membership.ts'
 import { WakeablePause, whileBeating } from './wakeable-pause.ts'
 
 type Reply = ResponseOf<typeof consumerGroupHeartbeat>
@@ -44,7 +44,7 @@ export class ConsumerMembership implements GroupMembership {
     this.#pause.wake()
   }
 
-  identity(): MemberStanding {
+  identity(): GroupMemberIdentity {
     const assignor = this.#wire.settings.serverAssignor ?? ''
     return { memberId: this.#memberId, generation: this.#epoch, assignor, isLeader: false }
   }

@@ -7,7 +7,7 @@ import { ClassicMembership } from './classic-membership.ts'
 import type { ConsumerEvents } from './consumer-events.ts'
 import { ConsumerMembership } from './consumer-membership.ts'
 import type { MemberSettings } from './member-settings.ts'
-import type { MemberStanding, GroupMembership, MembershipEvents } from './membership.ts'
+import type { GroupMemberIdentity, GroupMembership, MembershipEvents } from './membership.ts'
 
 /** What the consumer does when its partitions change. Called during `poll`. */
 export interface PartitionOwner {
@@ -21,7 +21,7 @@ interface Present {
   readonly cancel: Canceller
 }
 
-const noMember: MemberStanding = { memberId: '', generation: -1, assignor: '', isLeader: false }
+const noMember: GroupMemberIdentity = { memberId: '', generation: -1, assignor: '', isLeader: false }
 
 /** A consumer's membership in its group. It starts at a poll, and again after the consumer has left. */
 export class ConsumerGroupMember {
@@ -56,7 +56,7 @@ export class ConsumerGroupMember {
     this.#wake = wake
   }
 
-  identity(): MemberStanding {
+  identity(): GroupMemberIdentity {
     return this.#present?.membership.identity() ?? noMember
   }
 

@@ -3,7 +3,7 @@ import type { CancelSignal } from '../cancel.ts'
 import type { KafkaClientError } from '../client-error.ts'
 
 /** The current identity of a consumer in its group. */
-export interface MemberStanding {
+export interface GroupMemberIdentity {
   readonly memberId: string
   readonly generation: number
   readonly assignor: string
@@ -25,7 +25,7 @@ export interface MembershipEvents {
 
 /** Group membership with one of the two protocols. */
 export interface GroupMembership {
-  identity(): MemberStanding
+  identity(): GroupMemberIdentity
   /** Joins the group, sends heartbeats and takes part in rebalances until the signal aborts. Rejects with permanent errors. */
   run(events: MembershipEvents): Promise<void>
   /** Called when the subscription or the partitions of its topics have changed, so that the group has to rebalance. */

@@ -1,7 +1,7 @@
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import type { IsolationLevel, OffsetSpec } from '../admin/offsets.ts'
 import { Canceller } from '../canceller.ts'
-import { type Position, resetPositions } from './start-positions.ts'
+import { type StartPosition, resetPositions } from './start-positions.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 
 /** Rejects with the error of the first partition without an answer. */
@@ -10,7 +10,7 @@ export function offsetsAt(
   partitions: readonly TopicPartition[],
   at: OffsetSpec,
   isolation: IsolationLevel,
-): Promise<readonly Position[]> {
+): Promise<readonly StartPosition[]> {
   const { signal } = new Canceller()
   return client.retry(() => resetPositions(client, { offsetReset: at, isolation, signal }, partitions))
 }

@@ -14,7 +14,7 @@ export interface StartRequest {
   readonly signal: CancelSignal
 }
 
-export type Position = TopicPartition & { readonly offset: number }
+export type StartPosition = TopicPartition & { readonly offset: number }
 
 /** The topic was deleted. */
 const goneErrors: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'])
@@ -27,7 +27,7 @@ export async function startPositions(
   client: KafkaClient,
   request: StartRequest,
   partitions: readonly TopicPartition[],
-): Promise<readonly Position[]> {
+): Promise<readonly StartPosition[]> {
   const plain = partitions.map(({ topic, partition }) => ({ topic, partition, offset: -1 }))
   const forEver = { signal: request.signal, timeoutMs: Number.POSITIVE_INFINITY }
   const { groupId } = request
@@ -64,7 +64,7 @@ export async function resetPositions(
   client: KafkaClient,
   { offsetReset, isolation, signal }: Omit<StartRequest, 'groupId'>,
   partitions: readonly TopicPartition[],
-): Promise<readonly Position[]> {
+): Promise<readonly StartPosition[]> {
   const [first] = partitions
   if (offsetReset === 'none') {
     const detail = 'there is no offset to begin at, and auto.offset.reset is none'

@@ -1,4 +1,4 @@
-import type { ConfigType } from './broker-configs/entry.ts'
+export type ConfigType = 'boolean' | 'string' | 'int' | 'short' | 'long' | 'double' | 'list' | 'class' | 'password'
 
 /** What a value has to be. */
 export interface ValueRule {

@@ -3,7 +3,7 @@ import type { Env } from '../env/env.ts'
 import { type Socket, speaksHttp } from '../env/network.ts'
 import { createFrameSplitter, frameBytesMaxDefault, speaksTls } from './frame-splitter.ts'
 import { frameMemory, giveBackFrame, giveBackReply, isProduce } from './inbound-memory.ts'
-import { createReplySlots } from './reply-slots.ts'
+import { createReplySlots, type ReplyChunks } from './reply-slots.ts'
 
 /** How long a peer may take to read its last responses after we decided to close. */
 const lingerMs = 10_000
@@ -41,9 +41,6 @@ function createIdleWatch(
     stop: () => cancel(),
   }
 }
-
-/** The chunks of a whole frame, including its size; undefined where the protocol has no response (WIRE-13). */
-export type ReplyChunks = readonly Uint8Array[] | undefined
 
 export interface InboundOptions {
   /** Name of the listener that accepted the connection. */

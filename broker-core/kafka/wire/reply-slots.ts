@@ -1,4 +1,5 @@
-import type { ReplyChunks } from './inbound-connection.ts'
+/** The chunks of a whole frame, including its size; undefined where the protocol has no response (WIRE-13). */
+export type ReplyChunks = readonly Uint8Array[] | undefined
 
 /** Sends the responses of one connection in request order (WIRE-07), whenever each is ready. */
 interface ReplySlots {

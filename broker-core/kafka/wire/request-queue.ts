@@ -62,7 +62,10 @@ interface Received {
   readonly responses: number
 }
 
-/** The lowest rate that counts as progress, so that a trickle cannot keep a request waiting forever. Many connections may share a slow link. */
+/**
+ * The lowest rate that counts as progress, so that a trickle cannot keep a request waiting forever. Many connections may share a
+ * slow link.
+ */
 const progressBytesPerMs = 0.25
 
 /** Closes the connection: a response is overdue, or a frame is not a valid response. */

@@ -4,7 +4,7 @@ import type { Api } from '../../kafka/protocol/api.ts'
 import { type DecodedRequest, decodeRequest, decodeResponse, encodeRequest, encodeResponse } from '../../kafka/protocol/frames.ts'
 import type { RequestHeader } from '../../kafka/protocol/headers.ts'
 import { apisByKey } from '../../kafka/protocol/registry.ts'
-import type { ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
+import type { ReplyChunks } from '../../kafka/wire/reply-slots.ts'
 import type { Body, TopicPart } from './topic-parts.ts'
 
 export type PendingReply = ReplyChunks | Promise<ReplyChunks>

@@ -1,6 +1,6 @@
 import type { Env } from '../../kafka/env/env.ts'
 import { apisByKey } from '../../kafka/protocol/registry.ts'
-import type { ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
+import type { ReplyChunks } from '../../kafka/wire/reply-slots.ts'
 import type { Peer, TopicNames } from '../exchange.ts'
 import type { StreamsTopologies } from '../heartbeats.ts'
 import type { JournalWriter } from '../journal/journal-writer.ts'

@@ -154,9 +154,9 @@ export class HistoryTracker {
         const effect = classifyDeletion(offset, errorCode)
         if (effect === 'none') continue
         const author = effect === 'known' ? exchange.client.identity : null
-        const highWatermark = effect === 'known' ? lowWatermark : Number.MAX_SAFE_INTEGER
+        const reportedEnd = effect === 'known' ? lowWatermark : Number.MAX_SAFE_INTEGER
         const run = this.#deletions.start({ topicKey, partition }, 0, author, 0, nowMs)
-        extendRun(run, offset >= 0 ? offset : highWatermark, exchange.startedMs, nowMs)
+        extendRun(run, offset >= 0 ? offset : reportedEnd, exchange.startedMs, nowMs)
       }
     }
   }

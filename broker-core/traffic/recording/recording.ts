@@ -2,7 +2,7 @@ import type { Clock } from '../../kafka/env/clock.ts'
 import { ipOf } from '../../kafka/env/network.ts'
 import type { Api } from '../../kafka/protocol/api.ts'
 import type { RequestHeader } from '../../kafka/protocol/headers.ts'
-import type { ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
+import type { ReplyChunks } from '../../kafka/wire/reply-slots.ts'
 import type { Connection, Peer, TopicNames } from '../exchange.ts'
 import { truncateText } from '../activity-table.ts'
 import {

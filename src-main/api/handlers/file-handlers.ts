@@ -21,7 +21,7 @@ import { listTopicCommits } from '../../storage-inspection/forecast/topic-commit
 import { forecastTopic } from '../../storage-inspection/forecast/topic-forecast.ts'
 import type { ReplicaFiles } from '../../records/messages/record-location.ts'
 import { limitConcurrency, type DedicatedWorkers } from '../workers/dedicated-worker.ts'
-import type { MaintenanceTask } from '../../../broker-core/broker/storage/directory/requested-maintenance.ts'
+import type { MaintenanceTask } from '../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { localConnection } from '../../connections/connections.ts'
 import { readBatchDetail, readRecordBytes } from '../../storage-inspection/segments/batch-detail.ts'

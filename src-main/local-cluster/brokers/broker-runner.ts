@@ -1,5 +1,5 @@
 import type { RecoveryProgress, RunningBroker } from '../../../broker-core/broker/cluster/broker.ts'
-import type { MaintenanceResult, MaintenanceTask } from '../../../broker-core/broker/storage/directory/requested-maintenance.ts'
+import type { MaintenanceResult, MaintenanceTask } from '../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import type { TrafficQuery } from '../../../broker-core/traffic/traffic.ts'
 import type { Remote } from '../../base/process/thread-rpc.ts'
 import type { FaultCalls, HoldCalls } from './broker-blocking.ts'

@@ -4,7 +4,7 @@ import type { PermissionReport } from '../../../broker-core/broker/security/usag
 import type { ContinuedOffset, PlacedBatches, RecoveryProgress, StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
 import type { ClusterSettings, SettingsResult } from '../../../broker-core/broker/controller/decisions/cluster-settings.ts'
 import type { KafkaErrorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
-import type { MaintenanceResult } from '../../../broker-core/broker/storage/directory/requested-maintenance.ts'
+import type { MaintenanceResult } from '../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import type { LocalBrokerState, LocalBrokerView, LostRecordsView, UncleanableView } from '../../contract/views/local-cluster.ts'
 import { messageOf } from '../../base/process/process-end.ts'
 import { FailureError } from '../../contract/failure.ts'

@@ -1,4 +1,4 @@
-import type { MaintenanceTask } from '../../../broker-core/broker/storage/directory/requested-maintenance.ts'
+import type { MaintenanceTask } from '../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import type { ParsedOf } from '../../contract/contract.ts'

@@ -37,7 +37,7 @@ export function decideCreateToken(
   rules: DelegationTokenRules,
 ): ControllerDecision<Created> {
   const owner = request.ownerPrincipalName ? `${request.ownerPrincipalType || 'User'}:${request.ownerPrincipalName}` : requester
-  const emptyReply = { ...createDelegationToken.response.zero, ...parseTokenOwner(owner), ...requesterPartsOf(requester) }
+  const emptyReply = { ...createDelegationToken.response.zero, ...parseTokenOwner(owner), ...parseTokenRequester(requester) }
   if (request.renewers.some(({ principalType }) => principalType !== 'User'))
     return { records: [], reply: { ...emptyReply, errorCode: errorCode('INVALID_PRINCIPAL_TYPE') } }
   const nowMs = rules.nowMs()
@@ -127,7 +127,7 @@ export function parseTokenOwner(owner: string): { principalType: string; princip
   return { principalType, principalName }
 }
 
-export function requesterPartsOf(requester: string): {
+export function parseTokenRequester(requester: string): {
   tokenRequesterPrincipalType: string
   tokenRequesterPrincipalName: string
 } {

@@ -13,7 +13,7 @@ type Request = RequestOf<typeof updateFeatures>
 type Response = ResponseOf<typeof updateFeatures>
 type Update = Request['featureUpdates'][number]
 
-export const withFeatureLevel = (
+export const supportsLevel = (
   range: { readonly minSupportedVersion: number; readonly maxSupportedVersion: number },
   level: number,
 ): boolean => level >= range.minSupportedVersion && level <= range.maxSupportedVersion

@@ -31,7 +31,7 @@ const getControlState = (broker: BrokerRegistration): BrokerControlState => {
 }
 
 /** KIP-631: the next state of a broker after this heartbeat. */
-export function nextStanding(state: ControllerState, broker: BrokerRegistration, request: Request): BrokerControlState {
+export function nextControlState(state: ControllerState, broker: BrokerRegistration, request: Request): BrokerControlState {
   const mayShutDown = (): boolean => {
     if (hasLeaderships(state, broker.brokerId)) return false
     const decidedAt = state.sessions.shutdownOffset(broker.brokerId)
@@ -63,7 +63,7 @@ export function decideBrokerHeartbeat(state: ControllerState, request: Request):
     return replyOnly({ throttleTimeMs: 0, errorCode: errorCode(error), isCaughtUp: false, isFenced: true, shouldShutDown: false })
   }
   const before = getControlState(broker)
-  const next = nextStanding(state, broker, request)
+  const next = nextControlState(state, broker, request)
   const directoryChanges = directoryRecords(state, broker, request)
   // A broker that is unfenced by the same heartbeat must not lead replicas in a directory that just failed.
   const withDirectories = applyRecords(state, directoryChanges)

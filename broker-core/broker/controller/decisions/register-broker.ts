@@ -7,7 +7,7 @@ import type { ControllerState, ControllerDecision } from '../controller.ts'
 import { evolveImage } from '../image-draft.ts'
 import type { BrokerRegistration } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
-import { withFeatureLevel } from './features.ts'
+import { supportsLevel } from './features.ts'
 import { replyOnly } from './decision.ts'
 import { offlineDirectoryRecords, uncleanShutdownRecords, withoutBroker } from './broker-changes.ts'
 
@@ -85,7 +85,7 @@ function supportsFinalized(state: ControllerState, request: Request): boolean {
     const supported = request.features.find(feature => feature.name === name)
     // An older broker does not list features that it does not know; only the metadata version is required.
     const isRequired = name === 'metadata.version' && request.features.length > 0
-    const isCompatible = supported === undefined ? !isRequired : withFeatureLevel(supported, level)
+    const isCompatible = supported === undefined ? !isRequired : supportsLevel(supported, level)
     if (!isCompatible) return false
   }
   return true

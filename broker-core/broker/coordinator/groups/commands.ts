@@ -6,14 +6,7 @@ import type { MemberTimeoutCommand } from './common/members.ts'
 import type { ConsumerHeartbeatCommand } from './consumer/commands.ts'
 import type { ShareCommand } from './share/commands.ts'
 import type { DescriptionCommand, StreamsHeartbeatCommand } from './streams/commands.ts'
-
-/** The client as groups store it. Some rules depend on `apiVersion` of the request. */
-export interface GroupCaller {
-  readonly clientId: string
-  /** In Kafka's form: a slash and the address. */
-  readonly clientHost: string
-  readonly apiVersion: number
-}
+import type { GroupCaller } from './common/context.ts'
 
 export interface MemberIdentity {
   readonly memberId: string

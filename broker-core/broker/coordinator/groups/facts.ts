@@ -1,6 +1,6 @@
 import type { FactProducer } from '../runtime/machine.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
-import type { ConsumerFact } from './consumer/facts.ts'
+import type { ConsumerFact } from './consumer/consumer-group.ts'
 import type { StoredOffset } from './offsets/offset-store.ts'
 import type { ShareFact } from './share/share-group.ts'
 import type { StreamsFact } from './streams/streams-group.ts'

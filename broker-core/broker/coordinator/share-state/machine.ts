@@ -1,4 +1,4 @@
-import { type ShareRecord, decodeShareRecord } from '../../../kafka/protocol/persisted/share/share-record.ts'
+import { type ShareStateRecord, decodeShareRecord } from '../../../kafka/protocol/persisted/share/share-record.ts'
 import {
   type Decision,
   type Machine,
@@ -17,7 +17,7 @@ import { encodeRecordKey, encodeRecordValue } from '../../../kafka/protocol/pers
 import { shareSnapshotRecord, shareUpdateRecord } from '../../../kafka/protocol/persisted/share/share-state.ts'
 
 /** INT-03. The facts of the share coordinator are Kafka's records as they are. */
-function encodeShareFact(fact: ShareRecord): PersistedRecord {
+function encodeShareFact(fact: ShareStateRecord): PersistedRecord {
   if (fact.type === 'ShareUpdate') {
     const value = fact.value && encodeRecordValue(shareUpdateRecord, fact.value)
     return { kind: 'record', key: encodeRecordKey(shareUpdateRecord, fact.key), value }
@@ -27,7 +27,7 @@ function encodeShareFact(fact: ShareRecord): PersistedRecord {
 }
 
 /** Undefined for a record that is unknown or unreadable; loading skips it. */
-function decodeShareFact(persisted: PersistedFact): ShareRecord | undefined {
+function decodeShareFact(persisted: PersistedFact): ShareStateRecord | undefined {
   try {
     return persisted.kind === 'record' ? decodeShareRecord(persisted.key, persisted.value) : undefined
   } catch (error) {
@@ -52,7 +52,7 @@ export interface ShareStateCommand {
 }
 
 interface Outcome {
-  readonly facts?: readonly ShareRecord[]
+  readonly facts?: readonly ShareStateRecord[]
   readonly answer: StoreAnswer | StoreAnswer<StoredShareState>
 }
 
@@ -62,10 +62,10 @@ interface Context {
 }
 
 /** SH-05 */
-export function shareStateMachine(updatesPerSnapshot: number): Machine<ShareStates, ShareStateCommand, ShareRecord, never> {
+export function shareStateMachine(updatesPerSnapshot: number): Machine<ShareStates, ShareStateCommand, ShareStateRecord, never> {
   return {
     initial: () => new Map(),
-    decide(states, { request, ticket }, nowMs): Decision<ShareStateCommand, ShareRecord> {
+    decide(states, { request, ticket }, nowMs): Decision<ShareStateCommand, ShareStateRecord> {
       const { answer, facts = [] } = outcomeOf(states, request, { nowMs, updatesPerSnapshot })
       return { ...nothing, facts, replies: [replyTo(ticket as number, answer)] }
     },
@@ -134,7 +134,7 @@ const isRange = ({ firstOffset, lastOffset }: StateBatch): boolean => firstOffse
 const noRange = 'A state batch begins before offset 0, or ends before it begins.'
 
 /** Only `read` raises the leader epoch, and only `initialize` the state epoch. */
-function changed(state: SharePartitionState, change: ShareStateChange, context: Context): ShareRecord {
+function changed(state: SharePartitionState, change: ShareStateChange, context: Context): ShareStateRecord {
   const startOffset = Math.max(change.startOffset, state.startOffset)
   const moved = { leaderEpoch: change.leaderEpoch, startOffset, deliveryCompleteCount: completeCountOf(state, change) }
   if (state.updateCount < context.updatesPerSnapshot) {
@@ -153,8 +153,8 @@ function completeCountOf(state: SharePartitionState, change: ShareStateChange): 
   return (change.startOffset > state.startOffset ? change : state).deliveryCompleteCount
 }
 
-function snapshot({ id, updateCount: _updateCount, ...state }: SharePartitionState, { nowMs }: Context): ShareRecord {
+function snapshot({ id, updateCount: _updateCount, ...state }: SharePartitionState, { nowMs }: Context): ShareStateRecord {
   return { type: 'ShareSnapshot', key: id, value: { ...state, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: nowMs } }
 }
 
-const tombstone = ({ id }: SharePartitionState): ShareRecord => ({ type: 'ShareSnapshot', key: id, value: null })
+const tombstone = ({ id }: SharePartitionState): ShareStateRecord => ({ type: 'ShareSnapshot', key: id, value: null })

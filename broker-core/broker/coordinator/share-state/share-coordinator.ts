@@ -1,5 +1,5 @@
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
-import type { ShareRecord } from '../../../kafka/protocol/persisted/share/share-record.ts'
+import type { ShareStateRecord } from '../../../kafka/protocol/persisted/share/share-record.ts'
 import type { CoordinatorMetadata, FactLog, PartitionLeadership } from '../ports.ts'
 import type { Ticket } from '../runtime/machine.ts'
 import { partitionFor } from '../runtime/partitioner.ts'
@@ -21,8 +21,8 @@ export interface ShareCoordinator extends ShareStateStore {
 }
 
 type Ports = ShardPorts & { readonly metadata: CoordinatorMetadata }
-type ShareShard = Shard<ShareStates, ShareStateCommand, ShareRecord, never>
-type ShareShards = Shards<ShareStates, ShareStateCommand, ShareRecord, never>
+type ShareShard = Shard<ShareStates, ShareStateCommand, ShareStateRecord, never>
+type ShareShards = Shards<ShareStates, ShareStateCommand, ShareStateRecord, never>
 
 export function startShareCoordinator(ports: Ports, settings: ShareStateSettings): ShareCoordinator {
   const { metadata } = ports

@@ -1,4 +1,4 @@
-import type { ShareRecord } from '../../../kafka/protocol/persisted/share/share-record.ts'
+import type { ShareStateRecord } from '../../../kafka/protocol/persisted/share/share-record.ts'
 import { shareKey } from './share-key.ts'
 import { combinedBatches, noBatches } from './state-batches.ts'
 import type { SharePartitionId, ShareStateChange } from './store.ts'
@@ -17,7 +17,7 @@ export type ShareStates = Map<string, SharePartitionState>
 /** As a start offset: none has been chosen yet, or in an update, the stored one stays. */
 export const notGiven = -1
 
-export function evolveShareStates(states: ShareStates, fact: ShareRecord): void {
+export function evolveShareStates(states: ShareStates, fact: ShareStateRecord): void {
   const key = shareKey(fact.key)
   const before = states.get(key)
   if (fact.value === null) {

@@ -4,7 +4,7 @@ import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-error
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { offsetCommit } from '../../../kafka/protocol/messages/08-offset-commit.ts'
 import { handler, type Handler } from '../handler.ts'
-import { findTopic, hasPartition, type TopicNames } from '../topic-address.ts'
+import { findTopic, hasPartition, type TopicFinder } from '../topic-address.ts'
 
 type TopicRequest = RequestOf<typeof offsetCommit>['topics'][number]
 type TopicResponse = ResponseOf<typeof offsetCommit>['topics'][number]
@@ -18,7 +18,7 @@ const topicIdsSince = 10
 /** OffsetCommit v2-10: OFF-01, OFF-02, OFF-05, OFF-07, OFF-08. */
 export function offsetCommitHandler(deps: {
   readonly groups: Pick<GroupCoordinator, 'commitOffsets'>
-  readonly topics: TopicNames
+  readonly topics: TopicFinder
 }): Handler<typeof offsetCommit> {
   return handler(offsetCommit, async (request, { apiVersion }) => {
     const { offsets, errors } = offsetsToCommit(deps.topics, request.topics, apiVersion >= topicIdsSince)
@@ -30,7 +30,7 @@ export function offsetCommitHandler(deps: {
 
 /** Separates the offsets of existing partitions from the errors of unknown ones. Also used for TxnOffsetCommit. */
 export function offsetsToCommit(
-  topics: TopicNames,
+  topics: TopicFinder,
   wanted: readonly TopicRequest[],
   byId: boolean,
 ): { readonly offsets: readonly OffsetInCommit[]; readonly errors: AddressErrors } {

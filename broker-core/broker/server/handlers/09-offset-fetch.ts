@@ -5,7 +5,7 @@ import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { offsetFetch } from '../../../kafka/protocol/messages/09-offset-fetch.ts'
 import { handler, type Handler } from '../handler.ts'
-import { findTopic, type TopicNames } from '../topic-address.ts'
+import { findTopic, type TopicFinder } from '../topic-address.ts'
 
 type Request = RequestOf<typeof offsetFetch>
 type Response = ResponseOf<typeof offsetFetch>
@@ -18,7 +18,7 @@ const topicIdsSince = 10
 
 interface Deps {
   readonly groups: Pick<GroupCoordinator, 'fetchOffsets'>
-  readonly topics: TopicNames
+  readonly topics: TopicFinder
 }
 
 /** OffsetFetch v1-10: OFF-03, OFF-04, OFF-07, OFF-08. */

@@ -6,7 +6,7 @@ import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { addPartitionsToTxn } from '../../../kafka/protocol/messages/24-add-partitions-to-txn.ts'
 import { fencedError } from '../fenced-error.ts'
 import { handler, type Handler } from '../handler.ts'
-import type { TopicNames } from '../topic-address.ts'
+import type { TopicFinder } from '../topic-address.ts'
 
 type Request = RequestOf<typeof addPartitionsToTxn>
 type Transaction = Request['transactions'][number]
@@ -19,7 +19,7 @@ const abortableSince = 5
 
 interface Deps {
   readonly transactions: Pick<TransactionCoordinator, 'addPartitions' | 'verifyPartitions'>
-  readonly topics: Pick<TopicNames, 'topic'>
+  readonly topics: Pick<TopicFinder, 'topic'>
 }
 
 /**

@@ -4,7 +4,7 @@ import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import { txnOffsetCommit } from '../../../kafka/protocol/messages/28-txn-offset-commit.ts'
 import { claimError } from '../claim-error.ts'
 import { handler, type Handler } from '../handler.ts'
-import type { TopicNames } from '../topic-address.ts'
+import type { TopicFinder } from '../topic-address.ts'
 import type { TransactionGate } from '../transaction-gate.ts'
 import { commitResults, offsetsToCommit } from './08-offset-commit.ts'
 
@@ -19,7 +19,7 @@ const abortableSince = 4
 /** TxnOffsetCommit v0-6: TXN-08, TXN-09, TXN-20 to TXN-22. */
 export function txnOffsetCommitHandler(deps: {
   readonly groups: Pick<GroupCoordinator, 'commitOffsets' | 'partitionOf' | 'leaderEpochOf'>
-  readonly topics: TopicNames
+  readonly topics: TopicFinder
   readonly gate: Pick<TransactionGate, 'isOpen' | 'enter'>
 }): Handler<typeof txnOffsetCommit> {
   return handler(txnOffsetCommit, async (request, { apiVersion }) => {

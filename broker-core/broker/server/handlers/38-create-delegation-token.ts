@@ -3,7 +3,7 @@ import type { Controller } from '../../controller/controller.ts'
 import {
   decideCreateToken,
   parseTokenOwner,
-  requesterPartsOf,
+  parseTokenRequester,
   type DelegationTokenRules,
 } from '../../controller/decisions/delegation-tokens.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
@@ -27,14 +27,14 @@ export function tokenError(gate: TokenGate, context: RequestContext): number | u
 }
 
 /** CreateDelegationToken (38): the checks that brokers and controllers both make. A token for another user needs permission (KIP-373). */
-export const askedTokenHandler = (
+export const checkedCreateTokenHandler = (
   gate: TokenGate,
   next: Handler<typeof createDelegationToken>,
 ): Handler<typeof createDelegationToken> =>
   handler(createDelegationToken, (request, context) => {
     const { ownerPrincipalName: name, ownerPrincipalType: type } = request
     const owner = name ? `${type || 'User'}:${name}` : context.principal
-    const users = { ...parseTokenOwner(owner), ...requesterPartsOf(context.principal) }
+    const users = { ...parseTokenOwner(owner), ...parseTokenRequester(context.principal) }
     const refused = tokenInVersion({ ...createDelegationToken.response.zero, ...users }, context)
     const error = tokenError(gate, context)
     if (error !== undefined) return { ...refused, errorCode: error }

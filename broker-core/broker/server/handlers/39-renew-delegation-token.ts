@@ -11,7 +11,7 @@ type Changing = typeof renewDelegationToken | typeof expireDelegationToken
 const refused = (error: number) => ({ errorCode: error, expiryTimestampMs: -1, throttleTimeMs: 0 })
 
 /** RenewDelegationToken (39) and ExpireDelegationToken (40): the checks that brokers and controllers both make. */
-export const changedTokenHandler = <A extends Changing>(api: A, gate: TokenGate, next: Handler<A>): Handler<A> => ({
+export const checkedChangeTokenHandler = <A extends Changing>(api: A, gate: TokenGate, next: Handler<A>): Handler<A> => ({
   api,
   handle(request, context) {
     const error = tokenError(gate, context)

@@ -3,7 +3,7 @@ import {
   type DelegationToken,
   mayRenew,
   parseTokenOwner,
-  requesterPartsOf,
+  parseTokenRequester,
 } from '../../controller/decisions/delegation-tokens.ts'
 import type { MetadataImage } from '../../controller/image.ts'
 import { describeDelegationToken } from '../../../kafka/protocol/messages/41-describe-delegation-token.ts'
@@ -26,7 +26,7 @@ export function describeDelegationTokenHandler(deps: DescribeTokensDeps): Handle
       .filter(token => maySee(token, context))
       .map(token => ({
         ...parseTokenOwner(token.owner),
-        ...requesterPartsOf(token.requester),
+        ...parseTokenRequester(token.requester),
         issueTimestamp: token.issueTimestamp,
         expiryTimestamp: token.expirationTimestamp,
         maxTimestamp: token.maxTimestamp,

@@ -2,12 +2,12 @@ import type { GroupCoordinator } from '../../coordinator/groups/group-coordinato
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import { offsetDelete } from '../../../kafka/protocol/messages/47-offset-delete.ts'
 import { handler, type Handler } from '../handler.ts'
-import { hasPartition, type TopicNames } from '../topic-address.ts'
+import { hasPartition, type TopicFinder } from '../topic-address.ts'
 
 /** OffsetDelete v0: GRP-15. */
 export function offsetDeleteHandler(deps: {
   readonly groups: Pick<GroupCoordinator, 'deleteOffsets'>
-  readonly topics: Pick<TopicNames, 'topic'>
+  readonly topics: Pick<TopicFinder, 'topic'>
 }): Handler<typeof offsetDelete> {
   return handler(offsetDelete, async ({ groupId, topics }) => {
     const known = new Map(topics.map(({ name }) => [name, deps.topics.topic(name)]))

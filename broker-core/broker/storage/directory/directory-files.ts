@@ -184,8 +184,8 @@ export class DirectoryFiles {
   }
 
   /**
-   * Like `replaceText`, but in the background, for files that are rewritten often. After a crash the old file may come back, but never a torn
-   * one. `isStillWanted` is called before the rename. Rejects with StorageFailure, or DiskError `no-space`.
+   * Like `replaceText`, but in the background, for files that are rewritten often. After a crash the old file may come back, but
+   * never a torn one. `isStillWanted` is called before the rename. Rejects with StorageFailure, or DiskError `no-space`.
    */
   async replaceTextInBackground(path: string, content: string, isStillWanted: () => boolean): Promise<void> {
     const temporary = `${path}.next.tmp`

@@ -177,7 +177,10 @@ function findPartitions(context: LogContext): FoundPartition[] {
   return found.filter(one => !redundant.includes(one))
 }
 
-/** A future log next to its own log, or next to another copy, was left by a repair or by hand. Of several copies, the first by name stays. */
+/**
+ * A future log next to its own log, or next to another copy, was left by a repair or by hand. Of several copies, the first by
+ * name stays.
+ */
 function isRedundantCopy(future: FoundPartition, found: readonly FoundPartition[]): boolean {
   const others = found.filter(one => one !== future && one.topic === future.topic && one.partition === future.partition)
   return others.some(other => !other.isFuture || other.name < future.name)

@@ -4,7 +4,6 @@ import type { Disk } from '../../../kafka/env/disk.ts'
 import type { Logger } from '../../../kafka/env/logger.ts'
 import type { MissingRecords } from '../recovery/missing-records.ts'
 import type { LogConfigInput, PartitionLog, StorageFailure } from '../partition-log.ts'
-import type { MaintenanceResult, MaintenanceTask } from './requested-maintenance.ts'
 
 /** The part of Env that storage needs. */
 export interface StorageEnv {
@@ -26,13 +25,34 @@ export interface RecoveryProgress {
   readonly partition: string
 }
 
+/** What can be done to a log on request, instead of waiting until it is due. */
+export type MaintenanceTask = 'roll' | 'retention' | 'compaction'
+
+export interface LogFigures {
+  readonly segments: number
+  readonly sizeBytes: number
+  readonly logStartOffset: number
+  readonly logEndOffset: number
+}
+
+export type MaintenanceResult =
+  | {
+      readonly ok: true
+      readonly before: LogFigures
+      readonly after: LogFigures
+      readonly removedBytes: number
+      /** The number of removed records: estimated from offsets for retention, and counted without transaction markers for compaction. */
+      readonly removedRecords: number
+    }
+  | { readonly ok: false; readonly reason: string }
+
 export interface LogDirectoryOptions {
   readonly path: string
   readonly clusterId: string
   readonly nodeId: number
   /** The configuration of a topic found on disk before the metadata is known; `reconfigure` corrects it later. */
   configOf(topic: string): LogConfigInput
-  /** Bytes of recent batches kept in memory for all partitions of this directory; default 16 MiB. */
+  /** Bytes of recent batches kept in memory for all partitions of this directory; default 2 MiB. */
   readonly tailBytesMax?: number
   /** The present producer.id.expiration.ms (KIP-854); default one day. */
   producerIdExpirationMs?(): number

@@ -31,6 +31,8 @@ import {
   type MaintenanceIntervals,
   type StopFiles,
   type StorageEnv,
+  type MaintenanceResult,
+  type MaintenanceTask,
 } from './log-directory-port.ts'
 import { LogEndJournal } from '../recovery/log-end-journal.ts'
 import { loadLog } from '../recovery/log-loading.ts'
@@ -40,7 +42,7 @@ import { formatCleanShutdown, formatPartitionMetadata, partitionMetadataName } f
 import { MissingRecords } from '../recovery/missing-records.ts'
 import { DirectoryCheckpoints } from './offset-checkpoints.ts'
 import { StorageFailure, type LogConfigInput, type PartitionLog } from '../partition-log.ts'
-import { maintainNow, type MaintenanceResult, type MaintenanceTask } from './requested-maintenance.ts'
+import { maintainNow } from './requested-maintenance.ts'
 import { deleteExpired } from '../retention-run.ts'
 import { TailBudget } from '../tail-cache.ts'
 import { runInSteps } from '../work-in-steps.ts'

@@ -11,7 +11,10 @@ type OffsetCheckpointName =
   | 'replication-offset-checkpoint'
   | 'cleaner-offset-checkpoint'
 
-/** Written by a restore of the local cluster, and only read here. It has topic ids instead of names, and leader epochs instead of offsets. */
+/**
+ * Written by a restore of the local cluster, and only read here. It has topic ids instead of names, and leader epochs instead of
+ * offsets.
+ */
 export const restoredEpochsName = 'restored-epoch-checkpoint'
 
 /** `now`: durable when the call returns. `background`: the thread does not wait for the disk; used by periodic work. */
@@ -57,7 +60,10 @@ export class DirectoryCheckpoints {
     return this.#highWatermarks.offsets.size > 0
   }
 
-  /** Whether recovery points and high watermarks were both found, as after a clean shutdown. Otherwise a shortened log might go unnoticed. */
+  /**
+   * Whether recovery points and high watermarks were both found, as after a clean shutdown. Otherwise a shortened log might go
+   * unnoticed.
+   */
   get hasFoundLogEnds(): boolean {
     return this.#recoveryPoints.wasFound && this.#highWatermarks.wasFound
   }

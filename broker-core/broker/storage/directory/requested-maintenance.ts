@@ -2,29 +2,8 @@ import type { Cleaner } from '../compaction/cleaner.ts'
 import { mayBeCompacted } from '../compaction/compaction-pass.ts'
 import type { Pause } from '../compaction/compaction-run.ts'
 import type { Log } from '../log.ts'
-import type { StorageEnv } from './log-directory-port.ts'
+import type { StorageEnv, LogFigures, MaintenanceResult, MaintenanceTask } from './log-directory-port.ts'
 import { deleteExpired } from '../retention-run.ts'
-
-/** What can be done to a log on request, instead of waiting until it is due. */
-export type MaintenanceTask = 'roll' | 'retention' | 'compaction'
-
-interface LogFigures {
-  readonly segments: number
-  readonly sizeBytes: number
-  readonly logStartOffset: number
-  readonly logEndOffset: number
-}
-
-export type MaintenanceResult =
-  | {
-      readonly ok: true
-      readonly before: LogFigures
-      readonly after: LogFigures
-      readonly removedBytes: number
-      /** The number of removed records: estimated from offsets for retention, and counted without transaction markers for compaction. */
-      readonly removedRecords: number
-    }
-  | { readonly ok: false; readonly reason: string }
 
 /** Longer than a follower waits for a response of its leader (replica.fetch.wait.max.ms). */
 const replicatedWithinMs = 1_000

@@ -1,8 +1,7 @@
 import { topicConfig } from '../topic-configs.ts'
+import type { ConfigType } from '../config-value.ts'
 
 /** Everything known about one of Kafka's broker properties. */
-export type ConfigType = 'boolean' | 'string' | 'int' | 'short' | 'long' | 'double' | 'list' | 'class' | 'password'
-
 export interface BrokerConfigEntry {
   readonly type: ConfigType
   /** Kafka's default, as text. */

@@ -3,7 +3,7 @@ import { decideAssignDirectories } from '../../../../broker-core/broker/controll
 import { decideUnregisterBroker } from '../../../../broker-core/broker/controller/decisions/unregister-broker.ts'
 import { decideAllocateProducerIds } from '../../../../broker-core/broker/controller/decisions/producer-ids.ts'
 import { fenceRecords } from '../../../../broker-core/broker/controller/decisions/broker-changes.ts'
-import { nextStanding } from '../../../../broker-core/broker/controller/decisions/heartbeat.ts'
+import { nextControlState } from '../../../../broker-core/broker/controller/decisions/heartbeat.ts'
 import { openSessions } from '../../../../broker-core/broker/controller/sessions.ts'
 import { errorCode } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { ControllerWorld } from './controller-world.ts'
@@ -149,7 +149,7 @@ describe('heartbeats', () => {
     world.heartbeat(1, { shutDown: true })
     const sessions = openSessions({ sessionTimeoutMs: 9000, image: () => world.image, nowMs: () => world.nowMs })
     const next = () =>
-      nextStanding({ ...world.state(), sessions }, broker(world, 1), {
+      nextControlState({ ...world.state(), sessions }, broker(world, 1), {
         brokerId: 1,
         brokerEpoch: broker(world, 1).brokerEpoch,
         currentMetadataOffset: world.image.offset - 1,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import type {
+  LogDirectory,
   MaintenanceResult,
   MaintenanceTask,
-} from '../../../../broker-core/broker/storage/directory/requested-maintenance.ts'
-import type { LogDirectory } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
+} from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { append, createTestLog, readAll, testStorage, type TestStorage } from './storage-env.ts'
 

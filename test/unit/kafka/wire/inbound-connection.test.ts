@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { describe, expect, it, vi } from 'vitest'
-import type { ReplyChunks } from '../../../../broker-core/kafka/wire/inbound-connection.ts'
+import type { ReplyChunks } from '../../../../broker-core/kafka/wire/reply-slots.ts'
 import { env, framed, rawClient, server } from './loopback.ts'
 
 const echo = (frame: Uint8Array): ReplyChunks => [framed(frame)]

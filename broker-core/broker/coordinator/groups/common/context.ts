@@ -9,6 +9,14 @@ export interface GroupContext {
   metadataVersion(): number
 }
 
+/** The client as groups store it. Some rules depend on `apiVersion` of the request. */
+export interface GroupCaller {
+  readonly clientId: string
+  /** In Kafka's form: a slash and the address. */
+  readonly clientHost: string
+  readonly apiVersion: number
+}
+
 /** CG-13: the group's own setting, within the broker's limits. */
 export function sessionTimeoutMs({ metadata, settings }: GroupContext, groupId: string): number {
   const configured = parseSetting(metadata.groupConfig(groupId).get('consumer.session.timeout.ms'))

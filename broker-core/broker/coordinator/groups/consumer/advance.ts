@@ -1,6 +1,6 @@
 import { type TopicIdPartitions, noTarget } from '../common/members.ts'
 import { reconcile } from '../common/reconcile.ts'
-import { ownerOf } from './consumer-group.ts'
+import { findPartitionOwner } from './consumer-group.ts'
 import type { ConsumerDraft } from './draft.ts'
 
 /** CG-05: the member's next step towards its target, after it reported its partitions (null: it did not). */
@@ -19,7 +19,7 @@ export function advance(
     reported,
     hasNewSubscription,
     isTaken(topicId, partition) {
-      const owner = ownerOf(group, topicId, partition)
+      const owner = findPartitionOwner(group, topicId, partition)
       return owner !== undefined && owner !== memberId
     },
   })
@@ -34,7 +34,8 @@ export function canAdvance(draft: Pick<ConsumerDraft, 'group'>, memberId: string
   const assigned = group.members.get(memberId)?.assigned
   for (const [topicId, partitions] of group.targets.get(memberId) ?? noTarget) {
     for (const partition of partitions) {
-      if (assigned?.get(topicId)?.has(partition) !== true && ownerOf(group, topicId, partition) === undefined) return true
+      if (assigned?.get(topicId)?.has(partition) !== true && findPartitionOwner(group, topicId, partition) === undefined)
+        return true
     }
   }
   return false

@@ -1,5 +1,5 @@
 import type { Ticket } from '../../runtime/machine.ts'
-import type { GroupCaller } from '../commands.ts'
+import type { GroupCaller } from '../common/context.ts'
 import type { GroupHeartbeatReply } from '../common/heartbeat-reply.ts'
 import type { TopicIdPartitions } from '../common/members.ts'
 

@@ -1,7 +1,6 @@
 import { freshProgress, type MemberProgress, type TargetAssignment } from '../common/members.ts'
 import { withEntry } from '../common/with-entry.ts'
 import type { ClassicProtocol } from '../classic/classic-group.ts'
-import type { ConsumerFact } from './facts.ts'
 
 /** What a member asked for. */
 export interface MemberMetadata {
@@ -51,6 +50,29 @@ export interface ConsumerGroup {
   readonly targets: ReadonlyMap<string, TargetAssignment>
   readonly regexes: ReadonlyMap<string, ResolvedRegex>
 }
+
+interface OfGroup {
+  readonly groupId: string
+}
+
+interface OfMember extends OfGroup {
+  readonly memberId: string
+}
+
+/** Changes of a consumer group, one for each of Kafka's records; undefined stands for the tombstone. */
+export type ConsumerFact =
+  | (OfGroup & { readonly kind: 'consumer-epoch'; readonly epoch: number | undefined; readonly metadataHash: bigint })
+  | (OfMember & { readonly kind: 'consumer-member'; readonly member: MemberMetadata | undefined })
+  | (OfGroup & { readonly kind: 'consumer-target-epoch'; readonly epoch: number | undefined; readonly timestampMs: number })
+  | (OfMember & { readonly kind: 'consumer-target'; readonly target: TargetAssignment | undefined })
+  | (OfMember & { readonly kind: 'consumer-current'; readonly progress: MemberProgress | undefined })
+  | (OfGroup & { readonly kind: 'consumer-regex'; readonly regex: string; readonly resolved: ResolvedRegex | undefined })
+  /** Soft state: a classic member was asked to join again, and has limited time. */
+  | (OfMember & { readonly kind: 'consumer-awaited'; readonly isAwaited: boolean })
+  /** Soft state: a member was told of a change of its assignment, and has not reported it back yet. */
+  | (OfMember & { readonly kind: 'consumer-unconfirmed'; readonly isUnconfirmed: boolean })
+  /** Soft state: the metadata that the group was last compared with. */
+  | (OfGroup & { readonly kind: 'consumer-seen'; readonly version: number })
 
 export const emptyConsumerGroup = (groupId: string): ConsumerGroup => ({
   type: 'consumer',
@@ -175,7 +197,7 @@ function withMark(memberIds: ReadonlySet<string>, memberId: string, isMarked: bo
 const ownersCache = new WeakMap<ConsumerGroup['members'], ReadonlyMap<string, ReadonlyMap<number, string>>>()
 
 /** CG-05: the member that has a partition or still has to give it up; undefined when the partition is free. */
-export function ownerOf(group: ConsumerGroup, topicId: string, partition: number): string | undefined {
+export function findPartitionOwner(group: ConsumerGroup, topicId: string, partition: number): string | undefined {
   let owners = ownersCache.get(group.members)
   if (owners === undefined) {
     owners = computeOwners(group)

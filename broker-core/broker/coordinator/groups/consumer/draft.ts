@@ -6,8 +6,8 @@ import {
   emptyConsumerGroup,
   evolveConsumerGroup,
   type MemberMetadata,
+  type ConsumerFact,
 } from './consumer-group.ts'
-import type { ConsumerFact } from './facts.ts'
 
 export class ConsumerDraft extends MemberDraft<ConsumerMember, ConsumerGroup, ConsumerFact> {
   constructor(group: ConsumerGroup | undefined, groupId: string) {

@@ -12,8 +12,7 @@ import type { PersistedRecord } from '../../runtime/machine.ts'
 import { type MemberProgress, type MemberState, memberStates, type Owned, type TargetAssignment } from '../common/members.ts'
 import { decodeOwned } from '../common/stored-assignment.ts'
 import { groupRecord } from '../group-record.ts'
-import type { MemberMetadata } from './consumer-group.ts'
-import type { ConsumerFact } from './facts.ts'
+import type { MemberMetadata, ConsumerFact } from './consumer-group.ts'
 
 type StoredOwned = RecordValueOf<typeof consumerGroupCurrentMemberAssignmentRecord>['assignedPartitions']
 

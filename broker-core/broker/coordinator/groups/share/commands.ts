@@ -1,6 +1,6 @@
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import type { Ticket } from '../../runtime/machine.ts'
-import type { GroupCaller } from '../commands.ts'
+import type { GroupCaller } from '../common/context.ts'
 import type { GroupHeartbeatReply } from '../common/heartbeat-reply.ts'
 
 /** Null means "unchanged". */

@@ -1,7 +1,7 @@
 import type { RequestOf, ResponseOf } from '../../../../kafka/protocol/api.ts'
 import type { streamsGroupHeartbeat } from '../../../../kafka/protocol/messages/88-streams-group-heartbeat.ts'
 import type { Ticket } from '../../runtime/machine.ts'
-import type { GroupCaller } from '../commands.ts'
+import type { GroupCaller } from '../common/context.ts'
 import type { Rejection } from '../common/member-checks.ts'
 import type { InternalTopic, Topology } from './topology.ts'
 

@@ -8,9 +8,9 @@ export const shareRecordsByKey: ReadonlyMap<number, (typeof shareRecords)[number
   shareRecords.map(record => [record.key, record]),
 )
 
-export type ShareRecord = DecodedRecord<(typeof shareRecords)[number]>
+export type ShareStateRecord = DecodedRecord<(typeof shareRecords)[number]>
 
 /** Undefined for an unknown type. Throws WireFormatError for bytes that are not such a record. */
-export function decodeShareRecord(key: Uint8Array, value: Uint8Array | null): ShareRecord | undefined {
+export function decodeShareRecord(key: Uint8Array, value: Uint8Array | null): ShareStateRecord | undefined {
   return decodeCoordinatorRecord(shareRecordsByKey, key, value)
 }
