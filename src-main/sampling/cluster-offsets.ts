@@ -32,7 +32,7 @@ export class ClusterOffsets {
   #requestCount = 0
   /** The brokers that reported no partition in their last response. */
   readonly #silentBrokers = new Set<number>()
-  /** Has no counters. It tells whether the polls span enough time for a rate. */
+  /** Counts nothing: it only tells whether the polls span enough time for a rate. */
   readonly #polls = new RateWindow(3_000)
   readonly #lines = new TopicRateLines()
   /** The topics whose growth is ignored. Each entry lasts for the given number of further samples of its topic. */

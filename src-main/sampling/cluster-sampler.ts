@@ -155,7 +155,9 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
       budget.forgive('listing')
       pace.sampleNow.abort()
     },
-    onSample: listener => void poller.listeners.add(listener),
+    onSample(listener) {
+      poller.listeners.add(listener)
+    },
     stopped: abort.signal,
     stop() {
       abort.abort()
@@ -184,8 +186,10 @@ function waitForPoll({ waiting }: Pace, timers: Timers, withinMs: number): Promi
  * The pause is short after the first poll, which also opens the connections and gives no rates yet. It is also short in a large cluster,
  * where the budget limits the load.
  */
-export const pauseAfter = (tookMs: number, isShort: boolean, intervalMs = pollIntervalMs): number =>
-  Math.min(pauseMaxMs, Math.max(intervalMs - tookMs, tookMs * (isShort ? 1 : pauseFactor)))
+export function pauseAfter(tookMs: number, isShort: boolean, intervalMs = pollIntervalMs): number {
+  const backoffMs = isShort ? tookMs : tookMs * pauseFactor
+  return Math.min(pauseMaxMs, Math.max(intervalMs - tookMs, backoffMs))
+}
 
 async function repeatPolls(poller: ClusterPoller, pace: Pace, options: SamplerOptions, signal: AbortSignal): Promise<void> {
   const { clock, timers, pause = (ms, wake) => pauseUntilWoken(timers, ms, wake) } = options

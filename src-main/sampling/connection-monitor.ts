@@ -17,10 +17,11 @@ export interface ConnectionMonitor {
   readonly client: KafkaClient
   /** The client for repeated requests that may be partly denied. It caches denials, and has a budget for Fetch requests. */
   readonly polling: KafkaClient
-  /** Has a smaller part of that budget. */
+  /** The client for histograms, which get a smaller part of the budget for Fetch requests. */
   readonly histogramClient: KafkaClient
   readonly refusals: DenialCache
   readonly sampler: ClusterSampler
+  /** The configs, sizes and start offsets of the topics. */
   readonly facts: TopicDetailsCache
   readonly lagStore: LagStore
 }
@@ -52,11 +53,11 @@ const demandCheckMs = 2_000
 export function createConnectionMonitors(options: MonitorOptions): ConnectionMonitors {
   const { clusters, clock, timers, lagStoreOf, isStopped, hasFaults, connections, onBegin } = options
   const monitors = new Map<string, ConnectionMonitor>()
-  const leave = (connection: string) => {
+  const stopMonitor = (connection: string) => {
     monitors.get(connection)?.sampler.stop()
     monitors.delete(connection)
   }
-  clusters.onClosed(leave)
+  clusters.onClosed(stopMonitor)
   const all: ConnectionMonitors = {
     of(connection) {
       const known = monitors.get(connection)
@@ -94,10 +95,10 @@ export function createConnectionMonitors(options: MonitorOptions): ConnectionMon
     },
     close() {
       stopChecking()
-      for (const connection of [...monitors.keys()]) leave(connection)
+      for (const connection of [...monitors.keys()]) stopMonitor(connection)
     },
   }
-  const stopChecking = repeatEvery(timers, demandCheckMs, createDemandCheck(options, all, leave))
+  const stopChecking = repeatEvery(timers, demandCheckMs, createDemandCheck(options, all, stopMonitor))
   return all
 }
 
@@ -108,7 +109,7 @@ export function createConnectionMonitors(options: MonitorOptions): ConnectionMon
 function createDemandCheck(
   { clusters, connections, leases }: MonitorOptions,
   monitors: ConnectionMonitors,
-  leave: (connection: string) => void,
+  stopMonitor: (connection: string) => void,
 ): () => void {
   // Retrying a wrong password unattended could lock the account.
   const rejected = new Set<string>()
@@ -120,7 +121,7 @@ function createDemandCheck(
       else if (sample !== undefined && sample.asOfMs > 0) rejected.delete(id)
       if (kind !== 'foreign' || leases.isHeld(id)) continue
       if (backgroundLagHistory === true && !rejected.has(id)) monitors.of(id)
-      else leave(id)
+      else stopMonitor(id)
     }
   }
 }

@@ -1,12 +1,12 @@
-/** Samples of this age are all kept. */
+/** All samples up to this age are kept. */
 const exactForMs = 120_000
 /** Older samples are thinned until they are up to this share of their age apart. */
 const precision = 1 / 8
-/** The age of an older record is read from its timestamp. */
+/** Older samples are dropped. The age of such a record has to be read from its timestamp. */
 const reachMs = 21_600_000
 /** Between samples this close together, records are assumed to have arrived evenly. */
 export const closeSamplesMs = 35_000
-/** Otherwise, an estimate may exceed the age that the samples prove by this much, or by a quarter of that age. */
+/** Between distant samples, an estimate may exceed the age that the samples prove by this much, or by a quarter of that age. */
 const toleranceMs = 10_000
 
 /** The end offsets of a topic's partitions, with NaN for those that are unknown. */
@@ -21,9 +21,10 @@ export class OffsetHistory {
     return this.#times.length
   }
 
-  /** Keeps the array. */
+  /** Stores `ends` without copying it. */
   add(atMs: number, ends: EndOffsets): void {
-    if (atMs < (this.#times.at(-1) ?? atMs)) this.#keep(() => false)
+    const hasClockGoneBack = atMs < (this.#times.at(-1) ?? atMs)
+    if (hasClockGoneBack) this.#keep(() => false)
     // Two samples with the same end offsets mark a pause. Only its end matters, because the next record cannot be older.
     if (haveSameEnds(this.#samples.at(-1), ends) && haveSameEnds(this.#samples.at(-2), ends)) {
       this.#times[this.#times.length - 1] = atMs
@@ -47,6 +48,7 @@ export class OffsetHistory {
     let after = -1
     for (let index = this.#times.length - 1; index >= 0; index--) {
       const end = this.#samples[index]?.[partition] ?? Number.NaN
+      // An unknown end offset is NaN, so it fails both comparisons and is skipped.
       if (end > offset) after = index
       else if (end <= offset) return after === -1 ? undefined : this.#interpolate(partition, offset, index, after)
     }

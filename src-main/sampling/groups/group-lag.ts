@@ -93,7 +93,7 @@ const noLag: GroupLag = {
 
 const noEnds: Ends = { end: () => undefined, history: () => undefined }
 
-/** The counters of a group's `RateWindow`. One for each topic follows. */
+/** The indexes of the counters in a group's `RateWindow`. From `firstTopic` on, each topic has one. */
 const counter = { committed: 0, appended: 1, firstTopic: 2 } as const
 
 /** Tracks the lag of one group: the current values, the rates, and the recent samples. */
@@ -225,7 +225,10 @@ export class GroupLagTracker {
 export const createGroupLagTracker = (group: string, samplesMax: number): GroupLagTracker =>
   new GroupLagTracker(group, samplesMax)
 
-/** A rarely sampled group is late from this time lag on: two usual commit intervals, because its time lag is only interpolated. */
+/**
+ * The groups of a large cluster are sampled in turn, so their time lag is only interpolated. They count as late from this time lag on,
+ * which is two usual commit intervals.
+ */
 export const lateInTurnMs = 10_500
 
 /** Whether a rarely sampled group is doing well. Its commits then tell nothing that is worth remembering for each partition. */
@@ -280,7 +283,7 @@ function sumUp(
     lag,
     isPartlyRead: lags.some(it => it.lag === null && it.recordsPastEnd === 0),
     lagMs: lag.kind === 'unknown' ? null : findHighestAgeMs(known),
-    worst: known.reduce<PartitionLag | undefined>((worst, it) => ((it.lag ?? 0) > (worst?.lag ?? -1) ? it : worst), undefined),
+    worst: findHighestLag(known),
     committedPerSecond,
     appendedPerSecond,
     growthPerSecond,
@@ -288,6 +291,12 @@ function sumUp(
     pastEnd: summarizePastEnd(lags),
     removed: sum(lags.map(it => it.removed)),
   }
+}
+
+function findHighestLag(lags: readonly PartitionLag[]): PartitionLag | undefined {
+  let highest: PartitionLag | undefined
+  for (const candidate of lags) if ((candidate.lag ?? 0) > (highest?.lag ?? -1)) highest = candidate
+  return highest
 }
 
 /** Unknown if the age of one partition is unknown. */

@@ -75,7 +75,7 @@ export class ResetDetector {
     return summarizeMoves(jumps.filter(it => it.cause !== 'deletion'))
   }
 
-  /** An announcement ends when its offset is reached, or when the offset moves elsewhere. */
+  /** Returns whether this offset was announced. An announcement ends when its offset is reached, or when the offset moves elsewhere. */
   #takeExpected({ topic, partition, offset }: Target, hasMoved: boolean): boolean {
     if (this.#expected === undefined || this.#expected.size === 0) return false
     const key = toPartitionKey(topic, partition)
@@ -86,10 +86,9 @@ export class ResetDetector {
 
   /** A deletion that continues replaces its earlier entry. All jumps of the newest sample are kept, however many partitions it has. */
   #remember(jumps: readonly OffsetJump[]): void {
-    const nameDeletion = (it: OffsetJump) =>
-      it.cause === 'deletion' ? `${toPartitionKey(it.topic, it.partition)} ${it.from}` : undefined
-    const continued = new Set(jumps.map(nameDeletion))
-    const earlier = this.#jumps.filter(it => it.cause !== 'deletion' || !continued.has(nameDeletion(it)))
+    const toKey = ({ topic, partition, from }: OffsetJump) => `${toPartitionKey(topic, partition)} ${from}`
+    const continued = new Set(jumps.filter(it => it.cause === 'deletion').map(toKey))
+    const earlier = this.#jumps.filter(it => it.cause !== 'deletion' || !continued.has(toKey(it)))
     this.#jumps = earlier.slice(-jumpsMax).concat(jumps)
   }
 }

@@ -42,7 +42,9 @@ export interface UnreadOffsets {
 export function computePartitionLag(atMs: number, committed: Committed, ends: Ends, appendedAtMs?: number): PartitionLag {
   const { topic, partition, offset, shareLag } = committed
   const endOffset = ends.end(committed) ?? null
-  const startOffset = ends.unread === undefined || offset >= (endOffset ?? 0) ? 0 : ends.unread.startOffset(committed)
+  // The start offset only matters to a group that has not reached the end.
+  const isBeforeEnd = offset < (endOffset ?? 0)
+  const startOffset = isBeforeEnd && ends.unread !== undefined ? ends.unread.startOffset(committed) : 0
   const next = Math.max(offset, startOffset ?? 0)
   // Without the start offset, deleted records would count as lag.
   const isKnown = endOffset !== null && endOffset >= offset && startOffset !== undefined
@@ -166,7 +168,8 @@ export function findUncommitted(
     }
     while (committed[index]?.topic === topic) index += 1
   }
-  return uncommitted.filter(it => ends.end(it) !== (ends.unread?.startOffset(it) ?? 0))
+  const isEmpty = (at: TopicPartition) => ends.end(at) === (ends.unread?.startOffset(at) ?? 0)
+  return uncommitted.filter(it => !isEmpty(it))
 }
 
 export const sumGroupLag = (committed: readonly PartitionLag[], uncommitted: readonly TopicPartition[]): Lag =>

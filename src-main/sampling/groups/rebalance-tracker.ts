@@ -9,7 +9,7 @@ const describedPerRound = 32
 const priorityFactor = 30
 const eventsMax = 2_000
 const recentMs = 3_600_000
-/** One for each poll in the five minutes that the findings look back. */
+/** The rebalances kept per group: one for each poll in the five minutes that the findings consider. */
 const recentMax = 300
 const movedMax = 100
 /** States of a rebalance that is not finished, so that the assignment is still changing. */
@@ -95,7 +95,10 @@ export function createRebalanceTracker(): RebalanceTracker {
     },
     description: group => known.get(group)?.last,
     describedMs: group => known.get(group)?.describedMs ?? null,
-    describeSoon: group => void Object.assign(known.get(group) ?? {}, { isWanted: true }),
+    describeSoon(group) {
+      const found = known.get(group)
+      if (found !== undefined) found.isWanted = true
+    },
     due(groups, options = {}) {
       round += 1
       if (groups !== listed) follow(groups)
@@ -121,7 +124,7 @@ export function createRebalanceTracker(): RebalanceTracker {
         return
       }
       const unsettledMs = found.rebalancingSinceMs === undefined ? null : atMs - found.rebalancingSinceMs
-      const event = found.stable === undefined ? undefined : rebalanceBetween(found.stable, description)
+      const event = found.stable === undefined ? undefined : detectRebalance(found.stable, description)
       found.stable = description
       found.rebalancingSinceMs = undefined
       if (event === undefined) return
@@ -156,12 +159,12 @@ function measureUrgency({ group, state, error }: GroupToDescribe, known: GroupSt
 type Change = Omit<NoticedRebalance, 'id' | 'atMs' | 'sinceMs' | 'group' | 'unsettledMs'>
 
 /** Undefined if nothing has changed. */
-function rebalanceBetween(before: DescribedGroup, after: DescribedGroup): Change | undefined {
-  const was = new Map(before.members.map(it => [it.memberId, it]))
-  const is = new Map(after.members.map(it => [it.memberId, it]))
-  const joined = after.members.filter(it => !was.has(it.memberId)).map(shownMember)
-  const left = before.members.filter(it => !is.has(it.memberId)).map(shownMember)
-  const moved = movedBetween(before.members, after.members)
+function detectRebalance(before: DescribedGroup, after: DescribedGroup): Change | undefined {
+  const idsBefore = new Set(before.members.map(it => it.memberId))
+  const idsAfter = new Set(after.members.map(it => it.memberId))
+  const joined = after.members.filter(it => !idsBefore.has(it.memberId)).map(toRebalanceMember)
+  const left = before.members.filter(it => !idsAfter.has(it.memberId)).map(toRebalanceMember)
+  const moved = listMovedPartitions(before.members, after.members)
   const isOtherEpoch = after.epoch !== null && before.epoch !== null && before.epoch !== after.epoch
   if (joined.length === 0 && left.length === 0 && moved.length === 0 && !isOtherEpoch) return undefined
   const counts = { before: before.members.length, after: after.members.length }
@@ -169,7 +172,7 @@ function rebalanceBetween(before: DescribedGroup, after: DescribedGroup): Change
     state: after.state,
     epoch: after.epoch,
     epochBefore: before.epoch,
-    reason: reasonOf({ joined, left, movedTotal: moved.length, counts, epochs: [before.epoch, after.epoch] }),
+    reason: describeReason({ joined, left, movedTotal: moved.length, counts, epochs: [before.epoch, after.epoch] }),
     membersBefore: counts.before,
     membersAfter: counts.after,
     joined,
@@ -179,11 +182,14 @@ function rebalanceBetween(before: DescribedGroup, after: DescribedGroup): Change
   }
 }
 
-const shownMember = ({ memberId, clientId, host }: DescribedMember): RebalanceMember => ({ memberId, clientId, host })
+const toRebalanceMember = ({ memberId, clientId, host }: DescribedMember): RebalanceMember => ({ memberId, clientId, host })
 
-function movedBetween(before: readonly DescribedMember[], after: readonly DescribedMember[]): RebalanceEvent['moved'][number][] {
-  const ownersBefore = ownersOf(before)
-  const ownersAfter = ownersOf(after)
+function listMovedPartitions(
+  before: readonly DescribedMember[],
+  after: readonly DescribedMember[],
+): RebalanceEvent['moved'][number][] {
+  const ownersBefore = indexOwners(before)
+  const ownersAfter = indexOwners(after)
   const keys = new Set([...ownersBefore.keys(), ...ownersAfter.keys()])
   return [...keys].flatMap(key => {
     const from = ownersBefore.get(key)
@@ -195,15 +201,13 @@ function movedBetween(before: readonly DescribedMember[], after: readonly Descri
   })
 }
 
-function ownersOf(members: readonly DescribedMember[]) {
-  return new Map(
-    members.flatMap(it =>
-      it.assignment.map(({ topic, partition }) => [
-        toPartitionKey(topic, partition),
-        { topic, partition, member: shownMember(it) },
-      ]),
-    ),
-  )
+/** Returns each assigned partition with its member, by partition key. */
+function indexOwners(members: readonly DescribedMember[]) {
+  const owners = new Map<string, { readonly topic: string; readonly partition: number; readonly member: RebalanceMember }>()
+  for (const member of members)
+    for (const { topic, partition } of member.assignment)
+      owners.set(toPartitionKey(topic, partition), { topic, partition, member: toRebalanceMember(member) })
+  return owners
 }
 
 interface Reasons {
@@ -214,20 +218,14 @@ interface Reasons {
   readonly epochs: readonly [number | null, number | null]
 }
 
-function reasonOf({ joined, left, movedTotal, counts, epochs }: Reasons): string {
-  const again = joined.filter(it => left.some(gone => gone.clientId === it.clientId && gone.host === it.host))
-  const isAgain = (it: RebalanceMember) => again.some(back => back.clientId === it.clientId && back.host === it.host)
-  const parts = [
-    ...sentencePart(again, 'rejoined'),
-    ...sentencePart(
-      joined.filter(it => !isAgain(it)),
-      'joined',
-    ),
-    ...sentencePart(
-      left.filter(it => !isAgain(it)),
-      'left',
-    ),
-  ]
+function describeReason({ joined, left, movedTotal, counts, epochs }: Reasons): string {
+  const isSameClient = (one: RebalanceMember, other: RebalanceMember) =>
+    one.clientId === other.clientId && one.host === other.host
+  const rejoined = joined.filter(member => left.some(it => isSameClient(it, member)))
+  const hasRejoined = (member: RebalanceMember) => rejoined.some(it => isSameClient(it, member))
+  const added = joined.filter(it => !hasRejoined(it))
+  const removed = left.filter(it => !hasRejoined(it))
+  const parts = [...sentencePart(rejoined, 'rejoined'), ...sentencePart(added, 'joined'), ...sentencePart(removed, 'left')]
   const members = counts.before === counts.after ? '' : ` (${counts.before} → ${counts.after} members)`
   if (parts.length > 0) return `${parts.join(', ')}${members}`
   if (movedTotal > 0) return `${movedTotal} partitions were reassigned among the same members`

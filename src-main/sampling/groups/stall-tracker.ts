@@ -10,6 +10,7 @@ import { toPartitionKey } from '../polling/probe.ts'
 const minStallThresholdMs = 10_000
 /** Until a group's commit interval is known, allow for applications that commit only every minute or two. */
 const defaultStallThresholdMs = 150_000
+/** A commit interval counts as known after this many commits. */
 const waitsMin = 3
 const waitsMax = 8
 
@@ -42,7 +43,8 @@ export function createStallTracker(): StallTracker {
   const known = new Map<string, GroupWaits>()
   const listWaits = (group: string, isIncluded: (waits: GroupWaits, row: number) => boolean): Stall[] => {
     const waits = known.get(group)
-    return waits?.rows.partitions.flatMap((_, row) => (isIncluded(waits, row) ? [toStall(group, waits, row)] : [])) ?? []
+    if (waits === undefined) return []
+    return waits.rows.partitions.flatMap((_, row) => (isIncluded(waits, row) ? [toStall(group, waits, row)] : []))
   }
   return {
     add(groups, removed = []) {

@@ -2,7 +2,7 @@ import { findHighest, isContinuedBy, isKnown } from './lag-series.ts'
 import { MemorySegment, type YieldPoint, type LagSegment } from './segment.ts'
 import { decodeSamples, type StoredSample } from './series-codec.ts'
 
-/** An old day keeps the highest of this many consecutive samples. Of the samples with partitions, one in this many keeps them. */
+/** An old day keeps the highest of this many consecutive samples. Likewise, it keeps the per-partition lags of one in this many that have them. */
 const samplesPerPeak = 8
 
 /** Merges the hours of a day. Each series is downsampled on its own, and all stalls and restarts are kept. */

@@ -55,7 +55,9 @@ export class HistoryFolder {
     this.options = options
     this.path = join(options.folder, formatFolder)
     const names = this.listFiles()
-    this.lastNumber = names.reduce((last, it) => (it.type === 'imported' ? last : Math.max(last, it.number)), 0)
+    // The number of an imported file is a size, not part of the sequence.
+    const numbered = names.filter(it => it.type !== 'imported')
+    this.lastNumber = numbered.reduce((last, it) => Math.max(last, it.number), 0)
     this.recovery = this.recover(findCurrent(names))
     this.maintenance = this.recovery
   }

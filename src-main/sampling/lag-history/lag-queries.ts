@@ -118,7 +118,8 @@ export async function readLines(history: LagSegments, period: LagPeriod, groupsM
 
 /** Also counts the sample after the period if the line leads to it: a rarely polled group may have none within. */
 function findPeak(samples: readonly StoredSample[], { fromMs, toMs }: LagTimeRange): number | undefined {
-  const visible = samples.filter(it => it.atMs >= fromMs && (it.atMs <= toMs || (it.previousMs ?? it.atMs) < toMs))
+  const startsBeforeEnd = ({ previousMs }: StoredSample) => previousMs !== undefined && previousMs < toMs
+  const visible = samples.filter(it => it.atMs >= fromMs && (it.atMs <= toMs || startsBeforeEnd(it)))
   return visible.length === 0 ? undefined : visible.reduce((peak, it) => Math.max(peak, knownRecords(it.lag) ?? 0), 0)
 }
 
@@ -145,13 +146,16 @@ export async function readStalls(history: LagSegments, { group, ongoing, fromMs,
   }
   // A stall is stored when it ends, which can be days after the period.
   for (const segment of selectSegments(history, { fromMs, toMs: Number.POSITIVE_INFINITY })) {
-    if (group !== null)
-      for (const bytes of (await segment.find('stalls', [group])).values()) await add(decodeStalls(group, bytes))
-    else
-      for await (const { key, peak, bytes } of segment.scan('stalls')) {
-        if (peak < fromMs) break
-        await add(decodeStalls(key, bytes))
-      }
+    if (group !== null) {
+      const bytes = (await segment.find('stalls', [group])).get(group)
+      if (bytes !== undefined) await add(decodeStalls(group, bytes))
+      continue
+    }
+    // The series are sorted by the end of their last stall, latest first.
+    for await (const { key, peak: lastEndMs, bytes } of segment.scan('stalls')) {
+      if (lastEndMs < fromMs) break
+      await add(decodeStalls(key, bytes))
+    }
   }
   await add(ongoing)
   const omittedBefore = count - stallsMax

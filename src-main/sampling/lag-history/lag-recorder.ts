@@ -59,7 +59,9 @@ export function createLagRecorder(): LagRecorder {
       return { atMs, lag, lagMs, committedPerSecond, appendedPerSecond, previousMs, gapSinceMs, partitions }
     },
     recordTotal: createTotalRecorder(),
-    forget: group => void groups.delete(group),
+    forget(group) {
+      groups.delete(group)
+    },
     *listRecentPeaks(nowMs) {
       const firstMinute = Math.floor((nowMs - liveHistoryMs) / minuteMs)
       for (const [key, { peaks }] of groups) {

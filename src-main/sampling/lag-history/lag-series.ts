@@ -21,11 +21,10 @@ export const isKnown = ({ lag }: { readonly lag: Lag }): boolean => lag.kind !==
 const measure = ({ lag }: Sample): number => knownRecords(lag) ?? -1
 
 /** Returns the first of the samples with the highest lag. */
-export const findHighest = <T extends Sample>(samples: readonly T[]): T | undefined =>
-  samples.reduce<T | undefined>(
-    (highest, it) => (highest === undefined || measure(it) > measure(highest) ? it : highest),
-    undefined,
-  )
+export function findHighest<T extends Sample>(samples: readonly T[]): T | undefined {
+  if (samples.length === 0) return undefined
+  return samples.reduce((highest, it) => (measure(it) > measure(highest) ? it : highest))
+}
 
 /** Whether there is no gap between two samples. The time between them does not matter: a large cluster samples some groups only every few minutes. */
 export const isContinuedBy = (last: StoredSample, next: StoredSample): boolean =>
@@ -50,15 +49,16 @@ export function markGaps(sorted: readonly StoredSample[]): StoredSample[] {
 export function downsample<T extends Sample>(sorted: readonly T[], max: number): readonly T[] {
   if (sorted.length <= max) return sorted
   const edges = sorted.filter((sample, index) => isBreak(sorted[index - 1], sample) || isBreak(sample, sorted[index + 1]))
-  const ends = edges.length <= max / 2 ? edges : sorted.slice(-1)
+  const keptEdges = edges.length <= max / 2 ? edges : sorted.slice(-1)
   // If only some samples have partitions, the highest of those is kept too.
   const withPartitions = sorted.filter(it => it.partitions !== undefined)
   const lists = withPartitions.length > 0 && withPartitions.length < sorted.length ? [sorted, withPartitions] : [sorted]
-  const intervals = Math.floor((max - ends.length) / lists.length)
+  const intervals = Math.floor((max - keptEdges.length) / lists.length)
   const spanMs = (sorted.at(-1)?.atMs ?? 0) - (sorted[0]?.atMs ?? 0)
   // Whole seconds, counted from the epoch, keep a live line from flickering as its period moves.
   const stepMs = intervals < 2 ? Number.POSITIVE_INFINITY : Math.ceil((spanMs + 1) / (intervals - 1) / 1_000) * 1_000
-  return keepWithGaps(sorted, new Set([...ends, ...lists.flatMap(list => findHighestPerStep(list, stepMs))]))
+  const peaks = lists.flatMap(list => findHighestPerStep(list, stepMs))
+  return keepWithGaps(sorted, new Set([...keptEdges, ...peaks]))
 }
 
 const isBreak = (last: Sample | undefined, next: Sample | undefined): boolean =>
@@ -83,7 +83,8 @@ function keepWithGaps<T extends Sample>(sorted: readonly T[], kept: ReadonlySet<
       hasGap ||= sample.gapSinceMs !== undefined || !isKnown(sample)
       continue
     }
-    samples.push(hasGap && isKnown(sample) ? { ...sample, gapSinceMs: (samples.at(-1) ?? sorted[0])?.atMs } : sample)
+    const previous = samples.at(-1) ?? sorted[0]
+    samples.push(hasGap && isKnown(sample) ? { ...sample, gapSinceMs: previous?.atMs } : sample)
     hasGap = false
   }
   return samples

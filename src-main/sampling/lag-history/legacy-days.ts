@@ -47,6 +47,12 @@ const lineSchemas = {
 }
 type Line = z.output<(typeof lineSchemas)[keyof typeof lineSchemas]>
 
+function findSchema(json: unknown) {
+  if (!(json instanceof Object)) return undefined
+  for (const [field, schema] of Object.entries(lineSchemas)) if (field in json) return schema
+  return undefined
+}
+
 /** Skips invalid lines. After a crash, the start line may follow the torn one without a line break. */
 function* parseLines(bytes: Buffer): Generator<Line, void> {
   for (let start = 0, end = 0; start < bytes.length; start = end + 1) {
@@ -54,8 +60,7 @@ function* parseLines(bytes: Buffer): Generator<Line, void> {
     if (end === -1) end = bytes.length
     const text = bytes.toString('utf8', start, end)
     const json = tryParseJson(text.slice(Math.max(0, text.lastIndexOf('{"start":'))))
-    const schema = json instanceof Object ? Object.entries(lineSchemas).find(([field]) => field in json)?.[1] : undefined
-    const line = schema?.safeParse(json).data
+    const line = findSchema(json)?.safeParse(json).data
     if (line !== undefined) yield line
   }
 }
@@ -70,7 +75,9 @@ export async function importLegacyDay(folder: string, day: string, pause: YieldP
   }
   const segment = new MemorySegment()
   const importer = createImporter(segment, { endMs, gapMs: estimateGapMs(lines) })
-  for (const line of [...lines, ...(await readFirstPoll(folder, toDay(formatHour(endMs)), pause))]) {
+  const nextDay = toDay(formatHour(endMs))
+  const firstPollOfNextDay = await readFirstPoll(folder, nextDay, pause)
+  for (const line of [...lines, ...firstPollOfNextDay]) {
     importer.add(line)
     await pause()
   }
@@ -81,7 +88,8 @@ export async function importLegacyDay(folder: string, day: string, pause: YieldP
 /** If the app ran past midnight, the first poll of the next day shows which zeros lasted until then. */
 async function readFirstPoll(folder: string, day: string, pause: YieldPoint): Promise<Line[]> {
   const samples: Extract<Line, { t: number }>[] = []
-  for (const line of parseLines(await readFile(join(folder, formatLegacyName(day))).catch(() => Buffer.alloc(0)))) {
+  const bytes = await readFile(join(folder, formatLegacyName(day))).catch(() => Buffer.alloc(0))
+  for (const line of parseLines(bytes)) {
     if ('start' in line) break
     if ('t' in line) {
       const firstPollMs = samples[0]?.t ?? line.t
@@ -174,7 +182,7 @@ function sumGroups(latest: ReadonlyMap<string | null, StoredSample>, atMs: numbe
   return sumLags(current.map(([, last]) => last.lag))
 }
 
-/** Returns the sample with its link to the last one, after the end of the zeros that were not stored, if there were any. */
+/** Returns the sample with its `previousMs`. If format 1 skipped zeros before it, a sample for the last of those zeros comes first. */
 function linkSample(
   last: StoredSample | undefined,
   sample: StoredSample,

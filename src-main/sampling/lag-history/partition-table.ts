@@ -38,8 +38,10 @@ export async function tabulatePartitions(samples: readonly StoredSample[], pause
     await pause()
   }
   const selected = selectPartitions(peaks, samples.length)
-    .map(id => ({ id, at: numbering.all[id] as TopicPartition }))
-    .map(it => ({ ...it, key: toPartitionKey(it.at.topic, it.at.partition) }))
+    .map(id => {
+      const at = numbering.all[id] as TopicPartition
+      return { id, at, key: toPartitionKey(at.topic, at.partition) }
+    })
     .sort((a, b) => (a.key < b.key ? -1 : 1))
   await pause()
   const columns = new Int32Array(peaks.length).fill(-1)

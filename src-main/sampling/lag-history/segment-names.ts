@@ -5,7 +5,7 @@
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { dayMs, hourMs } from '../../shared/time/time-units.ts'
 
-/** The longest chart shows 14 days, which touch 15 dates. One more is spare for a date that a wrong clock has made up. */
+/** The longest chart shows 14 days, which touch 15 dates. One more is kept in case a wrong clock has added a date. */
 const daysKept = 16
 /** The newest days keep all their samples. */
 const daysInFull = 2

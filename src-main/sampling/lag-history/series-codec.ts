@@ -57,7 +57,8 @@ export function writeBytes(writer: Writer, bytes: Uint8Array): void {
 export const readBytes = (reader: Reader): Uint8Array => reader.view(reader.unsignedVarint())
 
 export function writeAmount(writer: Writer, amount: number | null, scale = 1): void {
-  writer.varlong(amount !== null && amount >= 0 ? Math.min(Number.MAX_SAFE_INTEGER, Math.round(amount * scale)) : -1)
+  const isKnown = amount !== null && amount >= 0
+  writer.varlong(isKnown ? Math.min(Number.MAX_SAFE_INTEGER, Math.round(amount * scale)) : -1)
 }
 
 function readAmount(reader: Reader, scale = 1): number | null {

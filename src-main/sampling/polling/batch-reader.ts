@@ -143,10 +143,10 @@ export class BatchReader {
   ): Promise<void> {
     const { clock, offsets } = this.#targets
     for (let from = 0; from < partitions.length; from += partitionsPerLookup) {
-      const some = partitions.slice(from, from + partitionsPerLookup)
-      const starts = await probe.starts(some, signal).catch(() => [])
+      const lookup = partitions.slice(from, from + partitionsPerLookup)
+      const starts = await probe.starts(lookup, signal).catch(() => [])
       const atMs = clock.nowMs()
-      for (const [index, { topic, partition }] of some.entries()) {
+      for (const [index, { topic, partition }] of lookup.entries()) {
         const start = starts[index] ?? Number.NaN
         if (!Number.isNaN(start)) offsets.topics.get(topic)?.setStart(partition, start, atMs)
       }
@@ -235,7 +235,7 @@ export class BatchReader {
     return [...due]
   }
 
-  /** Has the batch's own end offsets. Those in `offsets` may be replaced meanwhile, by ones whose start offsets were not read. */
+  /** Uses the end offsets of this batch, because another batch may replace those in `offsets` before their start offsets are read. */
   #viewEnds(atMs: number, ends: EndsByTopic): Ends {
     const { offsets, unread } = this.#targets
     return {

@@ -5,13 +5,14 @@ import { withSend } from '../../base/with-send.ts'
 import { afterStandstill } from './standstill.ts'
 import { connectionFor } from './polling-client.ts'
 
+/** For this long after a broker was unresponsive, requests are retried for only `unsettledRetryMs`. */
 const unsettledMs = 15_000
 const unsettledRetryMs = 300
 
 interface BrokerState {
   /** The last response time, by API. */
   readonly tookMs: Map<string, number>
-  open: number
+  inFlight: number
   receivedBytes: number
   isSilent: boolean
   silentAtMs?: number
@@ -24,7 +25,7 @@ export interface CircuitBreaker {
    */
   skipping(client: KafkaClient): KafkaClient
   /** Whether this broker is not responding to group requests. */
-  hasCoordinator(brokerId: number): boolean
+  isCoordinatorSilent(brokerId: number): boolean
   /**
    * Shortens the retry period after a broker was unresponsive. Leaders and coordinators are moving then, and the next poll retries
    * anyway.
@@ -39,9 +40,9 @@ export interface CircuitBreaker {
  */
 export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBreaker {
   const all = new Map<string, BrokerState>()
-  const keyOf = (to: Destination, api: string) => `${to.to === 'broker' ? to.nodeId : to.to} ${connectionFor(api) ?? ''}`
-  function stateOf(key: string): BrokerState {
-    const state: BrokerState = all.get(key) ?? { tookMs: new Map(), open: 0, receivedBytes: 0, isSilent: false }
+  const toKey = (to: Destination, api: string) => `${to.to === 'broker' ? to.nodeId : to.to} ${connectionFor(api) ?? ''}`
+  function getState(key: string): BrokerState {
+    const state: BrokerState = all.get(key) ?? { tookMs: new Map(), inFlight: 0, receivedBytes: 0, isSilent: false }
     all.set(key, state)
     return state
   }
@@ -49,15 +50,17 @@ export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBr
     get receivedBytes() {
       return [...all.values()].reduce((bytes, state) => bytes + state.receivedBytes, 0)
     },
-    hasCoordinator: nodeId => stateOf(keyOf({ to: 'broker', nodeId }, 'OffsetFetch')).isSilent,
+    isCoordinatorSilent: nodeId => getState(toKey({ to: 'broker', nodeId }, 'OffsetFetch')).isSilent,
     retryForMs({ env }, usualMs) {
       const sinceMs = env.clock.monotonicMs() - unsettledMs
       return [...all.values()].some(it => it.silentAtMs !== undefined && it.silentAtMs > sinceMs) ? unsettledRetryMs : usualMs
     },
     skipping: client =>
       withSend(client, (api, body, to, options) => {
-        const state = stateOf(keyOf(to, api.name))
-        const onBytes: OnBytes = (bytes, direction) => void (state.receivedBytes += direction === 'received' ? bytes : 0)
+        const state = getState(toKey(to, api.name))
+        const onBytes: OnBytes = (bytes, direction) => {
+          if (direction === 'received') state.receivedBytes += bytes
+        }
         const send = () => client.send(api, body, to, { ...options, onBytes })
         return client.cluster().brokers.size < 2
           ? send()
@@ -83,19 +86,22 @@ function sendWithTimeout<T>(
       state.silentAtMs = env.clock.monotonicMs()
       reject(new KafkaClientError('TIMED_OUT', { api }, 'it is silent'))
     }
-    if (state.isSilent) giveUp()
-    if (state.isSilent && state.open > 0) return
+    if (state.isSilent) {
+      giveUp()
+      // The caller has its error. The request is only sent if no other one is in flight, to notice when the broker responds again.
+      if (state.inFlight > 0) return
+    }
     const sentAtMs = env.clock.monotonicMs()
     const timeoutMs = baseTimeoutMs + 2 * (state.tookMs.get(api) ?? 0)
     // A broker that sends anything is responding, however slow the link is.
     const cancelTimer = afterStandstill({ timers: env.timers, timeoutMs, countBytes: () => state.receivedBytes }, 1, giveUp)
     const end = (isSilent: boolean) => {
       cancelTimer()
-      state.open--
+      state.inFlight--
       state.isSilent &&= isSilent
       if (!isSilent) state.tookMs.set(api, env.clock.monotonicMs() - sentAtMs)
     }
-    state.open++
+    state.inFlight++
     const result = send()
     result.then(resolve, reject)
     result.then(

@@ -39,7 +39,7 @@ const liveNumbersMax = 4_000_000
 const sampleNumbers = 27
 /** In a large cluster, each poll requests the metadata of an open topic, unless it has more partitions. */
 const currentPartitionsMax = 200
-/** Often enough for the rows of a list, and to notice a broker that has gone. */
+/** The longest interval between polls while no group or topic is open. It suffices for lists, and to notice a broker that has gone. */
 const quietIntervalMaxMs = 6_000
 const groupsPerSlice = 50
 /** A slow broker may take this long for its part of a turn. */
@@ -47,7 +47,7 @@ const turnTimeoutMs = 60_000
 
 export interface PollerOptions extends Time {
   readonly probe: Probe
-  /** The one to which the probe charges its traffic. */
+  /** The budget to which the probe charges its traffic. */
   readonly budget?: PollingBudget
   /** True while the user has stopped the cluster, so that its silence is expected. */
   readonly isStopped?: () => boolean
@@ -171,16 +171,19 @@ export class ClusterPoller {
     const result = signal.aborted ? undefined : await this.#reader.read(batch, { probe, signal, offsetsMax }).catch(unlessTooSlow)
     const atMs = result?.atMs ?? clock.nowMs()
     // A large cluster keeps its older figures, because it shows the age of each.
-    this.#reader.fail(result === undefined && !this.budget.isLimited ? this.groups.all : unreadable, atMs)
-    const silent = new Map([
-      ...(result?.silent.map(brokerId => [brokerId, 'it is silent'] as const) ?? []),
-      ...this.#lister.silent,
-    ])
-    const groupsFailure = result === undefined ? tooSlow : (this.#lister.failure ?? describeSilentCoordinators(silent))
+    const haveAllFailed = result === undefined && !this.budget.isLimited
+    this.#reader.fail(haveAllFailed ? this.groups.all : unreadable, atMs)
+    const groupsFailure = result === undefined ? tooSlow : this.#findGroupsFailure(result.silent)
     this.#publishSample({ atMs, cluster, controllerId, groupsFailure, hasOffsets: result !== undefined, isSurvey })
     if (this.#lister.failure === null || this.budget.isLimited)
       this.#followUps.start(atMs, { isSurvey, isMeasuring: this.#schedule.isMeasuring })
     if (this.budget.isLimited) this.#startTurnsUnlessRunning()
+  }
+
+  /** Why the groups may be incomplete: their listing failed, or some coordinators did not respond to it or to OffsetFetch. */
+  #findGroupsFailure(silentCoordinators: readonly number[]): Failure | null {
+    const withReasons = silentCoordinators.map(brokerId => [brokerId, 'it is silent'] as const)
+    return this.#lister.failure ?? describeSilentCoordinators(new Map([...withReasons, ...this.#lister.silent]))
   }
 
   #startTurnsUnlessRunning(): void {
@@ -277,7 +280,9 @@ export class ClusterPoller {
 
   #publishSample(result: PollResult): void {
     const { atMs, cluster, controllerId, groupsFailure, isSurvey } = result
-    const { brokers, ...totals } = isSurvey ? this.#sumUp(result) : { brokers: this.rates.items.at(-1)?.brokers ?? [] }
+    // Only a survey renews the totals. Other polls repeat the last ones.
+    const lastBrokers = this.rates.items.at(-1)?.brokers ?? []
+    const { brokers, ...totals } = isSurvey ? this.#sumUp(result) : { brokers: lastBrokers }
     this.#publish(atMs, brokers, {
       ...this.now.value,
       ...totals,
@@ -332,8 +337,9 @@ export class ClusterPoller {
     this.#notifyListeners(atMs, lag)
     const { items } = this.rates
     const lastMs = items.at(-1)?.atMs ?? atMs
+    const previousStepMs = lastMs - (items.at(-2)?.atMs ?? lastMs)
     // Without a sample of unknown values, charts would draw a line across the gap.
-    if (isSamplingGap(atMs - lastMs, lastMs - (items.at(-2)?.atMs ?? lastMs)))
+    if (isSamplingGap(atMs - lastMs, previousStepMs))
       this.rates.push({ atMs: lastMs + 1, lag: unknownLag, lagTotal: null, brokers: [], ...noConsumeRates })
     this.rates.push({ atMs, lag, lagTotal: knownRecords(lag), brokers, recordsOutPerSecond, recordsReadPerSecond })
   }

@@ -119,7 +119,8 @@ export class FollowUps {
   #rankForTimes({ group, needsTimes, needsRecheck, lag, state }: TrackedGroup): number {
     const { budget, onScreen } = this.#sources
     if (!needsTimes) return 0
-    if (onScreen.groups.has(group)) return Number.MAX_SAFE_INTEGER * (onScreen.groups.isOpen(group) ? 2 : 1)
+    if (onScreen.groups.isOpen(group)) return 2 * Number.MAX_SAFE_INTEGER
+    if (onScreen.groups.has(group)) return Number.MAX_SAFE_INTEGER
     // For a healthy group, another sample is much cheaper than a batch from each partition.
     if (budget.isLimited && needsRecheck && state !== 'Empty' && lag.now.stepMs > closeSamplesMs) return 0
     // A group's age needs a read from each partition, so one with thousands of them must not hold up the others.

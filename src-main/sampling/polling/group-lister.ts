@@ -47,10 +47,8 @@ export class GroupLister {
     // A coordinator may have resigned after the metadata was read. Its groups would then count as deleted.
     if (this.#groups.findMissing(listing).length > 0) {
       const current = cluster.topics.has(offsetsTopic) ? [offsetsTopic] : []
-      listing = withOfflineCoordinators(
-        listing,
-        await this.#probe.metadata(signal, { isLimited: this.#budget.isLimited, current }),
-      )
+      const refreshed = await this.#probe.metadata(signal, { isLimited: this.#budget.isLimited, current })
+      listing = withOfflineCoordinators(listing, refreshed)
     }
     this.#groups.applyListing(listing)
     this.failure = null

@@ -89,7 +89,7 @@ export function createKafkaProbe(
   }
 }
 
-/** Keeps the requests apart by their kind, as the polling client does. */
+/** Sends requests on connections with this name: one for each kind of request, as the polling client does. */
 const onConnection = (client: KafkaClient, name: string): KafkaClient =>
   withSend(client, (api, body, to, options) =>
     client.send(api, body, to, { ...options, connectionName: `${name} ${connectionFor(api.name) ?? 'offsets'}` }),
@@ -109,7 +109,7 @@ function createOffsetProbe(baseClient: () => KafkaClient, breaker: CircuitBreake
       return await mapConcurrently(groups, groupsAtOnce, async (group): Promise<CommittedResult> => {
         const known = batched.get(group.group)
         if (known !== undefined) return { kind: 'offsets', committed: toCommitted(known) }
-        if (breaker.hasCoordinator(group.coordinatorId ?? -1)) return { kind: 'silent' }
+        if (breaker.isCoordinatorSilent(group.coordinatorId ?? -1)) return { kind: 'silent' }
         return await fetchCommitted(client(), group, toRetryOptions(3_000, signal))
       })
     },

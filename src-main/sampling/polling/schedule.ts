@@ -11,8 +11,9 @@ import type { PollingBudget, Purpose } from './polling-budget.ts'
 import type { TopicOffsets } from '../topics/topic-offsets.ts'
 import type { TrackedGroup, TrackedGroups } from '../groups/tracked-groups.ts'
 
-/** A cluster whose complete poll is smaller than this is read completely each time. A limit, once set, stays down to `relaxBytes`. */
+/** A cluster whose complete poll is smaller than this is read completely each time. */
 const completePollBytesMax = 500_000
+/** A large cluster only counts as small again below this size, so that it does not switch back and forth. */
 const relaxBytes = 400_000
 /** A larger group is only sampled in the background, because it would delay everything else on screen. */
 export const foregroundOffsetsMax = 4_000
@@ -36,12 +37,13 @@ const recheckAfterMs = 7_000
 const turnIntervalMinMs = 5_000
 /** Smaller batches would spend the budget on framing. */
 const turnBytesMin = 500_000
-/** More do not fit into the budget of one batch. */
+/** More groups and topics than this do not fit into the budget of one batch. */
 const turnItemsMax = 3_000
+/** The size of a batch during the first two turns. */
 const measuringBytes = 1_500_000
-/** So many groups appear at once if a broker has missed the first listing. They are measured like the others. */
+/** This many groups appear at once if a broker has missed the first listing. They then get their first two turns without a budget too. */
 const manyNewGroups = 500
-/** These groups get their turn this many times as often. */
+/** A group that has failed, is awaited by the findings, is on screen or is late gets its turn this many times as often. */
 const failedWeight = 8
 const awaitedWeight = 8
 const shownWeight = 4
@@ -191,7 +193,8 @@ export class Schedule {
     const unread = this.#unmeasured.filter(item => item.sampleCount === 0)
     if (unread.length > 0) return unread
     const due = this.#unmeasured.filter(item => this.#ageMs(item) >= recheckAfterMs)
-    const groups = [...groupedBy(due.filter(isGroup), group => group.topics[0]).values()].flat()
+    const byFirstTopic = groupedBy(due.filter(isGroup), group => group.topics[0])
+    const groups = [...byFirstTopic.values()].flat()
     return [...groups, ...due.filter(item => !isGroup(item))]
   }
 
@@ -207,13 +210,14 @@ export class Schedule {
 
   #weigh(item: Item): number {
     const { onScreen } = this.#sources
-    if (isGroup(item) && item.isAwaited) return awaitedWeight
-    if (isGroup(item) ? onScreen.groups.has(item.group) : onScreen.topics.has(item.metadata.name)) return shownWeight
-    if (!isGroup(item)) return 1
+    if (!isGroup(item)) return onScreen.topics.has(item.metadata.name) ? shownWeight : 1
+    if (item.isAwaited) return awaitedWeight
+    if (onScreen.groups.has(item.group)) return shownWeight
     const { now } = item.lag
     // A denial is not going to end soon, unlike the silence of a broker.
     if (now.isStale) return item.error === null ? failedWeight : 1
-    return item.state !== 'Empty' && (now.lagMs ?? lateInTurnMs) >= lateInTurnMs ? lateWeight : 1
+    const mayBeLate = now.lagMs === null || now.lagMs >= lateInTurnMs
+    return mayBeLate && item.state !== 'Empty' ? lateWeight : 1
   }
 }
 
@@ -229,7 +233,8 @@ const isLarge = (item: Item): boolean =>
 /** An abandoned group may have a huge lag, but sampling it often shows nothing new. */
 function measureActiveLag({ state, lag }: TrackedGroup): number {
   const { now } = lag
-  return state === 'Empty' && (now.committedPerSecond ?? 0) === 0 ? 0 : (knownRecords(now.lag) ?? 0)
+  const isAbandoned = state === 'Empty' && (now.committedPerSecond ?? 0) === 0
+  return isAbandoned ? 0 : (knownRecords(now.lag) ?? 0)
 }
 
 const estimateCommittedBytes = (group: TrackedGroup): number =>

@@ -12,7 +12,7 @@ const bytesPerSecond = 20_000
 const urgentShare = 0.05
 
 /** Estimates the size of the Metadata response about these topics. */
-export const estimateMetadataBytes = oncePer((topics: Topics) => {
+export const estimateMetadataBytes = oncePer((topics: Topics): { readonly bytes: number; readonly partitions: number } => {
   let bytes = 0
   let partitions = 0
   for (const topic of topics.values()) {

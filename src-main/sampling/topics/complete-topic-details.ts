@@ -74,8 +74,9 @@ export class CompleteTopicDetails implements TopicDetails {
 
   async refresh(topics: Topics, maxAgeMs: number, withinMs: number): Promise<void> {
     const { clock, timers } = this.#sources
-    const isNew = [...topics.keys()].some(name => !this.#configs.has(name))
-    if (!isNew && clock.nowMs() - this.#requestedAtMs <= Math.max(maxAgeMs, this.#tookMs * pauseFactor)) return
+    const hasNewTopic = [...topics.keys()].some(name => !this.#configs.has(name))
+    const isFresh = clock.nowMs() - this.#requestedAtMs <= Math.max(maxAgeMs, this.#tookMs * pauseFactor)
+    if (isFresh && !hasNewTopic) return
     this.#running ??= this.#request([...topics.values()]).finally(() => (this.#running = undefined))
     await resultWithin(timers, withinMs, this.#running)
   }
@@ -106,7 +107,8 @@ export class CompleteTopicDetails implements TopicDetails {
       collectFailure('configurations', async () => {
         if (!hasConfigs) return
         this.#configs = await fetchConfigs(client, topics)
-        problems.push(...describeDeniedConfigs([...this.#configs].flatMap(([name, { isDenied }]) => (isDenied ? name : []))))
+        const deniedTopics = [...this.#configs].flatMap(([name, { isDenied }]) => (isDenied ? name : []))
+        problems.push(...describeDeniedConfigs(deniedTopics))
       }),
     ])
     this.missing = problems

@@ -76,7 +76,8 @@ export class ScheduledTopicDetails implements TopicDetails {
   }
 
   mayHaveTransactions(topic: TopicMetadata): boolean {
-    return this.#sources.transactional.has(topic) || !Number.isFinite(this.#reader.entries.get(topic.name)?.producersAtMs)
+    const wasChecked = Number.isFinite(this.#reader.entries.get(topic.name)?.producersAtMs)
+    return !wasChecked || this.#sources.transactional.has(topic)
   }
 
   asOfMs({ name, partitions }: TopicMetadata): number | undefined {
@@ -139,8 +140,12 @@ export class ScheduledTopicDetails implements TopicDetails {
     const { clock, sampler } = this.#sources
     const reader = this.#reader
     const shown = sampler.onScreen.topics
+    const isDue = ({ metadata, shownAtMs }: TopicEntry) => {
+      const dueAfterMs = shown.isOpen(metadata.name) ? intervalMs : Math.max(intervalMs, listedIntervalMs)
+      return this.#ageMs(shownAtMs) >= dueAfterMs
+    }
     const due = this.#findEntries(shown.list())
-      .filter(it => this.#ageMs(it.shownAtMs) >= Math.max(intervalMs, shown.isOpen(it.metadata.name) ? 0 : listedIntervalMs))
+      .filter(isDue)
       .sort((a, b) => this.#ageMs(b.shownAtMs) - this.#ageMs(a.shownAtMs))
     const savedBytes = ((clock.monotonicMs() - this.#shownSpentUntilMs) * shownBytesPerSecond) / 1_000
     const bytesMax = Math.min(shownBytesMax, savedBytes)
@@ -149,7 +154,8 @@ export class ScheduledTopicDetails implements TopicDetails {
       return this.#estimateStartBytes(entry) + sizeBytes + estimateConfigBytes(entry)
     })
     if (entries.length === 0) return
-    this.#shownSpentUntilMs = clock.monotonicMs() - (1_000 * (bytesMax - bytes)) / shownBytesPerSecond
+    const unspentBytes = bytesMax - bytes
+    this.#shownSpentUntilMs = clock.monotonicMs() - (1_000 * unspentBytes) / shownBytesPerSecond
     for (const entry of entries) entry.shownAtMs = clock.nowMs()
     await Promise.all([
       reader.readConfigs(entries, 'shown'),

@@ -15,7 +15,7 @@ export interface TopicDetailsCache extends TopicDetails {
   prioritize(topics: Iterable<string>): void
 }
 
-/** Less than the sizes from which the sampler limits its budget, and from which `fetchAllTopics` returns cached topics. */
+/** Up to this size of a poll, the sampler does not limit its budget, and `fetchAllTopics` does not return cached topics. */
 const smallClusterBytesMax = 250_000
 
 /** False if the topics alone cannot make a cluster large. */

@@ -98,7 +98,8 @@ export class TopicDetailsReader {
   /** Reads the state and free space of all log directories. That is cheap, because no replicas are listed. */
   async readVolumes(): Promise<void> {
     const options = { partitions: [], timeoutMs: requestTimeoutMs, signal: this.#sources.sampler.stopped }
-    this.#volumes = (await this.#noteFailure('sizes', describeLogDirectories(this.#clients.shown, options))) ?? this.#volumes
+    const volumes = await this.#noteFailure('sizes', describeLogDirectories(this.#clients.shown, options))
+    if (volumes !== undefined) this.#volumes = volumes
   }
 
   /** Reads the sizes of all replicas of a broker with one request, so that its disk usage is never a partial sum. */
@@ -142,7 +143,7 @@ export class TopicDetailsReader {
   async readStarts(entries: readonly TopicEntry[], purpose: Purpose): Promise<void> {
     const { clock, sampler } = this.#sources
     const partitions = listPartitionsWithLeader(entries)
-    // The sampler charges the offsets to `details`, and the names of their topics to `turn`.
+    // The sampler charges the offsets to `details`, and the names of their topics to `turn`. Both charges are moved to this purpose.
     const offsetBytes = partitions.length * listedOffsetBytes
     const nameBytes = entries.reduce((sum, entry) => sum + this.estimateNameBytes(entry), 0)
     sampler.budget.charge(purpose, offsetBytes + nameBytes)

@@ -34,15 +34,13 @@ export class TopicRateLines {
       if (count.asOfMs === null) continue
       const line = this.#lines.get(topic)
       if (line !== undefined) this.#extend(line, count.asOfMs, count)
+      else if (previousMs === undefined)
+        this.#lines.set(topic, { appended: count.appended, asOfMs: count.asOfMs, waitedSteps: 0 })
       else {
-        // A new topic's first sample may already have growth.
-        const first = {
-          appended: previousMs === undefined ? count.appended : 0,
-          asOfMs: previousMs ?? count.asOfMs,
-          waitedSteps: 0,
-        }
-        this.#lines.set(topic, first)
-        if (previousMs !== undefined) this.#extend(first, count.asOfMs, count)
+        // The topic is new since the previous step, so its first sample may already have growth.
+        const newLine = { appended: 0, asOfMs: previousMs, waitedSteps: 0 }
+        this.#lines.set(topic, newLine)
+        this.#extend(newLine, count.asOfMs, count)
       }
     }
   }
@@ -72,7 +70,9 @@ export class TopicRateLines {
     line.appended = appended
     line.asOfMs = asOfMs
     if (rates === undefined && rate === 0) return
-    const next = (rates ?? this.#times.map(() => 0)).fill(rate, -steps)
+    const next = rates ?? this.#times.map(() => 0)
+    // The average applies to all steps since the previous sample.
+    next.fill(rate, -steps)
     line.perSecond = next.some(it => it > 0) ? next : undefined
   }
 }

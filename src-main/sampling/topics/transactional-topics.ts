@@ -29,7 +29,7 @@ export interface TransactionalTopics {
 }
 
 export function createTransactionalTopics(): TransactionalTopics {
-  /** Has the topic ids, because a recreated topic is a different topic. */
+  /** The id of each transactional topic, by name. The id matters because a recreated topic is a different topic. */
   const known = new Map<string, string>()
   let nextIndex = 0
   let isRunning = false
@@ -53,7 +53,9 @@ export function createTransactionalTopics(): TransactionalTopics {
   }
   return {
     has,
-    add: ({ name, topicId }) => void known.set(name, topicId),
+    add({ name, topicId }) {
+      known.set(name, topicId)
+    },
     check: (client, topics) => request(client, listUnknown(topics)),
     async poll(client, topics) {
       if (isRunning) return
