@@ -38,40 +38,64 @@ const eventLine = z.object({
 const positionLine = z.object({ cluster: z.string(), offset: z.number() })
 export type ReadPosition = z.output<typeof positionLine>
 
-const usual: ReadonlySet<unknown> = new Set([null, false, 'info', undefined])
+const defaultValues: ReadonlySet<unknown> = new Set([null, false, 'info', undefined])
 
-export function lineOf({ event, span }: StoredEvent): string {
-  const { id, atMs, sinceMs, untilMs, isOpen, kind, level, text, reason, topic, partition, offset } = event
-  const times = { i: id, t: atMs, s: sinceMs, u: untilMs, open: isOpen }
-  const about = { k: kind, a: event.isAccess, l: level, x: text, r: reason, topic, p: partition, o: offset }
-  const more = { g: event.group, b: event.brokerId, tx: event.transactionalId, span }
-  const topics = event.topics.length === 0 ? undefined : event.topics
-  const n = event.count === 1 ? undefined : event.count
-  const kept = Object.entries({ ...times, ...about, ...more, topics, n }).filter(([, value]) => !usual.has(value))
+export function formatEventLine({ event, span }: StoredEvent): string {
+  const fields = {
+    i: event.id,
+    t: event.atMs,
+    s: event.sinceMs,
+    u: event.untilMs,
+    open: event.isOpen,
+    k: event.kind,
+    a: event.isAccess,
+    l: event.level,
+    x: event.text,
+    r: event.reason,
+    topic: event.topic,
+    p: event.partition,
+    o: event.offset,
+    g: event.group,
+    b: event.brokerId,
+    tx: event.transactionalId,
+    span,
+    topics: event.topics.length === 0 ? undefined : event.topics,
+    n: event.count === 1 ? undefined : event.count,
+  }
+  const kept = Object.entries(fields).filter(([, value]) => !defaultValues.has(value))
   return `${JSON.stringify(Object.fromEntries(kept))}\n`
 }
 
-const positionLineOf = (position: ReadPosition): string => `${JSON.stringify(position)}\n`
+const formatPositionLine = (position: ReadPosition): string => `${JSON.stringify(position)}\n`
 
 /** Undefined for an invalid line: a crash may have cut off the last one, and a newer version may write others. */
-export function parsedLine(line: string): StoredEvent | ReadPosition | undefined {
+export function parseEventLine(line: string): StoredEvent | ReadPosition | undefined {
   const json = tryParseJson(line)
   // Almost all lines are events, so this saves half of the time.
   if (!line.includes('"i":')) return positionLine.safeParse(json).data
-  const { data: it } = eventLine.safeParse(json)
-  if (it === undefined) return undefined
-  const about = {
-    topic: it.topic,
-    partition: it.p,
-    offset: it.o,
-    group: it.g,
-    brokerId: it.b,
-    transactionalId: it.tx,
-    topics: it.topics,
-    ...(it.a && { isAccess: it.a }),
+  const fields = eventLine.safeParse(json).data
+  if (fields === undefined) return undefined
+  const event: TimelineEvent = {
+    id: fields.i,
+    atMs: fields.t,
+    sinceMs: fields.s,
+    untilMs: fields.u,
+    isOpen: fields.open,
+    kind: fields.k,
+    level: fields.l,
+    text: fields.x,
+    reason: fields.r,
+    topic: fields.topic,
+    partition: fields.p,
+    offset: fields.o,
+    group: fields.g,
+    brokerId: fields.b,
+    transactionalId: fields.tx,
+    topics: fields.topics,
+    ...(fields.a && { isAccess: fields.a }),
+    count: fields.n,
   }
-  const time = { atMs: it.t, sinceMs: it.s, untilMs: it.u, isOpen: it.open }
-  return { event: { id: it.i, ...time, kind: it.k, level: it.l, text: it.x, reason: it.r, ...about, count: it.n }, span: it.span }
+  return { event, span: fields.span }
 }
 
 const daysKept = 14
@@ -92,10 +116,11 @@ interface Day {
   readonly events: Map<number, StoredEvent>
   readonly unwritten: Set<number>
   /** False until the day's file has been loaded. */
-  isWhole: boolean
+  isLoaded: boolean
   usedMs: number
 }
 
+/** The state in which a combined or ongoing event was last written. */
 interface Written {
   readonly atMs: number
   readonly count: number
@@ -144,7 +169,8 @@ export class EventStore {
 
   /** True if today's file has used more than its share of the size limit for this time of day. */
   get isTight(): boolean {
-    const allowed = dayBytesMax * (0.2 + 0.7 * ((this.#nowMs() % dayMs) / dayMs))
+    const elapsedShare = (this.#nowMs() % dayMs) / dayMs
+    const allowed = dayBytesMax * (0.2 + 0.7 * elapsedShare)
     return this.#files.sizeBytes(this.#today) > allowed
   }
 
@@ -157,7 +183,7 @@ export class EventStore {
   put(event: TimelineEvent, span?: string): void {
     if (span !== undefined && event.isOpen) this.spans.set(span, event)
     else if (span !== undefined) this.spans.delete(span)
-    for (const name of this.#daysOf(event)) {
+    for (const name of this.#listTouchedDays(event)) {
       const day = this.#day(name)
       day.events.set(event.id, { event, span })
       day.unwritten.add(event.id)
@@ -173,13 +199,13 @@ export class EventStore {
       seen.add(event.id)
       visit(event)
     }
-    for (const name of this.#known().reverse()) {
+    for (const name of this.#listDays().reverse()) {
       if (name < dayOfFile(fromMs) || name > dayOfFile(toMs)) continue
-      const { events } = await this.#wholeDay(name)
+      const { events } = await this.#loadDay(name)
       for (const { event } of events.values()) {
         if (seen.has(event.id)) continue
-        const isLong = event.isOpen || (event.untilMs !== null && dayOfFile(event.untilMs) !== dayOfFile(event.atMs))
-        if (isLong) seen.add(event.id)
+        const spansSeveralDays = event.isOpen || (event.untilMs !== null && dayOfFile(event.untilMs) !== dayOfFile(event.atMs))
+        if (spansSeveralDays) seen.add(event.id)
         visit(event)
       }
       this.#makeRoom(name)
@@ -187,9 +213,9 @@ export class EventStore {
   }
 
   async oldestMs(): Promise<number | null> {
-    for (const name of this.#known()) {
+    for (const name of this.#listDays()) {
       if (this.#oldest?.day === name) return this.#oldest.atMs
-      const { events } = await this.#wholeDay(name)
+      const { events } = await this.#loadDay(name)
       let atMs = Number.POSITIVE_INFINITY
       for (const { event } of events.values()) atMs = Math.min(atMs, event.atMs)
       if (atMs === Number.POSITIVE_INFINITY) continue
@@ -206,7 +232,7 @@ export class EventStore {
     if (how === 'due' && nowMs < this.#retryAtMs) return
     // Write the position before the events: a crash in between may then lose an event, but never shows one twice.
     if (!this.#isPositionWritten && this.#position !== undefined)
-      this.#isPositionWritten = this.#append(this.#today, positionLineOf(this.#position))
+      this.#isPositionWritten = this.#append(this.#today, formatPositionLine(this.#position))
     for (const [name, day] of this.#days) {
       this.#write(name, day, nowMs, how)
       const isIdle = day.unwritten.size === 0 && nowMs - day.usedMs > idleMs
@@ -221,7 +247,7 @@ export class EventStore {
     const stored = due.flatMap(id => day.events.get(id) ?? [])
     const text = stored
       .filter(it => !isFull || it.event.level !== 'info')
-      .map(lineOf)
+      .map(formatEventLine)
       .join('')
     if (text !== '' && !this.#append(name, text)) return
     for (const { event } of stored) this.#remember(event, nowMs)
@@ -264,11 +290,11 @@ export class EventStore {
 
   #resume(newest: string): void {
     const day = this.#day(newest)
-    for (const it of linesIn(this.#files.readNow(newest))) {
-      if ('cluster' in it) this.#position = it
-      else day.events.set(it.event.id, it)
+    for (const line of parseLines(this.#files.readNow(newest))) {
+      if ('cluster' in line) this.#position = line
+      else day.events.set(line.event.id, line)
     }
-    day.isWhole = true
+    day.isLoaded = true
     for (const { event, span } of day.events.values()) {
       this.#lastId = Math.max(this.#lastId, event.id)
       if (span !== undefined && event.isOpen) this.spans.set(span, event)
@@ -276,7 +302,7 @@ export class EventStore {
   }
 
   /** The days that an event touches, as far as they are kept. */
-  #daysOf({ atMs, untilMs, isOpen }: TimelineEvent): string[] {
+  #listTouchedDays({ atMs, untilMs, isOpen }: TimelineEvent): string[] {
     const nowMs = this.#nowMs()
     const endMs = isOpen ? nowMs : Math.min(untilMs ?? atMs, nowMs + dayMs)
     const lastMs = Math.max(atMs, endMs)
@@ -294,34 +320,34 @@ export class EventStore {
     if (count > pastEventsMax && day?.unwritten.size === 0 && justRead !== this.#today) this.#days.delete(justRead)
   }
 
-  #known(): string[] {
+  #listDays(): string[] {
     return [...new Set([...this.#files.days(), ...this.#days.keys()])].sort()
   }
 
   #day(name: string): Day {
     const known = this.#days.get(name)
     if (known !== undefined) return known
-    const day: Day = { events: new Map(), unwritten: new Set(), isWhole: false, usedMs: this.#nowMs() }
+    const day: Day = { events: new Map(), unwritten: new Set(), isLoaded: false, usedMs: this.#nowMs() }
     this.#days.set(name, day)
     return day
   }
 
-  async #wholeDay(name: string): Promise<Day> {
+  async #loadDay(name: string): Promise<Day> {
     const day = this.#day(name)
     day.usedMs = this.#nowMs()
-    if (day.isWhole) return day
+    if (day.isLoaded) return day
     const text = await this.#files.read(name)
     // Events in memory are newer than those in the file.
     const newer = [...day.events]
     day.events.clear()
-    for (const it of linesIn(text)) if ('event' in it) day.events.set(it.event.id, it)
+    for (const it of parseLines(text)) if ('event' in it) day.events.set(it.event.id, it)
     for (const [id, stored] of newer) day.events.set(id, stored)
-    day.isWhole = true
+    day.isLoaded = true
     return day
   }
 }
 
-const linesIn = (text: string) => text.split('\n').flatMap(line => (line === '' ? [] : (parsedLine(line) ?? [])))
+const parseLines = (text: string) => text.split('\n').flatMap(line => (line === '' ? [] : (parseEventLine(line) ?? [])))
 
 function evictOldest({ events, unwritten }: Day): void {
   const [oldest] = events.keys()

@@ -18,8 +18,9 @@ export async function* watchRebalances(
   signal: AbortSignal,
 ): AsyncGenerator<readonly RebalanceEvent[], void> {
   const { items, pushed } = rebalances
+  const hasDropped = pushed > items.length
   // The sampler may have dropped some events of the same poll as its oldest one.
-  const sampledFromMs = pushed > items.length ? (items[0]?.atMs ?? 0) + 1 : startedAtMs
+  const sampledFromMs = hasDropped ? (items[0]?.atMs ?? 0) + 1 : startedAtMs
   const stored = await loadStoredRebalances(timeline, group, sampledFromMs)
   const sampled = items.filter(it => it.group === group && (it.atMs >= sampledFromMs || pushed === items.length))
   yield [...stored.filter(it => it.atMs < sampledFromMs), ...sampled]
@@ -34,11 +35,11 @@ async function loadStoredRebalances(
 ): Promise<readonly RebalanceEvent[]> {
   const period = { fromMs: 0, toMs: beforeMs, max: eventsMax, steps: 1 }
   const found = await timeline?.window({ ...everything, ...period, kinds: ['rebalance'], group })
-  return found?.events.filter(event => event.atMs < beforeMs).map(it => rebalanceOf(it, group)) ?? []
+  return found?.events.filter(event => event.atMs < beforeMs).map(it => toRebalanceEvent(it, group)) ?? []
 }
 
-function rebalanceOf({ id, text, reason, atMs, untilMs, sinceMs, count }: TimelineEvent, group: string): RebalanceEvent {
-  const members = membersIn(text)
+function toRebalanceEvent({ id, text, reason, atMs, untilMs, sinceMs, count }: TimelineEvent, group: string): RebalanceEvent {
+  const members = parseMemberCounts(text)
   return {
     // Negative, so that they do not collide with the ids of the sampler's rebalances, which count up from 1.
     id: -id,
@@ -95,9 +96,10 @@ interface EndedRebalance {
 export function rebalanceReport({ group, endMs, tookMs, reason, sinceMs, times = 1, ...members }: EndedRebalance): ReportedEvent {
   const { membersBefore: before, membersAfter: after } = members
   const change = before === after ? plural(after, 'member') : `${before} → ${plural(after, 'member')}`
-  const time =
-    tookMs === null || tookMs === 0 ? { atMs: endMs, sinceMs: sinceMs ?? null } : { atMs: endMs - tookMs, untilMs: endMs }
-  const event = newEvent('rebalance', `Group ${group} rebalanced${times === 1 ? '' : ` ${timesText(times)}`} (${change})`, {
+  const hasDuration = tookMs !== null && tookMs !== 0
+  const time = hasDuration ? { atMs: endMs - tookMs, untilMs: endMs } : { atMs: endMs, sinceMs: sinceMs ?? null }
+  const howOften = times === 1 ? '' : ` ${timesText(times)}`
+  const event = newEvent('rebalance', `Group ${group} rebalanced${howOften} (${change})`, {
     ...time,
     group,
     reason,
@@ -106,11 +108,14 @@ export function rebalanceReport({ group, endMs, tookMs, reason, sinceMs, times =
   return { event, similar: { key: `rebalance ${group}`, text: count => `Group ${group} rebalanced ${timesText(count)}` } }
 }
 
+/** Matches `(2 → 3 members)` or `(3 members)`. */
+const memberCounts = /\((?:(?<before>[\d,]+) → )?(?<after>[\d,]+) members?\)$/
+
 /** Parses the member counts from the text of `rebalanceReport`. Returns undefined for a combined event. */
-function membersIn(text: string): { readonly before: number; readonly after: number } | undefined {
-  const [, before, after] = /\((?:([\d,]+) → )?([\d,]+) members?\)$/.exec(text) ?? []
-  const numberOf = (digits: string) => Number(digits.replaceAll(',', ''))
-  return after === undefined ? undefined : { before: numberOf(before ?? after), after: numberOf(after) }
+function parseMemberCounts(text: string): { readonly before: number; readonly after: number } | undefined {
+  const { before, after } = memberCounts.exec(text)?.groups ?? {}
+  const parseCount = (digits: string) => Number(digits.replaceAll(',', ''))
+  return after === undefined ? undefined : { before: parseCount(before ?? after), after: parseCount(after) }
 }
 
 /** Reports a rebalance that the sampler detected by comparing a group's members. */

@@ -1,3 +1,4 @@
+// Infers events that happened between two polls of a remote cluster, from the epochs and timestamps that they have changed.
 import { plural } from '../../shared/text/numbers.ts'
 import type { ClusterMetadata, PartitionMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { newEvent, type ReportedEvent, type NewEvent } from './reported-event.ts'
@@ -44,18 +45,23 @@ export interface SeenTransaction extends TransactionDescription {
   readonly seenMs: number
 }
 
+const outcomeByState = new Map([
+  ['CompleteCommit', 'committed'],
+  ['CompleteAbort', 'aborted'],
+])
+
 /**
  * Infers what a transactional id did between two polls. Only its newest transaction can be seen, by its start time. A new
  * producer without a transaction can be seen by the epoch.
  */
 export function inferTransactionActivity(before: SeenTransaction, after: SeenTransaction): ReportedEvent[] {
   const { transactionalId, state, startTimestampMs, partitions } = after
-  const end = state === 'CompleteCommit' ? 'committed' : state === 'CompleteAbort' ? 'aborted' : undefined
+  const end = outcomeByState.get(state)
   if (end !== undefined && startTimestampMs > before.startTimestampMs) {
     const topics = [...new Set(partitions.map(it => it.topic))]
     const about = { atMs: startTimestampMs, transactionalId, topic: topics.length === 1 ? (topics[0] ?? null) : null }
-    const many = (count: number) => `${transactionalId} ${end} at least ${plural(count, 'transaction')}`
-    return [activityReport(`Transaction of ${transactionalId} ${end}`, about, `${end} ${transactionalId}`, many)]
+    const describeMany = (count: number) => `${transactionalId} ${end} at least ${plural(count, 'transaction')}`
+    return [activityReport(`Transaction of ${transactionalId} ${end}`, about, `${end} ${transactionalId}`, describeMany)]
   }
   if (after.producerId === before.producerId && after.producerEpoch <= before.producerEpoch) return []
   if (state !== 'Empty') return []
@@ -64,16 +70,16 @@ export function inferTransactionActivity(before: SeenTransaction, after: SeenTra
       ? `the producer epoch increased from ${before.producerEpoch} to ${after.producerEpoch}`
       : `the producer id changed from ${before.producerId} to ${after.producerId}`
   const about = { atMs: after.seenMs, sinceMs: before.seenMs, transactionalId, reason }
-  const many = (count: number) => `New producers of ${transactionalId}, seen ${plural(count, 'time')}`
-  return [activityReport(`A new producer of ${transactionalId} started`, about, `producer ${transactionalId}`, many)]
+  const describeMany = (count: number) => `New producers of ${transactionalId}, seen ${plural(count, 'time')}`
+  return [activityReport(`A new producer of ${transactionalId} started`, about, `producer ${transactionalId}`, describeMany)]
 }
 
 const activityReport = (
   text: string,
   about: Pick<NewEvent, 'atMs'> & Partial<NewEvent>,
   key: string,
-  many: (count: number) => string,
-): ReportedEvent => ({ event: newEvent('transaction', text, about), similar: { key: `passed ${key}`, text: many } })
+  describeMany: (count: number) => string,
+): ReportedEvent => ({ event: newEvent('transaction', text, about), similar: { key: `passed ${key}`, text: describeMany } })
 
 export interface ClusterSnapshot {
   readonly asOfMs: number
@@ -89,20 +95,20 @@ export function detectMissedElections(before: ClusterSnapshot, after: ClusterSna
     for (const now of topic.partitions) {
       const was = known.partitions[now.partition]
       if (was === undefined || !hadOtherLeader(was, now)) continue
-      found.push(otherLeader(topic.name, was, now, { sinceMs: before.asOfMs, atMs: after.asOfMs }))
+      found.push(reportOtherLeader(topic.name, was, now, { sinceMs: before.asOfMs, atMs: after.asOfMs }))
     }
   }
   return found
 }
 
-/** Some versions of Kafka also raise the epoch for each replica that falls out of sync. */
+/** Two elections mean a leader in between. Some versions of Kafka also raise the epoch for each replica that falls out of sync. */
 function hadOtherLeader(was: PartitionMetadata, now: PartitionMetadata): boolean {
   if (was.leaderEpoch < 0 || was.leaderId < 0 || now.leaderId < 0) return false
   const lost = was.isr.filter(id => id !== was.leaderId && !now.isr.includes(id)).length
   return now.leaderEpoch - was.leaderEpoch - lost >= 2
 }
 
-function otherLeader(
+function reportOtherLeader(
   topic: string,
   was: PartitionMetadata,
   now: PartitionMetadata,

@@ -23,11 +23,18 @@ export interface LoggedReports {
   readonly offset: number
 }
 
+export interface MetadataTail {
+  /** Returns undefined if nothing has changed. Throws if the log cannot be read. */
+  read(): LoggedReports | undefined
+  /** Reports the partitions that have no leader or have replicas out of sync. Undefined before the first read. */
+  readonly unhealthyPartitions: (atMs: number) => readonly ReportedEvent[] | undefined
+}
+
 /**
  * Tails the metadata log. Each voter has a copy, and only records on a majority are committed, so a copy is only read while a majority
  * has at least as much.
  */
-export function tailMetadataLog(directories: readonly string[], fromOffset: number) {
+export function tailMetadataLog(directories: readonly string[], fromOffset: number): MetadataTail {
   let offset = fromOffset
   let reading: { readonly directory: string; readonly history: ReturnType<typeof openMetadataHistory> } | undefined
   let reader: MetadataReader | undefined
@@ -35,20 +42,20 @@ export function tailMetadataLog(directories: readonly string[], fromOffset: numb
 
   /** The copy to read now; undefined if it has more than the majority. */
   function chooseCopy(): string | undefined {
-    const ends = directories.flatMap(directory => endOf(directory) ?? []).sort((a, b) => compareEnds(b, a))
+    const ends = directories.flatMap(directory => readLogEnd(directory) ?? []).sort((a, b) => compareEnds(b, a))
+    // The longest copy that a majority has reached.
     const agreed = ends[Math.floor(directories.length / 2)]
     if (agreed === undefined) return undefined
-    const present = ends.find(it => it.directory === reading?.directory)
-    if (present === undefined) return agreed.directory
-    const order = compareEnds(present, agreed)
+    const current = ends.find(it => it.directory === reading?.directory)
+    if (current === undefined) return agreed.directory
+    const order = compareEnds(current, agreed)
     readsBehind = order < 0 ? readsBehind + 1 : 0
     if (order > 0) return undefined
-    return readsBehind > switchAfterReads ? agreed.directory : present.directory
+    return readsBehind > switchAfterReads ? agreed.directory : current.directory
   }
 
   return {
-    /** Returns undefined if nothing has changed. Throws if the log cannot be read. */
-    read(): LoggedReports | undefined {
+    read() {
       const directory = chooseCopy()
       if (directory === undefined) return undefined
       if (directory !== reading?.directory) {
@@ -73,15 +80,16 @@ export function tailMetadataLog(directories: readonly string[], fromOffset: numb
       const skipped = hasSkipped ? [reportSkipped('Some earlier changes', first.atMs)] : []
       return { reports: [...skipped, ...reader.read(added)], offset }
     },
-    /** Reports the partitions that have no leader or have replicas out of sync. Undefined before the first read. */
-    unhealthyPartitions: (atMs: number): readonly ReportedEvent[] | undefined => reader?.unhealthyPartitions(atMs),
+    unhealthyPartitions: atMs => reader?.unhealthyPartitions(atMs),
   }
 }
 
-const compareEnds = (a: LogEnd, b: LogEnd): number =>
-  a.segment === b.segment ? a.bytes - b.bytes : a.segment < b.segment ? -1 : 1
+function compareEnds(a: LogEnd, b: LogEnd): number {
+  if (a.segment === b.segment) return a.bytes - b.bytes
+  return a.segment < b.segment ? -1 : 1
+}
 
-function endOf(directory: string): LogEnd | undefined {
+function readLogEnd(directory: string): LogEnd | undefined {
   try {
     const newest = baseOffsetsIn(readdirSync(directory), '.log').at(-1)
     if (newest === undefined) return undefined

@@ -83,7 +83,7 @@ export const newEvent = (
 /** An event lists at most this many of its topics. */
 export const eventTopicsMax = 100
 
-/** Marks the place of changes that came too fast to be recorded. */
+/** Reports that some changes came too fast to be recorded. */
 export function reportSkipped(changes: string, atMs: number): ReportedEvent {
   const event = newEvent('cluster', `${changes} could not be recorded`, { atMs, reason: 'there were too many at once' })
   return { event, similar: { key: 'skipped', text: count => `Changes could not be recorded ${timesText(count)}` } }

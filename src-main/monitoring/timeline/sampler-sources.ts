@@ -15,7 +15,7 @@ import { TransactionPoll } from './transaction-poll.ts'
 
 const settingsEveryMs = 30_000
 const quorumEveryMs = 10_000
-/** The page mentions a turn that takes longer. */
+/** Topics and transactional ids are polled a few at a time. If one turn through all of them takes longer, the page says so. */
 const longTurnMs = 120_000
 
 /** A remote cluster and its sampler. */
@@ -152,9 +152,10 @@ function fromClusterChange(change: ClusterEvent): (ReportedEvent | EventEnd)[] {
   if (change.kind === 'reachable') return [{ finished: unreachableSpan, atMs }]
   const [kind, level] = kinds[change.kind]
   // Use the past tense, because the event stays on the timeline after it has ended.
-  const text = sentence(change.text).replace('cannot be reached', 'could not be reached')
+  const text = capitalize(change.text).replace('cannot be reached', 'could not be reached')
   const event = newEvent(kind, text, { atMs, sinceMs, level, reason, topic, partition, brokerId, count })
-  const report = { event, similar: { key: `${change.kind} ${brokerId} ${reason}`, text: textOfMany(change) } }
+  const similar = { key: `${change.kind} ${brokerId} ${reason}`, text: (changes: number) => describeMany(change, changes) }
+  const report = { event, similar }
   if (change.kind === 'unreachable') return [{ ...report, span: unreachableSpan }]
   if (change.kind === 'broker-gone') return [{ ...report, span: goneSpan(change) }]
   if (change.kind !== 'broker-came') return [report]
@@ -162,36 +163,35 @@ function fromClusterChange(change: ClusterEvent): (ReportedEvent | EventEnd)[] {
 }
 
 /** A sentence begins with a capital letter, unless it begins with the name of a partition. */
-const sentence = (text: string): string =>
+const capitalize = (text: string): string =>
   /^(broker|topic|the) /.test(text) ? `${text.charAt(0).toUpperCase()}${text.slice(1)}` : text
 
-const textOfMany =
-  ({ kind, brokerId }: ClusterEvent) =>
-  (count: number): string => {
-    const partitions = plural(count, 'partition')
-    switch (kind) {
-      case 'leader-elected':
-        return `Broker ${brokerId} leads ${plural(count, 'more partition')}`
-      case 'leader-lost':
-        return `${partitions} without a leader`
-      case 'isr-shrunk':
-        return `Broker ${brokerId} fell out of sync for ${partitions}`
-      case 'isr-grown':
-        return `Broker ${brokerId} is in sync again for ${partitions}`
-      case 'replicas-changed':
-        return `${partitions} reassigned`
-      case 'topic-created':
-        return `${plural(count, 'topic')} created`
-      case 'topic-deleted':
-        return `${plural(count, 'topic')} deleted`
-      case 'partitions-added':
-        return `${plural(count, 'topic')} with more partitions`
-      case 'controller-changed':
-        return `The controller moved ${count} times`
-      default:
-        return `${count} broker changes`
-    }
+/** The text of an event that combines `count` changes like this one. */
+function describeMany({ kind, brokerId }: ClusterEvent, count: number): string {
+  const partitions = plural(count, 'partition')
+  switch (kind) {
+    case 'leader-elected':
+      return `Broker ${brokerId} leads ${plural(count, 'more partition')}`
+    case 'leader-lost':
+      return `${partitions} without a leader`
+    case 'isr-shrunk':
+      return `Broker ${brokerId} fell out of sync for ${partitions}`
+    case 'isr-grown':
+      return `Broker ${brokerId} is in sync again for ${partitions}`
+    case 'replicas-changed':
+      return `${partitions} reassigned`
+    case 'topic-created':
+      return `${plural(count, 'topic')} created`
+    case 'topic-deleted':
+      return `${plural(count, 'topic')} deleted`
+    case 'partitions-added':
+      return `${plural(count, 'topic')} with more partitions`
+    case 'controller-changed':
+      return `The controller moved ${count} times`
+    default:
+      return `${count} broker changes`
   }
+}
 
 /** The number of topics whose configs are read per poll, which transfers about 4.5 kB/s. If there are more, they take turns. */
 const topicsAtOnce = 100
@@ -199,7 +199,7 @@ const topicsAtOnce = 100
 /** Dynamically set configs, by name. Sensitive ones have a null value. */
 type Settings = ReadonlyMap<string, string | null>
 
-const setSomewhere: ReadonlySet<string> = new Set(['topic', 'broker', 'brokersDefault'])
+const dynamicSources: ReadonlySet<string> = new Set(['topic', 'broker', 'brokersDefault'])
 
 /** Returns a function that polls topic and broker configs and reports what has changed. */
 export function createConfigPoll(
@@ -224,32 +224,34 @@ export function createConfigPoll(
     const described = await describeConfigs(client, resources, { signal, timeoutMs: 5_000, synonyms: false })
     // Brokers list denied resources last, so results are matched by name.
     const keyByTopic = new Map(inTurn.map(({ name, key }) => [name, key]))
-    return described.flatMap(it => {
-      if (it.error !== 'NONE') return []
-      const key = it.resource.type === 'broker' ? 'broker ' : (keyByTopic.get(it.resource.name) ?? '')
+    return described.flatMap(result => {
+      const { resource, error } = result
+      if (error !== 'NONE') return []
+      const key = resource.type === 'broker' ? 'broker ' : (keyByTopic.get(resource.name) ?? '')
       const before = known.get(key)
-      const after = settingsOf(it)
+      const after = toSettings(result)
       known.set(key, { settings: after, atMs })
-      return before === undefined ? [] : changes(it.resource, before.settings, after, { sinceMs: before.atMs, atMs })
+      return before === undefined ? [] : reportChanges(resource, before.settings, after, { sinceMs: before.atMs, atMs })
     })
   }
 }
 
-const settingsOf = ({ configs }: DescribedConfigs): Settings =>
-  new Map(configs.filter(it => setSomewhere.has(it.source)).map(it => [it.name, it.isSensitive ? null : it.value]))
+const toSettings = ({ configs }: DescribedConfigs): Settings =>
+  new Map(configs.filter(it => dynamicSources.has(it.source)).map(it => [it.name, it.isSensitive ? null : it.value]))
 
 interface Times {
   readonly sinceMs: number
   readonly atMs: number
 }
 
-function changes({ type, name }: ConfigResource, before: Settings, after: Settings, times: Times): ReportedEvent[] {
+function reportChanges({ type, name }: ConfigResource, before: Settings, after: Settings, times: Times): ReportedEvent[] {
   const subject = type === 'topic' ? `Topic ${name}` : 'Broker (default)'
   const names = new Set([...before.keys(), ...after.keys()])
   return [...names]
     .filter(it => before.get(it) !== after.get(it) || before.has(it) !== after.has(it))
-    .map(it => {
-      const text = `${subject}: ${settingChange(it, before.get(it) ?? undefined, after.has(it) ? (after.get(it) ?? '') : null)}`
+    .map(config => {
+      const value = after.has(config) ? (after.get(config) ?? '') : null
+      const text = `${subject}: ${settingChange(config, before.get(config) ?? undefined, value)}`
       const event = newEvent('configuration', text, { ...times, topic: type === 'topic' ? name : null })
       return { event, similar: { key: `config ${subject}`, text: count => `${subject}: ${plural(count, 'setting')} changed` } }
     })

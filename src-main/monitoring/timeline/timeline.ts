@@ -56,48 +56,35 @@ export function openTimeline({ store, nowMs, after }: TimelineOptions): Timeline
   const similar = createEventCombiner(event => ({ id: store.nextId(), ...event }))
   let waiting: (ReportedEvent | EventEnd)[] = []
 
-  function finish({ finished, atMs, ending = '', level }: EventEnd): TimelineEvent[] {
-    const event = store.spans.get(finished)
-    if (event === undefined) return []
-    const text = `${event.text}${ending}`
-    const ended = { ...event, text, level: level ?? event.level, isOpen: false, untilMs: Math.max(atMs, event.atMs) }
-    store.put(ended, finished)
-    return [ended]
-  }
-  /** A source may report something that it has already reported before a restart. */
-  function begin({ event, span }: ReportedEvent): TimelineEvent[] {
-    if (span === undefined || store.spans.has(span)) return []
-    const [finished] = store.spans.size >= spansMax ? store.spans.keys() : []
-    const dropped = finished === undefined ? [] : finish({ finished, atMs: nowMs(), ending: ' (its end is unknown)' })
-    const begun = { id: store.nextId(), ...event, isOpen: true }
-    store.put(begun, span)
-    return [...dropped, begun]
-  }
-  function take(): void {
+  /** Combines and stores the buffered reports, and passes the resulting events to the followers. */
+  function processWaiting(): void {
     const taken = waiting
     waiting = []
     if (taken.length === 0) return
-    const moments = taken.flatMap(it => momentOf(it, store.spans) ?? [])
+    const moments = taken.flatMap(it => findInstantEvent(it, store.spans) ?? [])
     const spans = taken.filter(it => 'finished' in it || it.span !== undefined)
     const combined = similar.take(moments, store.isTight)
     for (const event of combined) store.put(event)
-    const changed = [...combined, ...spans.flatMap(it => ('finished' in it ? finish(it) : begin(it)))]
+    const changed = [
+      ...combined,
+      ...spans.flatMap(it => ('finished' in it ? finishSpan(store, it) : beginSpan(store, it, nowMs))),
+    ]
     store.flush()
     if (changed.length > 0) changes.push(changed)
   }
   function add(...reported: readonly (ReportedEvent | EventEnd)[]): void {
-    if (waiting.length === 0 && reported.length > 0) after(gatherMs, take)
+    if (waiting.length === 0 && reported.length > 0) after(gatherMs, processWaiting)
     waiting.push(...reported)
-    if (waiting.length > waitingMax) take()
+    if (waiting.length > waitingMax) processWaiting()
   }
 
   return {
     add,
     addLogged(reported, position) {
-      take()
+      processWaiting()
       waiting = [...reported]
       store.position = position
-      take()
+      processWaiting()
     },
     get position() {
       return store.position
@@ -105,7 +92,7 @@ export function openTimeline({ store, nowMs, after }: TimelineOptions): Timeline
     isOngoing: span => store.spans.has(span),
     spans: () => [...store.spans.keys(), ...waiting.flatMap(it => ('span' in it ? (it.span ?? []) : []))],
     async window(request) {
-      take()
+      processWaiting()
       const collector = windowCollector(request)
       await store.visit(request.fromMs, request.toMs, collector.add)
       return { asOfMs: nowMs(), ...collector.result(), oldestMs: await store.oldestMs() }
@@ -119,14 +106,38 @@ export function openTimeline({ store, nowMs, after }: TimelineOptions): Timeline
     },
     flush: () => store.flush(),
     close() {
-      take()
+      processWaiting()
       store.flush('all')
     },
   }
 }
 
+/** Stores an ongoing event, and returns the events that have changed. */
+function beginSpan(store: EventStore, { event, span }: ReportedEvent, nowMs: () => number): TimelineEvent[] {
+  // After a restart, a source may report an ongoing event again.
+  if (span === undefined || store.spans.has(span)) return []
+  const dropped = store.spans.size >= spansMax ? finishOldestSpan(store, nowMs()) : []
+  const begun = { id: store.nextId(), ...event, isOpen: true }
+  store.put(begun, span)
+  return [...dropped, begun]
+}
+
+function finishSpan(store: EventStore, { finished, atMs, ending = '', level }: EventEnd): TimelineEvent[] {
+  const event = store.spans.get(finished)
+  if (event === undefined) return []
+  const text = `${event.text}${ending}`
+  const ended = { ...event, text, level: level ?? event.level, isOpen: false, untilMs: Math.max(atMs, event.atMs) }
+  store.put(ended, finished)
+  return [ended]
+}
+
+function finishOldestSpan(store: EventStore, atMs: number): TimelineEvent[] {
+  const [oldest] = store.spans.keys()
+  return oldest === undefined ? [] : finishSpan(store, { finished: oldest, atMs, ending: ' (its end is unknown)' })
+}
+
 /** Returns the instantaneous event in a report, or undefined if the report starts or ends a span. */
-function momentOf(reported: ReportedEvent | EventEnd, spans: ReadonlyMap<string, unknown>): ReportedEvent | undefined {
+function findInstantEvent(reported: ReportedEvent | EventEnd, spans: ReadonlyMap<string, unknown>): ReportedEvent | undefined {
   if ('event' in reported) return reported.span === undefined ? reported : undefined
   return spans.has(reported.finished) ? undefined : reported.otherwise
 }

@@ -6,7 +6,7 @@ import { startSamplerSources, type SampledCluster, type TimelineSources } from '
 import { openTimeline, type Timeline, type TimelineView } from './timeline.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import { eventsInWindow } from './events-in-window.ts'
-import { tailMetadataLog } from './metadata-tail.ts'
+import { type MetadataTail, tailMetadataLog } from './metadata-tail.ts'
 import { createEventCombiner } from './similar-events.ts'
 import { brokerDirectory } from '../../local-cluster/cluster-shape.ts'
 import { createBrokerEventReader, clusterOffSpan, faultSpanPrefix } from './from-broker-events.ts'
@@ -81,9 +81,7 @@ function collect(connection: string, cluster: SampledCluster, options: Timelines
     host === undefined
       ? startSamplerSources(timeline, cluster, nowMs)
       : { read: startLocalSources(timeline, host, stopped, nowMs), listGaps: () => [] }
-  void (async () => {
-    for await (const reset of cluster.sampler.resets.read(stopped)) timeline.add(fromReset(reset))
-  })()
+  void followResets(timeline, cluster)
   const stopReading = repeatEvery(timers, everyMs, () => {
     sources.read()
     timeline.flush()
@@ -95,6 +93,10 @@ function collect(connection: string, cluster: SampledCluster, options: Timelines
     listGaps: () => [...sources.listGaps(), ...(store.isFull ? [storageIsFull] : [])],
   }
   return { timeline, view }
+}
+
+async function followResets(timeline: Timeline, { sampler }: SampledCluster): Promise<void> {
+  for await (const reset of sampler.resets.read(sampler.stopped)) timeline.add(fromReset(reset))
 }
 
 /** The timeline of an opened directory: its whole metadata log, read on demand. */
@@ -133,12 +135,13 @@ const eventsRead = new WeakMap<ClusterHost['log']['events'], number>()
 function startLocalSources(timeline: Timeline, host: ClusterHost, stopped: AbortSignal, nowMs: () => number): () => void {
   const { events } = host.log
   const isFirst = !eventsRead.has(events)
-  if (isFirst && timeline.position !== undefined && !timeline.isOngoing(clusterOffSpan))
-    timeline.add(startAfterCrash(events.items[0]?.atMs ?? host.view.value.brokers[0]?.startedAtMs ?? 0))
+  // A clean exit leaves an ongoing event that says that the cluster is off.
+  const hasCrashed = isFirst && timeline.position !== undefined && !timeline.isOngoing(clusterOffSpan)
+  if (hasCrashed) timeline.add(startAfterCrash(events.items[0]?.atMs ?? host.view.value.brokers[0]?.startedAtMs ?? 0))
   if (isFirst) timeline.add(...endAllFaults(timeline, nowMs()))
   void followBrokers(timeline, events, stopped)
   const settling = settlingCluster(host)
-  let tail: ReturnType<typeof tailMetadataLog> | undefined
+  let tail: MetadataTail | undefined
   return () => {
     const cluster = host.shape.clusterId
     const known = timeline.position
@@ -147,9 +150,8 @@ function startLocalSources(timeline: Timeline, host: ClusterHost, stopped: Abort
       const hasSettled = settling.hasSettled()
       const logged = tail.read()
       if (logged !== undefined) {
-        const reports = logged.reports.filter(
-          it => !isExplained(it, host) && (hasSettled || !('event' in it && it.isUndone === true)),
-        )
+        const isPartOfRestart = (it: ReportedEvent | EventEnd) => !hasSettled && 'event' in it && it.isUndone === true
+        const reports = logged.reports.filter(it => !isExplained(it, host) && !isPartOfRestart(it))
         timeline.addLogged(reports, { cluster, offset: logged.offset })
       }
       const { unhealthyPartitions } = tail
@@ -181,11 +183,12 @@ function settlingCluster(host: ClusterHost) {
     check(nowMs: number, unhealthyPartitions: () => readonly ReportedEvent[] | undefined): readonly ReportedEvent[] {
       if (this.hasSettled() || host.view.value.state !== 'running') return []
       runningSinceMs ??= nowMs
-      const missing = unhealthyPartitions()
-      const passedMs = nowMs - runningSinceMs
-      if (missing === undefined || passedMs < (missing.length === 0 ? settleMs.least : settleMs.most)) return []
+      const unhealthy = unhealthyPartitions()
+      if (unhealthy === undefined) return []
+      const graceMs = unhealthy.length === 0 ? settleMs.least : settleMs.most
+      if (nowMs - runningSinceMs < graceMs) return []
       hasSettled = true
-      return missing
+      return unhealthy
     },
   }
 }
@@ -194,7 +197,8 @@ async function followBrokers(timeline: Timeline, events: ClusterHost['log']['eve
   const read = createBrokerEventReader()
   let count = eventsRead.get(events) ?? Math.max(0, events.pushed - events.items.length)
   for await (const event of events.read(stopped, count)) {
-    eventsRead.set(events, ++count)
+    count += 1
+    eventsRead.set(events, count)
     timeline.add(...read(event))
   }
 }

@@ -14,7 +14,7 @@ const longMs = 30_000
 const usualIntervalMs = 15_000
 /** Each poll describes this many ids in turn, besides the transactions that may be long. */
 const idsPerPoll = 50
-/** A poll that transfers more than this allows is followed by a longer pause. */
+/** The average load to stay within. A large poll is followed by a longer pause. */
 const bytesPerSecond = 1_200
 /** Estimates for an entry of ListTransactions and of DescribeTransactions, without their names. */
 const entryBytes = { listed: 25, described: 45, partition: 10 }
@@ -52,10 +52,8 @@ export class TransactionPoll {
   async run(atMs: number, signal: AbortSignal): Promise<(ReportedEvent | EventEnd)[]> {
     const options = { signal, timeoutMs: 5_000 }
     const startsTurn = this.#waiting.length === 0
-    const listed = await listTransactions(
-      this.#client,
-      startsTurn ? options : { ...options, states: ['Ongoing'], openMs: longMs },
-    )
+    const onlyLong = { states: ['Ongoing'], openMs: longMs }
+    const listed = await listTransactions(this.#client, startsTurn ? options : { ...options, ...onlyLong })
     if (startsTurn) this.#startTurn(listed)
     const before = this.#open
     this.#open = new Map(listed.filter(it => it.state === 'Ongoing').map(it => [it.transactionalId, it]))

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { toFaultEvent } from '../../../../src-main/chaos/faults/cluster-faults.ts'
-import { lineOf, parsedLine } from '../../../../src-main/monitoring/timeline/event-store.ts'
+import { formatEventLine, parseEventLine } from '../../../../src-main/monitoring/timeline/event-store.ts'
 import { createEventPredicate } from '../../../../src-main/monitoring/timeline/events-in-window.ts'
 import { createBrokerEventReader, fromRefusal } from '../../../../src-main/monitoring/timeline/from-broker-events.ts'
 import { anyEvent } from './some-events.ts'
@@ -42,7 +42,7 @@ it('treats attempts of one client from different ports as similar', () => {
 it('matches a denial with both the broker and the access filter, also after it was stored', () => {
   const { event } = fromRefusal({ event: 'sign-in.refused', level: 'warn', brokerId: 1, atMs: 5, fields: client })
   const refusal = { id: 1, ...event }
-  expect(parsedLine(lineOf({ event: refusal }))).toEqual({ event: refusal })
+  expect(parseEventLine(formatEventLine({ event: refusal }))).toEqual({ event: refusal })
   const filters = [{ kinds: ['broker'] }, { kinds: ['access'] }, { kinds: ['broker'], withoutAccess: true }] as const
   expect(filters.map(it => createEventPredicate({ ...anyEvent, ...it, kinds: [...it.kinds] })(refusal))).toEqual([
     true,
