@@ -6,7 +6,7 @@ import { abridgedPartitionsMax, wholePartitionsMax } from '../contract/limits.ts
 import type { GroupDiagnosis } from '../contract/views/findings.ts'
 import type { GroupDetail, GroupMember, GroupPartition, LagHistory, LagItem, LagSample } from '../contract/views/groups.ts'
 
-/** The partitions are not selected again sooner, because that means sending their history. */
+/** The minimum time between two selections of partitions, because each selection sends their whole history. */
 const reselectAfterMs = 60_000
 
 /** Returns the indexes of the highest lags, in ascending order. */
@@ -29,11 +29,11 @@ export function abridgeDetail(detail: GroupDetail): GroupDetail {
     numbersByTopic.set(topic, numbers)
   }
   const committed = partitions.filter(it => it.committed !== null)
-  const memberLags = sumMemberLags(partitions)
+  const findMemberLag = sumLagsByMember(partitions)
   return {
     ...detail,
     summary: { ...summary, topics: [...numbersByTopic.keys()] },
-    members: detail.members.map(member => abridgeMember(member, numbersByTopic, memberLags(member.memberId))),
+    members: detail.members.map(member => abridgeMember(member, numbersByTopic, findMemberLag(member.memberId))),
     partitions: listed,
     abridged: {
       partitions: partitions.length,
@@ -43,7 +43,7 @@ export function abridgeDetail(detail: GroupDetail): GroupDetail {
   }
 }
 
-function sumMemberLags(partitions: readonly GroupPartition[]): (memberId: string) => Lag {
+function sumLagsByMember(partitions: readonly GroupPartition[]): (memberId: string) => Lag {
   const sums = new Map<string | null, { records: number; isExact: boolean }>()
   for (const partition of partitions) {
     const sum = sums.get(partition.memberId) ?? { records: 0, isExact: true }
@@ -89,7 +89,7 @@ export async function* abridgeLagItems(
 ): AsyncGenerator<LagItem, void> {
   let selection: Selection | undefined
   for await (const item of items) {
-    const isOutdated = item.kind === 'sample' && selection !== undefined && missesWorst(selection, item.sample)
+    const isOutdated = item.kind === 'sample' && selection !== undefined && omitsHighestLag(selection, item.sample)
     const reloaded = isOutdated ? readHistory() : undefined
     const history = item.kind === 'history' ? item.history : reloaded
     if (history !== undefined) {
@@ -114,7 +114,7 @@ function selectForHistory({ partitions, samples }: LagHistory): Selection | unde
   return { indexes: selectHighest(latest?.lags ?? []), atMs: latest?.atMs ?? 0 }
 }
 
-function missesWorst({ indexes, atMs }: Selection, sample: LagSample): boolean {
+function omitsHighestLag({ indexes, atMs }: Selection, sample: LagSample): boolean {
   if (Math.abs(sample.atMs - atMs) < reselectAfterMs) return false
   const [worst] = takeHighest(sample.lags.keys(), 1, at => sample.lags[at] ?? 0)
   return worst !== undefined && !indexes.some(at => sample.lags[at] === sample.lags[worst])

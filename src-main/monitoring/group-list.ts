@@ -13,7 +13,7 @@ import { toListedTrend } from './diagnosis/groups/lag-trend.ts'
 
 /** Small enough for the UI to process quickly. */
 const groupsPerPart = 500
-/** A banner names no more of the groups that could not be read. */
+/** A banner names at most this many of the groups that could not be read. */
 const namedErrorsMax = 5
 const firstTurnWaitMs = 5_000
 
@@ -155,6 +155,7 @@ class GroupChanges {
     const inputs = this.#readInputs(sent.group)
     const row = Object.assign(toListedGroup(this.#sources, sent.group, inputs.isChecked), { finding: inputs.finding })
     const { isLimited } = this.#sources.monitor.sampler.budget
+    // Each sample changes `asOfMs`, which alone is no reason to send the row again.
     const content = isLimited ? undefined : JSON.stringify({ ...row, asOfMs: row.asOfMs === null, topics: undefined })
     const hasSameTopics = row.topics === sent.topics
     const isSame = hasSameTopics && content !== undefined && content === sent.content

@@ -50,8 +50,8 @@ export async function describeLargeGroup(monitor: ConnectionMonitor, group: stri
   const memberCount = listed.state === 'Empty' ? 0 : (description?.members.length ?? null)
   const summary = summarizeGroup(listed, tracker, memberCount)
   const detail = await cache.last.detail
-  const problem =
-    sampler.now.value.failure?.message ?? listed.error ?? (tracker.now.isStale ? 'the coordinator is not responding' : null)
+  const staleReason = tracker.now.isStale ? 'the coordinator is not responding' : null
+  const problem = sampler.now.value.failure?.message ?? listed.error ?? staleReason
   return {
     ...detail,
     summary: { ...summary, topics: detail.summary.topics },

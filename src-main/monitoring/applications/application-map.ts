@@ -56,8 +56,8 @@ interface IndexedTraffic extends ObservedTraffic {
 }
 
 /**
- * Links the clients that are running now to their groups. OffsetFetch requests are ignored, because they are too weak to merge two
- * applications. So are the commits of a group without offsets, which may have been deleted.
+ * Links the clients that are running now to their groups. OffsetFetch requests are ignored, because they don't prove that a client
+ * belongs to the group. Commits are ignored if their group has no offsets, because it may have been deleted.
  */
 export function modelClients({ all, recent }: ObservedTraffic, hasOffsets: (group: string) => boolean): ApplicationModel {
   const past = toEvidence(all)
@@ -75,9 +75,12 @@ export function modelClients({ all, recent }: ObservedTraffic, hasOffsets: (grou
 }
 
 function listConsumingGroups({ model, committed }: IndexedTraffic, client: string, topic: string): string[] {
-  // The restore and global consumers of Kafka Streams read topics that their group does not subscribe to.
-  const consumes = ({ groupId, evidence, topics }: GroupLink) =>
-    evidence === 'sibling' || (topics?.has(topic) ?? committed.get(groupId)?.some(it => it.topic === topic))
+  const consumes = ({ groupId, evidence, topics }: GroupLink) => {
+    // The restore and global consumers of Kafka Streams read topics that their group does not subscribe to.
+    if (evidence === 'sibling') return true
+    if (topics !== null) return topics.has(topic)
+    return committed.get(groupId)?.some(it => it.topic === topic) ?? false
+  }
   const links = model.listGroups(client).filter(consumes)
   return [...new Set(links.map(it => it.groupId))]
 }

@@ -77,12 +77,14 @@ export class ApplicationModel {
   findGroupOfProducer(client: string): string | undefined {
     if (hasDefaultClientId(this.#clientIds.get(client) ?? '')) return undefined
     const links = this.listGroups(client).filter(it => it.evidence !== 'lookup')
-    return links.every(it => it.groupId === links[0]?.groupId) ? links[0]?.groupId : undefined
+    const groupId = links[0]?.groupId
+    return links.every(it => it.groupId === groupId) ? groupId : undefined
   }
 
   /** Producers with the same `key` share their configuration: the threads of a Streams application, or the numbered producers of a process. */
   identifyProducer({ key, clientId, host, user, software }: ObservedClient): { readonly key: string; readonly name: string } {
-    const group = this.listGroups(key).some(it => it.evidence === 'sibling') ? this.findGroupOfProducer(key) : undefined
+    const isStreamsClient = this.listGroups(key).some(it => it.evidence === 'sibling')
+    const group = isStreamsClient ? this.findGroupOfProducer(key) : undefined
     if (group !== undefined) return { key: JSON.stringify([group]), name: group }
     const name = maskProducerNumber(clientId)
     return { key: JSON.stringify([name, host, user, software?.name]), name }
@@ -118,9 +120,9 @@ function toLinks(requests: readonly GroupRequest[], evidence: GroupEvidence): Gr
 }
 
 function linkMembers(members: ApplicationEvidence['members']): GroupLink[] {
-  return [...groupedBy(members, toKey).values()].map(alike => {
-    const { client, groupId } = alike[0] as GroupRequest
-    const topics = alike.some(it => it.topics) ? new Set(alike.flatMap(it => it.topics ?? [])) : null
+  return [...groupedBy(members, toKey).values()].map(memberships => {
+    const { client, groupId } = memberships[0] as GroupRequest
+    const topics = memberships.some(it => it.topics) ? new Set(memberships.flatMap(it => it.topics ?? [])) : null
     return { client, groupId, evidence: 'member', topics }
   })
 }

@@ -31,7 +31,8 @@ export function listFetchLags(
     if (client === undefined || isOurOwn(client) || parseStreamsClientId(client.clientId)?.role === 'restore-consumer') return []
     const joined = memberships.get(key)?.find(it => it.topics?.includes(topic) ?? true)
     const name = joined?.groupId ?? findGroupInClientId(client.clientId) ?? clientName(client)
-    const isCommitted = [name, ...model.listGroups(key).map(it => it.groupId)].some(group => committed.has(`${topic} ${group}`))
+    const possibleGroups = [name, ...model.listGroups(key).map(it => it.groupId)]
+    const isCommitted = possibleGroups.some(group => committed.has(`${topic} ${group}`))
     const hasJustJoined = joined !== undefined && activity.asOfMs - joined.firstMs < firstCommitMs
     if (isCommitted || hasJustJoined) return []
     return positions.filter(it => it.isConnected).map(position => ({ name, topic, position }))

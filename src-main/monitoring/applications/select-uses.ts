@@ -38,9 +38,13 @@ export function selectUses(
   const consumers = sources.groups
     .map(({ group, topics }) => ({ group, topics: topics.filter(topic => sources.topics.has(topic)) }))
     .filter(it => it.topics.length > 0)
+  const keepMatchingTopics = ({ group, topics }: GroupTopics) => ({
+    group,
+    topics: matches(group) ? topics : topics.filter(matches),
+  })
   const matching = consumers
     .filter(it => !observed.has(it.group))
-    .map(it => (matches(it.group) ? it : { ...it, topics: it.topics.filter(matches) }))
+    .map(keepMatchingTopics)
     .filter(it => it.topics.length > 0)
   const chosen = keepHighestLags(matching, usesMax, sources.findLag)
   const topicsByGroup = new Map(chosen.map(it => [it.group, new Set(it.topics)]))

@@ -7,7 +7,7 @@ import type { ObservedApplication, ObservedKey, ObservedThread } from '../../adm
 import { modelApplications } from './application-model.ts'
 import { parseStreamsClientId } from './client-ids.ts'
 
-/** The samples of many producers are cut off here. */
+/** Limits the sampled keys of a topic that has many producers. */
 const keysPerTopicMax = 128
 
 /** Collects what each stream thread of an application has consumed and produced. Undefined if none of them was observed. */
@@ -54,9 +54,8 @@ function observeThread(activity: ClientActivity, member: ObservedMember, produce
   // A new producer requests its id first, whereas one that merely reconnects may still have older records to send.
   const isNew = producers.some(({ apis }) => apis.some(it => it.api === 'InitProducerId' && it.count.firstMs <= firstWriteMs))
   // Instances with the same `client.id` cannot be told apart, so nothing may be concluded from the tasks of one of them.
-  const isShared = activity.members.some(
-    it => it !== member && it.client === member.client && it.end === null && it.lastMs > member.firstMs,
-  )
+  const overlaps = (other: ObservedMember) => other.end === null && other.lastMs > member.firstMs
+  const isShared = activity.members.some(other => other !== member && other.client === member.client && overlaps(other))
   const inputs = activity.consumed.filter(it => it.client === member.client && it.counts.deliveries.total > 0)
   const isObservedFromStart = isNew && activity.forgotten === 0
   return {

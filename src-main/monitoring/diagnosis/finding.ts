@@ -1,3 +1,4 @@
+// Checks return drafts. This file ranks and merges them, and words the findings that users see.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { oncePer } from '../../base/once.ts'
 import type { FindingId } from '../../contract/finding-ids.ts'
@@ -18,8 +19,8 @@ export type Basis =
 /** In the order of their rank within a level. */
 const roles = ['outage', 'fault', 'error', 'cause', 'redelivery', 'other', 'symptom', 'advice'] as const
 /**
- * An injected `fault` explains the causes and symptoms of the clients that it hits. An `error` from the brokers, or another `cause`,
- * explains their redeliveries and symptoms, and a `redelivery` their symptoms. `advice` concerns settings, and never becomes the headline of a page.
+ * A draft hides the drafts that it explains, if they are about the same client or group: see `explainedRoles`. A `fault` was injected,
+ * and an `error` came from the brokers. `advice` concerns settings, and never becomes the headline of a page.
  */
 type Role = (typeof roles)[number]
 
@@ -29,6 +30,7 @@ const explainedRoles: Partial<Readonly<Record<Role, readonly Role[]>>> = {
   cause: ['redelivery', 'symptom'],
   redelivery: ['symptom'],
 }
+const effectRoles: ReadonlySet<Role> = new Set(Object.values(explainedRoles).flat())
 
 export interface DraftContent
   extends Pick<Finding, 'sentence' | 'evidence' | 'cure' | 'about'>,
@@ -52,29 +54,34 @@ const aftermathMs = 60_000
 const levels: readonly FindingLevel[] = ['problem', 'risk', 'hint']
 const tones: Readonly<Record<FindingLevel, Verdict['tone']>> = { problem: 'bad', risk: 'warn', hint: 'info' }
 
-export const levelOf = (basis: Basis): FindingLevel => basis.level ?? (basis.harm === undefined ? 'risk' : 'problem')
-export const isAdvice = (draft: Draft): boolean => draft.role === 'advice'
-const rankOf = (draft: Draft): number => levels.indexOf(levelOf(draft)) * roles.length + roles.indexOf(draft.role ?? 'other')
+export function determineLevel(basis: Basis): FindingLevel {
+  if (basis.level !== undefined) return basis.level
+  return basis.harm === undefined ? 'risk' : 'problem'
+}
 
-export const keyOfDraft = ({ id, about, of = '', sharedCause }: Draft): string =>
+export const isAdvice = (draft: Draft): boolean => draft.role === 'advice'
+const computeRank = (draft: Draft): number =>
+  levels.indexOf(determineLevel(draft)) * roles.length + roles.indexOf(draft.role ?? 'other')
+
+export const toDraftKey = ({ id, about, of = '', sharedCause }: Draft): string =>
   JSON.stringify([id, sharedCause ?? [{ ...about, records: undefined }, of]])
 
 /** Leaves out what another draft explains, merges drafts with one cause, and sorts the rest: worst first, and causes before effects. */
 export function rankDrafts(drafts: readonly Draft[], nowMs: number): Draft[] {
   const causes = drafts.filter(it => explainedRoles[it.role ?? 'other'] !== undefined)
   const bySubject = groupedBy(
-    causes.flatMap(cause => subjectsOf(cause).map(subject => ({ subject, cause }))),
+    causes.flatMap(cause => listCauseSubjects(cause).map(subject => ({ subject, cause }))),
     it => it.subject,
   )
   const shared = findSharedClients(drafts)
   const isExplained = (draft: Draft) =>
-    subjectsOf(draft, true).some(subject => {
+    listEffectSubjects(draft).some(subject => {
       // A cause that names no group cannot tell which of several groups with one client id it affects.
       const isAmbiguous = (cause: Draft) => shared.has(subject) && !cause.groups?.length && Boolean(draft.groups?.length)
       return bySubject.get(subject)?.some(({ cause }) => !isAmbiguous(cause) && explains(cause, draft, nowMs))
     })
-  const ranked = drafts.filter(it => !isExplained(it)).sort((one, other) => rankOf(one) - rankOf(other))
-  return [...groupedBy(ranked, keyOfDraft).values()].map(mergeDrafts)
+  const ranked = drafts.filter(it => !isExplained(it)).sort((one, other) => computeRank(one) - computeRank(other))
+  return [...groupedBy(ranked, toDraftKey).values()].map(mergeDrafts)
 }
 
 /** Returns the subjects that have effects in more than one group. */
@@ -84,7 +91,7 @@ function findSharedClients(drafts: readonly Draft[]): Set<string> {
   for (const draft of drafts) {
     const group = draft.groups?.[0]
     if (group === undefined) continue
-    for (const subject of subjectsOf(draft, true)) {
+    for (const subject of listEffectSubjects(draft)) {
       if (!firstGroups.has(subject)) firstGroups.set(subject, group)
       if (firstGroups.get(subject) !== group) shared.add(subject)
     }
@@ -92,10 +99,18 @@ function findSharedClients(drafts: readonly Draft[]): Set<string> {
   return shared
 }
 
-/** An effect is matched by its clients, or by its groups if it names no client. */
-function subjectsOf({ clients = [], groups = [], role }: Draft, isEffect = false): string[] {
-  if (isEffect && !explainedRoles.fault?.includes(role ?? 'other')) return []
-  return [...clients.map(it => `client ${it}`), ...(isEffect && clients.length > 0 ? [] : groups.map(it => `group ${it}`))]
+const toClientSubject = (clientId: string): string => `client ${clientId}`
+const toGroupSubject = (group: string): string => `group ${group}`
+
+/** A cause can explain effects on any of its clients and groups. */
+function listCauseSubjects({ clients = [], groups = [] }: Draft): string[] {
+  return [...clients.map(toClientSubject), ...groups.map(toGroupSubject)]
+}
+
+/** An effect is matched by its clients, or by its groups if it names no client. Empty for a role that nothing explains. */
+function listEffectSubjects({ clients = [], groups = [], role = 'other' }: Draft): string[] {
+  if (!effectRoles.has(role)) return []
+  return clients.length > 0 ? clients.map(toClientSubject) : groups.map(toGroupSubject)
 }
 
 function explains(cause: Draft, effect: Draft, nowMs: number): boolean {
@@ -103,7 +118,7 @@ function explains(cause: Draft, effect: Draft, nowMs: number): boolean {
   // Clients with a default id can be different applications.
   if (cause.groups?.length && effect.groups?.length && !cause.groups.some(it => effect.groups?.includes(it))) return false
   // One unrelated event must not hide lasting harm.
-  if (effect.role !== 'cause' && levelOf(effect) === 'problem' && (cause.occurrences ?? 1) < 2) return false
+  if (effect.role !== 'cause' && determineLevel(effect) === 'problem' && (cause.occurrences ?? 1) < 2) return false
   const atMs = effect.lastMs ?? nowMs
   return atMs >= (cause.sinceMs ?? 0) && atMs <= (cause.lastMs ?? nowMs) + aftermathMs
 }
@@ -124,20 +139,25 @@ export const toFinding: (draft: Draft) => Finding = oncePer(wordFinding)
 
 function wordFinding(draft: Draft): Finding {
   const { id, about, clients = [], groups = [], topics = [], lines = [], cost = null, sinceMs = null, error } = draft
-  const level = levelOf(draft)
+  const level = determineLevel(draft)
   const sentence = fitHeadline(stripBidiControls(draft.sentence))
   const details = joinSentences(draft.evidence, level !== 'problem' && draft.harmless)
   // The text must stand alone, so it ends with the names that it has not mentioned in full.
-  const unnamed = (label: string, names: readonly string[]) => {
+  const listUnmentioned = (label: string, names: readonly string[]) => {
     const missing = names.filter(it => !mentions(`${sentence} ${details}`, it))
     return missing.length > 0 && `${label}${names.length === 1 ? '' : 's'}: ${formatList(names)}.`
   }
-  const evidence = joinSentences(details, unnamed('Group', groups), unnamed('Topic', topics), unnamed('Client', clients))
+  const evidence = joinSentences(
+    details,
+    listUnmentioned('Group', groups),
+    listUnmentioned('Topic', topics),
+    listUnmentioned('Client', clients),
+  )
   const cure = [draft.cure, ...lines.map(({ library, text }) => `With ${library}: ${text}`)].join('\n')
   const texts = { sentence, evidence: stripBidiControls(evidence), cure: stripBidiControls(cure) }
   return {
     id,
-    key: keyOfDraft(draft),
+    key: toDraftKey(draft),
     level,
     clients,
     groups,
@@ -151,7 +171,9 @@ function wordFinding(draft: Draft): Finding {
   }
 }
 
-export const verdictOf = (it: Finding): Verdict => ({ tone: tones[it.level], main: it.sentence, rest: it.evidence, finding: it })
+export function toVerdict(finding: Finding): Verdict {
+  return { tone: tones[finding.level], main: finding.sentence, rest: finding.evidence, finding }
+}
 
 export const plainVerdict = (tone: Verdict['tone'], main: string, rest = ''): Verdict => ({
   tone,

@@ -82,7 +82,7 @@ export const smallerBatches: LibrarySettings = {
   '@platformatic/kafka': 'await producer.send({ messages: fewerMessages })',
 }
 
-export const murmur2: LibrarySettings = {
+export const murmur2Partitioner: LibrarySettings = {
   librdkafka: 'partitioner=murmur2_random',
   kafkajs: remove('createPartitioner', 'murmur2 is the default since 2.0'),
   'franz-go': remove('kgo.RecordPartitioner'),

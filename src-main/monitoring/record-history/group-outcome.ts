@@ -4,7 +4,7 @@ import { formatList } from '../../shared/text/lists.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { Finding } from '../../contract/views/findings.ts'
 import type { GroupHistory, GroupOutcome, HistoryEvent } from '../../contract/views/record-history.ts'
-import { verdictOf } from '../diagnosis/finding.ts'
+import { toVerdict } from '../diagnosis/finding.ts'
 import { identifyLibrary } from '../diagnosis/libraries.ts'
 import { resetToEarliest } from '../diagnosis/library-settings.ts'
 import { formatSeconds, formatTimes, joinSentences } from '../diagnosis/wording.ts'
@@ -234,7 +234,7 @@ function findObstacle({ record: { evidence, traffic, consumers }, state }: Group
 export function withFinding(wording: Wording, finding: Finding | undefined): Wording {
   if (finding === undefined) return wording
   const consequence = joinSentences(wording.consequence, finding.sentence)
-  return { main: wording.main, tone: verdictOf(finding).tone, consequence, fix: finding.cure }
+  return { main: wording.main, tone: toVerdict(finding).tone, consequence, fix: finding.cure }
 }
 
 /** Returns the summary without its subject, which is the group's name. */

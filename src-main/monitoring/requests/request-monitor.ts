@@ -85,12 +85,11 @@ export class RequestMonitor {
 
 function toClientViews(now: ClientActivity, before: ClientActivity | undefined): ObservedClientView[] {
   const totals = new Map(before?.clients.map(it => [it.key, it.counts.requests.total]))
-  const rateOf = ({ key, counts }: ObservedClient): number | null => {
+  const computeRate = ({ key, counts }: ObservedClient): number | null => {
+    if (before === undefined || now.asOfMs <= before.asOfMs) return null
     const added = counts.requests.total - (totals.get(key) ?? 0)
     // The count can decrease when a broker has crashed or has evicted the client.
-    return before === undefined || added < 0 || now.asOfMs <= before.asOfMs
-      ? null
-      : (added * 1_000) / (now.asOfMs - before.asOfMs)
+    return added < 0 ? null : (added * 1_000) / (now.asOfMs - before.asOfMs)
   }
   return now.clients
     .map(client => ({
@@ -101,9 +100,16 @@ function toClientViews(now: ClientActivity, before: ClientActivity | undefined):
       library: stripBidiControls(libraryText(client)),
       isOwn: isOurOwn(client),
       connections: client.connections,
-      requestsPerSecond: rateOf(client),
+      requestsPerSecond: computeRate(client),
     }))
-    .sort((one, other) => Math.sign(other.connections) - Math.sign(one.connections) || (one.key < other.key ? -1 : 1))
+    .sort(compareClients)
+}
+
+/** Connected clients come first. */
+function compareClients(one: ObservedClientView, other: ObservedClientView): number {
+  const byConnection = Math.sign(other.connections) - Math.sign(one.connections)
+  if (byConnection !== 0) return byConnection
+  return one.key < other.key ? -1 : 1
 }
 
 const apiNames = new Map(knownApis.map(({ key, name }) => [key, name]))
@@ -142,13 +148,13 @@ export class RequestBuffer {
     if (recorded === undefined) return null
     const { header, request, response } = recorded
     const api = header === null ? undefined : apisByKey.get(header.apiKey)
-    const messageOf = (side: 'request' | 'response', message: RecordedMessage): RecordedMessageView => {
+    const toMessageView = (side: 'request' | 'response', message: RecordedMessage): RecordedMessageView => {
       if (message.kind === 'fields') return { fields: message.fields, end: message.end }
       return message.kind === 'bytes' && api !== undefined
         ? decodeFields(api, message.version, side, message)
         : { fields: [], end: 'withheld' }
     }
-    return { request: messageOf('request', request), response: response && messageOf('response', response) }
+    return { request: toMessageView('request', request), response: response && toMessageView('response', response) }
   }
 }
 

@@ -2,6 +2,7 @@ import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
+import type { OffsetActivity } from '../../../../broker-core/traffic/offsets.ts'
 import { type Count, mergeCounts } from '../../../../broker-core/traffic/tally.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import { modelApplications } from '../../applications/application-model.ts'
@@ -52,15 +53,24 @@ export const rowsOfTopic = indexBy('topic')
 export const rowsOfTransactionalId = indexBy('transactionalId')
 
 /** The offsets of a consumed topic, in each group that the consumer has used for it. */
-export const offsetsOf = ({ activity }: ClientContext, { client, topic }: ConsumedTopic) =>
+export const listGroupOffsets = ({ activity }: ClientContext, { client, topic }: ConsumedTopic): OffsetActivity[] =>
   rowsOfClient(activity.offsets, client).filter(it => it.topic === topic)
 
-/** The committed offsets of a partition, in each group that the consumer has used for it. */
-export const findCommitted = (context: ClientContext, consumed: ConsumedTopic, partition: number) =>
-  offsetsOf(context, consumed).flatMap(row => row.partitions.filter(it => it.partition === partition).map(it => ({ ...it, row })))
+/** A group's committed offset in one partition. `row` names the group and the client. */
+export type CommittedPartition = OffsetActivity['partitions'][number] & { readonly row: OffsetActivity }
 
-export const consumedTopicOf = ({ activity }: ClientContext, { client, topic }: Pick<ConsumedTopic, 'client' | 'topic'>) =>
-  rowsOfClient(activity.consumed, client).find(it => it.topic === topic)
+/** The committed offsets of a partition, in each group that the consumer has used for it. */
+export function listCommitted(context: ClientContext, consumed: ConsumedTopic, partition: number): CommittedPartition[] {
+  return listGroupOffsets(context, consumed).flatMap(row => {
+    const committed = row.partitions.filter(it => it.partition === partition)
+    return committed.map(it => ({ ...it, row }))
+  })
+}
+
+export const findConsumedTopic = (
+  { activity }: ClientContext,
+  { client, topic }: Pick<ConsumedTopic, 'client' | 'topic'>,
+): ConsumedTopic | undefined => rowsOfClient(activity.consumed, client).find(it => it.topic === topic)
 
 /** Producers that share their configuration, with their activity rows. */
 interface Application<Row> {
@@ -70,7 +80,8 @@ interface Application<Row> {
   readonly rows: readonly Row[]
 }
 
-const namedMax = 5
+/** A finding names only this many of an application's clients, the most recently active ones. */
+const namedClientsMax = 5
 /** Further applications share one finding, which bounds the work and the length of a report. */
 const applicationsMax = 100
 const othersKey = 'others'
@@ -80,15 +91,16 @@ export function groupByApplication<Row extends { readonly client: string }>(
   { activity, clientOf }: ClientContext,
 ): Application<Row>[] {
   const model = modelApplications(activity)
-  const all = [...groupedBy(rows, row => model.identifyProducer(clientOf(row)).key)]
-  const others = all.splice(applicationsMax).flatMap(([, theirs]) => theirs)
-  if (others.length > 0) all.push([othersKey, others])
-  return all.map(([key, theirs]) => {
-    const clients = [...new Set(theirs.map(clientOf))]
+  const rowsByApplication = [...groupedBy(rows, row => model.identifyProducer(clientOf(row)).key)]
+  const reported = rowsByApplication.slice(0, applicationsMax)
+  const otherRows = rowsByApplication.slice(applicationsMax).flatMap(([, ownRows]) => ownRows)
+  if (otherRows.length > 0) reported.push([othersKey, otherRows])
+  return reported.map(([key, ownRows]) => {
+    const clients = [...new Set(ownRows.map(clientOf))]
     const first = clients[0] as ObservedClient
     const sharedName =
       key === othersKey ? `Each of ${plural(clients.length, 'other client')}` : model.identifyProducer(first).name
-    return { key, name: clients.length === 1 ? clientName(first) : sharedName, clients, rows: theirs }
+    return { key, name: clients.length === 1 ? clientName(first) : sharedName, clients, rows: ownRows }
   })
 }
 
@@ -113,21 +125,24 @@ export function clientDraft(clients: readonly ObservedClient[], draft: ClientDra
 
 /** Creates a draft whose key stays the same while the application's producers come and go. */
 export function applicationDraft({ clients, key }: Application<unknown>, draft: ClientDraft): Draft {
-  const newest = key === othersKey ? clients : clients.toSorted((one, other) => other.lastMs - one.lastMs).slice(0, namedMax)
+  const newest =
+    key === othersKey ? clients : clients.toSorted((one, other) => other.lastMs - one.lastMs).slice(0, namedClientsMax)
   return clientDraft(newest, { ...draft, sharedCause: key })
 }
 
 const noCount: Count = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
 
 /** Adds up counts. Rows may be consecutive in time, so each second in which one of them began also counts as active. */
-export function sumCounts<Row>(rows: readonly Row[], countOf: (row: Row) => Count): Count {
-  const counts = rows.map(countOf).filter(it => it.total > 0)
+export function sumCounts<Row>(rows: readonly Row[], selectCount: (row: Row) => Count): Count {
+  const counts = rows.map(selectCount).filter(it => it.total > 0)
   const sum = counts.reduce(mergeCounts, noCount)
   return { ...sum, seconds: Math.max(sum.seconds, new Set(counts.map(it => Math.floor(it.firstMs / 1000))).size) }
 }
 
 /** When and how often something happened, in the fields of a draft. */
-export const toOccurrences = ({ firstMs, lastMs, total }: Count) => ({ sinceMs: firstMs, lastMs, occurrences: total })
+export function toOccurrences({ firstMs, lastMs, total }: Count): { sinceMs: number; lastMs: number; occurrences: number } {
+  return { sinceMs: firstMs, lastMs, occurrences: total }
+}
 
-/** Twice as long, in whole seconds. */
+/** Doubles a timeout, and rounds it up to whole seconds. */
 export const raiseLimit = (ms: number): number => Math.ceil(ms / 500) * 1_000

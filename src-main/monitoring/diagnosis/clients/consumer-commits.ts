@@ -9,7 +9,7 @@ import {
   type Check,
   type ClientContext,
   clientDraft,
-  consumedTopicOf,
+  findConsumedTopic,
   rowsOfClient,
   rowsOfGroup,
   toOccurrences,
@@ -28,7 +28,7 @@ const frameworkNeverCommitsMs = 150_000
 
 export const commitOffByOne: Check = context =>
   context.activity.offsets.flatMap(row => {
-    const consumed = consumedTopicOf(context, row)
+    const consumed = findConsumedTopic(context, row)
     const { atLastRecord, afterLastRecord, steps } = row.counts
     if (consumed === undefined || afterLastRecord.lastMs > 0) return []
     const isHabit = atLastRecord.total >= offByOneCommitsMin && steps.lastMs - atLastRecord.lastMs < 1_000
@@ -80,7 +80,7 @@ function findShortCommits({ activity }: ClientContext, row: OffsetActivity, cons
 export const commitsGoBackwards: Check = context =>
   context.activity.offsets.flatMap(row => {
     const { backwards } = row.counts
-    const consumed = backwards.total === 0 ? undefined : consumedTopicOf(context, row)
+    const consumed = backwards.total === 0 ? undefined : findConsumedTopic(context, row)
     if (consumed === undefined || backwards.total <= consumed.counts.rewinds.total) return []
     return clientDraft([context.clientOf(row)], {
       id: 'commits-go-backwards',

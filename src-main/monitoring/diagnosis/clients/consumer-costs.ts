@@ -1,3 +1,6 @@
+// Hints about consumers that work correctly but wastefully.
+import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
+import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import type { OffsetActivity } from '../../../../broker-core/traffic/offsets.ts'
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import { perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
@@ -5,21 +8,17 @@ import { formatCount, formatDuration, formatRate, plural } from '../../../shared
 import { clientName, isTool, identifyLibrary } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { joinSentences } from '../wording.ts'
-import { clientDraft, type Check, consumedTopicOf, offsetsOf, rowsOfGroup } from './client-context.ts'
+import { clientDraft, type Check, findConsumedTopic, listGroupOffsets, rowsOfGroup } from './client-context.ts'
 
 export const eagerRebalances: Check = ({ clientOf, activity }) =>
   activity.groupIncidents.flatMap(incidents => {
     const { counts, groupId } = incidents
+    if (counts.stops.total < 2) return []
+    const library = identifyLibrary(clientOf(incidents))?.library
     // These libraries have neither another protocol nor static members.
-    if (counts.stops.total < 2 || ['kafkajs', 'kafka-go'].includes(identifyLibrary(clientOf(incidents))?.library ?? '')) return []
+    if (library === 'kafkajs' || library === 'kafka-go') return []
     const members = rowsOfGroup(activity.members, groupId)
-    const leftMs = Math.min(...members.flatMap(it => (it.end?.how === 'left' ? it.end.atMs : [])))
-    const isRestart = members.some(it => it.firstMs > leftMs && it.firstMs <= counts.stops.lastMs)
-    const stayed = members.some(
-      it =>
-        it.client === incidents.client && it.firstMs < leftMs && it.counts.joins.total >= 2 && it.lastMs >= counts.stops.lastMs,
-    )
-    if (!isRestart || !stayed) return []
+    if (!hasStoppedForRestart(incidents, members)) return []
     const isStatic = members.every(it => it.instanceId !== null)
     return clientDraft([clientOf(incidents)], {
       id: 'eager-rebalances',
@@ -40,6 +39,15 @@ export const eagerRebalances: Check = ({ clientOf, activity }) =>
     })
   })
 
+/** True if a member left and a new one joined, while this client stayed in the group and had to rejoin it. */
+function hasStoppedForRestart({ client, counts }: GroupIncidents, members: readonly ObservedMember[]): boolean {
+  const firstLeaveMs = Math.min(...members.flatMap(it => (it.end?.how === 'left' ? it.end.atMs : [])))
+  const lastStopMs = counts.stops.lastMs
+  const isRestart = members.some(it => it.firstMs > firstLeaveMs && it.firstMs <= lastStopMs)
+  const stayed = members.filter(it => it.client === client && it.firstMs < firstLeaveMs && it.lastMs >= lastStopMs)
+  return isRestart && stayed.some(it => it.counts.joins.total >= 2)
+}
+
 const singleCommitsMin = 50
 const singleCommitsPerSecondMin = 10
 
@@ -47,10 +55,10 @@ export const commitPerRecord: Check = context =>
   context.activity.offsets.flatMap(row => {
     const { clientOf } = context
     const { steps, stepsOfOne } = row.counts
-    const now = perActiveSecond(steps)
-    if (stepsOfOne.total < Math.max(singleCommitsMin, steps.total * 0.8) || now < singleCommitsPerSecondMin || steps.seconds < 3)
-      return []
-    const consumed = consumedTopicOf(context, row)
+    const commitsPerSecond = perActiveSecond(steps)
+    const isMostlySingle = stepsOfOne.total >= Math.max(singleCommitsMin, steps.total * 0.8)
+    if (!isMostlySingle || commitsPerSecond < singleCommitsPerSecondMin || steps.seconds < 3) return []
+    const consumed = findConsumedTopic(context, row)
     if (consumed === undefined || !hadFetchedMore(row, consumed)) return []
     return clientDraft([clientOf(row)], {
       id: 'commit-per-record',
@@ -62,7 +70,7 @@ export const commitPerRecord: Check = context =>
       sentence: `${clientName(clientOf(row))} commits after each record of ${row.topic}.`,
       evidence: `${formatCount(stepsOfOne.total)} of ${plural(steps.total, 'commit')} for ${row.groupId} advanced by one record, although it had fetched more. The cluster writes each of them to disk.`,
       cure: 'Commit once per poll, or every few seconds. After a crash, more records are then processed again.',
-      cost: { unit: 'commits/s', now, cured: Math.max(0.2, consumed.counts.deliveries.total / steps.seconds) },
+      cost: { unit: 'commits/s', now: commitsPerSecond, cured: Math.max(0.2, consumed.counts.deliveries.total / steps.seconds) },
       sinceMs: stepsOfOne.firstMs,
       settings: settings.commitPerPoll,
     })
@@ -73,7 +81,7 @@ const hadFetchedMore = (row: OffsetActivity, consumed: ConsumedTopic): boolean =
   row.counts.steps.total >= consumed.counts.deliveries.total * 3
 
 const emptyFetchesPerSecondMin = 20
-/** With the usual wait of half a second. */
+/** The rate of an idle consumer with the usual fetch wait of half a second. */
 const usualFetchesPerSecond = 2
 
 export const busyFetches: Check = context =>
@@ -83,17 +91,19 @@ export const busyFetches: Check = context =>
     const hasShortWait = consumed.shareGroup === undefined && (consumed.maxWaitMs <= 20 || consumed.minBytes <= 0)
     const isBusy = emptyFetches.seconds >= 3 && emptyFetches.total >= emptyFetchSeconds.total * emptyFetchesPerSecondMin
     if (!hasShortWait || !isBusy || isTool(client)) return []
-    const now = perActiveSecond(emptyFetches)
+    const fetchesPerSecond = perActiveSecond(emptyFetches)
+    const expectedPerSecond = usualFetchesPerSecond * Math.ceil(emptyFetchSeconds.total / emptyFetches.seconds)
+    const reason = consumed.minBytes <= 0 ? 'they ask for at least 0 bytes' : `they wait for at most ${consumed.maxWaitMs} ms`
     return clientDraft([client], {
       id: 'busy-fetches',
-      groups: offsetsOf(context, consumed).map(it => it.groupId),
+      groups: listGroupOffsets(context, consumed).map(it => it.groupId),
       topics: [consumed.topic],
       role: 'advice',
       level: 'hint',
       sentence: `${clientName(client)} fetches in a busy loop.`,
-      evidence: `Its fetches come back empty at ${formatRate(now)}, since ${consumed.minBytes <= 0 ? 'they ask for at least 0 bytes' : `they wait for at most ${consumed.maxWaitMs} ms`}.`,
+      evidence: `Its fetches come back empty at ${formatRate(fetchesPerSecond)}, since ${reason}.`,
       cure: 'Let the broker hold a fetch until there is a record. It still responds as soon as one arrives.',
-      cost: { unit: 'requests/s', now, cured: usualFetchesPerSecond * Math.ceil(emptyFetchSeconds.total / emptyFetches.seconds) },
+      cost: { unit: 'requests/s', now: fetchesPerSecond, cured: expectedPerSecond },
       sinceMs: emptyFetches.firstMs,
       settings: settings.fetchWait,
     })

@@ -1,8 +1,16 @@
+// Finds consumers that disconnected soon after receiving a record, and so may have crashed on it.
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { Position } from '../../../../broker-core/traffic/positions.ts'
 import { clientName, identifyLibrary, isTool } from '../libraries.ts'
 import type { Stop } from '../records/odd-records.ts'
-import { type Check, type ClientContext, clientDraft, findCommitted, rowsOfGroup } from './client-context.ts'
+import {
+  type Check,
+  type ClientContext,
+  type CommittedPartition,
+  clientDraft,
+  listCommitted,
+  rowsOfGroup,
+} from './client-context.ts'
 import { findLoops } from './redeliveries.ts'
 
 interface Exit extends Stop {
@@ -21,46 +29,51 @@ export const findExits = (context: ClientContext): Exit[] =>
     .flatMap(consumed => consumed.positions.flatMap(it => listExits(context, consumed, it)))
     .sort((one, other) => other.atMs - one.atMs)
 
-type Committed = ReturnType<typeof findCommitted>[number]
-
-/** Consumers with one client id share a position. It tells about the last of them, and about those that exited along with it. */
+/** Consumers with one client id share a position. It describes the last of them, and those that exited along with it. */
 function listExits(context: ClientContext, consumed: ConsumedTopic, position: Position): Exit[] {
   if (position.isConnected) return []
-  const [last, ...earlier] = findCommitted(context, consumed, position.partition).sort(
-    (one, other) => other.row.lastMs - one.row.lastMs,
-  )
+  const committed = listCommitted(context, consumed, position.partition)
+  // `last` is undefined for a consumer without a group.
+  const [last, ...earlier] = committed.sort((one, other) => other.row.lastMs - one.row.lastMs)
   const concurrent = earlier.filter(({ row }) => row.closedMs !== null && row.closedMs >= position.receivingSinceMs)
-  return [last, ...concurrent].flatMap(own => findExit(context, consumed, position, own) ?? [])
+  return [last, ...concurrent].flatMap(ownCommit => findExit(context, consumed, position, ownCommit) ?? [])
 }
 
 function findExit(
   context: ClientContext,
   consumed: ConsumedTopic,
   position: Position,
-  own: Committed | undefined,
+  ownCommit: CommittedPartition | undefined,
 ): Exit | undefined {
   const { partition, firstDelivery, deliveredMs, requestedMs } = position
   if (firstDelivery === null || deliveredMs === null) return undefined
-  const groupId = own?.row.groupId
+  const groupId = ownCommit?.row.groupId
+  // The end of the received records. Any delivery holds at least one record.
   const end = Math.max(position.deliveredEnd, position.offset + Math.min(1, position.deliveries))
-  // Another member may have taken over, and a transactional producer commits on a consumer's behalf.
-  const committed = (groupId === undefined ? [] : rowsOfGroup(context.activity.offsets, groupId))
-    .flatMap(row => (row.topic === consumed.topic ? row.partitions.filter(it => it.partition === partition) : []))
-    .reduce((highest, it) => Math.max(highest, it.offset), -1)
-  if (
-    committed > Math.max(own?.offset ?? -1, end - 1) ||
-    rowsOfGroup(context.activity.commits, groupId ?? '').some(it => it.isTransactional)
-  )
-    return undefined
+  const committed = groupId === undefined ? -1 : findHighestCommit(context, groupId, consumed.topic, partition)
+  const wasTakenOver = committed >= end && committed > (ownCommit?.offset ?? -1)
+  // A transactional producer commits on a consumer's behalf.
+  const commitsInTransactions = rowsOfGroup(context.activity.commits, groupId ?? '').some(it => it.isTransactional)
+  if (wasTakenOver || commitsInTransactions) return undefined
   const hasCommittedPart = committed >= 0 && committed < end
   if (!hasCommittedPart && requestedMs - deliveredMs > exitWithinMs) return undefined
-  const style = identifyLibrary(context.clientOf(consumed))?.library === 'kafkajs' ? 'exact' : 'automatic'
-  const commit = groupId === undefined ? 'no-group' : committed < 0 ? 'none' : style
+  const commit = groupId === undefined ? 'no-group' : classifyCommit(context, consumed, committed)
   const offset = committed < 0 ? firstDelivery.offset : committed
-  const hasLeft = rowsOfGroup(context.activity.members, groupId ?? '').some(
-    it => it.client === consumed.client && it.end?.how === 'left' && it.end.atMs >= deliveredMs,
-  )
+  const ownMembers = rowsOfGroup(context.activity.members, groupId ?? '').filter(it => it.client === consumed.client)
+  const hasLeft = ownMembers.some(it => it.end?.how === 'left' && it.end.atMs >= deliveredMs)
   return { topic: consumed.topic, partition, offset, exit: { end, commit, hasLeft }, consumed, groupId, atMs: requestedMs }
+}
+
+/** Returns the highest offset that any client has committed for the group, or -1. */
+function findHighestCommit({ activity }: ClientContext, groupId: string, topic: string, partition: number): number {
+  const rows = rowsOfGroup(activity.offsets, groupId).filter(it => it.topic === topic)
+  const commits = rows.flatMap(row => row.partitions.filter(it => it.partition === partition))
+  return commits.reduce((highest, it) => Math.max(highest, it.offset), -1)
+}
+
+function classifyCommit(context: ClientContext, consumed: ConsumedTopic, committed: number): 'none' | 'exact' | 'automatic' {
+  if (committed < 0) return 'none'
+  return identifyLibrary(context.clientOf(consumed))?.library === 'kafkajs' ? 'exact' : 'automatic'
 }
 
 /** A consumer that keeps coming back to the record is reported as `poison-record` instead. */

@@ -1,4 +1,6 @@
+// Checks what consumers fetch: aborted records, records that they skip, and batches that they cannot decompress.
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
+import type { Position } from '../../../../broker-core/traffic/positions.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { Harm } from '../harm.ts'
@@ -9,8 +11,8 @@ import {
   type Check,
   type ClientContext,
   clientDraft,
-  findCommitted,
-  offsetsOf,
+  listCommitted,
+  listGroupOffsets,
   rowsOfTopic,
   toOccurrences,
 } from './client-context.ts'
@@ -18,8 +20,8 @@ import {
 /** kafka-python throws once and then stops fetching, which looks the same as a slow handler. */
 const codecDoubtMs = 5_000
 
-const groupsOf = (context: ClientContext, consumed: ConsumedTopic): string[] =>
-  distinct(offsetsOf(context, consumed).map(it => it.groupId))
+const listGroupIds = (context: ClientContext, consumed: ConsumedTopic): string[] =>
+  distinct(listGroupOffsets(context, consumed).map(it => it.groupId))
 
 export const abortedRecordsRead: Check = context =>
   context.activity.consumed.flatMap(consumed => {
@@ -36,7 +38,7 @@ export const abortedRecordsRead: Check = context =>
         ? 'Its latest fetch used read_committed. Check what was done with the aborted records, and whether another consumer shares this client id.'
         : 'Consume only committed records. The consumer then waits for the end of each transaction.',
       settings: consumed.isReadCommitted ? {} : settings.readCommitted,
-      groups: groupsOf(context, consumed),
+      groups: listGroupIds(context, consumed),
       topics: [consumed.topic],
       ...toOccurrences(aborted),
     })
@@ -44,11 +46,12 @@ export const abortedRecordsRead: Check = context =>
 
 export const positionLost: Check = context =>
   context.activity.consumed.flatMap(consumed => {
-    // An offset that the consumer reached neither by consuming nor from its group was an intentional seek.
-    const jumps = (consumed.counts.jumps.total === 0 ? [] : consumed.positions).flatMap(({ jump, partition }) => {
+    if (consumed.counts.jumps.total === 0) return []
+    const jumps = consumed.positions.flatMap(({ jump, partition }) => {
       if (jump === null) return []
+      // An offset that the consumer reached neither by consuming nor from its group was an intentional seek.
       const isUnwanted =
-        jump.wasReading || findCommitted(context, consumed, partition).some(it => it.resumedAt.includes(jump.from))
+        jump.wasReading || listCommitted(context, consumed, partition).some(it => it.resumedAt.includes(jump.from))
       return isUnwanted ? [{ ...jump, partition }] : []
     })
     const [first] = jumps
@@ -64,7 +67,7 @@ export const positionLost: Check = context =>
       evidence: `Offset ${formatCount(first.from)} of partition ${first.partition} was deleted before it was consumed. The consumer continued at ${formatCount(first.to)}${first.isToEnd ? ', the end of the partition' : ''}.`,
       cure: `Keep records for longer than the consumer can lag (retention.ms, retention.bytes).${isToEnd ? ' Reset to the earliest offset instead of the latest; a new group then starts there too.' : ''}`,
       settings: isToEnd ? settings.resetToEarliest : {},
-      groups: groupsOf(context, consumed),
+      groups: listGroupIds(context, consumed),
       topics: [consumed.topic],
       ...toOccurrences(consumed.counts.jumps),
     })
@@ -92,23 +95,25 @@ export const missingCodec: Check = context =>
       sinceMs: position.repeat?.sinceMs ?? position.deliveredMs,
       occurrences: 1 + (position.repeat?.times ?? 0),
     })
-    const groups = groupsOf(context, consumed)
+    const groups = listGroupIds(context, consumed)
     return groups.length === 0 ? [draft] : groups.map(group => ({ ...draft, of: `${consumed.topic} ${group}`, groups: [group] }))
   })
 
 function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic) {
   const library = identifyLibrary(context.clientOf(consumed))?.library
   if (library === undefined) return undefined
-  for (const position of consumed.positions.filter(it => it.isConnected || consumed.counts.deliveries.total > 0)) {
-    const codec = position.codecs.find(it => library in settings.codecPackage(it) && !consumed.codecsRead.includes(it))
+  const needsPackage = (codec: Position['codecs'][number]) => library in settings.codecPackage(codec)
+  const positions = consumed.positions.filter(it => it.isConnected || consumed.counts.deliveries.total > 0)
+  for (const position of positions) {
+    const codec = position.codecs.find(it => needsPackage(it) && !consumed.codecsRead.includes(it))
     if (codec === undefined) continue
-    const committed = findCommitted(context, consumed, position.partition)
+    const committed = listCommitted(context, consumed, position.partition)
     if (committed.some(it => it.offset > position.offset)) continue
     // kafkajs gives up for good at the first such batch, and aiokafka fetches it again.
     const hasStopped = library === 'kafkajs' ? !position.isConnected : position.repeat !== null && position.deliveries >= 3
     const waitedMs = context.activity.asOfMs - (position.deliveredMs ?? context.activity.asOfMs)
-    if (hasStopped || (library === 'kafka-python' && committed.length > 0 && waitedMs >= codecDoubtMs))
-      return { codec, position, hasStopped }
+    const mayHaveStopped = library === 'kafka-python' && committed.length > 0 && waitedMs >= codecDoubtMs
+    if (hasStopped || mayHaveStopped) return { codec, position, hasStopped }
   }
   return undefined
 }
@@ -119,30 +124,35 @@ const resetWithinMs = 10_000
 export const startedAtEnd: Check = context =>
   context.activity.consumed.flatMap(consumed => {
     const client = context.clientOf(consumed)
-    const starts = consumed.positions.flatMap(({ partition, startAtEnd }) => {
-      if (startAtEnd === null) return []
-      const skipped = startAtEnd.offset - (context.topics.get(consumed.topic)?.startOffset?.(partition) ?? startAtEnd.offset)
-      const [newest] = findCommitted(context, consumed, partition)
-        .filter(it => it.missingMs <= startAtEnd.atMs && startAtEnd.atMs - it.missingMs < resetWithinMs)
-        .sort((one, other) => other.missingMs - one.missingMs)
-      return newest === undefined || skipped <= 0 ? [] : [{ groupId: newest.row.groupId, skipped, ...startAtEnd }]
-    })
-    return [...groupedBy(isTool(client) ? [] : starts, it => it.groupId)].map(([groupId, own]) =>
-      clientDraft([client], {
+    if (isTool(client)) return []
+    const resets = consumed.positions.flatMap(position => findResetToEnd(context, consumed, position) ?? [])
+    return [...groupedBy(resets, it => it.groupId)].map(([groupId, groupResets]) => {
+      const skipped = groupResets.reduce((sum, it) => sum + it.skipped, 0)
+      return clientDraft([client], {
         id: 'started-at-end',
         sharedCause: `${groupId} ${consumed.topic}`,
         level: 'hint',
         harmless: 'This is fine if it needs only new records.',
         sentence: `${groupId} started at the end of ${consumed.topic}, past its existing records.`,
-        evidence: `The group had no committed offset, so the consumer reset to the latest one. It skipped up to ${plural(
-          own.reduce((sum, it) => sum + it.skipped, 0),
-          'record',
-        )}.`,
+        evidence: `The group had no committed offset, so the consumer reset to the latest one. It skipped up to ${plural(skipped, 'record')}.`,
         cure: "Reset to the earliest offset instead. If the group has committed since, also reset the group's offsets.",
         settings: settings.resetToEarliest,
         groups: [groupId],
         topics: [consumed.topic],
-        sinceMs: own[0]?.atMs ?? null,
-      }),
-    )
+        sinceMs: groupResets[0]?.atMs ?? null,
+      })
+    })
   })
+
+/** Finds the group whose missing offset made the consumer start at the end of a partition that had records. */
+function findResetToEnd(context: ClientContext, consumed: ConsumedTopic, { partition, startAtEnd }: Position) {
+  if (startAtEnd === null) return undefined
+  const { offset, atMs } = startAtEnd
+  const logStart = context.topics.get(consumed.topic)?.startOffset?.(partition) ?? offset
+  const skipped = offset - logStart
+  const [latestLookup] = listCommitted(context, consumed, partition)
+    .filter(it => it.missingMs <= atMs && atMs - it.missingMs < resetWithinMs)
+    .sort((one, other) => other.missingMs - one.missingMs)
+  if (latestLookup === undefined || skipped <= 0) return undefined
+  return { groupId: latestLookup.row.groupId, skipped, atMs }
+}

@@ -1,3 +1,4 @@
+// Checks the members of consumer groups: differing subscriptions, late polls and missed heartbeats.
 import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
@@ -22,27 +23,20 @@ const togetherMs = 1_000
 const comparedMax = 200
 
 export const mixedSubscriptions: Check = context => {
-  const subscribers = context.activity.members.flatMap(({ topics, ...member }) =>
-    topics?.length && member.assigned !== null && member.counts.heartbeats.total > 0
-      ? { ...member, topics, subscription: topics.toSorted().join(', ') }
-      : [],
-  )
+  const subscribers = context.activity.members.flatMap(({ topics, ...member }) => {
+    const isActive = member.assigned !== null && member.counts.heartbeats.total > 0
+    if (!isActive || !topics?.length) return []
+    return { ...member, topics, subscription: topics.toSorted().join(', ') }
+  })
   return [...groupedBy(subscribers, it => it.groupId).values()].flatMap(members => {
-    const pair = differingPair(members)
+    const pair = findDifferingPair(members)
     return pair === undefined ? [] : describeMismatch(context, members, pair)
   })
 }
 
-function differingPair(members: readonly Subscriber[]): readonly [Subscriber, Subscriber] | undefined {
+function findDifferingPair(members: readonly Subscriber[]): readonly [Subscriber, Subscriber] | undefined {
   if (members.every(it => it.subscription === members[0]?.subscription)) return undefined
-  const bySubscription = groupedBy(
-    members.toSorted((one, other) => other.lastMs - one.lastMs),
-    it => it.subscription,
-  )
-  const share = members.length <= comparedMax ? comparedMax : Math.ceil(comparedMax / bySubscription.size)
-  const compared = [...bySubscription.values()]
-    .flatMap(some => some.slice(0, share))
-    .sort((one, other) => other.lastMs - one.lastMs)
+  const compared = selectCompared(members)
   const oldestFirst = compared.toSorted((one, other) => one.topicsSinceMs - other.topicsSinceMs)
   for (const [index, older] of oldestFirst.entries())
     for (const newer of oldestFirst.slice(index + 1)) {
@@ -53,14 +47,21 @@ function differingPair(members: readonly Subscriber[]): readonly [Subscriber, Su
   return undefined
 }
 
+/** Limits the members of a large group, because they are compared in pairs. */
+function selectCompared(members: readonly Subscriber[]): Subscriber[] {
+  const mostRecentFirst = (one: Subscriber, other: Subscriber) => other.lastMs - one.lastMs
+  const bySubscription = groupedBy(members.toSorted(mostRecentFirst), it => it.subscription)
+  const perSubscription = members.length <= comparedMax ? comparedMax : Math.ceil(comparedMax / bySubscription.size)
+  return [...bySubscription.values()].flatMap(subscribers => subscribers.slice(0, perSubscription)).sort(mostRecentFirst)
+}
+
 /** A new version starts later than the old one, and either keeps some of its topics or replaces one of its members. */
 function mayBeDeployment(older: Subscriber, newer: Subscriber, members: readonly Subscriber[]): boolean {
   if (newer.topicsSinceMs - older.topicsSinceMs < togetherMs) return false
-  const isReplaced = (it: Subscriber) => it.subscription === older.subscription && (it.end !== null || it.disconnectedMs !== null)
-  return (
-    newer.topics.some(topic => older.topics.includes(topic)) ||
-    members.some(it => isReplaced(it) && it.lastMs < older.lastMs - togetherMs && it.lastMs > newer.firstMs - deploymentMs)
-  )
+  if (newer.topics.some(topic => older.topics.includes(topic))) return true
+  const oldVersion = members.filter(it => it.subscription === older.subscription)
+  const stopped = oldVersion.filter(it => it.end !== null || it.disconnectedMs !== null)
+  return stopped.some(it => it.lastMs < older.lastMs - togetherMs && it.lastMs > newer.firstMs - deploymentMs)
 }
 
 function describeMismatch(context: ClientContext, all: readonly Subscriber[], pair: readonly [Subscriber, Subscriber]): Draft {
@@ -68,8 +69,8 @@ function describeMismatch(context: ClientContext, all: readonly Subscriber[], pa
   const { groupId } = older
   const members = all.filter(it => it.lastMs >= newer.topicsSinceMs)
   const unread = findUnassigned(context, members)
-  const says = (it: Subscriber) => `${clientName(context.clientOf(it))} subscribes to ${formatList(it.topics)}`
-  const both = `${says(older)}; ${says(newer)}.`
+  const describe = (it: Subscriber) => `${clientName(context.clientOf(it))} subscribes to ${formatList(it.topics)}`
+  const both = `${describe(older)}; ${describe(newer)}.`
   const clients = pair.map(it => context.clientOf(it))
   const cure = 'Give each application its own group id, and set the offsets of a new group before it starts.'
   const common = {
@@ -105,7 +106,8 @@ function findUnassigned({ seesAllClients, topics }: ClientContext, members: read
   if (!seesAllClients) return []
   if (members.some(it => it.protocol !== 'classic' || it.joiningSinceMs !== null || it.heartbeatMs === null)) return []
   return [...new Set(members.flatMap(it => it.topics))].flatMap(topic => {
-    const owned = members.flatMap(it => (it.topics.includes(topic) ? (it.assigned ?? []) : [])).filter(it => it.topic === topic)
+    const subscribers = members.filter(it => it.topics.includes(topic))
+    const owned = subscribers.flatMap(it => it.assigned ?? []).filter(it => it.topic === topic)
     const missing = (topics.get(topic)?.partitions ?? 0) - new Set(owned.map(it => it.partition)).size
     return Array.from({ length: Math.max(0, missing) }, () => ({ topic }))
   })

@@ -1,7 +1,7 @@
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { DiagnosisScope, Finding } from '../../../contract/views/findings.ts'
-import { type Draft, levelOf, toFindings } from '../finding.ts'
+import { type Draft, determineLevel, toFindings } from '../finding.ts'
 import { isOurOwn } from '../libraries.ts'
 import { noOddRecords } from '../records/odd-records.ts'
 import { distinct, joinSentences } from '../wording.ts'
@@ -17,7 +17,7 @@ import { joinedTopics } from './joined-topics.ts'
 import { duplicates, expiredTimestamps, noIdempotence, weakAcks } from './producer-checks.ts'
 import { batching, batchTimeout, producerPerRecord, uncompressed } from './producer-costs.ts'
 import { differentPartitioners, hotKey, keySpread } from './producer-keys.ts'
-import { poisonRecord } from './redeliveries.ts'
+import { checkPoisonRecords } from './redeliveries.ts'
 import { streamsStatuses } from './streams-groups.ts'
 
 /** Without this, a list without problems would look like proof that there were none. */
@@ -56,7 +56,7 @@ const checks: readonly Check[] = [
   commitOffByOne,
   commitsGoBackwards,
   neverCommits,
-  poisonRecord,
+  checkPoisonRecords,
   onlyMetadata,
   joinedTopics,
   startedAtEnd,
@@ -104,7 +104,7 @@ export function summarizeScope(all: ClientActivity): DiagnosisScope {
 
 /** A problem that followed an injected fault is the application's reaction to it, so the finding names the fault. */
 function mentionFaults(draft: Draft, { faultHits }: ClientActivity): Draft {
-  if (draft.about.kind !== 'clients' || draft.role === 'fault' || levelOf(draft) !== 'problem') return draft
+  if (draft.about.kind !== 'clients' || draft.role === 'fault' || determineLevel(draft) !== 'problem') return draft
   const hits = draft.about.keys.flatMap(key => rowsOfClient(faultHits, key))
   const fault = hits.findLast(({ count }) => count.firstMs <= (draft.lastMs ?? Number.POSITIVE_INFINITY))?.description
   return fault === undefined

@@ -1,3 +1,4 @@
+// Turns the errors that clients received into findings. A refinement names a more specific cause than the error code alone.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { knownApis } from '../../../../broker-core/kafka/protocol/registry.ts'
@@ -29,7 +30,9 @@ import { changeTopologyFix } from './streams-groups.ts'
 /** A retriable error is worth a risk once it has recurred for this long, and for as long as it keeps recurring. */
 const recurringMs = 5_000
 const stillRecurringMs = 15_000
+/** Kafka Streams recovers from a transaction timeout, so it is only reported after errors in this many different seconds. */
 const streamsTimeoutsMin = 3
+/** A client that disconnects after fewer failed attempts does not count as having given up. */
 const attemptsMin = 3
 
 /** A more specific cause than the error table can give. `sentence` gets the name, or the number, of the affected clients. */
@@ -63,9 +66,9 @@ export const receivedErrors: Check = context => {
     const subject = specific?.subject ?? [error.topic, error.groupId]
     return { error, specific, key: JSON.stringify([specific?.id ?? error.error, subject]) }
   })
-  const drafts = [...groupedBy(judged, it => it.key)].map(([key, same]) => {
-    const errors = same.map(it => it.error).sort((one, other) => other.count.total - one.count.total)
-    return describeErrors(context, key, errors, same[0]?.specific)
+  const drafts = [...groupedBy(judged, it => it.key)].map(([key, withSameCause]) => {
+    const errors = withSameCause.map(it => it.error).sort((one, other) => other.count.total - one.count.total)
+    return describeErrors(context, key, errors, withSameCause[0]?.specific)
   })
   // Later errors are often consequences of the first.
   return drafts.sort((one, other) => (one.sinceMs ?? 0) - (other.sinceMs ?? 0))
@@ -86,9 +89,13 @@ function describeErrors(context: ClientContext, key: string, errors: readonly Cl
   const count = sumCounts(errors, it => it.count)
   const topics = distinct(errors.map(it => it.topic))
   const groups = distinct(errors.map(it => it.groupId))
-  const target = [...topics, ...groups].length === 0 ? '' : ` for ${formatList([...topics, ...groups].map(quoteIfOdd))}`
-  const failed = `${formatList(distinct(errors.map(it => it.api)))}${target} failed ${formatTimes(count.total)}`
+  const targets = [...topics, ...groups].map(quoteIfOdd)
+  const target = targets.length === 0 ? '' : ` for ${formatList(targets)}`
+  const apis = formatList(distinct(errors.map(it => it.api)))
+  const errorNames = formatList(distinct(errors.map(it => it.error)))
   const persistedMs = errors.reduce((longest, it) => Math.max(longest, it.persistedMs), 0)
+  const duration = persistedMs < recurringMs ? '' : `, for ${formatSeconds(persistedMs)}`
+  const hasOwnMessage = specific === undefined && message !== null && message !== advice.cause
   return clientDraft(clients, {
     id: specific?.id ?? 'request-rejected',
     sharedCause: key,
@@ -97,9 +104,9 @@ function describeErrors(context: ClientContext, key: string, errors: readonly Cl
     harmless: specific?.harmless ?? 'This is harmless if it ends soon, for example when a broker or a topic becomes available.',
     sentence: specific?.sentence(who) ?? `${api} fails with ${error} for ${who}.`,
     evidence: joinSentences(
-      `${failed} with ${formatList(distinct(errors.map(it => it.error)))}${persistedMs < recurringMs ? '' : `, for ${formatSeconds(persistedMs)}`}.`,
+      `${apis}${target} failed ${formatTimes(count.total)} with ${errorNames}${duration}.`,
       specific?.cause ?? advice.cause,
-      specific === undefined && message !== null && message !== advice.cause && `The broker said: ${asSentence(message)}`,
+      hasOwnMessage && `The broker said: ${asSentence(message)}`,
     ),
     cure: specific?.fix ?? advice.fix,
     settings: specific?.settings ?? {},
@@ -135,41 +142,44 @@ const tooLarge: Refinement = (error, { clientOf }) => {
   }
 }
 
+const adminApi = /^(?:Describe|Delete|Create)|Alter/
+
 /** Admin clients probe for topics, and a producer keeps requesting the metadata of a deleted topic for minutes. */
 const unknownTopic: Refinement = (error, context) => {
   const { api, client, topic } = error
   const { activity, topics } = context
-  if (api !== 'Metadata') return /^(Describe|Delete|Create)|Alter/.test(api) ? 'harmless' : undefined
+  if (api !== 'Metadata') return adminApi.test(api) ? 'harmless' : undefined
   const used = [...rowsOfClient(activity.produced, client), ...rowsOfClient(activity.consumed, client)]
   if (topic === null || topics.has(topic) || used.some(it => it.topic === topic)) return 'harmless'
   const sentence = (who: string) => `Topic ${topic} does not exist, but is requested by ${who}.`
-  if (!isConsumerOf(error, context)) return { id: 'unknown-topic', sentence, cause: '' }
+  if (!isWaitingConsumer(error, context)) return { id: 'unknown-topic', sentence, cause: '' }
   const harmless = 'This is harmless if the consumer is waiting for the topic to be created.'
   return { id: 'unknown-topic', subject: `consumers of ${topic}`, sentence, cause: '', harmless }
 }
 
 /** librdkafka finds its coordinator, but does not join before one of its topics exists. */
-function isConsumerOf(error: ClientError, { activity, clientOf }: ClientContext): boolean {
+function isWaitingConsumer(error: ClientError, { activity, clientOf }: ClientContext): boolean {
   const hasUsed = (api: string) => clientOf(error).apis.some(it => it.api === api)
   const isSubscribed = rowsOfClient(activity.members, error.client).some(it => it.topics?.includes(error.topic ?? ''))
   return isSubscribed || (hasUsed('FindCoordinator') && rowsOfClient(activity.transactionalIds, error.client).length === 0)
 }
 
 /** An authenticated client gets the same error if it authenticates again too soon. */
-const noSasl: Refinement = ({ api, identity }) =>
-  api !== 'SaslHandshake' || identity.user !== ''
-    ? undefined
-    : {
-        id: 'request-rejected',
-        subject: 'no SASL',
-        sentence: who => `The listener has no SASL, but gets SASL handshakes from ${who}.`,
-        cause: 'This port does not authenticate its clients, so the user and password were never checked.',
-        fix: "Remove the client's SASL settings (security.protocol=PLAINTEXT or SSL), or connect to the port of a SASL listener.",
-      }
+const noSasl: Refinement = ({ api, identity }) => {
+  if (api !== 'SaslHandshake' || identity.user !== '') return undefined
+  return {
+    id: 'request-rejected',
+    subject: 'no SASL',
+    sentence: who => `The listener has no SASL, but gets SASL handshakes from ${who}.`,
+    cause: 'This port does not authenticate its clients, so the user and password were never checked.',
+    fix: "Remove the client's SASL settings (security.protocol=PLAINTEXT or SSL), or connect to the port of a SASL listener.",
+  }
+}
 
 const oldVersion: Refinement = (error, { clientOf }) => {
   const { api, version } = error
-  if (version >= (knownApis.find(it => it.name === api)?.versions[0] ?? 0)) return undefined
+  const oldestSupported = knownApis.find(it => it.name === api)?.versions[0] ?? 0
+  if (version >= oldestSupported) return undefined
   // ZooKeeper's connect request begins with zeros, which read as Produce version 0 without a client id.
   if (api === 'Produce' && version === 0 && error.identity.clientId === '' && clientOf(error).apis.length === 1)
     return {
@@ -188,17 +198,19 @@ const oldVersion: Refinement = (error, { clientOf }) => {
   }
 }
 
-/** The error code is the same as for a malformed request. The messages are ours and Apache Kafka's. */
-const changedTopology: Refinement = ({ api, groupId, message }) =>
-  api !== 'StreamsGroupHeartbeat' || !/^The topology differs|^Topology updates/.test(message ?? '')
-    ? undefined
-    : {
-        id: 'request-rejected',
-        subject: `topology of ${groupId}`,
-        sentence: () => `${groupId} rejects an instance whose topology has changed.`,
-        cause: 'A streams group keeps its first topology, even while it is empty. Instances with that topology keep running.',
-        fix: changeTopologyFix,
-      }
+/** Only the message tells a changed topology from a malformed request. Our brokers and Apache Kafka word it differently. */
+const changedTopologyMessage = /^The topology differs|^Topology updates/
+
+const changedTopology: Refinement = ({ api, groupId, message }) => {
+  if (api !== 'StreamsGroupHeartbeat' || !changedTopologyMessage.test(message ?? '')) return undefined
+  return {
+    id: 'request-rejected',
+    subject: `topology of ${groupId}`,
+    sentence: () => `${groupId} rejects an instance whose topology has changed.`,
+    cause: 'A streams group keeps its first topology, even while it is empty. Instances with that topology keep running.',
+    fix: changeTopologyFix,
+  }
+}
 
 const describeOtherProtocol = (groupId: string | null): SpecificCause => ({
   id: 'request-rejected',
@@ -211,7 +223,7 @@ const describeOtherProtocol = (groupId: string | null): SpecificCause => ({
   fix: 'To switch group.protocol, stop all instances and wait until the group is empty. If they are different applications, give each its own group id.',
 })
 
-/** Otherwise, the error is routine: a tool has requested a group that does not exist. */
+/** A heartbeat gets GROUP_ID_NOT_FOUND from a group of another type. Other requests get it routinely, if the group does not exist. */
 const otherGroupType: Refinement = ({ api, groupId, message }) =>
   api.endsWith('GroupHeartbeat') && / is not a \w+ group/.test(message ?? '') ? describeOtherProtocol(groupId) : undefined
 
@@ -245,9 +257,10 @@ const notMember: Refinement = ({ api, client, count, groupId, isMember }, { acti
   if (incidents !== undefined && incidents.latePolls.total + incidents.silences.total + incidents.absences.total > 0)
     return 'harmless'
   if (api !== 'OffsetCommit' || isMember) return undefined
-  // An offset reset tool is rejected in the same way, but fetches nothing. So is a last commit after leaving.
-  const wasMember = rowsOfGroup(activity.members, groupId).some(it => it.client === client)
+  // An offset reset tool is rejected in the same way, but fetches nothing.
   if (rowsOfClient(activity.consumed, client).length === 0) return 'harmless'
+  // A member's last commit after leaving is rejected too, but only briefly.
+  const wasMember = rowsOfGroup(activity.members, groupId).some(it => it.client === client)
   if (wasMember && (count.total <= 2 || count.seconds < 2)) return undefined
   return {
     id: 'assign-and-subscribe',
@@ -293,19 +306,19 @@ const fenced: Refinement = ({ error, transactionalId, count, identity }, { activ
 function findSuccessors(rows: readonly TransactionalIdActivity[]): TransactionalIdActivity[] {
   const fencings = rows.flatMap(it => it.fencings)
   const claims = rows.flatMap(row => row.claims.map(claim => ({ ...claim, row }))).sort((one, other) => one.atMs - other.atMs)
+  const listFencingsBetween = (fromMs: number, untilMs = Number.POSITIVE_INFINITY) =>
+    fencings.filter(it => it.atMs >= fromMs && it.atMs <= untilMs)
   const claimants = claims.flatMap(({ atMs, producerEpoch, producerId, row }, index) => {
-    const untilMs = claims[index + 1]?.atMs ?? Number.POSITIVE_INFINITY
-    const hasFenced = fencings.some(
-      it => it.producerId === producerId && it.producerEpoch < producerEpoch && it.atMs >= atMs && it.atMs <= untilMs,
-    )
+    const untilNextClaim = listFencingsBetween(atMs, claims[index + 1]?.atMs)
+    const hasFenced = untilNextClaim.some(it => it.producerId === producerId && it.producerEpoch < producerEpoch)
     return hasFenced ? [row] : []
   })
-  const waiting = rows.filter(row =>
-    row.abortsMs.some(atMs => {
-      const untilMs = claims.find(it => it.atMs >= atMs)?.atMs ?? Number.POSITIVE_INFINITY
-      return fencings.some(it => it.atMs >= atMs && it.atMs <= untilMs)
-    }),
-  )
+  // A producer that has to wait for the abort of an open transaction fences its owner before it gets the id.
+  const hasAbortFenced = (abortMs: number) => {
+    const nextClaim = claims.find(it => it.atMs >= abortMs)
+    return listFencingsBetween(abortMs, nextClaim?.atMs).length > 0
+  }
+  const waiting = rows.filter(row => row.abortsMs.some(hasAbortFenced))
   return [...claimants, ...waiting]
 }
 

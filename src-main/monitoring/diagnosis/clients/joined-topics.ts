@@ -20,20 +20,21 @@ interface Join {
   readonly isStreams: boolean
 }
 
+/** One of the joined topics, with a producer of it. */
 interface Side {
   readonly topic: string
   readonly client: KeyedProducer['client']
   readonly partitioner: KeyedProducer['partitioner'] | undefined
 }
 
-type SightedKey = Side & SampledKey
+type ProducedKey = Side & SampledKey
 
-/** Two topics of a join, with a key that they have in different partitions if one was sampled. */
-type Mismatch = { readonly sides: readonly [Side, Side]; readonly split?: readonly [SightedKey, SightedKey] }
+/** Two topics of a join that are partitioned differently. `split` is a key that was sampled in both, in different partitions. */
+type Mismatch = { readonly sides: readonly [Side, Side]; readonly split?: readonly [ProducedKey, ProducedKey] }
 
 /** These assignors give a member unrelated partitions of each topic, so an application that uses one cannot join by partition. */
 const scatteringAssignor = /round-?robin|sticky|^uniform$/i
-/** Such a topic has the keys of its main topic, and is consumed by the same group without being joined. */
+/** A retry or dead-letter topic has the keys of its main topic, and is consumed by the same group without being joined. */
 const retryTopic = /(^|[._-])(retry|retries|dlt|dlq)([._-]|$)/i
 
 /** Considers the groups that were active in the period of the activity. */
@@ -48,8 +49,8 @@ export function listJoins({ activity, topics }: ClientContext): Join[] {
     return (declaredSets ?? [guessJoinedTopics(newest)]).flatMap(candidates => {
       const byPartitionCount = groupedBy(candidates, topic => topics.get(topic)?.partitions ?? 1)
       return [...byPartitionCount]
-        .filter(([partitions, alike]) => partitions > 1 && alike.length > 1)
-        .map(([partitions, alike]) => ({ partitions, groupId, topics: distinct(alike), isDeclared, isStreams }))
+        .filter(([partitions, joined]) => partitions > 1 && joined.length > 1)
+        .map(([partitions, joined]) => ({ partitions, groupId, topics: distinct(joined), isDeclared, isStreams }))
     })
   })
 }
@@ -63,9 +64,9 @@ function guessJoinedTopics({ protocol, assignors, topics }: ObservedMember): str
 export const joinedTopics: Check = context => {
   // The table of a join is often loaded long before the stream arrives.
   const samples = context.cumulative ?? context
-  const keysByTopic = new Map<string, SightedKey[]>()
-  const listKeys = (topic: string): SightedKey[] => {
-    if (!keysByTopic.has(topic)) keysByTopic.set(topic, listSightedKeys(samples, topic))
+  const keysByTopic = new Map<string, ProducedKey[]>()
+  const listKeys = (topic: string): ProducedKey[] => {
+    if (!keysByTopic.has(topic)) keysByTopic.set(topic, listProducedKeys(samples, topic))
     return keysByTopic.get(topic) ?? []
   }
   return listJoins(context).flatMap(join => {
@@ -77,8 +78,8 @@ export const joinedTopics: Check = context => {
 const toKeyId = ({ hashes }: SampledKey): string => `${hashes.murmur2} ${hashes.CRC32}`
 
 /** Returns where each sampled key of a topic was last produced. */
-function listSightedKeys(context: ClientContext, topic: string): SightedKey[] {
-  const sighted = rowsOfTopic(context.activity.produced, topic).flatMap(row => {
+function listProducedKeys(context: ClientContext, topic: string): ProducedKey[] {
+  const keys = rowsOfTopic(context.activity.produced, topic).flatMap(row => {
     const partitioner = identifyPartitioner(row, context)[0]?.partitioner
     // Keys that fit no partitioner may date from before the topic grew.
     if (partitioner === undefined && context.activity.grownTopics.includes(topic)) return []
@@ -86,12 +87,12 @@ function listSightedKeys(context: ClientContext, topic: string): SightedKey[] {
       .filter(key => key.text !== '')
       .map(key => ({ ...key, topic, client: context.clientOf(row), partitioner }))
   })
-  const oldestFirst = sighted.sort((one, other) => one.lastMs - other.lastMs)
+  const oldestFirst = keys.sort((one, other) => one.lastMs - other.lastMs)
   const latestByKey = new Map(oldestFirst.map(key => [toKeyId(key), key]))
   return [...latestByKey.values()]
 }
 
-function findSplitKey(keys: readonly SightedKey[]): Mismatch | undefined {
+function findSplitKey(keys: readonly ProducedKey[]): Mismatch | undefined {
   for (const [first, ...others] of groupedBy(keys, toKeyId).values()) {
     const second = others.find(it => it.partition !== first?.partition)
     if (first !== undefined && second !== undefined) return { sides: [first, second], split: [first, second] }
@@ -99,7 +100,7 @@ function findSplitKey(keys: readonly SightedKey[]): Mismatch | undefined {
   return undefined
 }
 
-type KeyLister = (topic: string) => readonly SightedKey[]
+type KeyLister = (topic: string) => readonly ProducedKey[]
 
 function checkDeclared(context: ClientContext, { topics }: Join, listKeys: KeyLister): Mismatch | undefined {
   const split = findSplitKey(topics.flatMap(listKeys))
@@ -118,7 +119,7 @@ function checkDeclared(context: ClientContext, { topics }: Join, listKeys: KeyLi
 function checkGuessed(context: ClientContext, { groupId, topics }: Join, listKeys: KeyLister): Mismatch | undefined {
   const model = modelApplications(context.activity)
   const keys = topics.flatMap(listKeys)
-  const isOwn = (key: SightedKey) => model.findGroupOfProducer(key.client.key) === groupId
+  const isOwn = (key: ProducedKey) => model.findGroupOfProducer(key.client.key) === groupId
   // An application that repartitions a topic itself has solved the problem.
   const repartitioned = new Set(keys.filter(isOwn).map(toKeyId))
   const mismatch = findSplitKey(keys.filter(key => key.partitioner !== undefined && !isOwn(key)))
@@ -157,7 +158,7 @@ function describeMismatch({ groupId, partitions, isDeclared, isStreams }: Join, 
       `${isDeclared ? 'Use' : 'If it joins them, use'} murmur2 for ${distinct(toChange.map(it => it.topic)).join(' and ')}, and produce the existing records again.`,
       isStreams && 'Or call repartition() before the join.',
     ),
-    settings: settings.murmur2,
+    settings: settings.murmur2Partitioner,
     toChange: toChange.map(it => it.client),
     groups: [groupId],
     topics: [one.topic, other.topic],

@@ -1,3 +1,4 @@
+// Checks for producer settings that lose or duplicate records.
 import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
 import { Harm } from '../harm.ts'
@@ -14,8 +15,8 @@ import {
   toOccurrences,
 } from './client-context.ts'
 
-const recordsOf = (row: ProducedTopic) => row.counts.records
-const topicsOf = (rows: readonly ProducedTopic[]): string[] => distinct(rows.map(it => it.topic))
+const countRecords = (row: ProducedTopic) => row.counts.records
+const listTopics = (rows: readonly ProducedTopic[]): string[] => distinct(rows.map(it => it.topic))
 const hasDuplicates = (row: ProducedTopic): boolean => row.counts.duplicates.total > 0
 /** Kafka Connect disables idempotence for the producers of its own topics, whatever the worker's properties say. */
 const connectInternal = /-(statuses|offsets|configs)$|offset-syncs/
@@ -35,21 +36,21 @@ function recommendIdempotence(rows: readonly ProducedTopic[]): Pick<ClientDraft,
 
 export const weakAcks: Check = context => {
   const { activity, topics } = context
-  const isWeak = (it: ProducedTopic) => it.acks !== -1 && recordsOf(it).total > 0 && (topics.get(it.topic)?.replicas ?? 1) > 1
+  const isWeak = (it: ProducedTopic) => it.acks !== -1 && countRecords(it).total > 0 && (topics.get(it.topic)?.replicas ?? 1) > 1
   return groupByApplication(activity.produced.filter(isWeak), context).map(application => {
     const { name, rows } = application
-    const records = sumCounts(rows, recordsOf)
+    const records = sumCounts(rows, countRecords)
     const acks = distinct(rows.map(it => String(it.acks))).join(' or ')
     return applicationDraft(application, {
       id: 'weak-acks',
       role: 'advice',
       level: 'risk',
       harmless: 'This is fine if the application can afford to lose records.',
-      sentence: `${name} uses acks=${acks} for ${nameOrCount(topicsOf(rows), 'topic')}.`,
+      sentence: `${name} uses acks=${acks} for ${nameOrCount(listTopics(rows), 'topic')}.`,
       evidence: `It produced ${plural(records.total, 'record')} with acks=${acks}. If a leader fails, the newest ones are lost without an error.`,
       cure: 'Wait for all in-sync replicas with acks=all.',
       settings: settings.acksAll,
-      topics: topicsOf(rows),
+      topics: listTopics(rows),
       sinceMs: records.firstMs,
     })
   })
@@ -63,12 +64,12 @@ export const duplicates: Check = context =>
     return applicationDraft(application, {
       id: 'duplicates-written',
       harm: Harm.fromCounter(rows, 'duplicates'),
-      sentence: `${name} has written duplicates to ${nameOrCount(topicsOf(rows), 'topic')}.`,
+      sentence: `${name} has written duplicates to ${nameOrCount(listTopics(rows), 'topic')}.`,
       evidence: `After a timeout or a lost response, it resent records that the broker already had. Consumers get at least ${plural(copies.total, 'duplicate')}.`,
       ...(lacksIdempotence
         ? { cure: 'kafka-go has no idempotent producer. Deduplicate in the consumers, or use another library.' }
         : recommendIdempotence(rows)),
-      topics: topicsOf(rows),
+      topics: listTopics(rows),
       ...toOccurrences(copies),
     })
   })
@@ -86,23 +87,23 @@ export const noIdempotence: Check = context => {
   })
   const keys = new Set(longLived.map(it => it.client))
   const produced = activity.produced.filter(
-    it => keys.has(it.client) && !it.isIdempotent && it.acks !== 0 && recordsOf(it).total > 0,
+    it => keys.has(it.client) && !it.isIdempotent && it.acks !== 0 && countRecords(it).total > 0,
   )
   return groupByApplication(produced, context)
     .filter(({ rows }) => !rows.some(hasDuplicates))
     .map(application => {
       const { name, rows } = application
-      const records = sumCounts(rows, recordsOf)
+      const records = sumCounts(rows, countRecords)
       return applicationDraft(application, {
         id: 'no-idempotence',
         role: 'advice',
         level: 'risk',
         harmless: 'This is fine if the consumers tolerate duplicates.',
-        sentence: `${name} produces to ${nameOrCount(topicsOf(rows), 'topic')} without idempotence.`,
+        sentence: `${name} produces to ${nameOrCount(listTopics(rows), 'topic')} without idempotence.`,
         evidence: `It produced ${plural(records.total, 'record')} without a producer id. A retry can store records twice or out of order.`,
         ...recommendIdempotence(rows),
         ...(/^connector-(dlq-)?producer-/.test(name) && { settings: settings.connectIdempotence }),
-        topics: topicsOf(rows),
+        topics: listTopics(rows),
         sinceMs: records.firstMs,
       })
     })
@@ -114,13 +115,13 @@ export const expiredTimestamps: Check = ({ activity, clientOf, topics }) =>
     const { retentionMs, startOffset } = topics.get(topic) ?? {}
     if (batch === null || retentionMs === undefined || batch.ageMs <= retentionMs) return []
     const isDeleted = batch.offset >= 0 && (startOffset?.(batch.partition) ?? 0) > batch.offset
-    const isEarly = isDeleted && activity.asOfMs - batch.atMs < retentionMs
+    const wasDeletedEarly = isDeleted && activity.asOfMs - batch.atMs < retentionMs
     const timestampMs = batch.atMs - batch.ageMs
     const isInSeconds = Math.abs(timestampMs * 1_000 - batch.atMs) < batch.atMs / 10
     return clientDraft([clientOf(row)], {
       id: 'timestamps-expired',
       sharedCause: topic,
-      harm: Harm.fromState('records-lost', isEarly ? [batch] : []),
+      harm: Harm.fromState('records-lost', wasDeletedEarly ? [batch] : []),
       harmless: 'This is harmless for old data that may expire at once.',
       sentence: `The timestamps from ${clientName(clientOf(row))} are past the retention of ${topic}.`,
       evidence: joinSentences(

@@ -1,3 +1,4 @@
+// Hints about producers that work correctly but wastefully.
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ProducerActivity, RequestTimes } from '../../../../broker-core/traffic/producers.ts'
 import { type Count, perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
@@ -17,7 +18,7 @@ import {
   sumCounts,
 } from './client-context.ts'
 
-const rateOf = (count: Count): number => Math.round(perActiveSecond(count))
+const roundRate = (count: Count): number => Math.round(perActiveSecond(count))
 
 const listTopics = ({ client }: ProducerActivity, { produced }: ClientContext['activity']): string[] =>
   distinct(rowsOfClient(produced, client).map(it => it.topic))
@@ -34,15 +35,14 @@ export const producerPerRecord: Check = context =>
     const { activity } = context
     const connections = sumCounts(application.rows, it => it.counts.connections)
     const records = sumCounts(application.rows, it => it.counts.records)
-    if (connections.seconds < 7 || perActiveSecond(connections) < 5 || records.total > 2 * connections.total) return []
-    const opened = activity.clients.filter(it => it.apis.some(({ api }) => apisOfTests.includes(api)))
-    if (sumCounts(opened, it => it.counts.opened).total >= connections.total / 2) return []
-    if (application.clients.some(mayBeKcat)) return []
-    const ids = sumCounts(
-      application.clients.flatMap(it => it.apis.filter(({ api }) => api === 'InitProducerId')),
-      it => it.count,
-    )
-    const remembered =
+    const keepsConnecting = connections.seconds >= 7 && perActiveSecond(connections) >= 5
+    if (!keepsConnecting || records.total > 2 * connections.total) return []
+    const testClients = activity.clients.filter(it => it.apis.some(({ api }) => apisOfTests.includes(api)))
+    const isTestSuite = sumCounts(testClients, it => it.counts.opened).total >= connections.total / 2
+    if (isTestSuite || application.clients.some(mayBeKcat)) return []
+    const initRequests = application.clients.flatMap(it => it.apis.filter(({ api }) => api === 'InitProducerId'))
+    const ids = sumCounts(initRequests, it => it.count)
+    const aboutProducerIds =
       ids.total < connections.total / 2
         ? ''
         : ` It requested a producer id ${plural(ids.total, 'time')}, and brokers keep each id in memory, by default for a day.`
@@ -52,9 +52,9 @@ export const producerPerRecord: Check = context =>
       role: 'advice',
       level: 'hint',
       sentence: `${application.name} reconnects for nearly every record.`,
-      evidence: `It sent ${plural(records.total, 'record')} on ${plural(connections.total, 'connection')}.${remembered}`,
+      evidence: `It sent ${plural(records.total, 'record')} on ${plural(connections.total, 'connection')}.${aboutProducerIds}`,
       cure: 'Create one producer at startup, and use it for all records.',
-      cost: { unit: 'connections/s', now: rateOf(connections), cured: 0 },
+      cost: { unit: 'connections/s', now: roundRate(connections), cured: 0 },
       sinceMs: connections.firstMs,
     })
   })
@@ -68,19 +68,22 @@ const usualBatchBytes = 16_384
 export const batching: Check = context =>
   context.activity.producers.flatMap(producer => {
     const { batches, records, requests } = producer.counts
-    if (requests.seconds < 4 || rateOf(requests) < 10 || producer.lastRequests.length < 16) return []
+    if (requests.seconds < 4 || roundRate(requests) < 10 || producer.lastRequests.length < 16) return []
     const produced = rowsOfClient(context.activity.produced, producer.client)
     if (produced.length === 0) return []
-    const isAnswered = produced.every(it => it.acks !== 0)
-    const { overlapping, prompt } = measureTiming(producer.lastRequests)
+    const getsResponses = produced.every(it => it.acks !== 0)
+    const { overlappingShare, promptShare } = measureTiming(producer.lastRequests)
     // A producer that does not wait has two records in a batch now and then.
     const isSingle = records.total <= 1.001 * requests.total
-    const isPrompt = prompt >= 0.6
-    if (isAnswered && overlapping < 0.1 && (isSingle || isPrompt))
-      return isSingle && isPrompt ? [oneAtATime(producer, context)] : []
-    const cured = Math.max((requestsPerLinger(context.clientOf(producer), produced) * 1000) / lingerMs, fullBatchesOf(producer))
-    const isWasteful = records.total < 5 * batches.total && rateOf(requests) >= Math.max(200, 3 * cured)
-    return isWasteful ? [smallBatches(producer, cured, context)] : []
+    const isPrompt = promptShare >= 0.6
+    const mayWaitForResponses = getsResponses && overlappingShare < 0.1
+    if (mayWaitForResponses && isSingle && isPrompt) return [describeOneAtATime(producer, context)]
+    // With only one of the two signs, it is unclear whether more linger would help or harm.
+    if (mayWaitForResponses && (isSingle || isPrompt)) return []
+    const rateWithLinger = (requestsPerLinger(context.clientOf(producer), produced) * 1000) / lingerMs
+    const expectedRate = Math.max(rateWithLinger, countFullBatchesPerSecond(producer))
+    const isWasteful = records.total < 5 * batches.total && roundRate(requests) >= Math.max(200, 3 * expectedRate)
+    return isWasteful ? [describeSmallBatches(producer, expectedRate, context)] : []
   })
 
 /** The maximum number of requests per linger period: one per broker, or with librdkafka one per partition. */
@@ -90,23 +93,34 @@ function requestsPerLinger(client: ObservedClient, produced: readonly ProducedTo
   return isByPartition ? partitions : Math.min(partitions, client.connections)
 }
 
-/** The shares of requests whose records were created before the previous response, and right after it. */
-function measureTiming(requests: readonly RequestTimes[]): { readonly overlapping: number; readonly prompt: number } {
+interface RequestTiming {
+  /** The share of requests whose records were created before the previous response arrived. */
+  readonly overlappingShare: number
+  /** The share of requests that were created or sent right after the previous response. */
+  readonly promptShare: number
+}
+
+function measureTiming(requests: readonly RequestTimes[]): RequestTiming {
   // The client's clock may be behind, which must not look like an overlap. This also subtracts linger, which errs towards no finding.
-  const leadMs = Math.min(...requests.map(it => it.startedMs - it.createdMs))
-  const steps = requests.slice(1).map((it, index) => ({ ...it, beforeMs: (requests[index] as RequestTimes).answeredMs }))
-  const shareOf = (isSo: (step: (typeof steps)[number]) => boolean): number => steps.filter(isSo).length / steps.length
-  const hasOwnTimes = leadMs > 1_000
-  return {
-    overlapping: shareOf(it => (hasOwnTimes ? it.startedMs : it.createdMs + leadMs + 1) < it.beforeMs),
-    prompt: shareOf(it => it.startedMs - it.beforeMs <= promptMs || Math.abs(it.createdMs - it.beforeMs) <= promptMs),
+  const clockOffsetMs = Math.min(...requests.map(it => it.startedMs - it.createdMs))
+  const setsOwnTimestamps = clockOffsetMs > 1_000
+  let overlapping = 0
+  let prompt = 0
+  for (const [index, { startedMs, createdMs }] of requests.slice(1).entries()) {
+    const previousResponseMs = (requests[index] as RequestTimes).answeredMs
+    const beganMs = setsOwnTimestamps ? startedMs : createdMs + clockOffsetMs + 1
+    if (beganMs < previousResponseMs) overlapping += 1
+    if (startedMs - previousResponseMs <= promptMs || Math.abs(createdMs - previousResponseMs) <= promptMs) prompt += 1
   }
+  const compared = requests.length - 1
+  return { overlappingShare: overlapping / compared, promptShare: prompt / compared }
 }
 
 /** How many batches of the default size its records would fill per second. */
-const fullBatchesOf = ({ counts }: ProducerActivity): number => Math.ceil(perActiveSecond(counts.bytes) / usualBatchBytes)
+const countFullBatchesPerSecond = ({ counts }: ProducerActivity): number =>
+  Math.ceil(perActiveSecond(counts.bytes) / usualBatchBytes)
 
-function oneAtATime(producer: ProducerActivity, { activity, clientOf }: ClientContext): Draft {
+function describeOneAtATime(producer: ProducerActivity, { activity, clientOf }: ClientContext): Draft {
   const { requests } = producer.counts
   return clientDraft([clientOf(producer)], {
     id: 'one-record-at-a-time',
@@ -114,15 +128,19 @@ function oneAtATime(producer: ProducerActivity, { activity, clientOf }: ClientCo
     role: 'advice',
     level: 'hint',
     sentence: `${clientName(clientOf(producer))} sends one record at a time.`,
-    evidence: `It makes ${formatCount(rateOf(requests))} requests a second, each with one record, and the next right after the response, so every record costs a round trip.`,
+    evidence: `It makes ${formatCount(roundRate(requests))} requests a second, each with one record, and the next right after the response, so every record costs a round trip.`,
     cure: 'If it waits or flushes after each record, send many and wait once. More linger helps only if it does not wait; otherwise that makes it slower.',
-    cost: { unit: 'requests/s', now: rateOf(requests), cured: Math.min(rateOf(requests), fullBatchesOf(producer)) },
+    cost: {
+      unit: 'requests/s',
+      now: roundRate(requests),
+      cured: Math.min(roundRate(requests), countFullBatchesPerSecond(producer)),
+    },
     sinceMs: requests.firstMs,
     settings: settings.asyncSend,
   })
 }
 
-function smallBatches(producer: ProducerActivity, cured: number, { activity, clientOf }: ClientContext): Draft {
+function describeSmallBatches(producer: ProducerActivity, expectedRate: number, { activity, clientOf }: ClientContext): Draft {
   const { batches, records, requests } = producer.counts
   return clientDraft([clientOf(producer)], {
     id: 'small-batches',
@@ -130,9 +148,9 @@ function smallBatches(producer: ProducerActivity, cured: number, { activity, cli
     role: 'advice',
     level: 'hint',
     sentence: `${clientName(clientOf(producer))} sends many small batches.`,
-    evidence: `It makes ${formatCount(rateOf(requests))} requests a second, with ${(records.total / batches.total).toFixed(1)} records in a batch on average.`,
+    evidence: `It makes ${formatCount(roundRate(requests))} requests a second, with ${(records.total / batches.total).toFixed(1)} records in a batch on average.`,
     cure: `Collect records for ${lingerMs} ms. Each then arrives up to that much later, which slows code that waits for single records.`,
-    cost: { unit: 'requests/s', now: rateOf(requests), cured },
+    cost: { unit: 'requests/s', now: roundRate(requests), cured: expectedRate },
     sinceMs: requests.firstMs,
     settings: settings.linger(lingerMs),
   })
@@ -168,7 +186,7 @@ export const uncompressed: Check = ({ clientOf, activity }) =>
   activity.produced.flatMap(row => {
     const { batches, bytes } = row.counts
     const trial = row.sample.gzipTrial
-    if (row.codec !== 'none' || trial === null || bytes.seconds < 3 || rateOf(bytes) < 50_000) return []
+    if (row.codec !== 'none' || trial === null || bytes.seconds < 3 || roundRate(bytes) < 50_000) return []
     const share = trial.gzipBytes / trial.bytes
     // Small batches shrink less than a large one that happened to be the sample.
     if (share > 0.5 || trial.bytes > (4 * bytes.total) / batches.total) return []
@@ -179,9 +197,9 @@ export const uncompressed: Check = ({ clientOf, activity }) =>
       role: 'advice',
       level: 'hint',
       sentence: `${clientName(clientOf(row))} produces to ${row.topic} without compression.`,
-      evidence: `It sends ${formatBytes(rateOf(bytes))} a second. With gzip, a sample of ${formatBytes(trial.bytes)} became ${formatPercent(1 - share)} smaller.`,
+      evidence: `It sends ${formatBytes(roundRate(bytes))} a second. With gzip, a sample of ${formatBytes(trial.bytes)} became ${formatPercent(1 - share)} smaller.`,
       cure: 'Compress with gzip, which every consumer can read. It costs CPU time; lz4 and zstd cost less, but some libraries need a package for them.',
-      cost: { unit: 'bytes/s', now: rateOf(bytes), cured: Math.round(rateOf(bytes) * share) },
+      cost: { unit: 'bytes/s', now: roundRate(bytes), cured: Math.round(roundRate(bytes) * share) },
       sinceMs: bytes.firstMs,
       settings: settings.gzip,
     })

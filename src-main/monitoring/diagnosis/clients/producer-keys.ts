@@ -1,3 +1,4 @@
+// Checks how producers map keys to partitions, from the keys that the brokers have sampled.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import {
@@ -35,6 +36,7 @@ const defaultPartitioners: Partial<Readonly<Record<Library, PartitionerName>>> =
  */
 const oddsNeeded = { usual: 8, usualInOnePartition: 100, otherwise: 1_000 }
 
+/** Returns the producer with its partitioner, or an empty list if the sampled keys don't identify one. */
 export function identifyPartitioner(row: ProducedTopic, { clientOf, topics, activity }: ClientContext): KeyedProducer[] {
   const partitions = topics.get(row.topic)?.partitions ?? 1
   // Libraries disagree on whether an empty key is a key.
@@ -46,34 +48,43 @@ export function identifyPartitioner(row: ProducedTopic, { clientOf, topics, acti
   const library = identifyLibrary(client)?.library
   const usual = library === undefined ? undefined : (defaultPartitioners[library] ?? 'murmur2')
   const partitioner = fitting.find(it => it === usual) ?? fitting[0]
-  const distinct = new Set(keys.map(key => key.hashes.murmur2)).size
-  const isInOnePartition = distinct > 1 && new Set(keys.map(key => key.partition)).size === 1
+  if (partitioner === undefined) return []
+  const distinctKeys = new Set(keys.map(key => key.hashes.murmur2)).size
+  const isInOnePartition = distinctKeys > 1 && new Set(keys.map(key => key.partition)).size === 1
   const isUsual = partitioner === usual && !activity.grownTopics.includes(row.topic)
-  const needed = isUsual ? oddsNeeded[isInOnePartition ? 'usualInOnePartition' : 'usual'] : oddsNeeded.otherwise
-  return partitioner !== undefined && partitions ** distinct >= needed ? [{ client, partitioner, fitting, keys }] : []
+  const neededIfUsual = isInOnePartition ? oddsNeeded.usualInOnePartition : oddsNeeded.usual
+  const needed = isUsual ? neededIfUsual : oddsNeeded.otherwise
+  const oddsAgainstChance = partitions ** distinctKeys
+  return oddsAgainstChance >= needed ? [{ client, partitioner, fitting, keys }] : []
 }
 
 export const differentPartitioners: Check = context =>
   [...groupedBy(context.activity.produced, it => it.topic)].flatMap(([topic, produced]) => {
     const producers = produced.length < 2 ? [] : produced.flatMap(row => identifyPartitioner(row, context))
     const pairs = findDisagreements(producers.sort((one, other) => one.client.key.localeCompare(other.client.key)))
-    const pair = pairs.find(it => splitKey(...it) !== undefined) ?? pairs[0]
-    return pair === undefined ? [] : [disagreement(topic, ...pair, pairs.flat())]
+    const pair = pairs.find(it => findSplitKey(...it) !== undefined) ?? pairs[0]
+    return pair === undefined ? [] : [describeDisagreement(topic, ...pair, pairs.flat())]
   })
 
-/** Finds pairs of producers with different partitioners, using a few of the producers that behave alike. */
+/** Producers are compared in pairs, so only this many represent those that fit the same partitioners. */
+const comparedPerKind = 8
+
+/** Finds pairs of producers that have no fitting partitioner in common. */
 export function findDisagreements<Producer extends KeyedProducer>(producers: readonly Producer[]): [Producer, Producer][] {
-  const some = [...groupedBy(producers, it => `${it.partitioner} ${it.fitting.join()}`).values()].flatMap(group =>
-    group.slice(0, 8),
-  )
-  const agree = (one: KeyedProducer, other: KeyedProducer): boolean =>
-    one.fitting.some(partitioner => other.fitting.includes(partitioner))
-  return some.flatMap((one, index) =>
-    some.slice(index + 1).flatMap((other): [Producer, Producer][] => (agree(one, other) ? [] : [[one, other]])),
-  )
+  const byKind = groupedBy(producers, it => `${it.partitioner} ${it.fitting.join()}`)
+  const compared = [...byKind.values()].flatMap(ofKind => ofKind.slice(0, comparedPerKind))
+  const pairs: [Producer, Producer][] = []
+  for (const [index, one] of compared.entries()) {
+    for (const other of compared.slice(index + 1)) {
+      const agree = one.fitting.some(partitioner => other.fitting.includes(partitioner))
+      if (!agree) pairs.push([one, other])
+    }
+  }
+  return pairs
 }
 
-function splitKey(one: KeyedProducer, other: KeyedProducer): readonly [SampledKey, SampledKey] | undefined {
+/** Finds a key that the two producers have sent to different partitions. */
+function findSplitKey(one: KeyedProducer, other: KeyedProducer): readonly [SampledKey, SampledKey] | undefined {
   for (const key of one.keys) {
     const elsewhere = other.keys.find(it => isSameKey(it, key) && it.partition !== key.partition)
     if (elsewhere !== undefined) return [key, elsewhere]
@@ -81,12 +92,12 @@ function splitKey(one: KeyedProducer, other: KeyedProducer): readonly [SampledKe
   return undefined
 }
 
-function disagreement(topic: string, one: KeyedProducer, other: KeyedProducer, all: readonly KeyedProducer[]): Draft {
+function describeDisagreement(topic: string, one: KeyedProducer, other: KeyedProducer, all: readonly KeyedProducer[]): Draft {
   const haveOneName = clientName(one.client) === clientName(other.client)
-  const nameOf = ({ client }: KeyedProducer): string =>
+  const formatName = ({ client }: KeyedProducer): string =>
     haveOneName ? `${clientName(client)} (${libraryText(client)})` : clientName(client)
-  const rules = `${nameOf(one)} uses ${one.partitioner}, ${nameOf(other)} uses ${other.partitioner}.`
-  const split = splitKey(one, other)
+  const rules = `${formatName(one)} uses ${one.partitioner}, ${formatName(other)} uses ${other.partitioner}.`
+  const split = findSplitKey(one, other)
   const seen =
     split === undefined
       ? 'If both write the same key, it can end up in two partitions.'
@@ -103,7 +114,7 @@ function disagreement(topic: string, one: KeyedProducer, other: KeyedProducer, a
       evidence: `${rules} ${seen} Order, joins and compaction only work within a partition.`,
       cure: 'Use murmur2 in all producers. This moves the keys of the producer that changes, in all its topics, so stop it and let the consumers catch up first. Existing records stay where they are.',
       toChange: all.filter(it => it.partitioner !== 'murmur2').map(it => it.client),
-      settings: settings.murmur2,
+      settings: settings.murmur2Partitioner,
     },
   )
 }
@@ -113,7 +124,7 @@ const isFrameworkProducer = ({ clientId }: ObservedClient): boolean =>
   isStreamsThreadClient(clientId) || /^connector-producer-|->/.test(clientId)
 
 /** After a leader change, two brokers have sampled the same key in the same partition. */
-const partitionsOf = (keys: readonly { readonly partition: number }[]): number[] =>
+const listDistinctPartitions = (keys: readonly { readonly partition: number }[]): number[] =>
   [...new Set(keys.map(key => key.partition))].sort((a, b) => a - b)
 
 export const keySpread: Check = ({ activity, clientOf }) =>
@@ -121,7 +132,7 @@ export const keySpread: Check = ({ activity, clientOf }) =>
     const client = clientOf(row)
     if (row.sample.keys.length < 2 || activity.grownTopics.includes(row.topic) || isFrameworkProducer(client)) return []
     const byKey = groupedBy(row.sample.keys, ({ hashes }) => `${hashes.murmur2} ${hashes.CRC32}`)
-    const spread = [...byKey.values()].find(same => partitionsOf(same).length > 1 && same[0]?.text !== '')
+    const spread = [...byKey.values()].find(same => listDistinctPartitions(same).length > 1 && same[0]?.text !== '')
     if (spread === undefined) return []
     return clientDraft([client], {
       id: 'key-spread',
@@ -129,13 +140,21 @@ export const keySpread: Check = ({ activity, clientOf }) =>
       level: 'risk',
       harmless: 'This is fine if the order of records with one key does not matter.',
       sentence: `${clientName(client)} sends one key to several partitions of ${row.topic}.`,
-      evidence: `The key "${spread[0]?.text}" went to partitions ${formatList(partitionsOf(spread))}. Order, joins and compaction only work within a partition.`,
+      evidence: `The key "${spread[0]?.text}" went to partitions ${formatList(listDistinctPartitions(spread))}. Order, joins and compaction only work within a partition.`,
       cure: 'Use a partitioner that hashes the key, and do not set the partition yourself.',
-      settings: settings.murmur2,
+      settings: settings.murmur2Partitioner,
       topics: [row.topic],
       sinceMs: row.counts.records.firstMs,
     })
   })
+
+/** Estimates how many of a producer's records have the most common key of each partition. */
+function estimateCommonKeys(row: ProducedTopic) {
+  return row.sample.partitions.flatMap(({ commonKey, count }) => {
+    if (commonKey === null || commonKey.of < 12) return []
+    return [{ row, key: commonKey.key, records: (count.total * commonKey.matches) / commonKey.of }]
+  })
+}
 
 /** All producers of a topic count together: each may have one key of its own. */
 export const hotKey: Check = ({ clientOf, topics, activity }) =>
@@ -143,14 +162,8 @@ export const hotKey: Check = ({ clientOf, topics, activity }) =>
     const partitions = topics.get(topic)?.partitions ?? 1
     const records = sumCounts(produced, it => it.counts.records)
     if (partitions < 3 || records.seconds < 4 || perActiveSecond(records) < 100) return []
-    const shares = produced.flatMap(row =>
-      row.sample.partitions.flatMap(({ commonKey, count }) =>
-        commonKey === null || commonKey.of < 12
-          ? []
-          : [{ row, key: commonKey.key, records: (count.total * commonKey.matches) / commonKey.of }],
-      ),
-    )
-    return [...groupedBy(shares, ({ key }) => `${key.partition} ${key.hashes.murmur2}`).values()].flatMap(ofKey => {
+    const byKey = groupedBy(produced.flatMap(estimateCommonKeys), ({ key }) => `${key.partition} ${key.hashes.murmur2}`)
+    return [...byKey.values()].flatMap(ofKey => {
       const share = ofKey.reduce((sum, it) => sum + it.records, 0) / records.total
       const key = ofKey[0]?.key
       if (key === undefined || share < 0.6) return []

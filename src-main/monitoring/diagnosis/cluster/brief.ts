@@ -2,8 +2,8 @@ import { plural } from '../../../shared/text/numbers.ts'
 import type { ClusterFigures, ClusterStatus } from '../../../contract/views/cluster.ts'
 import type { Diagnosis, ClusterBrief } from '../../../contract/views/findings.ts'
 import type { ClusterState, LocalState } from './cluster-state.ts'
-import { lostQuorum } from './cluster-findings.ts'
-import { brokersDown, partitionHealth } from './partitions.ts'
+import { detectLostQuorum } from './cluster-findings.ts'
+import { listDownBrokers, partitionHealth } from './partitions.ts'
 
 interface Counts extends Pick<ClusterStatus, 'reachable' | 'brokersUp' | 'brokersTotal'> {
   readonly health: ReturnType<typeof partitionHealth>
@@ -13,13 +13,13 @@ export function clusterBrief(cluster: ClusterState): ClusterBrief | undefined {
   const { brokers, failure, local } = cluster
   if (brokers === null && failure === null) return undefined
   const brokersUp = local?.brokers.length ?? brokers?.length ?? 0
-  const brokersTotal = local === null ? brokersUp + brokersDown(cluster).length : brokersUp
+  const brokersTotal = local === null ? brokersUp + listDownBrokers(cluster).length : brokersUp
   return briefOf({ reachable: failure === null, brokersUp, brokersTotal, health: partitionHealth(cluster) }, local ?? undefined)
 }
 
 /** Summarizes brokers and replicas, in the colour of the corresponding finding. Red means that clients cannot produce or consume. */
 function briefOf({ brokersTotal, brokersUp, health, reachable }: Counts, local: LocalState | undefined): ClusterBrief {
-  if (local !== undefined && lostQuorum(local) !== undefined) return { tone: 'bad', text: 'no controller' }
+  if (local !== undefined && detectLostQuorum(local) !== undefined) return { tone: 'bad', text: 'no controller' }
   if (!reachable) return { tone: 'bad', text: 'not reachable' }
   // The state of local brokers is known immediately, and that of remote brokers from the metadata.
   const total = Math.max(brokersTotal, local?.brokers.length ?? 0)

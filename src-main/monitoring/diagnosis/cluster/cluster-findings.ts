@@ -24,12 +24,13 @@ export function checkCluster(cluster: ClusterState): Draft[] {
   ]
 }
 
-export const isRunning = ({ local }: ClusterState): boolean => local?.brokers.some(it => it.state === 'running') !== false
+/** A remote cluster is assumed to be running. */
+export const isRunning = ({ local }: ClusterState): boolean => local === null || local.brokers.some(it => it.state === 'running')
 
 /** Detects an outage, which makes everything else that is known about the cluster stale. */
 export function detectOutage(cluster: ClusterState): Draft | undefined {
   const { failure, local } = cluster
-  const quorum = local === null ? undefined : lostQuorum(local)
+  const quorum = local === null ? undefined : detectLostQuorum(local)
   if (local !== null && quorum !== undefined) return withPendingRestart(quorum, local)
   if (local?.state === 'failed') return describeFailure(local)
   if (failure === null || (local !== null && local.state !== 'running')) return undefined
@@ -66,26 +67,23 @@ function describeFailure(local: LocalState): Draft {
 }
 
 /** A controller needs a majority of the voters. Starting voters count as up, or every start would raise this finding. */
-export function lostQuorum({ brokers }: Pick<LocalState, 'brokers'>): Draft | undefined {
+export function detectLostQuorum({ brokers }: Pick<LocalState, 'brokers'>): Draft | undefined {
   const voters = brokers.filter(it => it.isVoter)
   const down = voters.filter(it => it.state === 'stopped' || it.state === 'failed').map(it => it.brokerId)
-  const needed = Math.floor(voters.length / 2) + 1 - (voters.length - down.length)
-  if (voters.length === 0 || needed <= 0 || !brokers.some(it => it.state === 'running' || it.state === 'starting'))
-    return undefined
-  const count =
-    down.length === voters.length
-      ? 'every voter is'
-      : `${down.length} of ${voters.length} voters ${down.length === 1 ? 'is' : 'are'}`
+  const majority = Math.floor(voters.length / 2) + 1
+  const needed = majority - (voters.length - down.length)
+  const isAnyBrokerUp = brokers.some(it => it.state === 'running' || it.state === 'starting')
+  if (voters.length === 0 || needed <= 0 || !isAnyBrokerUp) return undefined
+  const someVoters = `${down.length} of ${voters.length} voters ${down.length === 1 ? 'is' : 'are'}`
+  const count = down.length === voters.length ? 'every voter is' : someVoters
+  const startSeveral = `Start ${needed === 1 ? 'one' : needed} of the brokers ${formatList(down)}.`
   return {
     id: 'no-controller',
     role: 'outage',
     harm: Harm.fromState('unavailable', voters),
     sentence: `No controller: ${count} down.`,
     evidence: `No leader can change until ${needed === 1 ? 'one is' : `${needed} are`} back.`,
-    cure:
-      down.length === 1
-        ? `Start broker ${down[0]}.`
-        : `Start ${needed === 1 ? 'one' : needed} of the brokers ${formatList(down)}.`,
+    cure: down.length === 1 ? `Start broker ${down[0]}.` : startSeveral,
     about,
   }
 }
@@ -93,15 +91,16 @@ export function lostQuorum({ brokers }: Pick<LocalState, 'brokers'>): Draft | un
 function checkConnector({ cause, name, state, tasks }: ClusterState['connectors'][number]): Draft[] {
   const failed = tasks.filter(it => it.state === 'FAILED')
   if (state !== 'FAILED' && failed.length === 0) return []
-  const what = failed.length === 1 ? `Task ${failed[0]?.task} of` : `${failed.length} of ${tasks.length} tasks of`
   const isWhole = state === 'FAILED'
+  const aboutTasks =
+    failed.length === 1
+      ? `Task ${failed[0]?.task} of the connector ${name} has failed.`
+      : `${failed.length} of ${tasks.length} tasks of the connector ${name} have failed.`
   return [
     {
       id: isWhole ? 'connector-failed' : 'task-failed',
       harm: Harm.fromState('unavailable', isWhole ? [{ name }] : failed),
-      sentence: isWhole
-        ? `The connector ${name} has failed.`
-        : `${what} the connector ${name} ${failed.length === 1 ? 'has' : 'have'} failed.`,
+      sentence: isWhole ? `The connector ${name} has failed.` : aboutTasks,
       evidence: cause ?? failed[0]?.cause ?? '',
       cure: 'Remove the cause, then restart it: Kafka Connect does not restart it automatically.',
       about: { kind: 'connector', connector: name },

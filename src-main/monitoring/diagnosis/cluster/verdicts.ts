@@ -1,10 +1,11 @@
+// Combines findings into the diagnosis of a cluster or a topic. Its verdict is the headline of the page.
 import { formatCount, formatDuration, plural } from '../../../shared/text/numbers.ts'
 import type { Diagnosis, Verdict } from '../../../contract/views/findings.ts'
 import { clusterBrief } from './brief.ts'
 import { type ClusterState, type GroupStatus, type TopicState, brokersWithVerb } from './cluster-state.ts'
 import { checkCluster, isRunning, detectOutage } from './cluster-findings.ts'
 import { findPartitionProblems } from './partitions.ts'
-import { type Draft, plainVerdict, verdictOf, toFinding, rankDrafts, levelOf, isAdvice } from '../finding.ts'
+import { type Draft, plainVerdict, toVerdict, toFinding, rankDrafts, determineLevel, isAdvice } from '../finding.ts'
 import { countWithVerb } from '../wording.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 import { formatLag, isConsumerProtocol, knownRecords } from '../../../contract/lag.ts'
@@ -26,29 +27,27 @@ const noProblemsSoFar = 'No problems found so far.'
 
 /** Ranks all findings of a cluster, and chooses the headline of its Overview page. */
 export function diagnoseCluster(cluster: ClusterState, others: OtherFindings): Diagnosis {
-  // During an outage, findings about groups are stale, or mere consequences.
-  const groups = isRunning(cluster) && detectOutage(cluster) === undefined ? others.groups : []
-  const diagnosis = diagnosisOf(cluster, [...checkCluster(cluster), ...groups], others.clients)
   const isOutage = detectOutage(cluster) !== undefined
+  // During an outage, findings about groups are stale, or mere consequences.
+  const groups = isRunning(cluster) && !isOutage ? others.groups : []
+  const diagnosis = buildDiagnosis(cluster, [...checkCluster(cluster), ...groups], others.clients)
+  const transition = isOutage ? null : transitionVerdict(cluster)
   const brief = clusterBrief(cluster)
   const { uncheckedGroups = 0 } = others
   return {
     ...diagnosis,
     ...(brief && { brief }),
     ...(uncheckedGroups > 0 && { uncheckedGroups }),
-    verdict:
-      (isOutage ? null : transitionVerdict(cluster)) ??
-      diagnosis.verdict ??
-      healthyClusterVerdict(cluster, groups, uncheckedGroups),
+    verdict: transition ?? diagnosis.verdict ?? healthyClusterVerdict(cluster, groups, uncheckedGroups),
   }
 }
 
 /** Hints and advice about settings never become the headline. */
-function diagnosisOf({ nowMs }: ClusterState, own: readonly Draft[], ofClients: readonly Draft[]): Diagnosis {
+function buildDiagnosis({ nowMs }: ClusterState, own: readonly Draft[], ofClients: readonly Draft[]): Diagnosis {
   const ranked = rankDrafts([...own, ...ofClients], nowMs)
   const findings = ranked.map(toFinding)
-  const alarmCount = ranked.filter(it => levelOf(it) !== 'hint' && !isAdvice(it)).length
-  const verdict = alarmCount === 0 || findings[0] === undefined ? null : verdictOf(findings[0])
+  const alarmCount = ranked.filter(it => determineLevel(it) !== 'hint' && !isAdvice(it)).length
+  const verdict = alarmCount === 0 || findings[0] === undefined ? null : toVerdict(findings[0])
   return { asOfMs: nowMs, findings, alarmCount, adviceCount: ranked.filter(isAdvice).length, verdict }
 }
 
@@ -77,7 +76,7 @@ function healthyClusterVerdict(
   const consumers = groups.filter(it => it.topics.length > 0 || isConsumerProtocol(it.protocolType))
   const consuming = describeGroups(consumers)
   const rest = `${running}${consuming === '' ? '' : `, and ${consuming}`}.`
-  const doubt = lateGroup(consumers, hints) ?? ageIsUnknown(consumers) ?? lagIsUnknown(consumers)
+  const doubt = reportLateGroup(consumers, hints) ?? reportUnknownAge(consumers) ?? reportUnknownLag(consumers)
   if (doubt !== undefined) return doubt
   return isPartial
     ? plainVerdict('good', 'No problems are visible to this user.', `${rest} The figures may be incomplete.`)
@@ -85,22 +84,24 @@ function healthyClusterVerdict(
 }
 
 /** A lagging group may raise no alarm, for example because it was stopped or is catching up. It still prevents "All good". */
-function lateGroup(groups: readonly TopicGroup[], hints: readonly Draft[]): Verdict | undefined {
-  const late = groups.filter(it => recordsOf(it) > 0 && (it.lagMs ?? 0) >= lateMs)
+function reportLateGroup(groups: readonly TopicGroup[], hints: readonly Draft[]): Verdict | undefined {
+  const late = groups.filter(it => countLagRecords(it) > 0 && (it.lagMs ?? 0) >= lateMs)
   const names = new Set(late.map(it => it.group))
   const hint = hints.find(({ about }) => about.kind === 'group' && names.has(about.group))
-  if (hint !== undefined) return verdictOf(toFinding(hint))
+  if (hint !== undefined) return toVerdict(toFinding(hint))
   return late.length === 0 ? undefined : plainVerdict('good', inSync, `${describeLag(late)}.`)
 }
 
 /** A group whose lag has an unknown age may be late, so the verdict cannot be "All good" yet. */
-function ageIsUnknown(groups: readonly TopicGroup[]): Verdict | undefined {
-  const [most] = groups.filter(it => recordsOf(it) > 0 && it.lagMs === null).sort((a, b) => recordsOf(b) - recordsOf(a))
-  return most && plainVerdict('good', inSync, `${most.group} has a lag of ${formatLag(most.lag, 'sentence')}.`)
+function reportUnknownAge(groups: readonly TopicGroup[]): Verdict | undefined {
+  const withUnknownAge = groups.filter(it => countLagRecords(it) > 0 && it.lagMs === null)
+  const [worst] = withUnknownAge.sort((a, b) => countLagRecords(b) - countLagRecords(a))
+  return worst && plainVerdict('good', inSync, `${worst.group} has a lag of ${formatLag(worst.lag, 'sentence')}.`)
 }
 
-function lagIsUnknown(groups: readonly TopicGroup[]): Verdict | undefined {
-  const inexact = groups.filter(it => it.lag.kind !== 'exact' && (it.state !== 'Empty' || it.topics?.length !== 0))
+function reportUnknownLag(groups: readonly TopicGroup[]): Verdict | undefined {
+  const isUnused = ({ state, topics }: TopicGroup) => state === 'Empty' && topics?.length === 0
+  const inexact = groups.filter(it => it.lag.kind !== 'exact' && !isUnused(it))
   if (inexact.length === 0) return undefined
   const partly = inexact.some(it => it.lag.kind === 'at-least') ? 'partly ' : ''
   return plainVerdict('good', inSync, `The lag of ${formatList(inexact.map(it => it.group))} is ${partly}unknown.`)
@@ -108,7 +109,7 @@ function lagIsUnknown(groups: readonly TopicGroup[]): Verdict | undefined {
 
 /** Undefined if no group has significant lag. */
 function describeLag(groups: readonly TopicGroup[]): string | undefined {
-  const [worst] = groups.filter(it => recordsOf(it) > 0).sort((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))
+  const [worst] = groups.filter(it => countLagRecords(it) > 0).sort((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))
   return worst !== undefined && (worst.lagMs ?? 0) >= keepsUpMs
     ? `${worst.group} is ${formatDuration(worst.lagMs)} behind`
     : undefined
@@ -124,7 +125,7 @@ function describeGroups(groups: readonly GroupStatus[]): string {
 
 type TopicGroup = Pick<GroupStatus, 'group' | 'state' | 'lag' | 'lagMs'> & Partial<Pick<GroupStatus, 'topics'>>
 
-const recordsOf = ({ lag }: TopicGroup): number => knownRecords(lag) ?? 0
+const countLagRecords = ({ lag }: TopicGroup): number => knownRecords(lag) ?? 0
 
 /** What is known about a topic besides its replicas. */
 export interface TopicActivity {
@@ -139,20 +140,20 @@ export interface TopicActivity {
 }
 
 /** The findings about a topic and its groups, worded as in the cluster's diagnosis. */
-export function diagnoseTopic(cluster: ClusterState, use: TopicActivity, others: OtherFindings): Diagnosis {
+export function diagnoseTopic(cluster: ClusterState, activity: TopicActivity, others: OtherFindings): Diagnosis {
   const outage = detectOutage(cluster)
-  if (outage !== undefined) return diagnosisOf(cluster, [outage], [])
-  if (!isRunning(cluster)) return { ...diagnosisOf(cluster, [], []), verdict: transitionVerdict(cluster) }
-  const consumers = new Set(use.consumers?.map(it => it.group))
+  if (outage !== undefined) return buildDiagnosis(cluster, [outage], [])
+  if (!isRunning(cluster)) return { ...buildDiagnosis(cluster, [], []), verdict: transitionVerdict(cluster) }
+  const consumers = new Set(activity.consumers?.map(it => it.group))
   const concerns = ({ about, topics }: Draft) =>
-    about.kind === 'group' ? consumers.has(about.group) : topics?.includes(use.topic.name)
-  const own = [...findPartitionProblems(cluster, use.topic), ...others.groups.filter(concerns)]
-  const diagnosis = diagnosisOf(
+    about.kind === 'group' ? consumers.has(about.group) : topics?.includes(activity.topic.name)
+  const own = [...findPartitionProblems(cluster, activity.topic), ...others.groups.filter(concerns)]
+  const diagnosis = buildDiagnosis(
     cluster,
     own,
     others.clients.filter(it => concerns(it) && !isAdvice(it)),
   )
-  return { ...diagnosis, verdict: diagnosis.verdict ?? healthyTopicVerdict(use, own) }
+  return { ...diagnosis, verdict: diagnosis.verdict ?? healthyTopicVerdict(activity, own) }
 }
 
 function healthyTopicVerdict(
@@ -172,9 +173,9 @@ function healthyTopicVerdict(
       : plainVerdict('muted', 'No group consumes this topic.', 'A consumer without a group may still consume it.')
   const replicas = `All replicas of ${plural(topic.partitions.length, 'partition')} are in sync.`
   return (
-    lateGroup(consumers, hints) ??
-    ageIsUnknown(consumers) ??
-    lagIsUnknown(consumers) ??
+    reportLateGroup(consumers, hints) ??
+    reportUnknownAge(consumers) ??
+    reportUnknownLag(consumers) ??
     plainVerdict('good', 'All good.', `${describeConsumers(consumers)} ${replicas}`)
   )
 }

@@ -56,9 +56,11 @@ const checkReplicas = oncePer((topics: ClusterMetadata['topics']) => ({
 /** Collects the state of a cluster, mostly from existing samples and caches. */
 export class ClusterStateCollector {
   readonly #sources: DiagnosisSources
+  /** Returns why a metadata request fails, or null. */
   readonly #probe: () => Promise<string | null>
-  readonly #settings: () => Promise<unknown>
-  readonly #adding: () => Promise<ReadonlyMap<string, readonly number[]>>
+  readonly #refreshConfigs: () => Promise<unknown>
+  /** The replicas that reassignments are adding, by partition key. */
+  readonly #addingReplicas: () => Promise<ReadonlyMap<string, readonly number[]>>
   readonly #connectors: () => Promise<ClusterState['connectors']>
   readonly #permissions: () => Promise<PermissionReport | undefined>
   #brokerStates: string | undefined
@@ -69,20 +71,20 @@ export class ClusterStateCollector {
   constructor(sources: DiagnosisSources) {
     const { client, facts, polling, sampler } = sources.monitor
     const signal = sampler.stopped
-    const every = <T>(everyMs: number, unknown: T, request: () => Promise<T>) =>
-      cachedRequest(everyMs, sources.monitor.client.env, unknown, request)
+    const cached = <T>(everyMs: number, fallback: T, request: () => Promise<T>) =>
+      cachedRequest(everyMs, sources.monitor.client.env, fallback, request)
     this.#sources = sources
-    this.#probe = every(500, null, () => fetchAllTopics(client, { signal, timeoutMs: 10_000 }).then(() => null, reasonOf))
-    this.#settings = every(1_000, undefined, () => facts.refresh(client.cluster().topics, 10_000, 10_000))
-    this.#connectors = every(5_000, [], () => sources.connectors(signal))
-    this.#permissions = every(0, undefined, async () => await sources.host?.permissions())
-    this.#adding = every(2_000, new Map<string, readonly number[]>(), async () => {
+    this.#probe = cached(500, null, () => fetchAllTopics(client, { signal, timeoutMs: 10_000 }).then(() => null, reasonOf))
+    this.#refreshConfigs = cached(1_000, undefined, () => facts.refresh(client.cluster().topics, 10_000, 10_000))
+    this.#connectors = cached(5_000, [], () => sources.connectors(signal))
+    this.#permissions = cached(0, undefined, async () => await sources.host?.permissions())
+    this.#addingReplicas = cached(2_000, new Map<string, readonly number[]>(), async () => {
       const moves = await listReassignments(polling, { signal, timeoutMs: 3_000 })
       return new Map(moves.map(it => [toPartitionKey(it.topic, it.partition), it.addingReplicas]))
     })
   }
 
-  async now(scope: Scope, activity: ClientActivity | undefined): Promise<ClusterState> {
+  async collect(scope: Scope, activity: ClientActivity | undefined): Promise<ClusterState> {
     const { host, kind, monitor, nowMs } = this.#sources
     const { client, facts, sampler } = monitor
     this.#followBrokers()
@@ -90,7 +92,7 @@ export class ClusterStateCollector {
       this.#failure(),
       this.#connectors(),
       this.#access(scope, activity),
-      sampler.now.value.failure === null && kind !== 'directory' && this.#settings(),
+      sampler.now.value.failure === null && kind !== 'directory' && this.#refreshConfigs(),
     ])
     const cluster = client.cluster()
     const topics = await this.#topics(cluster)
@@ -113,7 +115,7 @@ export class ClusterStateCollector {
     }
   }
 
-  async use(topic: TopicState, { groups }: ClusterState): Promise<TopicActivity> {
+  async collectTopicActivity(topic: TopicState, { groups }: ClusterState): Promise<TopicActivity> {
     const { client, sampler } = this.#sources.monitor
     return {
       topic,
@@ -154,7 +156,8 @@ export class ClusterStateCollector {
     const isFresh = failure === null && nowMs() - asOfMs < sampleFreshMs
     if (isFresh || !host.view.value.brokers.some(it => it.state === 'running')) return null
     const reason = await this.#probe()
-    return monitor.client.metadataAgeMs() < sampleFreshMs || failure === null ? null : reason
+    const hasFreshMetadata = monitor.client.metadataAgeMs() < sampleFreshMs
+    return failure === null || hasFreshMetadata ? null : reason
   }
 
   async #topics({ topics }: ClusterMetadata): Promise<readonly TopicState[]> {
@@ -163,7 +166,8 @@ export class ClusterStateCollector {
     const isReusable =
       monitor.sampler.budget.isLimited && last?.metadata === topics && Math.abs(nowMs() - last.atMs) < topicsFreshMs
     if (isReusable) return last.states
-    const adding = checkReplicas(topics).isInSync || kind === 'directory' ? undefined : await this.#adding()
+    const mayBeReassigning = !checkReplicas(topics).isInSync && kind !== 'directory'
+    const adding = mayBeReassigning ? await this.#addingReplicas() : undefined
     const states = [...topics.values()].map(topic => this.#topic(topic, adding))
     this.#lastTopics = { metadata: topics, atMs: nowMs(), states }
     return states
@@ -177,26 +181,30 @@ export class ClusterStateCollector {
 
   #topic({ name, partitions }: TopicMetadata, adding: ReadonlyMap<string, readonly number[]> | undefined): TopicState {
     const minInSync = this.#sources.monitor.facts.config(name, 'min.insync.replicas') ?? null
-    const here = partitions.filter(it => !isElsewhere(it))
-    const expected = (it: (typeof here)[number]) => {
-      const added = adding?.get(toPartitionKey(name, it.partition))
-      return added === undefined ? it : { ...it, replicas: it.replicas.filter(id => !added.includes(id)) }
+    const present = partitions.filter(it => !isElsewhere(it))
+    // A replica that is being added is not expected to be in sync yet.
+    const withoutAddingReplicas = (state: (typeof present)[number]) => {
+      const added = adding?.get(toPartitionKey(name, state.partition))
+      return added === undefined ? state : { ...state, replicas: state.replicas.filter(id => !added.includes(id)) }
     }
-    return { name, minInSync: minInSync === null ? null : Number(minInSync), partitions: here.map(expected) }
+    return { name, minInSync: minInSync === null ? null : Number(minInSync), partitions: present.map(withoutAddingReplicas) }
   }
 }
 
-/** Caches a result for `everyMs`, with at most one request in flight. If a refresh is slow, the previous result is returned. */
-function cachedRequest<T>(everyMs: number, { clock, timers }: Time, unknown: T, request: () => Promise<T>): () => Promise<T> {
-  let result = unknown
+/**
+ * Caches a result for `everyMs`, with at most one request in flight. If a refresh is slow, the previous result is returned. `fallback` is
+ * returned before the first response and after a failure.
+ */
+function cachedRequest<T>(everyMs: number, { clock, timers }: Time, fallback: T, request: () => Promise<T>): () => Promise<T> {
+  let result = fallback
   let refreshedAtMs = Number.NEGATIVE_INFINITY
   let pending: Promise<unknown> | undefined
   return async () => {
     if (pending === undefined && Math.abs(clock.nowMs() - refreshedAtMs) >= everyMs) {
       const refreshed = request()
-        .catch(() => unknown)
-        .then(it => {
-          result = it
+        .catch(() => fallback)
+        .then(response => {
+          result = response
           refreshedAtMs = clock.nowMs()
           pending = undefined
         })

@@ -20,9 +20,9 @@ import { watched } from '../../../base/scheduling/watch.ts'
 import { ShareGroupCollector } from './share-group-collector.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import { fetchAllTopics } from '../../../sampling/topics/all-topics.ts'
-import { type Draft, keyOfDraft } from '../finding.ts'
+import { type Draft, toDraftKey } from '../finding.ts'
 
-const keptMs = 20_000
+const hintHeldMs = 20_000
 
 /** Hints depend on rates that fluctuate around their thresholds. Each hint is held for a while, so that it does not flap. */
 export class SteadyHints {
@@ -30,9 +30,10 @@ export class SteadyHints {
 
   /** Returns the current findings, with the hints in the order in which they first appeared. */
   of(findings: readonly Draft[], nowMs: number): Draft[] {
-    for (const hint of findings) if (hint.level === 'hint') this.#found.set(keyOfDraft(hint), { hint, atMs: nowMs })
-    for (const [key, { atMs }] of this.#found) if (Math.abs(nowMs - atMs) >= keptMs) this.#found.delete(key)
-    return [...findings.filter(it => it.level !== 'hint'), ...[...this.#found.values()].map(({ hint }) => hint)]
+    for (const hint of findings) if (hint.level === 'hint') this.#found.set(toDraftKey(hint), { hint, atMs: nowMs })
+    for (const [key, { atMs }] of this.#found) if (Math.abs(nowMs - atMs) >= hintHeldMs) this.#found.delete(key)
+    const hints = [...this.#found.values()].map(({ hint }) => hint)
+    return [...findings.filter(it => it.level !== 'hint'), ...hints]
   }
 }
 
@@ -45,14 +46,15 @@ interface Evaluation extends OtherFindings {
 
 /** All callers within this time share one evaluation. */
 const freshMs = 900
-/** Evaluating a large cluster takes long, so it is done less often than a survey. A group's own page gets its findings this often. */
+/** A large cluster is evaluated rarely, because that takes long. While a group's page is open, it is evaluated at least this often. */
 const openGroupFreshMs = 3_000
 /** Old key samples hardly change, and reading all activity is expensive. */
 const cumulativeFreshMs = 10_000
+/** How long `all` waits for a fresh sample. */
 const sampledWithinMs = 3_000
 /** A broker that was just killed delays a poll for seconds. Client activity is known without the poll. */
 const sampledWithoutBrokerMs = 750
-/** The UI gets a late result with its next refresh, but a test calls only once. */
+/** How long to wait for records to be inspected. The UI gets a late result with its next refresh, but a test calls only once. */
 const inspectedWithinMs: Readonly<Record<Scope, number>> = { recent: 300, all: 5_000 }
 
 /** Waits for two polls, because the one in progress may have started before this call. */
@@ -77,7 +79,7 @@ export class ConnectionFindings {
   readonly #records: RecordInspector | undefined
   #hints = { sinceMs: 0, steady: new SteadyHints() }
   #cumulative: ClientContext | undefined
-  #last: { readonly atMs: number; readonly outage: string; readonly evaluation: Promise<Evaluation> } | undefined
+  #last: { readonly atMs: number; readonly availability: string; readonly evaluation: Promise<Evaluation> } | undefined
 
   constructor(sources: DiagnosisSources, proxyTraffic: () => HostTraffic | undefined = () => undefined) {
     this.#proxyTraffic = proxyTraffic
@@ -89,6 +91,7 @@ export class ConnectionFindings {
       sources.host && sources.records && new RecordInspector(sources.records, sources.host, sources.monitor.client.env)
   }
 
+  /** Diagnoses the current state and the recent client activity. */
   async now(): Promise<Diagnosis> {
     return (await this.#recent()).diagnosis
   }
@@ -104,7 +107,8 @@ export class ConnectionFindings {
     const hasUncheckedGroups =
       (sampler.now.value.progress?.unreadGroups ?? 0) > 0 ||
       (evaluation.uncheckedGroups > 0 && !sampler.groupsOf(name).every(it => this.isChecked(it)))
-    return diagnoseTopic(cluster, { ...(await this.#cluster.use(topic, cluster)), hasUncheckedGroups }, evaluation)
+    const activity = await this.#cluster.collectTopicActivity(topic, cluster)
+    return diagnoseTopic(cluster, { ...activity, hasUncheckedGroups }, evaluation)
   }
 
   #recent(maxAgeMs = Number.POSITIVE_INFINITY): Promise<Evaluation> {
@@ -112,18 +116,19 @@ export class ConnectionFindings {
     const { asOfMs, cluster, failure } = sampler.now.value
     const atMs = this.#sources.nowMs()
     const intervalMs = Math.max(freshMs, 1.5 * sampler.surveyIntervalMs())
-    // An outage does not wait for the interval.
-    const outage = `${asOfMs > 0} ${failure === null} ${cluster.brokers.size}`
-    const limitMs = Math.min(maxAgeMs, outage === this.#last?.outage ? intervalMs : freshMs)
+    // The beginning or end of an outage is evaluated without waiting for the interval.
+    const availability = `${asOfMs > 0} ${failure === null} ${cluster.brokers.size}`
+    const limitMs = Math.min(maxAgeMs, availability === this.#last?.availability ? intervalMs : freshMs)
     if (this.#last === undefined || Math.abs(atMs - this.#last.atMs) >= limitMs)
-      this.#last = { atMs, outage, evaluation: this.#evaluate('recent') }
+      this.#last = { atMs, availability, evaluation: this.#evaluate('recent') }
     return this.#last.evaluation
   }
 
+  /** The findings from a fresh sample and from all client activity since the last reset. */
   async all(): Promise<readonly Finding[]> {
     const { host, monitor } = this.#sources
-    const isWhole = host?.view.value.brokers.every(it => it.state === 'running') ?? true
-    await waitForFreshSample(monitor, isWhole ? sampledWithinMs : sampledWithoutBrokerMs)
+    const areAllRunning = host?.view.value.brokers.every(it => it.state === 'running') ?? true
+    await waitForFreshSample(monitor, areAllRunning ? sampledWithinMs : sampledWithoutBrokerMs)
     host?.traffic.expire()
     this.#proxyTraffic()?.expire()
     return (await this.#evaluate('all')).diagnosis.findings
@@ -151,13 +156,10 @@ export class ConnectionFindings {
   async #evaluate(scope: Scope): Promise<Evaluation> {
     const local = await this.#sources.host?.traffic.activity(scope)
     // A proxy sees only some of the clients, so nothing about groups or the cluster follows from it.
-    const activity =
-      local ??
-      (await this.#proxyTraffic()
-        ?.activity(scope)
-        .catch(() => undefined))
+    const proxy = local === undefined ? this.#proxyTraffic() : undefined
+    const activity = local ?? (await proxy?.activity(scope).catch(() => undefined))
     const pauseIfDue = createTimeSlicer(this.#sources.monitor.client.env)
-    const [cluster, found] = await Promise.all([this.#cluster.now(scope, local), this.#checkClients(scope, activity)])
+    const [cluster, found] = await Promise.all([this.#cluster.collect(scope, local), this.#checkClients(scope, activity)])
     const steady = scope === 'recent' && activity !== undefined ? this.#holdHints(found, activity) : found
     // While a permission is still missing, the cluster's own finding says which one.
     const denied = new Set(cluster.access?.refused.map(it => it.clientId))
@@ -233,9 +235,9 @@ export class ConnectionFindings {
   async #describeTopics({ produced, consumed }: ClientActivity): Promise<ReadonlyMap<string, TopicShape>> {
     const { client, facts: details, sampler } = this.#sources.monitor
     const sampled = sampler.now.value.cluster
-    const current = [...new Set(produced.map(it => it.topic))].filter(topic => !sampled.topics.has(topic))
-    const { topics } =
-      current.length === 0 ? sampled : await fetchAllTopics(client, { current, timeoutMs: 1_000 }).catch(() => sampled)
+    const missing = [...new Set(produced.map(it => it.topic))].filter(topic => !sampled.topics.has(topic))
+    const fetchTopics = () => fetchAllTopics(client, { current: missing, timeoutMs: 1_000 }).catch(() => sampled)
+    const { topics } = missing.length === 0 ? sampled : await fetchTopics()
     const hasStartAtEnd = consumed.some(it => it.positions.some(position => position.startAtEnd !== null))
     if (hasStartAtEnd || produced.some(it => it.oldestBatch !== null)) await details.refresh(topics, 10_000, 1_000)
     const toShape = (name: string, partitions: readonly { readonly replicas: readonly number[] }[]): TopicShape => ({

@@ -19,6 +19,7 @@ const limitedObstacleTimeoutMs = 10_000
 /** Open transactions are found with two ListOffsets requests. */
 const checkBytesPerPartition = 120
 
+/** A partition with lag, and the progress of its group. */
 interface Waiting {
   readonly at: PartitionLag
   readonly progress: GroupProgress

@@ -34,7 +34,7 @@ interface Round {
 
 type Examined = ReturnType<typeof examineGroup>
 
-/** The last findings of a suspect, with the round that produced them and the group's revision at that time. */
+/** The last findings of a suspect (a group that may have findings), with the round that produced them and the group's revision at that time. */
 interface Found extends Examined {
   readonly roundNumber: number
   readonly revision: number
@@ -53,8 +53,9 @@ const descriptionMaxAgeMs = 60_000
 /** A group whose page is open may overdraw the budget by this much. */
 const openDebtBytes = 1_000_000
 const lastDiagnosisMaxAgeMs = 30_000
+/** How long a group's page waits for its first sample. */
 const firstRoundMs = 3_000
-/** Heartbeats are usually 3 or 5 s apart. */
+/** A member is quiet after this long without a request. Heartbeats are usually 3 or 5 s apart. */
 const quietMs = 6_000
 
 /**
@@ -89,8 +90,7 @@ export class GroupFindings {
     await this.#checkObstacles(admitted ?? sampler.now.value.groups)
     const sample = sampler.now.value
     this.#followed.excuse(admitted ?? sample.groups, sample)
-    const named = ofClients.filter(it => !isAdvice(it)).flatMap(draft => draft.groups?.map(group => ({ group, draft })) ?? [])
-    const round: Round = { sample, activity, shareGroups, clientDrafts: groupedBy(named, it => it.group), examined: new Map() }
+    const round: Round = { sample, activity, shareGroups, clientDrafts: indexByGroup(ofClients), examined: new Map() }
     this.#round = round
     this.#roundCount += 1
     const roundNumber = this.#roundCount
@@ -114,7 +114,8 @@ export class GroupFindings {
   }
 
   /**
-   * `refresh` must call `all`, unless that just happened and `isNeeded` is false. Returns null if the cluster does not list the group.
+   * Diagnoses the group whose page is open. Returns null if the cluster does not list it. `refresh` must call `all`, which it may skip
+   * if `isNeeded` is false and the last call was recent.
    */
   async of(name: string, refresh: (isNeeded: boolean) => Promise<unknown>): Promise<GroupDiagnosis | null> {
     const { sampler } = this.#sources
@@ -127,9 +128,10 @@ export class GroupFindings {
     const group = sampler.listed(name)
     if (round === undefined || group === undefined) return null
     // Without the round's check of its obstacles, a group that is waiting for a transaction would seem to be stuck.
-    if (sampler.budget.isLimited && !round.examined.has(name) && this.#isSuspect(group))
-      return (this.#found.get(name) ?? createUnknownResult(round.sample, notChecked, sampler.group(name)?.now.lag)).diagnosis
-    return this.#examine(group, round).diagnosis
+    const isLeftForLater = sampler.budget.isLimited && !round.examined.has(name) && this.#isSuspect(group)
+    if (!isLeftForLater) return this.#examine(group, round).diagnosis
+    const earlier = this.#found.get(name) ?? createUnknownResult(round.sample, notChecked, sampler.group(name)?.now.lag)
+    return earlier.diagnosis
   }
 
   /** Starts no diagnosis. Undefined if the group was no suspect in the last round, or if that was long ago. */
@@ -142,7 +144,8 @@ export class GroupFindings {
   isChecked(group: SampledGroup): boolean {
     const found = this.#found.get(group.group)
     if (found !== undefined) return found.isConclusive
-    return (this.#sources.sampler.group(group.group)?.now.asOfMs ?? null) !== null && !this.#isSuspect(group)
+    const sampledMs = this.#sources.sampler.group(group.group)?.now.asOfMs ?? null
+    return sampledMs !== null && !this.#isSuspect(group)
   }
 
   /** The groups that were unread in the last round, or that it has left for later. */
@@ -218,9 +221,11 @@ export class GroupFindings {
     if (lag === undefined || lag.asOfMs === null) return false
     if (error !== null || lag.isStale) return true
     // One sample does not show whether a lag moves. Nearly every active group has some, and the second sample clears the healthy ones.
-    if (!Number.isFinite(lag.stepMs) && !hasLostPosition(lag) && !sampler.onScreen.groups.isOpen(group)) return false
+    const hasOnlyOneSample = !Number.isFinite(lag.stepMs)
+    if (hasOnlyOneSample && !hasLostPosition(lag) && !sampler.onScreen.groups.isOpen(group)) return false
     if (state === 'Empty') return true
-    if ((sampler.describedMs(group) ?? Number.NEGATIVE_INFINITY) >= lag.asOfMs - descriptionMaxAgeMs) return true
+    const describedMs = sampler.describedMs(group) ?? Number.NEGATIVE_INFINITY
+    if (describedMs >= lag.asOfMs - descriptionMaxAgeMs) return true
     sampler.describeSoon(group)
     return false
   }
@@ -229,11 +234,10 @@ export class GroupFindings {
     const { facts, sampler } = this.#sources
     const { cluster, failure } = sampler.now.value
     if (failure !== null) return
-    const hasOldRecords = ({ group }: SampledGroup) =>
-      sampler
-        .group(group)
-        ?.now.lags.list()
-        .some(it => (it.lagMs ?? 0) >= oldMs)
+    const hasOldRecords = ({ group }: SampledGroup) => {
+      const lags = sampler.group(group)?.now.lags.list() ?? []
+      return lags.some(it => (it.lagMs ?? 0) >= oldMs)
+    }
     const lagging = groups.filter(hasOldRecords)
     facts.prioritize(lagging.flatMap(it => it.topics))
     if (lagging.length > 0) void facts.refresh(cluster.topics, configsFreshMs, 0)
@@ -248,9 +252,9 @@ export class GroupFindings {
     const lag = sampler.group(group.group)?.now
     const progress = this.#followed.progress(group.group)
     if (lag === undefined || progress === undefined || isIncomplete(lag)) return { ...examined, isConclusive: false }
-    // Descriptions in turn miss rebalances, so a second one may already be churn.
-    const mayChurn =
-      (sampler.recentRebalances(group.group)?.at(-2)?.atMs ?? Number.NEGATIVE_INFINITY) > round.sample.asOfMs - churnWindowMs
+    // The groups of a large cluster are described too rarely to see every rebalance, so two recent ones may already be churn.
+    const secondLastRebalance = sampler.recentRebalances(group.group)?.at(-2)
+    const mayChurn = secondLastRebalance !== undefined && secondLastRebalance.atMs > round.sample.asOfMs - churnWindowMs
     if (mayChurn) sampler.describeSoon(group.group)
     const isConclusive = !mayChurn && !mayBeStalled(group, lag, progress)
     if (!isConclusive) sampler.sampleSoon(group.group)
@@ -296,6 +300,12 @@ export class GroupFindings {
       retentionMs: topic => findRetentionMs(facts, topic),
     })
   }
+}
+
+function indexByGroup(ofClients: readonly Draft[]): Round['clientDrafts'] {
+  const relevant = ofClients.filter(it => !isAdvice(it))
+  const entries = relevant.flatMap(draft => (draft.groups ?? []).map(group => ({ group, draft })))
+  return groupedBy(entries, it => it.group)
 }
 
 const notChecked = 'It has not been checked yet.'

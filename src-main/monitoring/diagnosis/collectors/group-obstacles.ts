@@ -23,7 +23,7 @@ export const markersMax = 50
 const fetchConcurrency = 8
 const heldMaxAgeMs = 3_000
 
-const keyOf = ({ topic, partition, offset }: Offset): string => `${topic}/${partition} ${offset}`
+const toOffsetKey = ({ topic, partition, offset }: Offset): string => `${topic}/${partition} ${offset}`
 
 /**
  * Finds out what lies ahead of stalled groups: an open transaction, only transaction markers, or records. If a request fails, that
@@ -40,24 +40,27 @@ export class GroupObstacles {
     this.#sources = sources
   }
 
+  /** False if only transaction markers follow the offset. Undefined if that has not been checked up to the current end. */
   readonly hasRecordsFrom = (at: Offset): boolean | undefined => {
-    if (this.#endOf(at) - at.offset > markersMax) return true
-    const check = this.#checks.get(keyOf(at))
-    return check?.hasRecords === true || check?.end === this.#endOf(at) ? check.hasRecords : undefined
+    const end = this.#findEnd(at)
+    if (end - at.offset > markersMax) return true
+    const check = this.#checks.get(toOffsetKey(at))
+    if (check?.hasRecords === true) return true
+    return check?.end === end ? check.hasRecords : undefined
   }
 
   /** Updates `hasRecordsFrom` for these offsets. */
   async checkRecords(stalled: readonly Offset[], signal: AbortSignal): Promise<void> {
     const { client, denials, fetchesMax } = this.#sources
-    const offsets = new Map(stalled.map(it => [keyOf(it), it]))
+    const offsets = new Map(stalled.map(it => [toOffsetKey(it), it]))
     this.#checks = new Map([...this.#checks].filter(([key]) => offsets.has(key)))
     const due = [...offsets].filter(([key, at]) => {
       const check = this.#checks.get(key)
-      const end = this.#endOf(at)
+      const end = this.#findEnd(at)
       return end - at.offset <= markersMax && check?.hasRecords !== true && check?.end !== end
     })
     await mapConcurrently(due.slice(0, fetchesMax), fetchConcurrency, async ([key, at]) => {
-      const end = this.#endOf(at)
+      const end = this.#findEnd(at)
       const read = () => hasRecordsFrom(client, at, end, signal)
       const hasRecords = await denials.guard(`Fetch ${at.topic}`, read).catch(() => undefined)
       if (!signal.aborted) this.#checks.set(key, { end, hasRecords })
@@ -71,8 +74,11 @@ export class GroupObstacles {
     signal: AbortSignal,
   ): Promise<void> {
     const { client, nowMs } = this.#sources
-    if (stalled.length === 0) this.held = []
-    if (stalled.length === 0 || Math.abs(nowMs() - this.#heldAtMs) < heldMaxAgeMs) return
+    if (stalled.length === 0) {
+      this.held = []
+      return
+    }
+    if (Math.abs(nowMs() - this.#heldAtMs) < heldMaxAgeMs) return
     this.#heldAtMs = nowMs()
     const names = new Set(stalled.map(it => it.topic))
     const topics = new Map([...cluster.topics].filter(([name]) => names.has(name)))
@@ -89,16 +95,16 @@ export class GroupObstacles {
     this.#heldAtMs = Number.NEGATIVE_INFINITY
   }
 
-  #endOf({ topic, partition }: TopicPartition): number {
+  #findEnd({ topic, partition }: TopicPartition): number {
     return this.#sources.endOffset(topic, partition) ?? 0
   }
 }
 
 /** The fallback for a user who may not read the topic. It allows for one marker between a group and the transaction. */
 function heldByUnknown(ends: HeldPartitions['unnamed'][number], groups: readonly SampledGroup[], nowMs: number): HeldPartition {
-  const isBefore = ({ topic, partition, offset }: Offset) =>
+  const hasReachedTransaction = ({ topic, partition, offset }: Offset) =>
     topic === ends.topic && partition === ends.partition && offset >= ends.lastStableOffset - 1
-  const waitingGroups = groups.filter(it => it.committed.some(isBefore)).map(it => it.group)
+  const waitingGroups = groups.filter(it => it.committed.some(hasReachedTransaction)).map(it => it.group)
   const producer = { producerId: -1, producerEpoch: -1, transactionalId: null, isHanging: false }
   return { ...ends, ...producer, lastWrittenAtMs: nowMs, lastActiveAtMs: nowMs, isBlocking: false, waitingGroups }
 }

@@ -19,11 +19,11 @@ const recordsBefore = 10
 const recordsAfter = 200
 /** Further stops take turns. Callers list the most important ones first. */
 const stopsAtOnce = 24
-/** For each `stopsAtOnce` stops, so that their number does not raise the lasting load. */
+/** How long a result is reused. It is multiplied by the number of turns, so that more stops don't cause more load. */
 const freshMs = 10_000
 const resultsKeptMin = 1_000
 
-const keyOf = ({ topic, partition, offset, exit }: Stop): string => JSON.stringify([topic, partition, offset, exit])
+const toStopKey = ({ topic, partition, offset, exit }: Stop): string => JSON.stringify([topic, partition, offset, exit])
 
 /** Reads the records at which consumers of the local cluster have stopped. If they cannot be read in time, nothing is said about them. */
 export class RecordInspector implements OddRecords {
@@ -39,26 +39,29 @@ export class RecordInspector implements OddRecords {
   }
 
   at(stop: Stop): OddRecord | undefined {
-    return this.#results.get(keyOf(stop))?.odd
+    return this.#results.get(toStopKey(stop))?.odd
   }
 
   async inspect(stops: readonly Stop[], withinMs: number): Promise<void> {
     // These requests would use up the hits of a fault that is meant for the application.
     if (stops.length === 0 || this.#host.faults.list().some(it => it.ended === null)) return
-    const openReader = once(
-      async () => await (await import('../records/record-formats.ts')).openFormatReader(this.#sources.registry()),
-    )
-    const distinct = [...new Map(stops.map(stop => [keyOf(stop), stop])).values()]
+    const openReader = once(async () => {
+      const formats = await import('../records/record-formats.ts')
+      return await formats.openFormatReader(this.#sources.registry())
+    })
+    const distinct = [...new Map(stops.map(stop => [toStopKey(stop), stop])).values()]
     for (const stop of this.#listDue(distinct)) {
-      const known = this.#results.get(keyOf(stop))
+      const known = this.#results.get(toStopKey(stop))
       const result = { atMs: this.#time.clock.nowMs(), odd: known?.odd, done: Promise.resolve<unknown>(undefined) }
       result.done = this.#examine(stop, openReader).then(
-        odd => (result.odd = odd),
+        odd => {
+          result.odd = odd
+        },
         () => undefined,
       )
-      setNewest(this.#results, keyOf(stop), result, Math.max(resultsKeptMin, 4 * distinct.length))
+      setNewest(this.#results, toStopKey(stop), result, Math.max(resultsKeptMin, 4 * distinct.length))
     }
-    const pending = distinct.flatMap(stop => this.#results.get(keyOf(stop))?.done ?? [])
+    const pending = distinct.flatMap(stop => this.#results.get(toStopKey(stop))?.done ?? [])
     await resultWithin(this.#time.timers, withinMs, Promise.all(pending))
   }
 
@@ -66,8 +69,9 @@ export class RecordInspector implements OddRecords {
   #listDue(stops: readonly Stop[]): Stop[] {
     const maxAgeMs = freshMs * Math.ceil(stops.length / stopsAtOnce)
     const nowMs = this.#time.clock.nowMs()
+    const findInspectedMs = (stop: Stop) => this.#results.get(toStopKey(stop))?.atMs ?? -Number.MAX_SAFE_INTEGER
     return stops
-      .map(stop => ({ stop, ageMs: Math.abs(nowMs - (this.#results.get(keyOf(stop))?.atMs ?? -Number.MAX_SAFE_INTEGER)) }))
+      .map(stop => ({ stop, ageMs: Math.abs(nowMs - findInspectedMs(stop)) }))
       .filter(({ ageMs }) => ageMs >= maxAgeMs)
       .sort((one, other) => other.ageMs - one.ageMs)
       .slice(0, stopsAtOnce)
@@ -78,7 +82,8 @@ export class RecordInspector implements OddRecords {
     const { subjects, readFormats } = await openReader()
     const { topic, partition, offset, exit } = stop
     // After an ordinary exit, only a contradiction with the registry is reported.
-    if (subjects.size === 0 && exit !== undefined && (exit.commit === 'no-group' || offset >= exit.end)) return undefined
+    const isOrdinaryExit = exit !== undefined && (exit.commit === 'no-group' || offset >= exit.end)
+    if (isOrdinaryExit && subjects.size === 0) return undefined
     const read = (from: number, count: number) => this.#sources.read({ topic, partition, offset: Math.max(0, from) }, count)
     const [before, after] = await Promise.all([read(offset - recordsBefore, recordsBefore), read(offset, recordsAfter)])
     const records = [...before.filter(it => it.offset < offset), ...after].filter(

@@ -21,7 +21,7 @@ const silentMinMs = 10_000
 /** The session timeout to assume until two heartbeats have been seen. Kafka advises a heartbeat interval of at most a third of it. */
 const usualSessionMs = 45_000
 
-export const sessionEndOf = ({ member }: MemberActivity): number | null =>
+export const findSessionEndMs = ({ member }: MemberActivity): number | null =>
   member.sessionTimeoutMs === null ? null : member.lastMs + member.sessionTimeoutMs
 
 export function findAbsentMembers({ members, clientActivity, progress, nowMs }: GroupContext): Absence[] {
@@ -114,7 +114,7 @@ function describeHandover(
   nowMs: number,
 ): string {
   const names = new Set(absences.flatMap(namesOwnedBy))
-  const endMs = sessionEndOf((absences[0] as Absence).activity)
+  const endMs = findSessionEndMs((absences[0] as Absence).activity)
   const when = endMs === null ? 'When the session expires,' : `In ${formatSeconds(endMs - nowMs)},`
   if (names.size === 0) return `${when} the coordinator will update the group.`
   const owned = partitions.filter(it => names.has(it.name))

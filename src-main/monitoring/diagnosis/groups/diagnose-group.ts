@@ -1,7 +1,8 @@
+// The entry point of a group's diagnosis: runs the checks, and derives the verdict, the trend and the state of each member.
 import { knownRecords, toPartitionLag, toTotalLag } from '../../../contract/lag.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import type { GroupDiagnosis, MemberDiagnosis, StalledPartition } from '../../../contract/views/findings.ts'
-import { type Absence, describeAbsences, findAbsentMembers, sessionEndOf } from './absent-members.ts'
+import { type Absence, describeAbsences, findAbsentMembers, findSessionEndMs } from './absent-members.ts'
 import type { GroupInput, Rebalance } from './group-input.ts'
 import {
   commitsWithoutMembers,
@@ -25,47 +26,49 @@ import {
   buildGroupContext,
 } from './group-context.ts'
 import {
-  maxPollIntervalOf,
+  findMaxPollIntervalMs,
   findStalledPartitions,
   describeStuckMembers,
   checkUnaccepted,
   minStallThresholdMs,
 } from './stalled-partitions.ts'
-import { type Draft, verdictOf, toFindings } from '../finding.ts'
+import { type Draft, toVerdict, toFindings } from '../finding.ts'
 import { formatSeconds, joinSentences, nameOrCount, distinct } from '../wording.ts'
-import { concatenate, groupDraft, positionOf } from './group-draft.ts'
+import { concatenate, groupDraft, toPartitionPosition } from './group-draft.ts'
 
 export const churnWindowMs = 300_000
 /** A member that stays longer does not count as churn. */
 const shortStayMs = 120_000
 /** The number of consecutive short stays that count as churn. A deployment or a restart replaces each member only once. */
 const staysMin = 3
+/** Churn is over once no member has left for this long, and for twice the usual interval. */
 const calmAfterMinMs = 30_000
 
 /** Detects members that keep joining and leaving, interrupting the others each time. */
 function checkChurn(context: GroupContext): Draft[] {
   const { nowMs, rebalances = [] } = context
   const recent = rebalances.filter(it => it.atMs > nowMs - churnWindowMs)
-  const stays = shortStays(recent)
+  const stays = findShortStays(recent)
   const first = stays[0]
   const last = stays.at(-1)
   if (first === undefined || last === undefined || stays.length < staysMin || context.members.length === 0) return []
   const everyMs = (last.untilMs - first.untilMs) / (stays.length - 1)
   if (nowMs - last.untilMs > Math.max(calmAfterMinMs, 2 * everyMs)) return []
-  const times = recent.filter(it => it.atMs >= first.fromMs)
+  const sinceFirstStay = recent.filter(it => it.atMs >= first.fromMs)
   const draft = groupDraft(context, {
     id: 'rebalances-repeat',
     role: 'symptom',
     level: 'risk',
     harmless: 'This is harmless if instances are started and stopped on purpose.',
     sentence: `${context.name} keeps rebalancing.`,
-    evidence: `It rebalanced ${times.length} times in ${formatSeconds(nowMs - first.fromMs)}. The last time: ${times.at(-1)?.reason}.`,
+    evidence: `It rebalanced ${sinceFirstStay.length} times in ${formatSeconds(nowMs - first.fromMs)}. The last time: ${sinceFirstStay.at(-1)?.reason}.`,
     cure: 'Find out why members come and go: an application that restarts, a new consumer for each request, or a consumer that polls too late.',
     sinceMs: first.fromMs,
   })
   return [{ ...draft, clients: distinct(stays.map(it => it.clientId)) }]
 }
 
+/** The time between a member's joining and leaving. */
 interface Stay {
   readonly clientId: string
   readonly fromMs: number
@@ -73,7 +76,7 @@ interface Stay {
 }
 
 /** Finds short memberships that follow each other without overlap. */
-function shortStays(rebalances: readonly Rebalance[]): Stay[] {
+function findShortStays(rebalances: readonly Rebalance[]): Stay[] {
   const joinedMs = new Map<string, number>()
   const stays: Stay[] = []
   for (const { atMs, joined, left, membersAfter } of rebalances) {
@@ -99,20 +102,15 @@ function checkDelayedRebalance(context: GroupContext): Draft[] {
   const late = members.filter(
     ({ activity }) => activity?.member.joiningSinceMs === null && activity.member.counts.heartbeats.lastMs > 0,
   )
+  const lateNames = late.map(it => it.name)
+  const who = late.length === 0 ? 'a member' : nameOrCount(lateNames, 'member')
   return [
     groupDraft(context, {
       id: 'rebalance-held-up',
       role: 'symptom',
       level: 'risk',
       harmless: 'This is harmless if it is finishing a long batch.',
-      sentence: `The rebalance of ${context.name} has waited ${formatSeconds(waitedMs)} for ${
-        late.length === 0
-          ? 'a member'
-          : nameOrCount(
-              late.map(it => it.name),
-              'member',
-            )
-      }.`,
+      sentence: `The rebalance of ${context.name} has waited ${formatSeconds(waitedMs)} for ${who}.`,
       evidence:
         late.length === 0
           ? 'A member has not rejoined: it is busy with records, or it has exited without leaving the group.'
@@ -140,8 +138,8 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
   const absences = findAbsentMembers(unjudged)
   const absenceByMember = new Map(absences.map(it => [it.consumer, it]))
   const symptoms = unjudged.members.map(consumer => findSymptoms(unjudged, consumer, absenceByMember.get(consumer)))
-  const members = symptoms.map(it => memberState(unjudged, it))
-  const held = findBlockedPartitions(unjudged).map(positionOf)
+  const members = symptoms.map(it => diagnoseMember(unjudged, it))
+  const held = findBlockedPartitions(unjudged).map(toPartitionPosition)
   const stalled = concatenate(members.map(it => it.standing))
   const { trend, isOnSchedule, readPerSecond } = judgePace(unjudged, held.length + stalled.length)
   const context: JudgedContext = { ...unjudged, ...trend }
@@ -151,7 +149,7 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
   const keepsUp = worst === undefined && isOnSchedule
   const diagnosis: GroupDiagnosis = {
     asOfMs: context.nowMs,
-    verdict: worst === undefined ? verdictWithDeleted(context) : verdictOf(worst),
+    verdict: worst === undefined ? verdictWithDeleted(context) : toVerdict(worst),
     findings,
     members,
     lag: context.detail.summary.lag,
@@ -171,7 +169,10 @@ function sumByTopic(partitions: readonly PartitionState[]): NonNullable<GroupDia
   const sums = new Map<string, { records: number; isExact: boolean }>()
   for (const partition of partitions) {
     let sum = sums.get(partition.topic)
-    if (sum === undefined) sums.set(partition.topic, (sum = { records: 0, isExact: true }))
+    if (sum === undefined) {
+      sum = { records: 0, isExact: true }
+      sums.set(partition.topic, sum)
+    }
     const records = knownRecords(toPartitionLag(partition))
     sum.records += records ?? 0
     sum.isExact &&= records !== null
@@ -190,8 +191,9 @@ function judgePace(context: GroupContext, stoppedPartitions: number) {
   const lagging = partitions.filter(it => it.waiting > 0)
   // The sawtooth of earlier commits says nothing about a group that has stopped altogether.
   const isAllStopped = hasNoConsumer || (hasStopped && stoppedPartitions >= lagging.length)
-  const leftMs = hasNoConsumer ? context.progress.settledSinceMs : 0
-  const sinceMs = isAllStopped ? lagging.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), leftMs) : 0
+  const emptySinceMs = hasNoConsumer ? context.progress.settledSinceMs : 0
+  const lastCommitMs = lagging.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), 0)
+  const sinceMs = isAllStopped ? Math.max(emptySinceMs, lastCommitMs) : 0
   const recent = sinceMs === 0 ? totals : totals.filter(it => it.atMs >= sinceMs)
   const trend = judgeTrend(detail.summary, recent, {
     isKeepingUp: isOnSchedule,
@@ -240,22 +242,29 @@ function verdictWithDeleted(context: JudgedContext): GroupDiagnosis['verdict'] {
   return removed === 0 ? verdict : { ...verdict, tone: 'warn', rest: joinSentences(verdict.rest, describeDeleted(removed)) }
 }
 
-function memberState({ nowMs }: GroupContext, { consumer, absence, stalled }: MemberSymptoms): MemberDiagnosis {
+function classifyMember({ consumer, absence, stalled }: MemberSymptoms): MemberDiagnosis['state'] {
+  if (absence !== undefined) return absence.how
+  if (stalled.length > 0) return 'stuck'
+  return consumer.activity?.member.end === null ? 'alive' : 'unknown'
+}
+
+function diagnoseMember({ nowMs }: GroupContext, symptoms: MemberSymptoms): MemberDiagnosis {
+  const { consumer, stalled } = symptoms
   const { member, name, activity } = consumer
-  const toStalledPartition = (it: PartitionState): StalledPartition => ({
-    topic: it.topic,
-    partition: it.partition,
-    offset: it.nextOffset,
-    sinceMs: nowMs - it.stalledMs,
-    waiting: it.waiting,
+  const toStalledPartition = ({ topic, partition, nextOffset, stalledMs, waiting }: PartitionState): StalledPartition => ({
+    topic,
+    partition,
+    offset: nextOffset,
+    sinceMs: nowMs - stalledMs,
+    waiting,
   })
   return {
     memberId: member.memberId,
     name,
-    state: absence?.how ?? (stalled.length > 0 ? 'stuck' : activity?.member.end === null ? 'alive' : 'unknown'),
+    state: classifyMember(symptoms),
     heardMs: activity?.member.lastMs ?? null,
-    sessionEndsMs: activity === undefined ? null : sessionEndOf(activity),
-    maxPollIntervalMs: maxPollIntervalOf(consumer),
+    sessionEndsMs: activity === undefined ? null : findSessionEndMs(activity),
+    maxPollIntervalMs: findMaxPollIntervalMs(consumer),
     commitsEveryMs: consumer.commitIntervalMs,
     standing: stalled.map(toStalledPartition),
   }

@@ -13,23 +13,26 @@ import type { PartitionProgress } from './progress.ts'
 /** Records that waited this long for a commit, and were still left behind by it, are a backlog. */
 const backlogMs = 10_000
 
-const indexCommits = oncePer((rows: ClientActivity['offsets']) => {
-  const indexTopic = (ofTopic: ClientActivity['offsets']) => ({
-    byPartition: groupedBy(
-      ofTopic.flatMap(it => it.partitions),
-      it => it.partition,
-    ),
-    lastStepMs: ofTopic.reduce((last, it) => Math.max(last, it.counts.steps.lastMs), 0),
-  })
-  return new Map([...groupedBy(rows, it => it.topic)].map(([topic, ofTopic]) => [topic, indexTopic(ofTopic)]))
+type Offsets = ClientActivity['offsets']
+
+function indexTopicCommits(rows: Offsets) {
+  const partitions = rows.flatMap(it => it.partitions)
+  return {
+    byPartition: groupedBy(partitions, it => it.partition),
+    /** When a commit last advanced an offset of the topic. */
+    lastStepMs: rows.reduce((last, it) => Math.max(last, it.counts.steps.lastMs), 0),
+  }
+}
+
+const indexCommits = oncePer((rows: Offsets) => {
+  const byTopic = groupedBy(rows, it => it.topic)
+  return new Map([...byTopic].map(([topic, ofTopic]) => [topic, indexTopicCommits(ofTopic)]))
 })
 
-const indexProduced = oncePer((rows: ClientActivity['produced']) =>
-  groupedBy(
-    rows.flatMap(it => it.sample.partitions),
-    it => it.partition,
-  ),
-)
+const indexProduced = oncePer((rows: ClientActivity['produced']) => {
+  const partitions = rows.flatMap(it => it.sample.partitions)
+  return groupedBy(partitions, it => it.partition)
+})
 
 /** Extends the wait of a partition that already had lag in the first sample. */
 export function withEarlierProgress(
@@ -59,17 +62,19 @@ export function withEarlierProgress(
 }
 
 /** The average rates since the start, in records per second. Undefined until the group has committed for a while. */
-export function averageRates({ summary }: GroupDetail, activity: ClientActivity) {
+export function averageRates(
+  { summary }: GroupDetail,
+  activity: ClientActivity,
+): { readonly consumed: number; readonly produced: number } | undefined {
   const offsets = rowsOfGroup(activity.offsets, summary.group)
   const consumed = sumCounts(offsets, it => it.counts.records)
   const topics = [...new Set(offsets.map(it => it.topic))]
-  const produced = sumCounts(
-    topics.flatMap(topic => rowsOfTopic(activity.produced, topic)),
-    it => it.counts.records,
-  )
+  const producedRows = topics.flatMap(topic => rowsOfTopic(activity.produced, topic))
+  const produced = sumCounts(producedRows, it => it.counts.records)
   if (consumed.lastMs - consumed.firstMs < backlogMs) return undefined
-  const rateOf = ({ total, firstMs }: Count) => (total * 1_000) / Math.max(1_000, activity.asOfMs - firstMs)
-  return { consumed: rateOf(consumed), produced: activity.asOfMs - produced.lastMs < backlogMs ? rateOf(produced) : 0 }
+  const toRate = ({ total, firstMs }: Count) => (total * 1_000) / Math.max(1_000, activity.asOfMs - firstMs)
+  const isStillProduced = activity.asOfMs - produced.lastMs < backlogMs
+  return { consumed: toRate(consumed), produced: isStillProduced ? toRate(produced) : 0 }
 }
 
 /** The joins and departures of a group's members before a given time, oldest first. */
@@ -77,21 +82,22 @@ export function earlierRebalances(
   group: string,
   activity: ClientActivity,
   beforeMs: number,
-  clientIdOf: (key: string) => string,
+  findClientId: (key: string) => string,
 ): Rebalance[] {
   const events = rowsOfGroup(activity.members, group)
     .filter(it => it.counts.joins.lastMs > 0)
     .flatMap(({ client, memberId, firstMs, end, disconnectedMs }) => {
-      const member = { memberId, clientId: clientIdOf(client), host: '' }
+      const member = { memberId, clientId: findClientId(client), host: '' }
       const leftMs = end?.atMs ?? disconnectedMs
       const joined = { atMs: firstMs, reason: `${member.clientId} joined`, joined: [member], left: [] }
       return leftMs === null
         ? [joined]
         : [joined, { atMs: leftMs, reason: `${member.clientId} left`, joined: [], left: [member] }]
     })
-  let members = 0
-  return events
-    .filter(it => it.atMs < beforeMs)
-    .sort((one, other) => one.atMs - other.atMs)
-    .map(it => ({ ...it, membersAfter: (members += it.joined.length - it.left.length) }))
+  const earlier = events.filter(it => it.atMs < beforeMs).sort((one, other) => one.atMs - other.atMs)
+  let membersAfter = 0
+  return earlier.map(event => {
+    membersAfter += event.joined.length - event.left.length
+    return { ...event, membersAfter }
+  })
 }

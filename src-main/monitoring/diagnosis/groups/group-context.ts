@@ -34,14 +34,14 @@ interface StandaloneConsumer {
   readonly commits: CommitActivity | undefined
 }
 
-interface Index {
+interface ActivityIndex {
   member(group: string, memberId: string): MemberActivity | undefined
   clientId(key: string): string
   standalone(group: GroupSummary): StandaloneConsumer | undefined
 }
 
 /** Cached, because the same client activity serves thousands of groups. */
-const cachedIndexOf = oncePer(indexOf)
+const getActivityIndex = oncePer(indexActivity)
 const indexAssigned = oncePer((member: ObservedMember) => indexByPartition(member.assigned ?? []))
 const indexHeld = oncePer((held: readonly HeldPartition[]) => indexByPartition(held))
 const indexPositions = oncePer((consumed: ClientActivity['consumed']) =>
@@ -50,13 +50,13 @@ const indexPositions = oncePer((consumed: ClientActivity['consumed']) =>
   ),
 )
 
-function indexOf(clientActivity: ClientActivity): Index {
+function indexActivity(clientActivity: ClientActivity): ActivityIndex {
   const members = new Map(clientActivity.members.map(it => [`${it.memberId} ${it.groupId}`, it]))
   const commits = new Map(clientActivity.commits.map(it => [`${it.memberId} ${it.groupId}`, it]))
   const clients = new Map(clientActivity.clients.map(it => [it.key, it]))
   const consumedByClient = groupedBy(clientActivity.consumed, it => it.client)
   const findRestoredMs = indexRestores(clientActivity, clients)
-  const findMember: Index['member'] = (group, memberId) => {
+  const findMember: ActivityIndex['member'] = (group, memberId) => {
     const member = members.get(`${memberId} ${group}`)
     if (member === undefined) return undefined
     const findPositions = indexPositions(consumedByClient.get(member.client) ?? [])
@@ -71,7 +71,10 @@ function indexOf(clientActivity: ClientActivity): Index {
   return { member: findMember, clientId: key => clients.get(key)?.clientId ?? '', standalone: indexStandalone(clientActivity) }
 }
 
-/** An instance fetches the changelogs of its own active task only to restore it. Those of standbys do not count. */
+/**
+ * Returns a lookup of when a Kafka Streams instance last fetched a changelog of one of its active tasks, which it does only to restore
+ * that task. The changelogs of standby tasks do not count.
+ */
 function indexRestores({ consumed }: ClientActivity, clients: ReadonlyMap<string, ObservedClient>) {
   const parseId = (client: string) => parseStreamsClientId(clients.get(client)?.clientId ?? '')
   const toKey = (client: string, topic: string, partition: number): string =>
@@ -86,14 +89,12 @@ function indexRestores({ consumed }: ClientActivity, clients: ReadonlyMap<string
     const changelogs = restoredMs.size > 0 && indexAssigned(member)(at)[0]?.changelogs
     if (!changelogs) return 0
     // A table can use its source topic as its changelog.
-    return [at.topic, ...changelogs].reduce(
-      (last, it) => Math.max(last, restoredMs.get(toKey(member.client, it, at.partition)) ?? 0),
-      0,
-    )
+    const topics = [at.topic, ...changelogs]
+    return Math.max(0, ...topics.map(topic => restoredMs.get(toKey(member.client, topic, at.partition)) ?? 0))
   }
 }
 
-function indexStandalone(activity: ClientActivity): Index['standalone'] {
+function indexStandalone(activity: ClientActivity): ActivityIndex['standalone'] {
   const { clients, commits, consumed, members } = activity
   const model = modelApplications(activity)
   // The fetches of a client that is also a member of some group prove nothing about another consumer with its id.
@@ -130,7 +131,7 @@ export interface GroupContext extends GroupInput {
   readonly produceRate: number | null
 }
 
-/** Whatever speaks of the lag's direction takes it from here, so that it cannot contradict the arrow. */
+/** Includes the lag's trend. Every sentence about the trend uses this one, so that none contradicts the trend arrow in the UI. */
 export interface JudgedContext extends GroupContext, TrendVerdict {}
 
 export interface PartitionState extends GroupPartition {
@@ -145,6 +146,7 @@ export interface PartitionState extends GroupPartition {
   readonly heldBy: HeldPartition | undefined
 }
 
+/** Whoever commits the offsets of some partitions: a member, or a consumer outside the group. */
 export interface Owner {
   readonly partitions: readonly PartitionState[]
   /** The longest time that records have recently waited for a commit; null if no commit was seen. */
@@ -161,15 +163,18 @@ export interface MemberContext extends Owner {
   readonly activity: MemberActivity | undefined
 }
 
+/** A commit interval counts as known after this many commits. */
 const sureAfterCommits = 3
+/** A commit within this time of a rebalance is probably caused by it, and says nothing about the commit interval. */
 const handOverMs = 4_000
+/** Until a group has been sampled for this long, its rates come from the client activity. */
 const ratesKnownAfterMs = 5_000
 
 export function buildGroupContext(given: GroupInput): GroupContext {
   const { detail, clientActivity } = given
   const name = detail.summary.group
-  const progress = given.progress ?? progressOf(given.earlier === undefined ? [detail] : [given.earlier, detail])
-  const index = clientActivity && cachedIndexOf(clientActivity)
+  const progress = given.progress ?? buildProgress(given.earlier === undefined ? [detail] : [given.earlier, detail])
+  const index = clientActivity && getActivityIndex(clientActivity)
   const activity = new Map(detail.members.map(it => [it.memberId, index?.member(name, it.memberId)]))
   const beforeMs = Math.min(progress.startedMs ?? 0, given.rebalances?.[0]?.atMs ?? Number.POSITIVE_INFINITY)
   const earlier = clientActivity && index ? earlierRebalances(name, clientActivity, beforeMs, index.clientId) : []
@@ -187,25 +192,28 @@ export function buildGroupContext(given: GroupInput): GroupContext {
     nowMs: detail.asOfMs,
     partitions,
     members: detail.members.map(member => ({
-      ...ownerOf(byMember.get(member.memberId) ?? [], activity.get(member.memberId), input),
+      ...buildOwner(byMember.get(member.memberId) ?? [], activity.get(member.memberId), input),
       member,
       name: memberName(detail.members, member.memberId),
       activity: activity.get(member.memberId),
     })),
-    unowned: ownerOf(byMember.get(null) ?? [], standalone, input),
+    unowned: buildOwner(byMember.get(null) ?? [], standalone, input),
     hasStandalone: standalone !== undefined,
     waiting: waitingIn(partitions),
-    ...ratesOf(input, progress),
+    ...chooseRates(input, progress),
   }
 }
 
 export const waitingIn = (partitions: readonly PartitionState[]): number => partitions.reduce((sum, it) => sum + it.waiting, 0)
 export const mostWaitingFirst = (partitions: readonly PartitionState[]): PartitionState[] =>
   partitions.toSorted((one, other) => other.waiting - one.waiting)
-export const findMostWaiting = (partitions: readonly PartitionState[]): PartitionState | undefined =>
-  partitions.reduce((most, it) => (it.waiting > (most as PartitionState).waiting ? it : most), partitions[0])
 
-function progressOf(details: readonly GroupDetail[]): GroupProgress {
+export function findMostWaiting(partitions: readonly PartitionState[]): PartitionState | undefined {
+  if (partitions.length === 0) return undefined
+  return partitions.reduce((most, it) => (it.waiting > most.waiting ? it : most))
+}
+
+function buildProgress(details: readonly GroupDetail[]): GroupProgress {
   const progress = new GroupProgress()
   for (const detail of details) progress.add(toOffsetSample(detail))
   return progress
@@ -214,11 +222,11 @@ function progressOf(details: readonly GroupDetail[]): GroupProgress {
 export function toOffsetSample({ asOfMs: atMs, summary, partitions }: GroupDetail): OffsetSample {
   const committed = partitions
     .filter(it => it.committed !== null)
-    .map(it => ({ topic: it.topic, partition: it.partition, offset: it.committed ?? 0, lag: it.lag && lagOf(it) }))
+    .map(it => ({ topic: it.topic, partition: it.partition, offset: it.committed ?? 0, lag: it.lag && clampLag(it) }))
   return { atMs, state: summary.state, coordinatorId: summary.coordinatorId, partitions: committed }
 }
 
-const lagOf = ({ lag }: GroupPartition): number => Math.max(0, lag ?? 0)
+const clampLag = ({ lag }: GroupPartition): number => Math.max(0, lag ?? 0)
 
 function buildPartitionState(
   partition: GroupPartition,
@@ -229,14 +237,17 @@ function buildPartitionState(
 ): PartitionState {
   const { detail, rebalances } = input
   const sampled = all.of(partition)
-  const beganUnsampled = sampled !== undefined && sampled.waitingSinceMs === all.startedMs && !sampled.wasExcused
+  const wasWaitingAtStart = sampled !== undefined && sampled.waitingSinceMs === all.startedMs && !sampled.wasExcused
   const progress =
-    beganUnsampled && input.clientActivity ? withEarlierProgress(sampled, partition, detail, input.clientActivity) : sampled
+    wasWaitingAtStart && input.clientActivity ? withEarlierProgress(sampled, partition, detail, input.clientActivity) : sampled
+  // Before the first commit, the lag counts from the first record that the member received.
   const delivery = partition.committed === null ? activity?.position(partition)?.firstDelivery : undefined
   const offset = partition.committed ?? delivery?.offset ?? 0
-  const lag = delivery ? Math.max(0, (partition.endOffset ?? 0) - offset) : lagOf(partition)
-  const hasRecords =
-    lag > 0 && (delivery ? true : input.hasRecordsFrom?.({ topic: partition.topic, partition: partition.partition, offset }))
+  const lag = delivery ? Math.max(0, (partition.endOffset ?? 0) - offset) : clampLag(partition)
+  // Undefined if it is unknown whether records follow, or only transaction markers.
+  let hasRecords: boolean | undefined = lag > 0
+  if (hasRecords && !delivery)
+    hasRecords = input.hasRecordsFrom?.({ topic: partition.topic, partition: partition.partition, offset })
   // A single unchecked offset may be a marker, which some libraries never commit.
   const isStalled = hasRecords ?? lag > 1
   const ownedSinceMs = (activity && indexAssigned(activity.member)(partition)[0]?.sinceMs) ?? rebalances?.at(-1)?.atMs ?? 0
@@ -246,6 +257,7 @@ function buildPartitionState(
     activity?.restoredMs(partition) ?? 0,
     input.clientActivity?.resumedMs ?? 0,
   )
+  const mayBeHeld = lag !== 0 && activity?.position(partition)?.isReadCommitted !== false
   const holds = (it: HeldPartition) => offset <= it.lastStableOffset && it.waitingGroups.includes(detail.summary.group)
   // Spreading the partition would take several times as long as the rest of the diagnosis.
   return {
@@ -263,14 +275,14 @@ function buildPartitionState(
     waiting: hasRecords === false ? 0 : lag,
     stalledMs: isStalled ? Math.max(0, detail.asOfMs - sinceMs) : 0,
     progress,
-    heldBy: lag === 0 || activity?.position(partition)?.isReadCommitted === false ? undefined : findHeld(partition).find(holds),
+    heldBy: mayBeHeld ? findHeld(partition).find(holds) : undefined,
   }
 }
 
 /**
  * Some libraries only commit when offsets have changed, so the intervals between their requests are only used while few waits are known.
  */
-function ownerOf(
+function buildOwner(
   partitions: readonly PartitionState[],
   activity: Pick<MemberActivity, 'commits'> | undefined,
   { rebalances = [] }: GroupInput,
@@ -286,7 +298,7 @@ function ownerOf(
     lastWaitMs = Math.max(lastWaitMs, waits.lastMs)
   }
   const commits = count >= sureAfterCommits ? undefined : activity?.commits
-  const pauses = summarizeWaits(commits === undefined ? [] : pausesOf(commits), rebalances)
+  const pauses = summarizeWaits(commits === undefined ? [] : listCommitPauses(commits), rebalances)
   return {
     partitions,
     commitIntervalMs: count + pauses.count === 0 ? null : Math.max(longestMs, pauses.longestMs),
@@ -295,9 +307,13 @@ function ownerOf(
   }
 }
 
-function pausesOf({ lastMs, pausesMs }: CommitActivity): Wait[] {
-  let fromMs = lastMs - pausesMs.reduce((sum, ms) => sum + ms, 0)
-  return pausesMs.map(ms => ({ fromMs, untilMs: (fromMs += ms) }))
+function listCommitPauses({ lastMs, pausesMs }: CommitActivity): Wait[] {
+  let untilMs = lastMs - pausesMs.reduce((sum, ms) => sum + ms, 0)
+  return pausesMs.map(pauseMs => {
+    const fromMs = untilMs
+    untilMs += pauseMs
+    return { fromMs, untilMs }
+  })
 }
 
 /** Ignores the extra commits around a rebalance, and the part of a wait that belonged to the previous owner. */
@@ -313,6 +329,7 @@ function summarizeWaits(waits: readonly Wait[], rebalances: readonly Rebalance[]
   return summary
 }
 
+/** A binary search for the last rebalance up to `untilMs`. */
 function findLastRebalanceMs(rebalances: readonly Rebalance[], untilMs: number): number {
   let low = 0
   let high = rebalances.length
@@ -325,7 +342,7 @@ function findLastRebalanceMs(rebalances: readonly Rebalance[], untilMs: number):
 }
 
 /** Prefers the sampler's produce rate, which notices the end of a burst sooner. A share group keeps consuming past its start offset. */
-function ratesOf(
+function chooseRates(
   { detail, clientActivity }: GroupInput,
   progress: GroupProgress,
 ): Pick<GroupContext, 'consumeRate' | 'produceRate'> {

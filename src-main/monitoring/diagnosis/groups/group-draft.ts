@@ -26,7 +26,7 @@ export function concatenate<Item>(lists: readonly (readonly Item[])[]): Item[] {
 
 export const formatRecordRate = (rate: number): string => pluralRate(rate, 'record')
 
-export const positionOf = ({ topic, partition, nextOffset }: PartitionState): PartitionPosition => ({
+export const toPartitionPosition = ({ topic, partition, nextOffset }: PartitionState): PartitionPosition => ({
   topic,
   partition,
   offset: nextOffset,
@@ -44,13 +44,13 @@ export type GroupDraft = Omit<DraftContent, 'about' | 'clients' | 'groups'> &
 /** Findings are sent to the UI every second, and a group may consume every topic. */
 const listedMax = 100
 
-/** Lists all clients, because they decide which findings explain each other. */
+/** Creates a draft about a group. Its list of clients is never shortened, because they decide which findings explain each other. */
 export function groupDraft({ name: group, partitions }: GroupContext, draft: GroupDraft): Draft {
   const { members = [], records = [] } = draft
-  const topics = draft.topics ?? listTopics([[records], members.map(it => it.partitions), [partitions]])
+  const topics = draft.topics ?? listAffectedTopics(records, members, partitions)
   const describeLimit = ({ length }: readonly unknown[], noun: string) =>
     length > listedMax && `Only ${listedMax} of the ${formatCount(length)} ${noun} are listed.`
-  // The members hold the state of all their partitions, and drafts are kept between rounds.
+  // Drafts are kept between rounds, so they must not keep the members, which hold the state of all their partitions.
   const { members: _members, records: _records, ...content } = draft
   return {
     ...content,
@@ -62,12 +62,14 @@ export function groupDraft({ name: group, partitions }: GroupContext, draft: Gro
   }
 }
 
-type PartitionLists = readonly (readonly { readonly topic: string }[])[]
-
-/** The topics of the first candidate that has any partitions. */
-function listTopics(candidates: readonly PartitionLists[]): string[] {
-  const topics = new Set<string>()
-  for (const list of candidates.find(lists => lists.some(it => it.length > 0)) ?? [])
-    for (const { topic } of list) topics.add(topic)
+/** The topics of the records, or else those of the members, or else all topics of the group. */
+function listAffectedTopics(
+  records: readonly PartitionPosition[],
+  members: readonly MemberContext[],
+  partitions: readonly PartitionState[],
+): string[] {
+  const topics = new Set(records.map(it => it.topic))
+  if (topics.size === 0) for (const member of members) for (const { topic } of member.partitions) topics.add(topic)
+  if (topics.size === 0) for (const { topic } of partitions) topics.add(topic)
   return [...topics].sort()
 }

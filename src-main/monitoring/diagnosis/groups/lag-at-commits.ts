@@ -2,8 +2,8 @@ import { commitIntervalMaxMs, type LagPoint } from './lag-points.ts'
 import { computeMidpoint, type ErrorBar, findSlopeRange, measureNoise, type SlopeRange } from './slope-range.ts'
 
 // Lag forms a sawtooth: it rises between commits and falls with each one. The lag right after a commit is free of that.
-// A sample only shows that a commit has happened since the previous sample, so
-// it gives that lag with an error bar: the records that arrived in between.
+// A sample only shows that a commit has happened since the previous sample, so it gives that lag with an error bar: the records that
+// arrived in between.
 
 export interface CommitLag extends ErrorBar {
   /** The largest unusual rise between two samples since the previous commit. */
@@ -22,13 +22,15 @@ export function listCommitLags(points: readonly LagPoint[], commitRate: number):
   for (let index = 1; index < points.length; index++) {
     const { atMs, records, change, stepMs, total } = points[index] as LagPoint
     const previous = points[index - 1] as LagPoint
-    const countArrived = (appendedPerSecond: number | null | undefined) => {
-      const rate = Math.max(commitRate, appendedPerSecond ?? 0, (previous.change * 1_000) / previous.stepMs)
+    const previousRisePerSecond = (previous.change * 1_000) / previous.stepMs
+    const estimateArrived = (appendedPerSecond: number | null | undefined) => {
+      const rate = Math.max(commitRate, appendedPerSecond ?? 0, previousRisePerSecond)
       return (errorMargin * rate * Math.min(stepMs, commitIntervalMaxMs)) / 1_000
     }
-    const arrived = countArrived(total.appendedPerSecond)
-    // The sample's own produce rate includes the burst.
-    burst = Math.max(burst, change - countArrived(previous.total.appendedPerSecond ?? total.appendedPerSecond))
+    const arrived = estimateArrived(total.appendedPerSecond)
+    // The sample's own produce rate includes any burst, so the usual rise is estimated from the previous sample's.
+    const usualRise = estimateArrived(previous.total.appendedPerSecond ?? total.appendedPerSecond)
+    burst = Math.max(burst, change - usualRise)
     const hasCommitted = change < 0 || (stepMs >= commitRateWindowMs && (total.committedPerSecond ?? 0) > 0)
     if (!hasCommitted && records > 0) continue
     commits.push({ atMs, low: Math.max(0, records - arrived), high: records, burst })
@@ -72,7 +74,8 @@ function estimateAmplitude(commits: readonly CommitLag[]): number {
     .filter(it => it.exceedsError)
     .sort((one, other) => other.records - one.records)
   // The largest decline was a single event if it has not recurred within the longest commit interval.
-  const short = declines.filter(isShortDecline).find((it, rank) => rank > 0 || isRecent(it))
+  const [largest, secondLargest] = declines.filter(isShortDecline)
+  const short = largest !== undefined && isRecent(largest) ? largest : secondLargest
   // Many members that commit one after the other cause long declines, but these recur often.
   const thirdLargestRecent = declines.filter(isRecent)[2]
   return Math.max(short?.records ?? 0, thirdLargestRecent?.records ?? 0)
@@ -82,9 +85,10 @@ function estimateAmplitude(commits: readonly CommitLag[]): number {
 const periodMinMs = 8_000
 /** Any line fits two commits, so they show no noise and must be far apart. */
 const twoCommitsMinMs = 120_000
-/** A line through a single step misses by at least a third of it. */
+/** The measured noise may be only a third of a sudden step in the lag, because a line can be tilted to pass close to both sides. */
 const noiseMargin = 3
 const amplitudeMargin = 1.5
+/** Each period has this many times the commits of the previous one. */
 const periodFactor = 1.5
 
 /**
@@ -106,7 +110,7 @@ export function estimateSlopeRange(commits: readonly CommitLag[]): SlopeRange | 
     const tilt = Math.min(variation, computeMeanError(period))
     const { min, max } = extendToZero(findSlopeRange(period, allowance), findSlopeRange(period, allowance + tilt))
     if (range !== undefined && isContradiction(range, { min, max })) break
-    range = { min: Math.max(min, range?.min ?? min), max: Math.min(max, range?.max ?? max) }
+    range = range === undefined ? { min, max } : { min: Math.max(min, range.min), max: Math.min(max, range.max) }
   }
   return range
 }

@@ -83,10 +83,13 @@ function isFallOverdue(points: readonly LagPoint[], sinceFall: readonly LagPoint
   const spanMs = computeSpanMs(sinceFall)
   if (sinceFall.length < 5) return false
   const rise = (sinceFall.at(-1) as LagPoint).records - fall.records
-  const hasUndoneFalls = points.every(it => it.atMs < fall.atMs - commitIntervalMaxMs || -it.change < rise)
-  return spanMs > margin * (hasUndoneFalls ? Math.max(cycleMs, riseMinMs) : commitIntervalMaxMs)
+  const isOld = (point: LagPoint) => point.atMs < fall.atMs - commitIntervalMaxMs
+  const exceedsRecentFalls = points.every(it => isOld(it) || -it.change < rise)
+  const expectedWithinMs = exceedsRecentFalls ? Math.max(cycleMs, riseMinMs) : commitIntervalMaxMs
+  return spanMs > margin * expectedWithinMs
 }
 
+/** The growth rate is measured over the last `recentRises` rises, or over `rateOverMs` if that is longer. */
 const recentRises = 8
 const rateOverMs = 30_000
 
@@ -96,7 +99,8 @@ function measureRise(points: readonly LagPoint[]): LagChange {
   const last = rises.at(-1)
   if (last === undefined) return computeSpanMs(points) >= quietMinMs ? 0 : null
   const recent = rises.filter((it, index) => index >= rises.length - recentRises || last.atMs - it.atMs <= rateOverMs)
-  const longestPauseMs = recent.reduce((most, it, index) => Math.max(most, it.atMs - (recent[index - 1] ?? it).atMs), 0)
+  const pausesMs = recent.slice(1).map((it, index) => it.atMs - (recent[index] as LagPoint).atMs)
+  const longestPauseMs = Math.max(0, ...pausesMs)
   const quietMs = (points.at(-1) as LagPoint).atMs - last.atMs
   // A single record may be all that the window shows of a straight line.
   if (rises.length === 1 && last.change === 1) return null
@@ -105,7 +109,7 @@ function measureRise(points: readonly LagPoint[]): LagChange {
   return computeSlope(recent[0] as LagPoint, last)
 }
 
-/** Randomly timed samples of a sawtooth all rise once in 40,320 times. */
+/** The chance that this many randomly timed samples of a sawtooth all rise is 1 in 40,320. */
 const irregularSamplesMin = 8
 
 /** Whether the rise may only come from samples that each land a little later in the commit interval. */
@@ -132,10 +136,11 @@ function isPeriodic(points: readonly LagPoint[]): boolean {
 /** A short window may only show that the traffic has begun. */
 const youngBlockMinMs = 20_000
 
-/** For a group whose lag is small: whether its troughs have risen in each third of the window. A commit follows within the lag's age. */
+/** For a group whose lag is small: whether its lowest lag has risen in each third of the window. */
 export function growsThroughout(points: readonly LagPoint[]): boolean {
   const blockMs = Math.floor(computeSpanMs(points) / 3)
   const ageMs = points.reduce((most, it) => Math.max(most, it.total.lagMs ?? commitIntervalMaxMs), youngBlockMinMs)
+  // Each third must include a commit, and the age of the oldest unconsumed record shows how far apart the commits are.
   if (blockMs < Math.min(ageMs, commitIntervalMaxMs)) return false
   const troughs = findTroughs(points, blockMs)
   return troughs.every((it, index) => it.records > (troughs[index - 1]?.records ?? -1))

@@ -56,7 +56,8 @@ export function estimateCycleMs(points: readonly LagPoint[]): number {
     if (change < 0) cycleMs = Math.max(cycleMs, atMs - sinceMs)
     if (change < 0 || records === 0) sinceMs = atMs
   }
-  return Math.min(Math.max(cycleMs, falls < 2 ? assumedCommitIntervalMs : 0), commitIntervalMaxMs)
+  const estimateMs = falls < 2 ? Math.max(cycleMs, assumedCommitIntervalMs) : cycleMs
+  return Math.min(estimateMs, commitIntervalMaxMs)
 }
 
 /** In records per second. Infinity if it is unknown, so that nothing is ruled out. */
@@ -86,6 +87,7 @@ export function findTroughs(points: readonly LagPoint[], blockMs: number): LagPo
   const troughs: LagPoint[] = []
   let current = blocks
   for (const point of points) {
+    // Blocks are numbered backwards from the last point.
     const block = Math.max(0, Math.ceil((endMs - point.atMs) / blockMs) - 1)
     if (block >= blocks) continue
     if (block !== current) troughs.push(point)

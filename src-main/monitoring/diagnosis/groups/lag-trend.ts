@@ -70,14 +70,16 @@ function mayCommitSoon(points: readonly LagPoint[]): boolean {
  */
 function compareRates({ consumeRate = null, produceRate = null }: TrendClues): LagChange {
   if (consumeRate === null || produceRate === null) return null
-  return isClearlyFaster(consumeRate, produceRate) || isClearlyFaster(produceRate, consumeRate) ? produceRate - consumeRate : null
+  const areDifferent = isClearlyFaster(consumeRate, produceRate) || isClearlyFaster(produceRate, consumeRate)
+  return areDifferent ? produceRate - consumeRate : null
 }
 
 /** For an unknown trend. The consume rate varies with the timing of the samples, so it only counts if the totals allow it. */
 export function mayBeCatchingUp(totals: readonly LagTotal[], consumeRate: number, produceRate: number): boolean {
   if (isWorkingOffBurst(totals, consumeRate, produceRate)) return true
   if (!isClearlyFaster(consumeRate, produceRate)) return false
-  return isClearlyFaster(produceRate - findLowestPossibleChange(toLagPoints(totals)), produceRate)
+  const highestPossibleConsumeRate = produceRate - findLowestPossibleChange(toLagPoints(totals))
+  return isClearlyFaster(highestPossibleConsumeRate, produceRate)
 }
 
 /** A burst raises the produce rate of at most two samples that are far apart, so it does not move the median of five. */
@@ -107,7 +109,7 @@ type ListedTrend = Pick<ListedGroup, 'trend' | 'trendPerSecond' | 'secondsToCatc
 /** Thousands of groups are listed every few seconds, but most of them are sampled much less often. */
 const getCachedVerdict = oncePer((_sample: LagTotal): { verdict?: TrendVerdict } => ({}))
 
-/** The trend of a group's diagnosis, if it has one. */
+/** The trend for the list of groups: that of the group's diagnosis, or else that of its latest sample. */
 export function toListedTrend(
   group: CurrentLag,
   diagnosis: GroupDiagnosis | undefined,

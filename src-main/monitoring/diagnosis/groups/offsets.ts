@@ -1,3 +1,4 @@
+// Checks a group's committed offsets against its topics: deleted records, open transactions, and partitions without a consumer.
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
@@ -86,9 +87,11 @@ export function checkRetention(context: GroupContext): Draft[] {
 
 /** Nothing is known about the transaction of an unknown producer, so it counts as blocking once the group has waited for long. */
 export function findBlockedPartitions({ partitions, nowMs, progress }: GroupContext): PartitionState[] {
-  const isLong = ({ heldBy, progress: own }: PartitionState) =>
-    heldBy?.producerId === -1 ? nowMs - (own?.movedMs ?? progress.settledSinceMs) >= checkpointPauseMs : heldBy?.isBlocking
-  return partitions.filter(isLong)
+  return partitions.filter(partition => {
+    if (partition.heldBy?.producerId !== -1) return partition.heldBy?.isBlocking === true
+    const waitingSinceMs = partition.progress?.movedMs ?? progress.settledSinceMs
+    return nowMs - waitingSinceMs >= checkpointPauseMs
+  })
 }
 
 export function checkTransactions(context: GroupContext): Draft[] {
@@ -100,6 +103,7 @@ export function checkTransactions(context: GroupContext): Draft[] {
   const who = isNamed
     ? `${owner} last produced ${formatSeconds(context.nowMs - held.lastActiveAtMs)} ago.`
     : 'The cluster does not report its producer.'
+  const names = partitions.map(it => it.name)
   return [
     groupDraft(context, {
       id: 'held-by-transaction',
@@ -108,10 +112,7 @@ export function checkTransactions(context: GroupContext): Draft[] {
       harm: Harm.fromState('records-unreachable', held.isHanging ? [held] : []),
       harmless: 'This is harmless if the transaction is meant to take that long.',
       topics: distinct(partitions.map(it => it.topic)),
-      sentence: `An open transaction is blocking ${nameOrCount(
-        partitions.map(it => it.name),
-        'partition',
-      )}.`,
+      sentence: `An open transaction is blocking ${nameOrCount(names, 'partition')}.`,
       evidence: `${who} Consumers with read_committed wait until it ends.`,
       cure: `Commit or abort the transaction in ${owner}, or abort it on the Transactions page.`,
     }),
@@ -126,9 +127,8 @@ export function commitsWithoutMembers(context: GroupContext): boolean {
   const { detail, hasStandalone, nowMs, partitions, progress, unowned } = context
   if (hasStandalone) return !isCommitOverdue(context)
   const limitMs = overdueAfterMs({ ...unowned, isCommitIntervalKnown: true })
-  return (
-    !isShareGroup(detail.summary) && progress.commits >= 2 && partitions.some(it => nowMs - (it.progress?.movedMs ?? 0) < limitMs)
-  )
+  if (isShareGroup(detail.summary) || progress.commits < 2) return false
+  return partitions.some(it => nowMs - (it.progress?.movedMs ?? 0) < limitMs)
 }
 
 const isCommitOverdue = ({ partitions, unowned }: GroupContext): boolean =>
@@ -163,7 +163,8 @@ export function describeBacklog(context: GroupContext): string {
       hasUnknownLag(partitions) ? describeUnknownLag(partitions) : 'No records are waiting.',
       explainEmptyLag(context),
     )
-  const oldestMs = partitions.reduce((most, it) => (it.waiting > 0 ? Math.max(most, it.lagMs ?? most) : most), -1)
+  const lagging = partitions.filter(it => it.waiting > 0)
+  const oldestMs = lagging.reduce((most, it) => Math.max(most, it.lagMs ?? -1), -1)
   const ageMs = oldestMs === -1 ? detail.summary.lagMs : oldestMs
   return asSentence(`${formatWaiting(partitions)}${ageMs === null ? '' : `, the oldest for ${formatDuration(ageMs)}`}`)
 }
@@ -174,13 +175,8 @@ export function checkStopped(context: JudgedContext): Draft[] {
   // A group that never had a member may belong to an application that commits rarely.
   const limitMs = detail.summary.protocolType === '' ? overdueAfterMs(unowned) : minStallThresholdMs
   if (members.length > 0 || commitsWithoutMembers(context) || mayBeBetweenCommits(context)) return []
-  if (
-    !isProducedTo(
-      context,
-      partitions.filter(it => it.stalledMs >= limitMs),
-    )
-  )
-    return []
+  const stalled = partitions.filter(it => it.stalledMs >= limitMs)
+  if (!isProducedTo(context, stalled)) return []
   const isArriving = context.trend === 'growing' || context.produceRate !== 0
   return [
     groupDraft(context, {
@@ -199,9 +195,9 @@ export function checkStopped(context: JudgedContext): Draft[] {
 /** The partitions of a share group that no member is assigned. */
 function findUnshared({ detail, partitions }: GroupContext): PartitionState[] {
   const assigned = new Map<string, Set<number>>()
-  for (const { topic, partitions: some } of detail.members.flatMap(it => it.assigned)) {
+  for (const { topic, partitions: numbers } of detail.members.flatMap(it => it.assigned)) {
     const ofTopic = assigned.get(topic) ?? new Set()
-    for (const partition of some) ofTopic.add(partition)
+    for (const partition of numbers) ofTopic.add(partition)
     assigned.set(topic, ofTopic)
   }
   return partitions.filter(it => assigned.get(it.topic)?.has(it.partition) !== true)
@@ -214,6 +210,7 @@ export function checkUnassigned(context: GroupContext, minMs = unassignedMinMs):
   const candidates = isShareGroup(detail.summary) ? findUnshared(context) : context.unowned.partitions
   const unread = candidates.filter(it => it.waiting > 0 && it.stalledMs >= minMs)
   if (unread.length === 0) return []
+  const names = unread.map(it => it.name)
   return [
     groupDraft(context, {
       id: 'partition-unassigned',
@@ -221,11 +218,8 @@ export function checkUnassigned(context: GroupContext, minMs = unassignedMinMs):
       level: isProducedTo(context, unread) ? 'risk' : 'hint',
       harmless: 'This is harmless if the group has unsubscribed on purpose.',
       topics: distinct(unread.map(it => it.topic)),
-      sentence: `No member of ${context.name} is assigned ${nameOrCount(
-        unread.map(it => it.name),
-        'partition',
-      )}.`,
-      evidence: `${formatWaiting(unread)} in ${formatList(unread.map(it => it.name))}.`,
+      sentence: `No member of ${context.name} is assigned ${nameOrCount(names, 'partition')}.`,
+      evidence: `${formatWaiting(unread)} in ${formatList(names)}.`,
       cure: 'Subscribe to the topic again, or delete these offsets if the group no longer needs them.',
     }),
   ]

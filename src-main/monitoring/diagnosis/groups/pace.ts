@@ -1,3 +1,4 @@
+// Judges whether a group keeps up with its producers, and words the verdict of a group without findings.
 import { isShareGroup, consumerNames } from '../../../shared/wording/member-name.ts'
 import { formatRate, formatSlowRate, plural } from '../../../shared/text/numbers.ts'
 import type { Verdict } from '../../../contract/views/findings.ts'
@@ -35,6 +36,7 @@ const rareMinMs = 10_000
 
 type Rule = (context: JudgedContext) => Verdict | undefined
 
+/** The first rule that returns a verdict applies. */
 const rules: readonly Rule[] = [
   notReady,
   noOffsets,
@@ -56,7 +58,7 @@ export function verdictWithoutFindings(context: JudgedContext): Verdict {
     const verdict = rule(context)
     if (verdict !== undefined) return verdict
   }
-  const slow = slowness(context)
+  const slow = explainSlowness(context)
   if (slow !== undefined) return plainVerdict('info', slow.sentence, slow.evidence)
   return plainVerdict('info', `The lag is ${describeLag(context)}.`, explainMissingPace(context))
 }
@@ -71,19 +73,19 @@ function explainMissingPace({ consumeRate, partitions, trend }: JudgedContext): 
 export function checkLag(context: JudgedContext): Draft[] {
   const sinceMs = context.partitions.reduce((first, it) => Math.min(first, it.progress?.behindSinceMs ?? first), context.nowMs)
   if (context.nowMs - sinceMs < minStallThresholdMs) return []
-  const slow = [noConsumers, keepsUpWithTrend].some(rule => rule(context) !== undefined) ? undefined : slowness(context)
-  return slow === undefined
-    ? []
-    : [
-        groupDraft(context, {
-          id: 'group-behind',
-          role: 'symptom',
-          level: 'risk',
-          harmless: 'This is harmless during a temporary peak.',
-          sinceMs,
-          ...slow,
-        }),
-      ]
+  if (noConsumers(context) !== undefined || keepsUpWithTrend(context) !== undefined) return []
+  const slow = explainSlowness(context)
+  if (slow === undefined) return []
+  return [
+    groupDraft(context, {
+      id: 'group-behind',
+      role: 'symptom',
+      level: 'risk',
+      harmless: 'This is harmless during a temporary peak.',
+      sinceMs,
+      ...slow,
+    }),
+  ]
 }
 
 const notReadyReason = 'It gets no tasks while a source topic or an internal topic is missing, or partition counts do not match.'
@@ -112,10 +114,10 @@ export function checkNotReady(context: GroupContext): Draft[] {
 }
 
 function noOffsets({ detail: { summary }, partitions, members }: GroupContext): Verdict | undefined {
-  if (partitions.some(it => it.committed !== null))
-    return partitions.every(it => it.lag === null)
-      ? plainVerdict('warn', 'The lag is unknown.', 'The end offsets could not be read.')
-      : undefined
+  if (partitions.some(it => it.committed !== null)) {
+    if (partitions.some(it => it.lag !== null)) return undefined
+    return plainVerdict('warn', 'The lag is unknown.', 'The end offsets could not be read.')
+  }
   const connected =
     members.length === 0 ? '' : `${plural(members.length, 'member')} ${members.length === 1 ? 'is' : 'are'} connected`
   if (isShareGroup(summary)) return plainVerdict('muted', 'The share group has no offsets yet.', connected && `${connected}.`)
@@ -160,27 +162,29 @@ function keepsUpWithTrend(context: JudgedContext): Verdict | undefined {
 }
 
 /** Whether its last commit covered all waiting records, and the next one is not overdue. */
-const commitsOnSchedule = ({ partitions, commitIntervalMs }: Owner): boolean =>
-  partitions.every(
-    ({ waiting, stalledMs, progress }) =>
-      waiting <= fewRecords ||
-      (commitIntervalMs !== null && progress?.behindSinceMs === null && stalledMs <= 1.25 * commitIntervalMs + 2_000),
-  )
+function commitsOnSchedule({ partitions, commitIntervalMs }: Owner): boolean {
+  return partitions.every(({ waiting, stalledMs, progress }) => {
+    if (waiting <= fewRecords) return true
+    const hasNoBacklog = progress?.behindSinceMs === null
+    return hasNoBacklog && commitIntervalMs !== null && stalledMs <= 1.25 * commitIntervalMs + 2_000
+  })
+}
 
 function keepsUp(context: GroupContext): Verdict | undefined {
-  const { partitions, waiting, produceRate } = context
+  const { partitions, waiting } = context
+  const produceRate = context.produceRate ?? 0
   const owners = [...context.members, context.unowned]
   const commitIntervalMs = owners.reduce((most, it) => Math.max(most, it.commitIntervalMs ?? 0), 0)
   const lastWaitMs = owners.reduce((most, it) => Math.max(most, it.lastWaitMs), 0)
-  const isRare = commitIntervalMs >= rareMinMs && context.progress.commits > 0 && owners.every(commitsOnSchedule)
-  const isLittle =
-    waiting <= Math.max(fewRecords, (produceRate ?? 0) * normalLagSeconds) &&
-    partitions.every(it => it.stalledMs < minStallThresholdMs)
-  const isUsual =
-    isLittle || (waiting <= (produceRate ?? 0) * (commitIntervalMs / 1_000 + normalLagSeconds) && owners.every(commitsOnSchedule))
-  if (!isUsual && !(isRare && partitions.every(it => it.stalledMs <= 2 * commitIntervalMs))) return undefined
+  const longestStallMs = partitions.reduce((most, it) => Math.max(most, it.stalledMs), 0)
+  const isOnSchedule = owners.every(commitsOnSchedule)
+  const commitsRarely = isOnSchedule && commitIntervalMs >= rareMinMs && context.progress.commits > 0
+  const isLagSmall = waiting <= Math.max(fewRecords, produceRate * normalLagSeconds) && longestStallMs < minStallThresholdMs
+  const fitsCommitInterval = isOnSchedule && waiting <= produceRate * (commitIntervalMs / 1_000 + normalLagSeconds)
+  const isBetweenRareCommits = commitsRarely && longestStallMs <= 2 * commitIntervalMs
+  if (!isLagSmall && !fitsCommitInterval && !isBetweenRareCommits) return undefined
   if (hasUnknownLag(partitions)) return partlyUnknown(context)
-  const mentionsInterval = isRare && !isShareGroup(context.detail.summary) && lastWaitMs >= rareMinMs && waiting > 0
+  const mentionsInterval = commitsRarely && !isShareGroup(context.detail.summary) && lastWaitMs >= rareMinMs && waiting > 0
   const rest = joinSentences(
     describeConsumption(context),
     mentionsInterval && `Last commit interval: ${formatSeconds(lastWaitMs)}.`,
@@ -243,10 +247,9 @@ function withoutMembers(context: GroupContext): Verdict | undefined {
 /** A pause in commits that is too short for an alarm. */
 function notCommitted(context: GroupContext): Verdict | undefined {
   const { nowMs, partitions, members, produceRate } = context
-  const pauseMs = partitions.reduce(
-    (least, it) => Math.min(least, nowMs - (it.progress?.movedMs ?? 0)),
-    partitions.reduce((most, it) => Math.max(most, it.stalledMs), 0),
-  )
+  const longestStallMs = partitions.reduce((most, it) => Math.max(most, it.stalledMs), 0)
+  const lastCommitMs = partitions.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), 0)
+  const pauseMs = Math.min(longestStallMs, nowMs - lastCommitMs)
   const commitIntervalMs = members.reduce((most, it) => Math.max(most, it.commitIntervalMs ?? 0), 0)
   if (pauseMs < Math.max(rareMinMs, 1.25 * commitIntervalMs)) return undefined
   if (isShareGroup(context.detail.summary))
@@ -285,7 +288,7 @@ const percent = (share: number): string => `${Math.round(share * 100)}%`
 
 type Slowness = Pick<GroupDraft, 'sentence' | 'evidence' | 'cure' | 'members'>
 
-function slowness(context: JudgedContext): Slowness | undefined {
+function explainSlowness(context: JudgedContext): Slowness | undefined {
   const { members } = context
   const ofAll = describePace(context)
   const worst = findMostWaiting(context.partitions)
@@ -294,7 +297,7 @@ function slowness(context: JudgedContext): Slowness | undefined {
     members.length < context.partitions.length || isShareGroup(context.detail.summary)
       ? 'Process records faster, or add members.'
       : 'Process records faster. More members would get no partition.'
-  return slowMember(context, worst) ?? hotPartition(context, worst) ?? { ...ofAll, cure, members }
+  return findSlowMember(context, worst) ?? findHotPartition(context, worst) ?? { ...ofAll, cure, members }
 }
 
 /** Undefined unless the group is known not to be catching up. */
@@ -326,7 +329,7 @@ function describePace(context: JudgedContext): Pick<Slowness, 'sentence' | 'evid
   }
 }
 
-function slowMember({ members, name, waiting }: GroupContext, worst: PartitionState): Slowness | undefined {
+function findSlowMember({ members, name, waiting }: GroupContext, worst: PartitionState): Slowness | undefined {
   const consumer = members.find(it => isMost(waitingIn(it.partitions) / waiting, members.length))
   if (consumer === undefined || worst.waiting >= waitingIn(consumer.partitions) * ownShare) return undefined
   const partitions = consumer.partitions.filter(it => it.waiting > 0).length
@@ -338,7 +341,10 @@ function slowMember({ members, name, waiting }: GroupContext, worst: PartitionSt
   }
 }
 
-function hotPartition({ detail, name, partitions, members, waiting }: GroupContext, worst: PartitionState): Slowness | undefined {
+function findHotPartition(
+  { detail, name, partitions, members, waiting }: GroupContext,
+  worst: PartitionState,
+): Slowness | undefined {
   if (!isMost(worst.waiting / waiting, partitions.length)) return undefined
   const names = consumerNames(detail, worst)
   const consumedBy = names.length === 1 ? `, and ${names[0]} consumes it` : `, and ${plural(names.length, 'member')} consume it`

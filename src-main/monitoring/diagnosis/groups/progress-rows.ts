@@ -10,7 +10,7 @@ export interface PartitionProgress {
   /** When records began waiting at the current offset; null if there is no lag. */
   waitingSinceMs: number | null
   /** The end offset when that wait began. */
-  endThen: number
+  endAtWaitStart: number
   /** True if the waiting offset is known to be a record rather than a transaction marker. */
   isRecord: boolean
   /** True if the group was found to be unable to consume from this offset. */
@@ -25,6 +25,7 @@ export interface PartitionProgress {
   workedOffMs: number | null
 }
 
+/** The time for which records waited for one commit. */
 export interface Wait {
   readonly fromMs: number
   readonly untilMs: number
@@ -36,7 +37,7 @@ const column = {
   offset: 0,
   end: 1,
   waitingSinceMs: 2,
-  endThen: 3,
+  endAtWaitStart: 3,
   movedMs: 4,
   producedMs: 5,
   behindSinceMs: 6,
@@ -52,7 +53,7 @@ export class ProgressRows {
   readonly #rows: PartitionRows<Column>
   readonly #waits: (readonly Wait[] | undefined)[] = []
 
-  /** The partitions are sorted. */
+  /** The partitions must be sorted. */
   constructor(partitions: readonly TopicPartition[]) {
     this.#rows = new PartitionRows(partitions, columnCount)
   }
@@ -77,7 +78,7 @@ export class ProgressRows {
     rows.set(row, column.offset, progress.offset)
     rows.set(row, column.end, progress.end)
     rows.set(row, column.waitingSinceMs, progress.waitingSinceMs)
-    rows.set(row, column.endThen, progress.endThen)
+    rows.set(row, column.endAtWaitStart, progress.endAtWaitStart)
     rows.set(row, column.movedMs, progress.movedMs)
     rows.set(row, column.producedMs, progress.producedMs)
     rows.set(row, column.behindSinceMs, progress.behindSinceMs)
@@ -98,7 +99,7 @@ export class ProgressRows {
       end: rows.get(row, column.end) as number,
       isEndKnown: (flags & flag.isEndKnown) !== 0,
       waitingSinceMs: rows.get(row, column.waitingSinceMs),
-      endThen: rows.get(row, column.endThen) as number,
+      endAtWaitStart: rows.get(row, column.endAtWaitStart) as number,
       isRecord: (flags & flag.isRecord) !== 0,
       wasExcused: (flags & flag.wasExcused) !== 0,
       waits: this.#waits[row] ?? noWaits,

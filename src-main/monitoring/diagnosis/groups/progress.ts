@@ -74,7 +74,7 @@ export class GroupProgress {
     const { atMs } = sample
     this.startedMs ??= atMs
     const previousMs = this.#last?.atMs ?? atMs
-    const isInterrupted = this.#isInterrupted(sample)
+    const isInterrupted = this.#beginSample(sample)
     const before = this.#partitions
     const sorted = sortedList === undefined ? partitions.toSorted(comparePartitions) : partitions
     this.#partitions = new ProgressRows(sortedList ?? sorted)
@@ -89,7 +89,10 @@ export class GroupProgress {
       // An end offset that is unknown has not moved, and one that is known for the first time has not grown.
       const end = lag === null ? Math.max(offset, continues ? known.end : 0) : offset + lag
       const progress = continues ? known : initialProgress(offset, end, known?.waits ?? noWaits)
-      if (!progress.isEndKnown) progress.end = progress.endThen = end
+      if (!progress.isEndKnown) {
+        progress.end = end
+        progress.endAtWaitStart = end
+      }
       isComparable &&= continues && progress.isEndKnown && lag !== null
       progress.isEndKnown ||= lag !== null
       hasMoved ||= offset > progress.offset
@@ -122,7 +125,8 @@ export class GroupProgress {
     return { consumed: (last.committed - first.committed) / seconds, produced: Math.max(0, last.end - first.end) / seconds }
   }
 
-  #isInterrupted(sample: Omit<OffsetSample, 'partitions'>): boolean {
+  /** Makes this the last sample. Returns true if the waits must start again: after a gap, a reset or a change of state, or in a rebalance. */
+  #beginSample(sample: Omit<OffsetSample, 'partitions'>): boolean {
     const last = this.#last
     const stepMs = sample.atMs - (last?.atMs ?? Number.NEGATIVE_INFINITY)
     const isLate = sample.wasQueued !== true && stepMs > Math.max(gapMinMs, 3 * this.#stepMs)
@@ -130,7 +134,8 @@ export class GroupProgress {
     this.#last = sample
     this.#stepMs = stepMs
     if (isGap) this.watchedSinceMs = sample.atMs
-    if (!isGap && sample.isReset !== true && last.state === sample.state) return isRebalancing(sample.state)
+    const isSettled = !isGap && sample.isReset !== true && last.state === sample.state
+    if (isSettled) return isRebalancing(sample.state)
     this.settledSinceMs = sample.atMs
     this.commits = 0
     return true
@@ -150,7 +155,7 @@ const initialProgress = (offset: number, end: number, waits: readonly Wait[]): P
   end,
   isEndKnown: false,
   waitingSinceMs: null,
-  endThen: end,
+  endAtWaitStart: end,
   isRecord: false,
   wasExcused: false,
   waits,
@@ -169,14 +174,17 @@ interface Step {
 function advance(progress: PartitionProgress, offset: number, end: number, step: Step): void {
   const { atMs } = step
   if (offset > progress.offset) noteCommit(progress, offset, step)
+  // A lag of one may have been only a transaction marker, so the wait starts again when more arrives.
   const mayHaveBeenMarker = !progress.isRecord && progress.end === offset + 1 && end > progress.end
   if (end > progress.end) progress.producedMs = atMs
   progress.offset = offset
   progress.end = end
-  if (end === offset) progress.waitingSinceMs = progress.behindSinceMs = null
-  else if (progress.waitingSinceMs === null || mayHaveBeenMarker) {
+  if (end === offset) {
+    progress.waitingSinceMs = null
+    progress.behindSinceMs = null
+  } else if (progress.waitingSinceMs === null || mayHaveBeenMarker) {
     progress.waitingSinceMs = atMs
-    progress.endThen = end
+    progress.endAtWaitStart = end
   }
 }
 
@@ -185,10 +193,11 @@ function noteCommit(progress: PartitionProgress, offset: number, { atMs, previou
   const isDistant = wasQueued && atMs - previousMs > closeSamplesMs
   const wait = { fromMs: progress.waitingSinceMs ?? atMs, untilMs: isDistant ? previousMs : atMs }
   if (!isDistant || wait.untilMs > wait.fromMs) progress.waits = progress.waits.slice(1 - waitsMax).concat(wait)
-  const isBehind = progress.waitingSinceMs !== null && offset + fewRecords < progress.endThen
+  const isBehind = progress.waitingSinceMs !== null && offset + fewRecords < progress.endAtWaitStart
   progress.behindSinceMs = isBehind ? (progress.behindSinceMs ?? atMs) : null
   if (isBehind) progress.workedOffMs = atMs
   progress.movedMs = atMs
   progress.waitingSinceMs = null
-  progress.isRecord = progress.wasExcused = false
+  progress.isRecord = false
+  progress.wasExcused = false
 }

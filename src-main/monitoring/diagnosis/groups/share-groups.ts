@@ -21,8 +21,9 @@ const expiredMin = 2
 /** The number of drops that a leader keeps per partition. */
 const dropsKept = 20
 
-export const isAtLimit = (it: PartitionInFlight): boolean =>
-  it.endOffset - it.startOffset >= it.recordLocksMax && it.readableEndOffset > it.endOffset
+/** Whether more records are available, but the limit of records in flight keeps them from being delivered. */
+export const isAtLimit = ({ startOffset, endOffset, readableEndOffset, recordLocksMax }: PartitionInFlight): boolean =>
+  endOffset - startOffset >= recordLocksMax && readableEndOffset > endOffset
 
 export const isRedelivered = (it: PartitionInFlight): boolean => (it.mostDelivered?.deliveryCount ?? 0) >= repeatedDeliveryMin
 
@@ -43,15 +44,16 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((all, it) => 
 function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActivity): Draft[] {
   const returning = partitions
     .filter(isRedelivered)
-    .flatMap(it =>
-      it.mostDelivered === undefined || it.mostDelivered.state === 'archiving' ? [] : { it, run: it.mostDelivered },
-    )
+    .flatMap(inFlight => {
+      const run = inFlight.mostDelivered
+      return run === undefined || run.state === 'archiving' ? [] : { inFlight, run }
+    })
     .sort((one, other) => other.run.deliveryCount - one.run.deliveryCount)
   const [worst] = returning
   if (worst === undefined) return []
-  const { it, run } = worst
+  const { inFlight, run } = worst
   const isOne = returning.length === 1 && countRunRecords(run) === 1
-  const failuresLeft = it.deliveryCountLimit - run.deliveryCount + (run.state === 'acquired' ? 1 : 0)
+  const failuresLeft = inFlight.deliveryCountLimit - run.deliveryCount + (run.state === 'acquired' ? 1 : 0)
   const ending = failuresLeft <= 1 ? 'The next failure drops' : `${failuresLeft} more failures drop`
   return [
     groupDraft(context, {
@@ -59,10 +61,10 @@ function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActi
       level: 'risk',
       harmless: 'This is harmless if the failure is temporary.',
       sentence: `${isOne ? 'One record keeps' : 'Records keep'} being redelivered to ${context.name}.`,
-      evidence: `${formatPosition(recordAt(it, run.firstOffset))} was delivered ${run.deliveryCount} times, and never accepted. ${ending} it.`,
+      evidence: `${formatPosition(recordAt(inFlight, run.firstOffset))} was delivered ${run.deliveryCount} times, and never accepted. ${ending} it.`,
       cure: `Check the record. If no member can ever process it, reject it at its first delivery.`,
       members: context.members.filter(({ member }) => member.memberId === run.lock?.memberId),
-      records: returning.map(each => recordAt(each.it, each.run.firstOffset)),
+      records: returning.map(it => recordAt(it.inFlight, it.run.firstOffset)),
     }),
   ]
 }
@@ -74,22 +76,25 @@ function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupAct
   if (atLimit.length === 0) return []
   const findPartition = indexByPartition(context.partitions)
   const membersById = groupedBy(context.members, it => it.member.memberId)
-  return atLimit.flatMap(it => {
-    const [first] = it.runs
-    const [partition] = findPartition(it)
+  return atLimit.flatMap(inFlight => {
+    const { startOffset, endOffset, readableEndOffset, recordLocksMax, runs } = inFlight
+    const lock = runs[0]?.lock
+    if (lock === undefined) return []
+    const [partition] = findPartition(inFlight)
     // A renewed lock has a low age, so also consider how long the start offset has been stalled.
-    const heldMs = Math.max(first?.lock?.ageMs ?? 0, partition?.committed === it.startOffset ? partition.stalledMs : 0)
-    const open = sum(it.runs.filter(isOpen).map(countRunRecords))
-    if (first?.lock === undefined || heldMs < blockedMinMs || open > it.recordLocksMax * openShareMax) return []
-    const members = membersById.get(first.lock.memberId) ?? []
-    const record = recordAt(it, it.startOffset)
+    const heldMs = Math.max(lock.ageMs, partition?.committed === startOffset ? partition.stalledMs : 0)
+    const open = sum(runs.filter(isOpen).map(countRunRecords))
+    if (heldMs < blockedMinMs || open > recordLocksMax * openShareMax) return []
+    const members = membersById.get(lock.memberId) ?? []
+    const record = recordAt(inFlight, startOffset)
+    const name = partitionName(inFlight.topic, inFlight.partition)
     return groupDraft(context, {
       id: 'in-flight-limit',
-      of: partitionName(it.topic, it.partition),
+      of: name,
       level: 'risk',
       harmless: 'This is harmless if the record just takes long to process.',
-      sentence: `One record is blocking ${partitionName(it.topic, it.partition)} for ${context.name}.`,
-      evidence: `${formatPosition(record)} has been open for ${formatSeconds(heldMs)}, and ${members[0]?.name ?? 'a member'} holds it. The limit of ${formatCount(it.recordLocksMax)} records in flight is reached, so ${plural(it.readableEndOffset - it.endOffset, 'record')} cannot be delivered.`,
+      sentence: `One record is blocking ${name} for ${context.name}.`,
+      evidence: `${formatPosition(record)} has been open for ${formatSeconds(heldMs)}, and ${members[0]?.name ?? 'a member'} holds it. The limit of ${formatCount(recordLocksMax)} records in flight is reached, so ${plural(readableEndOffset - endOffset, 'record')} cannot be delivered.`,
       cure: 'Accept or reject the record sooner, or raise share.partition.max.record.locks of the group.',
       sinceMs: context.nowMs - heldMs,
       members,
@@ -152,31 +157,35 @@ const dropKinds = {
   },
 } as const
 
-function kindOf({ cause, deadLetter }: DroppedRecords): keyof typeof dropKinds {
+function classifyDrop({ cause, deadLetter }: DroppedRecords): keyof typeof dropKinds {
   if (deadLetter === 'none') return cause === 'rejected' ? 'rejected' : 'failed'
   return deadLetter === 'lost' ? 'lost' : 'kept'
 }
 
-function endOf({ cause, deliveryCount }: DroppedRecords): string {
+function describeDropCause({ cause, deliveryCount }: DroppedRecords): string {
   if (cause === 'rejected') return 'was rejected'
   return `${cause === 'released' ? 'was released' : 'lost its lock'} in the last of its ${deliveryCount} deliveries,`
 }
 
 export function checkDrops(context: GroupContext): Draft[] {
   const { partitions = [], droppedWithinMs = 0 } = context.shareGroup ?? {}
-  const drops = partitions.flatMap(it => it.dropped.filter(drop => drop.agoMs < droppedWithinMs).map(drop => ({ it, drop })))
-  const mayBeMore = [...groupedBy(drops, ({ it }) => it).values()].some(some => some.length >= dropsKept)
-  return [...groupedBy(drops, ({ drop }) => kindOf(drop))].map(([kind, some]) => {
-    const { it, drop } = some.reduce((newest, each) => (each.drop.agoMs < newest.drop.agoMs ? each : newest))
+  const drops = partitions.flatMap(inFlight => {
+    const recent = inFlight.dropped.filter(drop => drop.agoMs < droppedWithinMs)
+    return recent.map(drop => ({ inFlight, drop }))
+  })
+  const byPartition = groupedBy(drops, it => it.inFlight)
+  const mayBeMore = [...byPartition.values()].some(ofPartition => ofPartition.length >= dropsKept)
+  return [...groupedBy(drops, it => classifyDrop(it.drop))].map(([kind, ofKind]) => {
+    const { inFlight, drop } = ofKind.reduce((newest, it) => (it.drop.agoMs < newest.drop.agoMs ? it : newest))
     const { outcome, isLoss, ...draft } = dropKinds[kind]
-    const count = sum(some.map(each => countRunRecords(each.drop)))
-    const record = recordAt(it, drop.lastOffset)
-    const memberIds = new Set(some.map(each => each.drop.memberId))
+    const count = sum(ofKind.map(it => countRunRecords(it.drop)))
+    const record = recordAt(inFlight, drop.lastOffset)
+    const memberIds = new Set(ofKind.map(it => it.drop.memberId))
     return groupDraft(context, {
       ...draft,
-      ...(isLoss ? { harm: Harm.fromState('records-lost', some) } : { level: 'hint' }),
+      ...(isLoss ? { harm: Harm.fromState('records-lost', ofKind) } : { level: 'hint' }),
       sentence: `${mayBeMore ? 'At least ' : ''}${plural(count, 'record')} ${count === 1 ? 'was' : 'were'} ${outcome}.`,
-      evidence: `${formatPosition(record)} ${endOf(drop)} ${formatSeconds(drop.agoMs)} ago. It is not delivered to ${context.name} again.`,
+      evidence: `${formatPosition(record)} ${describeDropCause(drop)} ${formatSeconds(drop.agoMs)} ago. It is not delivered to ${context.name} again.`,
       members: context.members.filter(({ member }) => memberIds.has(member.memberId)),
       records: [record],
     })

@@ -24,6 +24,7 @@ export function measureNoise(bars: readonly ErrorBar[]): number {
   let max = (2 * (highest - lowest)) / computeSeconds(bars[0] as ErrorBar, bars.at(-1) as ErrorBar)
   let min = -max
   let noise = Number.POSITIVE_INFINITY
+  // Bisects for the best slope. If the bar furthest above the line is later than the one furthest below, the line is too flat.
   for (let step = 0; step < bisections && noise > 0; step++) {
     const slope = (min + max) / 2
     const { above, below } = findOutliers(bars, slope)

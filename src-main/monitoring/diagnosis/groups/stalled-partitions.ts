@@ -12,7 +12,7 @@ import {
 } from './group-context.ts'
 import { type Draft } from '../finding.ts'
 import { formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
-import { concatenate, groupDraft, formatWaiting, positionOf, formatPosition } from './group-draft.ts'
+import { concatenate, groupDraft, formatWaiting, toPartitionPosition, formatPosition } from './group-draft.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 
 /** Most clients commit every 5 s, so a shorter pause means nothing. */
@@ -25,18 +25,20 @@ const idleStallThresholdMs = 30_000
 const refetchesMin = 4
 const formattedMax = 4
 
-export const overdueAfterMs = ({ commitIntervalMs, isCommitIntervalKnown }: Owner): number =>
-  Math.max(isCommitIntervalKnown ? minStallThresholdMs : defaultStallThresholdMs, 2 * (commitIntervalMs ?? 0) + 5_000)
+/** How long records may wait before their commit is overdue. */
+export function overdueAfterMs({ commitIntervalMs, isCommitIntervalKnown }: Owner): number {
+  const minMs = isCommitIntervalKnown ? minStallThresholdMs : defaultStallThresholdMs
+  return Math.max(minMs, 2 * (commitIntervalMs ?? 0) + 5_000)
+}
 
 /** Returns the partitions whose commit is overdue, highest lag first. */
 export function findStalledPartitions(context: GroupContext, owner: Owner | MemberContext): PartitionState[] {
   const activity = 'activity' in owner ? owner.activity : undefined
   // A consumer works off a backlog one partition at a time, while the others wait.
-  const busyMs = owner.partitions.reduce((last, it) => Math.max(last, it.progress?.workedOffMs ?? 0), 0)
+  const lastBacklogCommitMs = owner.partitions.reduce((last, it) => Math.max(last, it.progress?.workedOffMs ?? 0), 0)
   const hasStopped = 'activity' in owner && fetchStatus(context, owner) === 'stopped'
-  const limitMs = hasStopped
-    ? Math.min(overdueAfterMs(owner), Math.max(idleStallThresholdMs, 2 * (owner.commitIntervalMs ?? 0)))
-    : overdueAfterMs(owner)
+  const idleLimitMs = Math.max(idleStallThresholdMs, 2 * (owner.commitIntervalMs ?? 0))
+  const limitMs = hasStopped ? Math.min(overdueAfterMs(owner), idleLimitMs) : overdueAfterMs(owner)
   const isOverdue = (partition: PartitionState): boolean => {
     const position = activity?.position(partition)
     const isRefetched = position?.offset === partition.nextOffset && position.deliveries >= refetchesMin
@@ -44,7 +46,7 @@ export function findStalledPartitions(context: GroupContext, owner: Owner | Memb
     if (partition.committed === null && !hasStopped && !isRefetched) return false
     return isRefetched
       ? partition.stalledMs >= minStallThresholdMs
-      : Math.min(partition.stalledMs, context.nowMs - busyMs) >= limitMs
+      : Math.min(partition.stalledMs, context.nowMs - lastBacklogCommitMs) >= limitMs
   }
   return mostWaitingFirst(owner.partitions.filter(it => it.heldBy === undefined && isOverdue(it)))
 }
@@ -58,14 +60,11 @@ export function fetchStatus({ nowMs }: GroupContext, { partitions, activity }: M
 }
 
 /** Only some libraries send max.poll.interval.ms as their rebalance timeout. */
-export function maxPollIntervalOf({ activity }: MemberContext): number | null {
+export function findMaxPollIntervalMs({ activity }: MemberContext): number | null {
   const library = activity?.client && identifyLibrary(activity.client)?.library
   const hasOne = library === 'Java' || library === 'librdkafka' || library === 'kafka-python' || library === 'brokerbench/client'
   return hasOne ? (activity?.member.rebalanceTimeoutMs ?? null) : null
 }
-
-const shortestMs = (partitions: readonly PartitionState[]): number =>
-  partitions.reduce((least, it) => Math.min(least, it.stalledMs), Infinity)
 
 interface StuckMember {
   readonly consumer: MemberContext
@@ -77,8 +76,9 @@ export function describeStuckMembers(context: GroupContext, stuck: readonly Stuc
   const [first] = stuck
   if (first === undefined) return []
   const stalled = mostWaitingFirst(concatenate(stuck.map(it => it.stalled)))
-  const stalledMs = shortestMs(stalled)
-  const records = stalled.map(positionOf)
+  const stalledMs = stalled.reduce((least, it) => Math.min(least, it.stalledMs), Infinity)
+  const names = stalled.map(it => it.name)
+  const records = stalled.map(toPartitionPosition)
   const members = stuck.map(it => it.consumer)
   return [
     groupDraft(context, {
@@ -88,10 +88,7 @@ export function describeStuckMembers(context: GroupContext, stuck: readonly Stuc
       harmless: first.consumer.isCommitIntervalKnown
         ? 'This is harmless if the application has paused consumption.'
         : 'This is harmless if the application has paused consumption, or commits rarely.',
-      sentence: `${context.name} is stuck on ${nameOrCount(
-        stalled.map(it => it.name),
-        'partition',
-      )}.`,
+      sentence: `${context.name} is stuck on ${nameOrCount(names, 'partition')}.`,
       evidence: joinSentences(
         `No commits from ${formatList(members.map(it => it.name))} for ${formatSeconds(stalledMs)}, and ${formatWaiting(stalled)}.`,
         describeLiveness(context, first.consumer),
@@ -129,14 +126,14 @@ export function checkUnaccepted(context: GroupContext): Draft[] {
       role: 'symptom',
       level: 'risk',
       harmless: 'This is harmless if the record just takes long to process.',
-      sentence: `${context.name} has not accepted ${formatPosition(positionOf(worst))} for ${formatSeconds(worst.stalledMs)}.`,
+      sentence: `${context.name} has not accepted ${formatPosition(toPartitionPosition(worst))} for ${formatSeconds(worst.stalledMs)}.`,
       evidence: joinSentences(
         `The partition has a lag of ${plural(worst.waiting, 'record')}.`,
         context.clientActivity === undefined && 'The brokers do not report which member holds the record.',
       ),
       cure: 'Check this record, and what the members do with it.',
       sinceMs: context.nowMs - worst.stalledMs,
-      records: [positionOf(worst)],
+      records: [toPartitionPosition(worst)],
     }),
   ]
 }
