@@ -115,8 +115,8 @@ export const mutants = [
   },
   {
     name: 'never leaves the in-sync replicas',
-    seed: 8,
-    why: 'one silent follower stops all writing for good (REPL-03)',
+    why: 'a fenced broker keeps its partitions (REPL-20)',
+    about: 'was fenced',
     file: 'broker-core/broker/controller/decisions/broker-changes.ts',
     find: `partition => partition.isr.includes(brokerId) || partition.leader === brokerId)`,
     put: `partition => partition.leader === -2)`,

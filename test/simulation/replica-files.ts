@@ -1,5 +1,14 @@
-import { batchBaseOffset, batchLastOffset, batchLeaderEpoch } from '../../broker-core/kafka/records/batch-header.ts'
+import { decodeMetadataRecord } from '../../broker-core/broker/controller/metadata-record-codec.ts'
+import { leaderUnchanged, type MetadataRecord } from '../../broker-core/broker/controller/metadata-records.ts'
+import { nodeCompression } from '../../broker-core/kafka/env/node/codecs/compression.ts'
+import {
+  batchBaseOffset,
+  batchIsControl,
+  batchLastOffset,
+  batchLeaderEpoch,
+} from '../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
+import { recordsOf } from '../../broker-core/kafka/records/record-reader.ts'
 import type { SimCluster } from './sim-cluster.ts'
 
 /** Checks that the disks of all brokers hold the same bytes, and describes the differences. */
@@ -38,6 +47,42 @@ export function compareMetadataLogs(cluster: SimCluster): string[] {
     }
   }
   return differences
+}
+
+/**
+ * REPL-20: the batch of metadata that fences a broker must also end its leaderships. The clients cannot notice a breach, because the
+ * partitions recover once the broker is back.
+ */
+export function findFencedLeaders(cluster: SimCluster, id: number): string[] {
+  const leaders = new Map<string, number>()
+  const violations: string[] = []
+  for (const batch of batchesIn(logBytes(cluster, id, '__cluster_metadata-0'))) {
+    const fencedIds: number[] = []
+    for (const record of decodeMetadataBatch(batch)) {
+      if (record.type === 'BrokerRegistrationChangeRecord' && record.fenced === 1) fencedIds.push(record.brokerId)
+      else trackLeader(leaders, record)
+    }
+    for (const [partition, leaderId] of leaders)
+      if (fencedIds.includes(leaderId))
+        violations.push(
+          `metadata: broker ${leaderId} was fenced at offset ${batchBaseOffset(batch, 0)}, but still leads ${partition}`,
+        )
+  }
+  return violations
+}
+
+function decodeMetadataBatch(batch: Uint8Array): MetadataRecord[] {
+  if (batchIsControl(batch, 0)) return []
+  const values = [...recordsOf(batch, nodeCompression)].map(record => record.value)
+  return values.filter(value => value !== null).map(value => decodeMetadataRecord(Uint8Array.from(value)))
+}
+
+function trackLeader(leaders: Map<string, number>, record: MetadataRecord): void {
+  if (record.type === 'RemoveTopicRecord') {
+    for (const partition of leaders.keys()) if (partition.startsWith(record.topicId)) leaders.delete(partition)
+  } else if (record.type === 'PartitionRecord' || record.type === 'PartitionChangeRecord') {
+    if (record.leader !== leaderUnchanged) leaders.set(`${record.topicId}-${record.partitionId}`, record.leader)
+  }
 }
 
 function logBytes(cluster: SimCluster, id: number, folder: string): Uint8Array {

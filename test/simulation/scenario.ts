@@ -3,7 +3,7 @@ import { type FileRules, fileRules } from './file-rules.ts'
 import { flavourOf } from './flavour.ts'
 import { createHistory } from './history.ts'
 import { startJournal } from './journal-workload.ts'
-import { compareMetadataLogs } from './replica-files.ts'
+import { compareMetadataLogs, findFencedLeaders } from './replica-files.ts'
 import { createSimCluster, type SimCluster, type SimClusterOptions } from './sim-cluster.ts'
 import { createSimWorld } from './sim-env.ts'
 import type { Run, StartWorkload, Workload } from './workload.ts'
@@ -141,6 +141,7 @@ async function checkFinalState({ cluster, history, world }: Run, clients: Worklo
   const differences = (): string[] => [...clients.differences(), ...compareMetadataLogs(cluster)]
   for (let round = 0; round < 60 && differences().length > 0; round++) await world.time.run(500)
   for (const difference of differences()) history.violated(difference)
+  for (const violation of findFencedLeaders(cluster, cluster.ids[0] as number)) history.violated(violation)
 }
 
 /** Continues the run, and stops at the first violation. */
