@@ -121,7 +121,8 @@ export function copyFiles({ env: { disk }, log }: RandomLog, folder: string): vo
     file.close()
     const path = join(folder, name)
     writeFileSync(path, bytes)
-    const modifiedS = disk.modifiedMs(`${log.directory}/${name}`) / 1_000
+    // The extra half microsecond keeps the time from being truncated to just below its millisecond.
+    const modifiedS = (disk.modifiedMs(`${log.directory}/${name}`) + 0.000_5) / 1_000
     utimesSync(path, modifiedS, modifiedS)
   }
 }
