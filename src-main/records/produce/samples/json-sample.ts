@@ -143,7 +143,11 @@ class JsonSampler {
     const { parts } = draft
     const constant = parts.find(part => part.const !== undefined)
     const allowed: unknown[] | undefined = constant === undefined ? collect(parts, 'enum').at(-1) : [constant.const]
-    if (allowed !== undefined) return yield* orderAlternatives(allowed, value => value === null, field.values)
+    if (allowed !== undefined) {
+      // A constant that breaks its own alternative could pass for another one, whose `format` is not validated here.
+      const valid = allowed.filter(value => this.#findViolation(value, parts) === undefined)
+      return yield* orderAlternatives(valid.length > 0 ? valid : allowed, value => value === null, field.values)
+    }
     const { types, isDeclared } = listTypes(parts)
     if (types.length === 0) this.failure = this.#explain(field, 'No type matches all of its schemas.')
     const isOptional = field.isOptional || (isDeclared && types.includes('null'))

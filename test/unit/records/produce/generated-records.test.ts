@@ -194,6 +194,14 @@ describe('JSON Schema', () => {
 
   it.each(constrained)('meets %j', node => expectValid(object({ of: node }), draft7, 20))
 
+  it('skips a constant that fits no alternative but a format', () => {
+    const anyOf = [
+      { enum: ['a', 'bb'], minLength: 2 },
+      { ...text, format: 'date-time' },
+    ]
+    expectValid(object({ of: { anyOf } }), draft7, 20)
+  })
+
   it('meets any combination of these', () => {
     const { node } = fc.letrec<{ node: object }>(tie => ({
       node: fc.oneof(
