@@ -74,6 +74,8 @@ describe('tables as saved by users and spreadsheets', () => {
     }
     expect(await days(table('03/04/2024', '13/04/2024'))).toEqual(['2024-04-03', '2024-04-13'])
     expect(await days(table('03/04/2024', '04/13/2024'))).toEqual(['2024-03-04', '2024-04-13'])
+    expect(await days(table('03/12/2024', '13/04/2024'))).toEqual(['2024-12-03', '2024-04-13'])
+    expect(await days(table('12/03/2024', '04/13/2024'))).toEqual(['2024-12-03', '2024-04-13'])
     expect(await days(table('03/04/2024'))).toContain('line 2: invalid time “03/04/2024”')
     expect(await days(table('03/04/2024'), { dateOrder: 'month-first' })).toEqual(['2024-03-04'])
     expect(await days(table('13/04/2024', '04/13/2024', '03/04/2024'))).toContain('line 4: invalid time “03/04/2024”')

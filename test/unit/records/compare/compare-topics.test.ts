@@ -177,6 +177,7 @@ describe('a comparison', () => {
     ['an unselected record', '1 2 3', '1 3 3', query('id:1'), 'equal', { extra: null }],
     ['an unselected record with the same link', '1 1 2', '1 1 2', query('offset>0'), 'equal', { extra: null }],
     ['a loss in a partly selected link', '1 1 2', '1 2', query('offset:0'), 'incomplete', { unverified: 1, extra: null }],
+    ['the loss of a whole, partly selected link', '1 1 2', '2', query('offset:0'), 'different', { missing: 1, extra: null }],
     ['a later record in flight', '1 2 1', '1 2', { untilOffset: 2 }, 'equal', { extra: null }],
     ['an empty selection', '1', '1', query('id:7'), 'incomplete', { extra: null }],
   ])('judges %s', async (_, first, second, options, state, counts) => {
