@@ -1,3 +1,7 @@
+// Decides which Fetch responses with the record went to a group. A Fetch request names no group, so there are three sources of proof:
+// a share group's request does name it; `match-consumers.ts` ties a connection to a consumer; or a client that received the record later
+// committed past it. For example, if `billing-1` was sent offset 7 and then committed offset 8 for `billing`, the record went to `billing`.
+// A response without such proof is doubtful: the history lists it as "possibly delivered".
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { OffsetMove } from '../../../broker-core/traffic/record-history/offset-moves.ts'
 import { findSpan, type Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
@@ -35,7 +39,7 @@ export interface GroupDelivery extends SentRecord {
 }
 
 export interface DeliveryAttribution {
-  /** Oldest first. */
+  /** The responses that are known to have gone to the group, oldest first. */
   readonly own: readonly GroupDelivery[]
   /** The responses that may have gone to the group. */
   readonly doubtful: readonly SentRecord[]
@@ -59,17 +63,18 @@ export function attributeDeliveries(record: ObservedRecord, state: GroupState): 
   const { sent } = record.traffic
   const acquired = sent.filter(it => it.fetcher.share?.groupId === state.group)
   const ofConsumers = listConsumers(record, state.group).map(it => attributeToConsumer(record, it))
-  const own = [
+  const deliveries = [
     ...acquired.map(it => ({ ...it, member: null, memberId: it.fetcher.share?.memberId ?? null })),
     ...ofConsumers.flatMap(it => it.own),
   ]
   const unmatched = sent.filter(it => mayFetchForGroup(record, state, it.fetcher, it.time))
-  const proven = own.length === 0 ? proveByCommit(record, state, unmatched) : []
-  const [first] = proven
-  if (first !== undefined) own.push(withMember(record, state.group, mergeAlike(first, proven), null))
+  const proven = deliveries.length === 0 ? proveByCommit(record, state, unmatched) : []
+  // A commit proves one delivery, even if several responses could have been it.
+  const [firstProven] = proven
+  if (firstProven !== undefined) deliveries.push(withMember(record, state.group, mergeAlike(firstProven, proven), null))
   return {
-    own: own.sort((one, other) => one.time.fromMs - other.time.fromMs),
-    doubtful: [...ofConsumers.flatMap(it => it.doubtful), ...unmatched.filter(it => it !== first)],
+    own: deliveries.sort((one, other) => one.time.fromMs - other.time.fromMs),
+    doubtful: [...ofConsumers.flatMap(it => it.doubtful), ...unmatched.filter(it => it !== firstProven)],
     covered: [...acquired, ...ofConsumers.flatMap(it => it.covered), ...unmatched],
   }
 }
@@ -114,7 +119,8 @@ function withMember(record: ObservedRecord, groupId: string, sent: SentRecord, s
   const owners = listOwners(record, groupId, sent.time).filter(it => it.client.key === sent.fetcher.client.key)
   const successor = starter && owners.findLast(it => isSameProcess(it, starter))
   const member = successor ?? owners.at(-1) ?? starter
-  const isCertain = member !== null && (member === successor || (starter === null && owners.length === 1))
+  const isOnlyOwner = starter === null && owners.length === 1
+  const isCertain = member !== null && (member === successor || isOnlyOwner)
   return { ...sent, member, memberId: isCertain ? member.memberId : null }
 }
 
@@ -127,6 +133,7 @@ export function mayFetchForGroup(record: ObservedRecord, state: GroupState, fetc
   const hasClientId = ({ client }: Pick<MemberAtBroker, 'client'>) => client.clientId === fetcher.client.clientId
   const wasPresent = ({ firstMs, untilMs }: MemberAtBroker) => firstMs <= time.toMs && (untilMs ?? Infinity) >= fetcher.firstMs
   if (members.some(it => hasClientId(it) && wasPresent(it))) return true
+  // The groups to which the client is linked: by its commits, or as another client (a sibling) of a Kafka Streams application.
   const links = traffic.applications.listGroups(fetcher.client.key)
   if (links.some(it => it.groupId === state.group && it.evidence === 'commit')) return true
   if (links.some(it => it.evidence === 'sibling')) return false

@@ -1,3 +1,5 @@
+// Draws the conclusions from a record's evidence: first what happened to the record itself (its fate), then what happened to it in each
+// group. The headline is about the record if consumers cannot fetch it, and otherwise about the group with the worst outcome.
 import { isFailedRead, listGaps, toSentence } from '../../contract/coverage.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import { formatCount, plural } from '../../shared/text/numbers.ts'

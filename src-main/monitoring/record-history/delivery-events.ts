@@ -1,3 +1,4 @@
+// Words the events of a history that are about Fetch responses.
 import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'

@@ -1,3 +1,4 @@
+// Searches a topic backwards for the newest records that match a key or a filter.
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { refused } from '../../base/failures.ts'

@@ -1,3 +1,4 @@
+// Finds duplicates of a record in its partition, such as those that a producer without idempotence writes when it retries.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { Preview, RecordRow } from '../../contract/views/records.ts'
 import { findNewest, type NewestMatchQuery, type SearchSources } from './find-newest.ts'

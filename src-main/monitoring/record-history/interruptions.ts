@@ -1,5 +1,7 @@
-// Why a consumer that had received a record did not commit it, or fetched it again. The brokers cannot see whether the application had
-// processed the record by then, but they see how the consumer stopped.
+// Explains why a consumer that had received a record did not commit it, or fetched it again. The brokers cannot see whether the
+// application had processed the record by then, but they see how the consumer stopped. Each delivery begins a period that lasts until the
+// next one, and the first rule that fits explains that period. For example, a member that disconnects during the period without leaving
+// its group has crashed.
 import { findSpan } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { Departure, Eviction } from '../../../broker-core/traffic/members.ts'
 import { formatCount, formatDuration } from '../../shared/text/numbers.ts'

@@ -1,5 +1,7 @@
-// A Fetch request names no group, and most applications share their library's default client id. What ties a connection to a group is
-// that it begins to fetch a partition right after one of the group's consumers has been assigned it, at the offset that it was told.
+// Ties Fetch connections to groups. A Fetch request names no group, and most applications share their library's default client id.
+// The evidence is a start: a consumer is assigned the partition and looks up its committed offset, and right afterwards a connection of the
+// same client begins to fetch at that offset. For example, a member of `billing` is told offset 40 at 12:00:00.0, and a connection fetches
+// from offset 40 at 12:00:00.1. That connection is a candidate for the member. If several consumers start together, they share candidates.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Author } from '../../../broker-core/traffic/record-history/authors.ts'
 import type { Ownership } from '../../../broker-core/traffic/members.ts'
@@ -56,9 +58,9 @@ function listMemberStarts({ members, lookups }: PartitionTraffic, nowMs: number)
   return members.flatMap(member =>
     member.ownerships.flatMap(ownership => {
       const { groupId, client } = member
-      const own = findLookups(member, ownership, lookupsByGroup.get(groupId) ?? [])
+      const memberLookups = findLookups(member, ownership, lookupsByGroup.get(groupId) ?? [])
       const endMs = ownership.untilMs > nowMs ? Infinity : ownership.untilMs
-      const moments = own.length > 0 ? own : [{ atMs: ownership.sinceMs, offset: undefined }]
+      const moments = memberLookups.length > 0 ? memberLookups : [{ atMs: ownership.sinceMs, offset: undefined }]
       return moments.map(({ atMs, offset }, index) => {
         const untilMs = moments[index + 1]?.atMs ?? endMs
         return { groupId, client, member, atMs, untilMs, committedOffset: offset }
@@ -69,9 +71,10 @@ function listMemberStarts({ members, lookups }: PartitionTraffic, nowMs: number)
 
 /** Finds a member's OffsetFetch requests. Most libraries send them on the member's connection; otherwise the first after the assignment counts. */
 function findLookups(member: MemberAtBroker, { sinceMs, untilMs }: Ownership, lookups: readonly Lookup[]): readonly Lookup[] {
-  const alike = lookups.filter(it => it.atMs >= sinceMs && it.atMs <= untilMs && it.client.key === member.client.key)
-  const own = alike.filter(it => isSameProcess(it, member))
-  return own.length > 0 ? own : alike.filter(it => it.atMs - sinceMs <= firstFetchWithinMs).slice(0, 1)
+  const byClient = lookups.filter(it => it.atMs >= sinceMs && it.atMs <= untilMs && it.client.key === member.client.key)
+  const onMemberConnection = byClient.filter(it => isSameProcess(it, member))
+  if (onMemberConnection.length > 0) return onMemberConnection
+  return byClient.filter(it => it.atMs - sinceMs <= firstFetchWithinMs).slice(0, 1)
 }
 
 /** The starts of consumers that assign partitions themselves. While a member has the partition, a script that borrows the group id is none of them. */
@@ -121,7 +124,10 @@ function narrowCandidates(consumers: readonly GroupConsumer[]): readonly GroupCo
   return hasChanged ? narrowCandidates(narrowed) : consumers
 }
 
-/** Consumers that share candidates each have one of them only if there are enough. Otherwise one may be paused, and none is matched. */
+/**
+ * Decides about consumers that have candidates in common, which makes them rivals. With fewer connections than rivals, one of the
+ * consumers may be paused, and it is unknown which. Unless they all belong to one group, none of them is then matched.
+ */
 function resolveSharedCandidates(consumers: readonly GroupConsumer[], applications: ApplicationModel): GroupConsumer[] {
   const claims = groupedBy(
     consumers.flatMap(consumer => consumer.candidates.map(fetcher => ({ consumer, fetcher }))),
@@ -132,17 +138,17 @@ function resolveSharedCandidates(consumers: readonly GroupConsumer[], applicatio
     const { client, groupId, candidates } = consumer
     // The rivals include the consumer itself.
     const rivals = [...new Set(candidates.flatMap(listClaimants))]
-    const connections = new Set(rivals.flatMap(it => it.candidates)).size
-    const ofOwnGroup = rivals.filter(it => it.groupId === groupId).length
+    const connectionCount = new Set(rivals.flatMap(it => it.candidates)).size
+    const rivalsInGroup = rivals.filter(it => it.groupId === groupId).length
     const mayOwnSpares = opensSpareConnections(client) && hasExclusiveClientId(client, applications)
-    const areAllOfOwnGroup = ofOwnGroup === rivals.length && (connections <= rivals.length || mayOwnSpares)
+    const areAllOfOwnGroup = rivalsInGroup === rivals.length && (connectionCount <= rivals.length || mayOwnSpares)
     if (areAllOfOwnGroup) {
       // The group is certain, so each connection goes to the consumer that started last.
-      const own = candidates.filter(it => listClaimants(it).at(-1) === consumer)
-      return own.map(it => ({ ...consumer, candidates: [it] }))
+      const ownConnections = candidates.filter(it => listClaimants(it).at(-1) === consumer)
+      return ownConnections.map(it => ({ ...consumer, candidates: [it] }))
     }
-    const hasConnectionForEach = connections >= rivals.length && !opensSpareConnections(client)
-    return ofOwnGroup === 1 && hasConnectionForEach ? [consumer] : []
+    const hasConnectionForEach = connectionCount >= rivals.length && !opensSpareConnections(client)
+    return rivalsInGroup === 1 && hasConnectionForEach ? [consumer] : []
   })
 }
 

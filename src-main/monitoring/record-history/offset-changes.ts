@@ -1,4 +1,6 @@
-// Follows a group's committed offset past the record and back, and tells commits from resets.
+// Follows a group's committed offset past the record and back, and tells commits from resets. A move is any change of that offset.
+// For a record at offset 7, a commit from 5 to 9 is a crossing, and a later one from 9 to 2 is a rewind. A jump is a change that was
+// not observed as a request, but only in the samples of the group's offsets.
 import type { OffsetMove } from '../../../broker-core/traffic/record-history/offset-moves.ts'
 import { findSpan, type Period, type Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { HistoryEvent } from '../../contract/views/record-history.ts'

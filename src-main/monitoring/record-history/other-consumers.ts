@@ -1,3 +1,4 @@
+// Describes the clients that fetched the record's partition outside any group, such as kcat or the restore consumer of Kafka Streams.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { ConsumerHistory } from '../../contract/views/record-history.ts'

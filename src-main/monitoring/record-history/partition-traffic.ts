@@ -1,4 +1,6 @@
 // Merges what each broker has observed of the record's partition, and finds the Fetch responses that covered the record.
+// A broker stores its observations as runs: ranges of consecutive offsets that one connection fetched, or one member committed, together
+// with their times. A broker run is something else: one lifetime of a broker, from its start until it stops.
 import type { LastCommit } from '../../../broker-core/traffic/commits.ts'
 import type { Delivery, PartitionFetcher } from '../../../broker-core/traffic/record-history/deliveries.ts'
 import type { OffsetLookup, OffsetMove, RejectedCommit } from '../../../broker-core/traffic/record-history/offset-moves.ts'
@@ -110,13 +112,16 @@ function judgeDelivery(run: Run<Delivery>, record: RecordAtBroker): Omit<SentRec
   const time = findSpan(run, offset)?.time
   const knowsEpochs = leaderEpoch >= 0 && fate.leaderEpoch !== null
   if (time === undefined || (knowsEpochs && leaderEpoch !== fate.leaderEpoch)) return undefined
+  // A proxy may remember responses with this offset from an earlier topic of the same name.
   const notBeforeMs = source === 'proxy' ? Math.max(evidence.createdMs, row?.timestampMs ?? 0) : 0
   const isSameRecord = (knowsEpochs || lostEpochs.length === 0) && time.toMs >= notBeforeMs
   // A share group acquires the offsets of aborted records, but does not receive those records.
   const isAcquiredGap = fetcher.share !== null && fate.outcome === 'aborted'
   // Each replica is compacted on its own schedule, so the log that was read is evidence only for earlier responses of the same broker.
   const isUncompacted = offset >= denseOffset || (brokerId === log?.leaderId && time.toMs <= log.readAtMs)
+  // Before `plainOffset`, the response may have had a gap or a transaction marker here, which only the log could rule out.
   const wasAtOffset = isInLog(fate.outcome) ? isUncompacted : offset >= plainOffset
+  // A client sends its next Fetch request only after it has read the previous response.
   const hasRequestedAgain = offset < responseOffset || fetcher.connection.count > request
   return {
     time,

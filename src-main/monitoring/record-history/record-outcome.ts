@@ -1,3 +1,6 @@
+// Decides what has happened to the record itself, whoever consumes it: for example, that it is visible, aborted, deleted or lost.
+// After a leader change, an offset can be truncated and reused, so a record is identified by its offset and its leader epoch. If epoch 3
+// appended offset 7, and the log now has a record of epoch 4 there, the first record was lost.
 import type { Append } from '../../../broker-core/traffic/record-history/authors.ts'
 import { findSpan, type Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
