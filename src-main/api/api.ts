@@ -1,3 +1,6 @@
+// Connects the *contract* (the app's API, whose operations have names such as `topics.list`) to its handlers. A *transport* is a way of
+// calling it: the UI, the CLI, MCP or HTTP. The first call of `topics.list` loads the handlers for the prefix `topics`, and with them the
+// *workbench*: the shared settings, connections, Kafka clients and monitors.
 import {
   type Dispatcher,
   type Handlers,
@@ -37,70 +40,81 @@ interface TestClusterHooks {
 
 type Hook = () => void | Promise<void>
 type Prefix<Name = keyof Handlers> = Name extends `${infer First}.${string}` ? First : never
-type Loader<Group> = (context: ApiContext) => Promise<Group>
+type Loader<HandlerGroup> = (context: ApiContext) => Promise<HandlerGroup>
 
-/** For handlers that need the workbench. The others also run in a test cluster or in `serve --no-ui` without opening it. */
-function withWorkbench<Group>(load: () => Promise<(workbench: Workbench) => Group | Promise<Group>>): Loader<Group> {
-  return oncePer(async (context: ApiContext) => await (await load())(await context.workbench()))
+/** Returns a loader that imports a handler factory, opens the workbench and creates the handlers, all only once. */
+function withWorkbench<HandlerGroup>(
+  importFactory: () => Promise<(workbench: Workbench) => HandlerGroup | Promise<HandlerGroup>>,
+): Loader<HandlerGroup> {
+  return oncePer(async (context: ApiContext) => {
+    const createHandlers = await importFactory()
+    return await createHandlers(await context.workbench())
+  })
 }
 
-function withContext<Group>(load: () => Promise<(context: ApiContext) => Group>): Loader<Group> {
-  return oncePer(async (context: ApiContext) => (await load())(context))
+/** Like `withWorkbench`, for handlers that also run in a test cluster or in `serve --no-ui` without opening the workbench. */
+function withContext<HandlerGroup>(importFactory: () => Promise<(context: ApiContext) => HandlerGroup>): Loader<HandlerGroup> {
+  return oncePer(async (context: ApiContext) => {
+    const createHandlers = await importFactory()
+    return createHandlers(context)
+  })
 }
 
 async function loadFaultHandlers(context: ApiContext) {
   const { faultHandlers } = await import('./handlers/fault-handlers.ts')
-  const proxies = withWorkbench(async () => (await import('./handlers/proxy-handlers.ts')).getProxies)
-  return faultHandlers(
-    async connection => (connection === 'local' ? context.host : (await proxies(context)).of(connection))?.faults,
-  )
+  const loadProxies = withWorkbench(async () => (await import('./handlers/proxy-handlers.ts')).getProxies)
+  return faultHandlers(async connection => {
+    // Faults are injected by the local cluster, or by the proxy in front of another cluster.
+    const faultTarget = connection === 'local' ? context.host : (await loadProxies(context)).of(connection)
+    return faultTarget?.faults
+  })
 }
 
-const app = withWorkbench(async () => (await import('./handlers/app-handlers.ts')).appHandlers)
-const cluster = withWorkbench(async () => (await import('./handlers/cluster-handlers.ts')).clusterHandlers)
-const files = withWorkbench(async () => (await import('./handlers/file-handlers.ts')).fileHandlers)
-const monitoring = withWorkbench(async () => (await import('./handlers/monitoring-handlers.ts')).monitoringHandlers)
-const records = withWorkbench(async () => (await import('./handlers/record-handlers.ts')).recordHandlers)
+const loadAppHandlers = withWorkbench(async () => (await import('./handlers/app-handlers.ts')).appHandlers)
+const loadClusterHandlers = withWorkbench(async () => (await import('./handlers/cluster-handlers.ts')).clusterHandlers)
+const loadFileHandlers = withWorkbench(async () => (await import('./handlers/file-handlers.ts')).fileHandlers)
+const loadMonitoringHandlers = withWorkbench(async () => (await import('./handlers/monitoring-handlers.ts')).monitoringHandlers)
+const loadRecordHandlers = withWorkbench(async () => (await import('./handlers/record-handlers.ts')).recordHandlers)
 
 /** Loads the handlers for each prefix of the contract. This does not compile if an operation has no handler. */
 const loaders: { readonly [P in Exclude<Prefix, 'testCluster'>]: Loader<HandlersOf<P>> } = {
   access: withWorkbench(async () => (await import('./handlers/access-handlers.ts')).accessHandlers),
-  app,
-  applications: monitoring,
-  cluster,
+  app: loadAppHandlers,
+  applications: loadMonitoringHandlers,
+  cluster: loadClusterHandlers,
   connect: withWorkbench(async () => (await import('./handlers/connect-handlers.ts')).connectHandlers),
-  connections: app,
+  connections: loadAppHandlers,
   deadLetters: withWorkbench(async () => (await import('./handlers/dead-letter-handlers.ts')).deadLetterHandlers),
-  decoders: app,
-  directories: files,
-  drafts: app,
+  decoders: loadAppHandlers,
+  directories: loadFileHandlers,
+  drafts: loadAppHandlers,
   faults: oncePer(loadFaultHandlers),
   findings: withWorkbench(async () => (await import('./handlers/finding-handlers.ts')).findingHandlers),
   groups: withWorkbench(async () => (await import('./handlers/group-handlers.ts')).groupHandlers),
-  health: monitoring,
+  health: loadMonitoringHandlers,
   keys: withWorkbench(async () => (await import('./handlers/key-handlers.ts')).keyHandlers),
   labs: withWorkbench(async () => (await import('./handlers/learning-handlers.ts')).loadLabHandlers),
   local: withContext(async () => (await import('./handlers/local-handlers.ts')).localHandlers),
-  marks: app,
-  masking: records,
-  metadata: files,
+  marks: loadAppHandlers,
+  masking: loadRecordHandlers,
+  metadata: loadFileHandlers,
   proxy: withWorkbench(async () => (await import('./handlers/proxy-handlers.ts')).proxyHandlers),
-  records,
+  records: loadRecordHandlers,
   registry: withWorkbench(async () => (await import('./handlers/registry-handlers.ts')).registryHandlers),
   sampleShop: withWorkbench(async () => (await import('./handlers/learning-handlers.ts')).shopHandlers),
   saved: withWorkbench(async () => (await import('./handlers/saved-handlers.ts')).savedHandlers),
   scenarios: withWorkbench(async () => (await import('./handlers/learning-handlers.ts')).scenarioHandlers),
-  schemas: app,
-  settings: app,
+  schemas: loadAppHandlers,
+  settings: loadAppHandlers,
   slices: withWorkbench(async () => (await import('./handlers/slice-handlers.ts')).sliceHandlers),
   snapshots: withContext(async () => (await import('./handlers/snapshot-handlers.ts')).snapshotHandlers),
-  storage: files,
-  timeline: monitoring,
-  topics: cluster,
-  trace: records,
+  storage: loadFileHandlers,
+  timeline: loadMonitoringHandlers,
+  topics: loadClusterHandlers,
+  trace: loadRecordHandlers,
   transactions: withWorkbench(async () => (await import('./handlers/transaction-handlers.ts')).transactionHandlers),
-  transfer: records,
-  wire: monitoring,
+  transfer: loadRecordHandlers,
+  wire: loadMonitoringHandlers,
 }
 
 export function openApi(options: ApiOptions): ControlApi {
@@ -108,9 +122,10 @@ export function openApi(options: ApiOptions): ControlApi {
   let testCluster: TestClusterHooks | undefined
   options.host?.onReplaced(event => {
     context.state.emptiedGroups = new Set()
-    // In this order and in one step: the old monitor writes when it stops, and a window may start a new one at any moment.
+    // The local cluster's data has been replaced, for example by a reset. The old monitor writes its history when it stops, so it is stopped
+    // before the history is removed. Both happen synchronously, because a window may start a new monitor at any moment.
     context.state.onReplaced?.(event)
-    // Also needed without a workbench, because the files may be from an earlier run with a UI.
+    // The history is removed even without a workbench, because the files may be from an earlier run with a UI.
     removeLocalHistory(context.dataDirectory, context.reportProblem)
   })
   return {
@@ -130,7 +145,7 @@ export function openApi(options: ApiOptions): ControlApi {
     },
     async resetFindings(emptiedGroups) {
       context.state.emptiedGroups = new Set(emptiedGroups)
-      // The UI keeps its charts.
+      // Forgetting the connection would also clear the charts, so that is skipped while a UI is open.
       const workbench = context.state.hasUi ? undefined : await context.workbench.started
       await Promise.all([workbench?.clusters.forget('local'), options.host?.traffic.forget()])
     },
@@ -158,14 +173,19 @@ function withHook(handler: AnyHandler, hook: Hook | undefined): AnyHandler {
  */
 async function guardWrite(context: ApiContext, write: WriteOperation, hook: Hook | undefined) {
   const { auditHandler, isAudited } = await import('./audit-handler.ts')
-  const log = isAudited(write) ? await context.auditLog() : undefined
+  const auditLog = isAudited(write) ? await context.auditLog() : undefined
   const workbench = write.connection === 'local' ? undefined : await context.workbench()
   const connectionName = workbench?.connections.writable(write.connection).name ?? 'Local'
   const beginOperation = () => workbench?.writeGuards.beginOperation(write.connection) ?? (() => undefined)
   return (handler: AnyHandler) => {
-    if (log === undefined) return withHook(handler, hook)
-    const audited = auditHandler(handler, write, { log, connectionName, nowMs: () => context.clock.nowMs(), beginOperation })
-    return withHook(audited, hook)
+    if (auditLog === undefined) return withHook(handler, hook)
+    const auditedHandler = auditHandler(handler, write, {
+      log: auditLog,
+      connectionName,
+      nowMs: () => context.clock.nowMs(),
+      beginOperation,
+    })
+    return withHook(auditedHandler, hook)
   }
 }
 

@@ -1,3 +1,6 @@
+// The *workbench* is the set of services that the API's handlers share. A *connection* is a cluster or log directory that the app can show,
+// such as `local` for the built-in cluster, which `host` runs. A connection that is in use has a *monitor*, whose sampler polls the cluster.
+// The *practice* connection belongs to a second, temporary cluster in this app.
 import { join, resolve } from 'node:path'
 import { z } from 'zod'
 import { createHash } from 'node:crypto'
@@ -43,9 +46,11 @@ export interface ApiOptions {
   /** Resolves when that registry has read the schemas of the brokers that are running now. */
   readonly waitForRegistry?: () => Promise<void>
   readonly notices: Notices
+  /** The cluster or log directory that was named on the command line. */
   readonly open: OpenTarget | undefined
   readonly secrets: SecretStore
   readonly version: string
+  /** Whether the UI is running in the desktop app or in a browser. */
   readonly door: AppInfo['door']
   readonly runtime: string
   readonly dataDirectory: string
@@ -72,6 +77,7 @@ export interface ApiContext extends ApiOptions, Time {
     /** Set by the workbench, which passes the event on to its services. */
     onReplaced?: (event: ClusterReplaced) => void
   }
+  /** Tracks which connections are in use, and therefore have to be polled. */
   readonly leases: PollingLeases
   readonly workbench: Once<Workbench>
   readonly auditLog: Once<AuditLog>
@@ -100,10 +106,11 @@ export async function openWorkbench(context: ApiContext): Promise<Workbench> {
   const clients = openClients(context, await openDirectoryEnv(context.open))
   const { connections, tunnels, clusters } = clients
   const { timelines, monitors } = watchClusters(context, clients)
-  const memory = openThrottleStore(join(dataDirectory, 'replication-throttles.json'), reportProblem)
-  const throttles = createReplicationThrottles({ client: clusters.client, memory })
+  const throttleStore = openThrottleStore(join(dataDirectory, 'replication-throttles.json'), reportProblem)
+  const throttles = createReplicationThrottles({ client: clusters.client, memory: throttleStore })
   const closers: (() => unknown)[] = []
   let isClosed = false
+  // The first access to a monitor starts it.
   if (host !== undefined) monitors.of(localConnection)
   context.state.onReplaced = event => {
     connections.localMoved(context.requireHost().bootstrap)
@@ -128,7 +135,7 @@ export async function openWorkbench(context: ApiContext): Promise<Workbench> {
       isClosed = true
       clients.stopFollowing()
       throttles.stop()
-      for (const part of [timelines, monitors, tunnels]) part.close()
+      for (const service of [timelines, monitors, tunnels]) service.close()
       await Promise.all(closers.splice(0).map(close => close()))
       await clusters.close()
     },
@@ -145,30 +152,30 @@ function openThrottleStore(path: string, reportProblem: (problem: string) => voi
   let resources: ThrottledResources = readJsonFile(path, throttleFile, {}, reportProblem)
   return {
     read: () => resources,
-    write(next) {
-      resources = next
-      writeJsonFile(path, next)
+    write(newResources) {
+      resources = newResources
+      writeJsonFile(path, newResources)
     },
   }
 }
 
 /** Samples the clusters that are in use, and stores their lag history and timeline. */
 function watchClusters(
-  { host: cluster, dataDirectory, open: opened, state, leases, clock, timers, reportProblem }: ApiContext,
+  { host, dataDirectory, open: openTarget, state, leases, clock, timers, reportProblem }: ApiContext,
   { clusters, connections, practice }: ReturnType<typeof openClients>,
 ): { readonly timelines: Timelines; readonly monitors: ConnectionMonitors } {
   const nowMs = () => clock.nowMs()
-  const folderOf = (kind: string, connection: string) => {
+  const folderOf = (folderName: string, connection: string) => {
     // The history of a practice cluster is deleted with its temporary directory.
-    const temporary = practice.hostOf(connection)?.shape.dataDirectory
-    return temporary === undefined
-      ? join(dataDirectory, kind, historyName(connections.get(connection)))
-      : join(temporary, kind, connection)
+    const practiceDirectory = practice.hostOf(connection)?.shape.dataDirectory
+    return practiceDirectory === undefined
+      ? join(dataDirectory, folderName, historyName(connections.get(connection)))
+      : join(practiceDirectory, folderName, connection)
   }
   const timelines = createTimelines({
     folderOf: connection => folderOf('timeline', connection),
-    hostOf: connection => (connection === localConnection ? cluster : undefined),
-    metadataLogOf: metadataDirectory(undefined, opened),
+    hostOf: connection => (connection === localConnection ? host : undefined),
+    metadataLogOf: metadataDirectory(undefined, openTarget),
     nowMs,
     timers,
     reportProblem,
@@ -179,23 +186,25 @@ function watchClusters(
     timers,
     lagStoreOf: connection =>
       openLagStore({ folder: folderOf('lag-history', connection), nowMs, reportProblem, pause: createYielder() }),
-    isStopped: connection => connection === localConnection && isStopped(cluster),
-    hasFaults: connection => connection === localConnection && cluster?.faults.list().some(it => it.ended === null) === true,
+    isStopped: connection => connection === localConnection && isStopped(host),
+    hasFaults: connection => connection === localConnection && hasActiveFaults(host),
     connections,
     leases,
     onBegin(connection, monitor) {
       timelines.begin(connection, monitor)
-      if (connection !== localConnection || cluster === undefined) return
-      const stopWatchingFaults = cluster.faults.watch(monitor.sampler.sampleNow)
+      if (connection !== localConnection || host === undefined) return
+      const stopWatchingFaults = host.faults.watch(monitor.sampler.sampleNow)
       monitor.sampler.stopped.addEventListener('abort', stopWatchingFaults)
-      if (state.hasUi) void rebalanceLeadersAfterStart(cluster, monitor)
+      if (state.hasUi) void rebalanceLeadersAfterStart(host, monitor)
     },
   })
   return { timelines, monitors }
 }
 
-const isStopped = (cluster: ClusterHost | undefined): boolean => {
-  const state = cluster?.view.value.state
+const hasActiveFaults = (host: ClusterHost | undefined): boolean => host?.faults.list().some(it => it.ended === null) === true
+
+const isStopped = (host: ClusterHost | undefined): boolean => {
+  const state = host?.view.value.state
   return state === 'stopping' || state === 'stopped'
 }
 
@@ -207,21 +216,28 @@ export function historyName({ id, kind, name, bootstrap }: Pick<ConnectionView, 
 
 /** Opens the settings, the connections in them and their clients. All three pick up changes that other running instances save. */
 function openClients(options: ApiContext, directoryEnv: ClientEnv | undefined) {
-  const { host: cluster, dataDirectory, open: opened, reportProblem } = options
-  const settings = openSettings(join(dataDirectory, 'settings.json'), reportProblem, appName(opened))
-  const local = { localBootstrap: cluster?.bootstrap, localRegistry: options.registryUrl }
-  const connections = openConnections({ settings, store: options.secrets, opened, ...local })
-  const securityOf = clientSecurities(connections, cluster)
+  const { host, dataDirectory, open: openTarget, reportProblem } = options
+  const settings = openSettings(join(dataDirectory, 'settings.json'), reportProblem, appName(openTarget))
+  const localAddresses = { localBootstrap: host?.bootstrap, localRegistry: options.registryUrl }
+  const connections = openConnections({ settings, store: options.secrets, opened: openTarget, ...localAddresses })
+  const securityOf = createSecurityLookup(connections, host)
   const tunnels = connectionTunnels(connections)
-  const stored = openClusterIds(dataDirectory, reportProblem)
-  const pins = connectionPins({ connections, stored, localClusterId: () => cluster?.shape.clusterId })
+  const storedClusterIds = openClusterIds(dataDirectory, reportProblem)
+  // A pin is the cluster id that a connection must stay on.
+  const pins = connectionPins({ connections, stored: storedClusterIds, localClusterId: () => host?.shape.clusterId })
   const writeGuards = createWriteGuards(connections, { add: entry => void options.auditLog().then(log => log.add(entry)) })
-  const clusters = openClusters(connections, clientEnvs(options.env, directoryEnv, tunnels), securityOf, pins, writeGuards.get)
+  const clusters = openClusters(
+    connections,
+    createClientEnvLookup(options.env, directoryEnv, tunnels),
+    securityOf,
+    pins,
+    writeGuards.get,
+  )
   clusters.onClosed(tunnels.refresh)
   const stopFollowingSettings = settings.follow(() => {
     for (const id of connections.refresh()) void clusters.forget(id)
   })
-  const stopFollowingIds = stored.watch(clusters.adoptAccepted)
+  const stopFollowingIds = storedClusterIds.watch(clusters.adoptAccepted)
   const stopFollowing = () => {
     stopFollowingSettings()
     stopFollowingIds()
@@ -229,40 +245,40 @@ function openClients(options: ApiContext, directoryEnv: ClientEnv | undefined) {
   const decoders = openDecoderFiles(join(dataDirectory, decoderFilesName), reportProblem)
   const practice = createPracticeConnection(connections, clusters)
   /** The brokers of a connection, if they run in this app, so that their files and requests can be read. */
-  const hostOf = (connection: string) => (connection === localConnection ? cluster : practice.hostOf(connection))
+  const hostOf = (connection: string) => (connection === localConnection ? host : practice.hostOf(connection))
   return { practice, hostOf, settings, decoders, connections, securityOf, tunnels, pins, writeGuards, clusters, stopFollowing }
 }
 
 /** A log directory is read through a simulated network, whose code includes the coordinators. Throws LogDirectoryError. */
-async function openDirectoryEnv(opened: OpenTarget | undefined): Promise<ClientEnv | undefined> {
-  if (opened?.kind !== 'directory') return undefined
+async function openDirectoryEnv(openTarget: OpenTarget | undefined): Promise<ClientEnv | undefined> {
+  if (openTarget?.kind !== 'directory') return undefined
   const { createDirectoryNetwork } = await import('../log-files/directory-network.ts')
   const env = nodeEnv()
-  return { ...env, network: createDirectoryNetwork(opened.path, env) }
+  return { ...env, network: createDirectoryNetwork(openTarget.path, env) }
 }
 
-function clientEnvs(
-  given: ClientEnv | undefined,
-  directory: ClientEnv | undefined,
+function createClientEnvLookup(
+  injectedEnv: ClientEnv | undefined,
+  directoryEnv: ClientEnv | undefined,
   tunnels: ConnectionTunnels,
 ): (connection: string) => ClientEnv {
-  if (given !== undefined) return () => given
+  if (injectedEnv !== undefined) return () => injectedEnv
   const env = nodeEnv()
   return connection => {
-    if (connection === openedConnection && directory !== undefined) return directory
+    if (connection === openedConnection && directoryEnv !== undefined) return directoryEnv
     return { ...env, network: tunnels.network(connection) }
   }
 }
 
 /** Instances of the app that show different targets store their tabs separately. */
-function appName(opened: OpenTarget | undefined): string {
-  if (opened === undefined) return 'cluster'
-  return opened.kind === 'directory' ? `folder ${resolve(opened.path)}` : 'other clusters'
+function appName(openTarget: OpenTarget | undefined): string {
+  if (openTarget === undefined) return 'cluster'
+  return openTarget.kind === 'directory' ? `folder ${resolve(openTarget.path)}` : 'other clusters'
 }
 
-const clientSecurities =
-  (connections: Connections, cluster: ClusterHost | undefined) =>
+const createSecurityLookup =
+  (connections: Connections, host: ClusterHost | undefined) =>
   (id: string): ClientSecurity => {
-    const sasl = id === localConnection ? localSaslCredentials(cluster?.shape.security) : undefined
+    const sasl = id === localConnection ? localSaslCredentials(host?.shape.security) : undefined
     return sasl === undefined ? clientSecurity(connections.get(id).security, connections.secrets(id)) : { sasl }
   }

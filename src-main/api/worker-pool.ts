@@ -22,18 +22,22 @@ import { createDedicatedWorkers, toFilterError } from './workers/dedicated-worke
 import { sharedWorker } from './workers/shared-worker.ts'
 import { startNodeWorker, workerStore } from './workers/worker-process.ts'
 
-/** The worker processes that decode records: one that all calls share, and one for each long job. */
+/**
+ * The worker processes that decode records. `worker` is the one that all short calls share, and `workers` gives each long job, such as a
+ * scan or an export, a process of its own. A worker has its own Kafka clients, which it creates from a `RecordSource`.
+ */
 export const getWorkerPool = oncePer((workbench: Workbench) => {
   const { mainFolder, startWorker = startNodeWorker, dataDirectory, notices, settings } = workbench
   const schemaFolder = openSchemaFolder(Date.now, (file, problem) =>
     notices.add('warning', 'Schema folder', `${file} ${problem}`.trim()),
   )
   void schemaFolder.use(settings.preferences().schemaFolder)
-  const store = workerStore(join(mainFolder, 'worker.js'), startWorker, workbench.timers)
+  const processStore = workerStore(join(mainFolder, 'worker.js'), startWorker, workbench.timers)
   const workerParts = {
-    workers: store,
+    workers: processStore,
+    // Remembers the values whose decoding has crashed a worker.
     crashing: crashingValues(tmpdir()),
-    sourceOf: recordSources(workbench, schemaFolder),
+    sourceOf: createSourceLookup(workbench, schemaFolder),
     pinOf: workbench.pins.of,
     onThrottle: (connection: string, throttleTimeMs: number) => workbench.clusters.quotaWaits.add(connection, throttleTimeMs),
     untilReplaced: workbench.clusters.untilReplaced,
@@ -42,7 +46,7 @@ export const getWorkerPool = oncePer((workbench: Workbench) => {
   const scanCache = new ScanCache()
   workbench.clusters.onClosed(connection => scanCache.clear(connection))
   workbench.onClose(() => {
-    for (const part of [worker, store, schemaFolder]) part.close()
+    for (const service of [worker, processStore, schemaFolder]) service.close()
   })
   return {
     schemaFolder,
@@ -70,17 +74,17 @@ export const getWorkerPool = oncePer((workbench: Workbench) => {
 
 /** Runs a stream that counts against a limit of concurrent jobs, from its first item to its last. */
 export async function* streamWithinLimit<Item>(
-  enter: () => () => void,
-  items: () => AsyncIterable<Item>,
+  acquireSlot: () => () => void,
+  openStream: () => AsyncIterable<Item>,
   mapError: (error: unknown) => unknown = toFilterError,
 ): AsyncGenerator<Item, void> {
-  const leave = enter()
+  const releaseSlot = acquireSlot()
   try {
-    yield* items()
+    yield* openStream()
   } catch (error) {
     throw mapError(error)
   } finally {
-    leave()
+    releaseSlot()
   }
 }
 
@@ -91,10 +95,10 @@ function resolveUserPath(path: string, folder: string): string {
   return join(folder, path)
 }
 
-/** Describes a connection so that a worker process can read its records by itself. */
-function recordSources(workbench: Workbench, folder: SchemaFolder): (connection: string) => RecordSource {
-  const { clusters, connections, settings, open: opened, host: cluster } = workbench
-  const editionOf = connectionEditions(clusters, cluster)
+/** Returns a function that describes a connection so that a worker process can read its records by itself. */
+function createSourceLookup(workbench: Workbench, schemaFolder: SchemaFolder): (connection: string) => RecordSource {
+  const { clusters, connections, settings, open: openTarget, host } = workbench
+  const editionOf = createEditionLookup(clusters, host)
   const findGlueAddress = (connection: string) => {
     const { glue } = connections.get(connection)
     return glue ? glueAddress(glue, workbench.securityOf(connection)) : null
@@ -106,14 +110,14 @@ function recordSources(workbench: Workbench, folder: SchemaFolder): (connection:
     pin: pinSnapshot(workbench.pins.of(connection)),
     security: workbench.securityOf(connection),
     route: workbench.tunnels.of(connection),
-    directory: connection === openedConnection && opened?.kind === 'directory' ? opened.path : null,
+    directory: connection === openedConnection && openTarget?.kind === 'directory' ? openTarget.path : null,
     localData: workbench.hostOf(connection)?.shape.dataDirectory ?? null,
     isWritable: workbench.writeGuards.mayWorkersWrite(connection),
-    registry: findPlainRegistryAddress(workbench, connection),
+    registry: findUnguardedRegistryAddress(workbench, connection),
     glue: findGlueAddress(connection),
     schemaFolder: settings.preferences().schemaFolder,
     maskingSecretFile: maskingSecretFile(workbench.dataDirectory),
-    schemasEdition: folder.view.value.asOfMs,
+    schemasEdition: schemaFolder.view.value.asOfMs,
     decoders: workbench.decoders.list.value,
     sentLetters: join(workbench.dataDirectory, 'dead-letters'),
     timeZone: resolveTimeZone(settings),
@@ -122,16 +126,16 @@ function recordSources(workbench: Workbench, folder: SchemaFolder): (connection:
 
 /** Returns null if the connection has no schema registry. Throws NOT_FOUND. */
 export function findRegistryAddress(workbench: Workbench, id: string): HttpAddress | null {
-  const address = findPlainRegistryAddress(workbench, id)
+  const address = findUnguardedRegistryAddress(workbench, id)
   return address && { ...address, writeGuard: workbench.writeGuards.get(id) }
 }
 
-function findPlainRegistryAddress({ connections, tunnels, host }: Workbench, id: string): HttpAddress | null {
+function findUnguardedRegistryAddress({ connections, tunnels, host }: Workbench, id: string): HttpAddress | null {
   const { registry, security } = connections.get(id)
   const address = registryAddress(registry, security, connections.secrets(id), tunnels.of(id))
-  // The local registry requires credentials while the plain listener is closed, and ignores them otherwise.
-  const own = id === localConnection ? host?.shape.security?.own : undefined
-  return address === null || own === undefined ? address : { ...address, username: own.name, password: own.password }
+  // The local registry requires credentials while the plaintext listener requires authentication, and ignores them otherwise.
+  const appUser = id === localConnection ? host?.shape.security?.own : undefined
+  return address === null || appUser === undefined ? address : { ...address, username: appUser.name, password: appUser.password }
 }
 
 export const getRegistries = oncePer((workbench: Workbench) => cachedRegistries(id => findRegistryAddress(workbench, id)))
@@ -140,16 +144,16 @@ export const getRegistries = oncePer((workbench: Workbench) => cachedRegistries(
  * Returns a function that gives the edition of a connection: a counter that goes up when its settings, its cluster or its credentials
  * change, so that workers replace their clients.
  */
-function connectionEditions(clusters: Clusters, cluster: Workbench['host']): (connection: string) => number {
+function createEditionLookup(clusters: Clusters, host: Workbench['host']): (connection: string) => number {
   const editions = new Map<string, number>()
   const editionOf = (connection: string) => editions.get(connection) ?? 0
-  const renew = (connection: string) => void editions.set(connection, editionOf(connection) + 1)
-  clusters.onClosed(renew)
-  let wasPlainClosed = false
+  const incrementEdition = (connection: string) => void editions.set(connection, editionOf(connection) + 1)
+  clusters.onClosed(incrementEdition)
+  let wasAuthenticationRequired = false
   return connection => {
-    const isPlainClosed = cluster?.shape.security?.isPlainClosed === true
-    if (isPlainClosed !== wasPlainClosed) renew(localConnection)
-    wasPlainClosed = isPlainClosed
+    const isAuthenticationRequired = host?.shape.security?.isPlainClosed === true
+    if (isAuthenticationRequired !== wasAuthenticationRequired) incrementEdition(localConnection)
+    wasAuthenticationRequired = isAuthenticationRequired
     return editionOf(connection)
   }
 }

@@ -73,10 +73,11 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
   createPrivateDirectory(dataDirectory)
   for (const file of ['settings.json', 'newer-settings.json']) rejectNewerFile(join(dataDirectory, file))
   if (options.open?.kind === 'directory') await checkOpenable(options.open.path, notices)
-  const state = { isStarting: false }
+  const startState = { isStarting: false }
   const threads = options.threads ?? brokersInThreads(join(options.mainFolder, brokerThreadEntry))
-  const cluster = options.open === undefined ? await openCluster(options, dataDirectory, threads, { notices, state }) : undefined
-  // In a copied directory, the file would lead to the original's process until the brokers have started.
+  const cluster =
+    options.open === undefined ? await openCluster(options, dataDirectory, threads, { notices, state: startState }) : undefined
+  // In a copied data directory, the old `running.json` would lead commands to the original's process until the brokers have started.
   if (cluster !== undefined) discardPathSync(runningFileOf(dataDirectory))
   const registry = await openRegistry(options, cluster, notices)
   const finishCleanUp = cluster && (await cleanUpImports(cluster, registry, notices))
@@ -90,12 +91,13 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
     dataDirectory,
     startedAtMs,
   })
-  const listen = once(
+  // The result of a `once` function is in its `started` property, which is undefined until the first call.
+  const startControl = once(
     async () => cluster && (await openControlServer(cluster, api, { httpApi: options.httpApi, registryUrl: registry?.url })),
   )
   const close = once(async () => {
     // Remove `running.json` while the data directory is still locked. Later, the file could belong to the next instance.
-    const controlServer = await listen.started
+    const controlServer = await startControl.started
     controlServer?.close()
     await Promise.all([registry?.close(), closeAll({ workbench: api.workbench, cluster })])
     threads.discard()
@@ -107,24 +109,26 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
     checkpointSchemas: () => schemasRead().then(() => registry?.checkpoint()),
     notices,
     api,
-    httpApi: async () => (await listen.started)?.httpApi,
+    httpApi: async () => (await startControl.started)?.httpApi,
     async startCluster() {
-      state.isStarting = true
+      startState.isStarting = true
       await startAll(cluster).finally(async () => {
-        state.isStarting = false
+        startState.isStarting = false
         threads.discard()
         // Listening earlier could take a port that was chosen for a broker.
-        if (close.started === undefined) await listen()
+        const isClosing = close.started !== undefined
+        if (!isClosing) await startControl()
       })
       await registry?.ready
       await finishCleanUp?.()
     },
-    serveUi: port => servePort(port, { dispatcher: api.dispatcher('ui'), appVersion: options.version, toFailure, report }),
+    serveUi: port =>
+      servePort(port, { dispatcher: api.dispatcher('ui'), appVersion: options.version, toFailure, report: reportInternalError }),
     close,
   }
 }
 
-/** Removes staged slices now. Returns a function for the rest of the cleanup, which needs running brokers. */
+/** Cleans up after interrupted imports. Their staged files are removed now, and the returned function does the rest once brokers run. */
 async function cleanUpImports({ host }: LocalCluster, registry: LocalRegistry | undefined, notices: Notices) {
   await removeAbandonedStaging(host.shape.dataDirectory)
   const journals = await listImportJournals(host.shape.dataDirectory)
@@ -148,7 +152,7 @@ const openControlServer = ({ host }: LocalCluster, api: ControlApi, services: Pu
     changes: signal => host.view.read(signal),
   }).catch(() => undefined)
 
-function report(error: unknown, where: string): void {
+function reportInternalError(error: unknown, where: string): void {
   printError(`internal error in ${where}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
 }
 
@@ -178,9 +182,9 @@ async function openRegistry(
     if (cluster === undefined || registryPorts.length === 0) return undefined
     const { openLocalRegistryAt } = await import('./local-registry.ts')
     const registry = await openLocalRegistryAt(registryPorts, cluster.host.view, registryOptions(cluster))
-    const tried =
+    const portsText =
       registryPorts.length === 1 ? `port ${registryPorts[0]} is` : `ports ${registryPorts[0]} to ${registryPorts.at(-1)} are`
-    if (registry === undefined) notices.add('warning', 'Schema registry', `It was not started, because ${tried} in use.`)
+    if (registry === undefined) notices.add('warning', 'Schema registry', `It was not started, because ${portsText} in use.`)
     return registry
   }
   if (cluster === undefined) throw new Error('--registry-port needs a local cluster, and none is started beside another one')
@@ -204,7 +208,7 @@ async function openCluster(
   options: AppOptions,
   dataDirectory: string,
   threads: BrokerThreads,
-  { notices, state }: { readonly notices: Notices; readonly state: { readonly isStarting: boolean } },
+  { notices, state: startState }: { readonly notices: Notices; readonly state: { readonly isStarting: boolean } },
 ): Promise<LocalCluster> {
   threads.prepare(options.brokers ?? defaultBrokers)
   return await openLocalCluster(
@@ -216,7 +220,7 @@ async function openCluster(
       lock: lockFile,
       notice: (level, title, detail) => notices.add(level, title, detail),
       onEvent(brokerId, event) {
-        const notice = isExpectedRejection(event) ? undefined : toBrokerNotice(event, state.isStarting)
+        const notice = isExpectedRejection(event) ? undefined : toBrokerNotice(event, startState.isStarting)
         if (notice !== undefined) notices.add(notice.level, `Broker ${brokerId}`, notice.detail, 'local', noticeCause(event))
       },
       nowMs: Date.now,
@@ -231,9 +235,9 @@ async function startAll(cluster: LocalCluster | undefined): Promise<void> {
   try {
     await cluster?.host.start()
   } catch (error) {
-    const failed = cluster?.host.view.value.brokers.find(broker => broker.failure !== null)
-    const what = failed === undefined ? 'the cluster' : `broker ${failed.brokerId}`
-    throw new Error(`${what} did not start: ${failed?.failure ?? messageOf(error)}`, { cause: error })
+    const failedBroker = cluster?.host.view.value.brokers.find(broker => broker.failure !== null)
+    const subject = failedBroker === undefined ? 'the cluster' : `broker ${failedBroker.brokerId}`
+    throw new Error(`${subject} did not start: ${failedBroker?.failure ?? messageOf(error)}`, { cause: error })
   }
 }
 
@@ -249,15 +253,15 @@ interface ToClose {
  * is still loading has nothing to save, so it is not waited for. An error while closing the workbench is ignored.
  */
 export async function closeAll({ workbench, cluster }: ToClose): Promise<void> {
-  let closing: Promise<unknown> | undefined
-  const closed = workbench
-    ?.then(loaded => {
-      closing = Promise.resolve(loaded.close()).catch(() => undefined)
-      return closing
+  let workbenchClosing: Promise<unknown> | undefined
+  const loadedAndClosed = workbench
+    ?.then(loadedWorkbench => {
+      workbenchClosing = Promise.resolve(loadedWorkbench.close()).catch(() => undefined)
+      return workbenchClosing
     })
     .catch(() => undefined)
   // A workbench that is already loaded starts closing before the brokers do. If it is still loading, `setImmediate` wins this
   // race.
-  await Promise.race([closed, new Promise(resolve => setImmediate(resolve))])
-  await Promise.all([closing, cluster?.close()])
+  await Promise.race([loadedAndClosed, new Promise(resolve => setImmediate(resolve))])
+  await Promise.all([workbenchClosing, cluster?.close()])
 }

@@ -5,7 +5,7 @@ import { CommandFailure } from './shell/failure.ts'
 import type { Options } from './shell/options.ts'
 
 /** Kafka's commands, by their names without `kafka-` and `.sh`. Each is loaded on demand. */
-const kafka = {
+const kafkaCommands = {
   topics: async () => (await import('./kafka/topics/topics.ts')).topics,
   'console-producer': async () => (await import('./kafka/records/console-producer.ts')).consoleProducer,
   'console-consumer': async () => (await import('./kafka/records/console-consumer.ts')).consoleConsumer,
@@ -148,13 +148,15 @@ export const commandsByTask: Readonly<Record<string, Readonly<Record<string, Tab
   },
 }
 
-const ownRows = Object.values(commandsByTask).flatMap(rows => Object.entries(rows))
-const ours = Object.fromEntries(ownRows.flatMap(([name, { load }]) => (load === undefined ? [] : [[name, load] as const])))
+const ownCommandRows = Object.values(commandsByTask).flatMap(rows => Object.entries(rows))
+const ownCommandLoaders = Object.fromEntries(
+  ownCommandRows.flatMap(([name, { load }]) => (load === undefined ? [] : [[name, load] as const])),
+)
 
-export const findUsage = (name: string): string | undefined => ownRows.find(([rowName]) => rowName === name)?.[1].usage
+export const findUsage = (name: string): string | undefined => ownCommandRows.find(([rowName]) => rowName === name)?.[1].usage
 
 /** A placeholder for an unsupported Kafka tool. Scripts that call it get an explanation instead of "command not found". */
-const absent = (name: string, reason: string) =>
+const createUnsupportedCommand = (name: string, reason: string) =>
   command({
     summary: `Not available here: ${reason}.`,
     options: {},
@@ -166,31 +168,32 @@ const absent = (name: string, reason: string) =>
     },
   })
 
-const connect =
+const connectReason =
   'Kafka Connect runs connectors written in Java; start it from a Kafka release, with this cluster as bootstrap.servers'
 
-const reasons = {
-  'connect-standalone': connect,
-  'connect-distributed': connect,
-  'connect-plugin-path': connect,
-  'connect-mirror-maker': `MirrorMaker is a part of Kafka Connect. ${connect}`,
+const unsupportedReasons = {
+  'connect-standalone': connectReason,
+  'connect-distributed': connectReason,
+  'connect-plugin-path': connectReason,
+  'connect-mirror-maker': `MirrorMaker is a part of Kafka Connect. ${connectReason}`,
   trogdor: 'it tests Kafka itself, with agents written in Java',
   jmx: 'there is no JVM to query; brokerbench lag, log-dirs and the workbench show the metrics of a cluster',
   'metadata-shell': 'dump-log --cluster-metadata-decoder prints the metadata log, and the workbench shows its state',
 } as const
 
-const absentCommands = Object.fromEntries(
-  Object.entries(reasons).map(([name, reason]) => [name, async () => absent(name, reason)]),
+const unsupportedCommands = Object.fromEntries(
+  Object.entries(unsupportedReasons).map(([name, reason]) => [name, async () => createUnsupportedCommand(name, reason)]),
 )
 
 export const commandNames: Readonly<Record<'kafka' | 'ours' | 'absent', readonly string[]>> = {
-  kafka: Object.keys(kafka),
-  ours: ownRows.map(([name]) => name),
-  absent: Object.keys(absentCommands),
+  kafka: Object.keys(kafkaCommands),
+  ours: ownCommandRows.map(([name]) => name),
+  absent: Object.keys(unsupportedCommands),
 }
 
 /** Our own commands use the running app when they get no address. Kafka's commands require one, as in Kafka. */
-export const findsRunningApp = (name: string, command: Command): boolean => Object.hasOwn(ours, name) && command.isLocal !== true
+export const findsRunningApp = (name: string, command: Command): boolean =>
+  Object.hasOwn(ownCommandLoaders, name) && command.isLocal !== true
 
 /** All options that a command accepts. Its own take precedence. */
 export const listOptions = (name: string, command: Command): typeof sharedOptions & Options => ({
@@ -200,9 +203,9 @@ export const listOptions = (name: string, command: Command): typeof sharedOption
 })
 
 export const commands: Readonly<Record<string, () => Promise<Command>>> = {
-  ...kafka,
-  ...ours,
-  ...absentCommands,
+  ...kafkaCommands,
+  ...ownCommandLoaders,
+  ...unsupportedCommands,
 }
 
 export const allCommandNames: readonly string[] = Object.values(commandNames).flat()

@@ -24,13 +24,13 @@ export async function describeCommand(name: string): Promise<OwnCommand | undefi
 
 function toDescription(name: string, command: Command): OwnCommand {
   const { summary, actions, isLocal = false } = command
-  const address = isLocal || findsRunningApp(name, command) ? '' : '--bootstrap-server localhost:9092 '
+  const addressExample = isLocal || findsRunningApp(name, command) ? '' : '--bootstrap-server localhost:9092 '
   // The command's own options are listed first.
   const options = isLocal ? command.options : { ...command.options, ...listOptions(name, command) }
   return {
     usage: findUsage(name) ?? (actions === undefined ? name : `${name} ACTION`),
     summary,
-    examples: command.examples.map(example => `${name} ${address}${example}`.trimEnd()),
+    examples: command.examples.map(example => `${name} ${addressExample}${example}`.trimEnd()),
     actions,
     flags: Object.fromEntries(Object.entries(options).map(([key, option]) => [key, toFlag(option)])),
   }
@@ -50,16 +50,16 @@ export async function formatRequestedHelp(program: Program, name: string | undef
   if (name === undefined || name === 'help') return formatAppHelp(program)
   const description = program === 'desktop' && name === 'open' ? windowCommand : await describeCommand(name)
   if (description !== undefined) return commandHelp(description, 'brokerbench', columns)
-  const near = closest(name, allCommandNames)
-  const hint = near === undefined ? 'brokerbench help lists the commands' : `did you mean ${near}?`
+  const closestName = closest(name, allCommandNames)
+  const hint = closestName === undefined ? 'brokerbench help lists the commands' : `did you mean ${closestName}?`
   throw new UsageFailure(`no command ${JSON.stringify(name)}: ${hint}`)
 }
 
 /** The output of `brokerbench --help`. In the desktop app, `open` and an empty command line both open the window. */
 export function formatAppHelp(program: Program): string {
   const tasks = Object.entries(commandsByTask).map(([task, rows]): HelpSection => {
-    const shown = Object.values(rows).map(row => (program === 'desktop' && row === ownCommands.open ? windowCommand : row))
-    return [task, shown.map(({ usage, summary }) => [usage.padEnd(usageWidth), summary])]
+    const visibleRows = Object.values(rows).map(row => (program === 'desktop' && row === ownCommands.open ? windowCommand : row))
+    return [task, visibleRows.map(({ usage, summary }) => [usage.padEnd(usageWidth), summary])]
   })
   return [
     'Brokerbench is a Kafka workbench with a local cluster built in.\n',

@@ -13,5 +13,7 @@ export async function openRequestedManual(
 ): Promise<string> {
   if (subcommand !== undefined) return `${await openManual(mainFolder, topic, isTerminal)}\n`
   const overview = formatAppHelp(program)
-  return isTerminal ? `${overview}\nThe manual: ${await openManual(mainFolder, undefined, true)}\n` : overview
+  if (!isTerminal) return overview
+  const indexUrl = await openManual(mainFolder, undefined, isTerminal)
+  return `${overview}\nThe manual: ${indexUrl}\n`
 }

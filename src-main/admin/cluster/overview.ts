@@ -11,7 +11,10 @@ import { fetchAllTopics } from '../../sampling/topics/all-topics.ts'
 import { countReplicas, noReplicas, type ReplicaCounts } from '../../sampling/topics/replica-counts.ts'
 import type { SampledLogDirectory, Topics } from '../../sampling/topics/topic-details.ts'
 
+/** Cached log directories and topic configs are read again once they are older than this. */
 const cacheMaxAgeMs = 5_000
+/** How long the overview waits for that read before it uses the cached values. */
+const detailsTimeoutMs = 1_000
 
 export interface OverviewSources {
   readonly connection: ConnectionView
@@ -23,36 +26,38 @@ export interface OverviewSources {
 
 /** Reads the current state of the cluster. Throws only if it cannot be reached at all. */
 export async function fetchClusterOverview(sources: OverviewSources): Promise<ClusterOverview> {
-  const { client, facts, signal } = sources
+  const { client, facts: topicDetails, signal } = sources
   const missing: string[] = []
-  let isControllerIdReliable = sources.connection.kind === 'directory'
-  const [{ topics }, described, quorum] = await Promise.all([
+  // A log directory that was opened as a connection has no quorum, so a failed DescribeQuorum is expected there.
+  const isLogDirectory = sources.connection.kind === 'directory'
+  let isControllerIdReliable = isLogDirectory
+  const [{ topics }, clusterDescription, quorum] = await Promise.all([
     fetchAllTopics(client, { signal, timeoutMs: 10_000 }),
     describeCluster(client, { signal, timeoutMs: 10_000 }),
     describeQuorum(client, { signal, timeoutMs: 3_000 }).catch((error: unknown) => {
-      if (sources.connection.kind !== 'directory' && !isUnsupported(error)) missing.push(`quorum (${reasonOf(error)})`)
-      // Only a cluster with ZooKeeper names the real controller in its metadata.
+      if (!isLogDirectory && !isUnsupported(error)) missing.push(`quorum (${reasonOf(error)})`)
+      // A cluster without DescribeQuorum uses ZooKeeper, and its metadata names the real controller.
       isControllerIdReliable ||= isUnsupported(error)
       return null
     }),
   ])
-  await facts.refresh(topics, cacheMaxAgeMs, 1_000)
+  await topicDetails.refresh(topics, cacheMaxAgeMs, detailsTimeoutMs)
   const { brokers: replicas, topicCount, internalTopicCount, partitionCount } = countReplicas(topics)
   // In KRaft, the cluster metadata names any broker as the controller. Only the quorum knows the real one.
-  const controllerId = quorum?.leaderId ?? (isControllerIdReliable ? described.controllerId : -1)
+  const controllerId = quorum?.leaderId ?? (isControllerIdReliable ? clusterDescription.controllerId : -1)
   return {
     connection: sources.connection.id,
     asOfMs: sources.nowMs(),
-    clusterId: described.clusterId,
+    clusterId: clusterDescription.clusterId,
     controllerId,
     bootstrap: sources.connection.bootstrap.join(','),
-    brokers: brokerViews(described, { controllerId, replicas, directories: facts.directories() ?? [] }),
+    brokers: brokerViews(clusterDescription, { controllerId, replicas, directories: topicDetails.directories() ?? [] }),
     quorum: quorum === null ? null : quorumView(quorum),
-    health: computeClusterHealth(topics, facts),
+    health: computeClusterHealth(topics, topicDetails),
     topicCount,
     internalTopicCount,
     partitionCount,
-    missing: [...missing, ...facts.missing],
+    missing: [...missing, ...topicDetails.missing],
   }
 }
 
@@ -63,11 +68,11 @@ interface BrokerViewContext {
 }
 
 /** The brokers of the cluster, and those that are down but still listed as replicas. */
-function brokerViews(described: ClusterDescription, context: BrokerViewContext): BrokerView[] {
-  const known = new Map(described.brokers.map(broker => [broker.nodeId, broker]))
-  const ids = [...new Set([...known.keys(), ...context.replicas.keys()])].sort((a, b) => a - b)
+function brokerViews(clusterDescription: ClusterDescription, context: BrokerViewContext): BrokerView[] {
+  const brokersById = new Map(clusterDescription.brokers.map(broker => [broker.nodeId, broker]))
+  const ids = [...new Set([...brokersById.keys(), ...context.replicas.keys()])].sort((a, b) => a - b)
   return ids.map(brokerId => {
-    const broker = known.get(brokerId)
+    const broker = brokersById.get(brokerId)
     return {
       brokerId,
       host: broker?.host ?? '',
@@ -93,35 +98,41 @@ type DiskUsage = Pick<BrokerView, 'logBytes' | 'logBytesAsOfMs' | 'volumeTotalBy
 function summarizeDiskUsage(directories: readonly SampledLogDirectory[]): DiskUsage {
   const [first] = directories
   if (first === undefined) return { logBytes: null, volumeTotalBytes: null, volumeFreeBytes: null }
-  const sum = (of: (directory: SampledLogDirectory) => number) =>
-    directories.reduce((total, directory) => total + of(directory), 0)
-  const knownBytes = (bytes: number) => (bytes < 0 ? null : bytes)
+  const sum = (getBytes: (directory: SampledLogDirectory) => number) =>
+    directories.reduce((total, directory) => total + getBytes(directory), 0)
+  const nullIfUnknown = (bytes: number) => (bytes < 0 ? null : bytes)
   return {
     logBytes: directories.some(it => it.logBytes === null) ? null : sum(directory => directory.logBytes ?? 0),
     ...(first.logBytesAsOfMs !== undefined && { logBytesAsOfMs: first.logBytesAsOfMs }),
-    volumeTotalBytes: knownBytes(sum(directory => directory.totalBytes)),
-    volumeFreeBytes: knownBytes(sum(directory => directory.usableBytes)),
+    volumeTotalBytes: nullIfUnknown(sum(directory => directory.totalBytes)),
+    volumeFreeBytes: nullIfUnknown(sum(directory => directory.usableBytes)),
   }
 }
 
 function quorumView(quorum: QuorumDescription): QuorumView {
-  const end = Math.max(0, ...quorum.voters.map(voter => voter.logEndOffset))
-  const member = ({ nodeId, logEndOffset, lastCaughtUpTimestampMs }: QuorumDescription['voters'][number]) => ({
+  const highestEndOffset = Math.max(0, ...quorum.voters.map(voter => voter.logEndOffset))
+  const toMemberView = ({ nodeId, logEndOffset, lastCaughtUpTimestampMs }: QuorumDescription['voters'][number]) => ({
     nodeId,
     logEndOffset,
-    lag: logEndOffset < 0 ? -1 : Math.max(0, end - logEndOffset),
+    lag: logEndOffset < 0 ? -1 : Math.max(0, highestEndOffset - logEndOffset),
     lastCaughtUpAtMs: lastCaughtUpTimestampMs < 0 ? null : lastCaughtUpTimestampMs,
   })
   const { leaderId, leaderEpoch, highWatermark } = quorum
-  return { leaderId, leaderEpoch, highWatermark, voters: quorum.voters.map(member), observers: quorum.observers.map(member) }
+  return {
+    leaderId,
+    leaderEpoch,
+    highWatermark,
+    voters: quorum.voters.map(toMemberView),
+    observers: quorum.observers.map(toMemberView),
+  }
 }
 
-export function computeClusterHealth(topics: Topics, facts: Pick<TopicDetailsCache, 'config'>): ClusterHealth {
+export function computeClusterHealth(topics: Topics, topicDetails: Pick<TopicDetailsCache, 'config'>): ClusterHealth {
   const { underReplicated, offline, notPreferred, underReplicatedTopics } = countReplicas(topics)
   let underMinIsr = 0
   for (const topic of underReplicatedTopics) {
-    const minIsr = Number(facts.config(topic.name, 'min.insync.replicas') ?? 1)
-    // Brokers cap min.insync.replicas at the replication factor (PROD-08).
+    const minIsr = Number(topicDetails.config(topic.name, 'min.insync.replicas') ?? 1)
+    // Brokers cap min.insync.replicas at the replication factor (PROD-08). `isElsewhere` skips partitions that an opened log directory lacks.
     for (const partition of topic.partitions)
       if (!isElsewhere(partition) && partition.isr.length < Math.min(minIsr, partition.replicas.length)) underMinIsr += 1
   }

@@ -50,10 +50,10 @@ export function summarizeGroup(
   lagTracker: GroupLagTracker | undefined,
   memberCount: number | null = null,
 ): GroupSummary {
-  const lag = lagTracker?.now
-  const worst = lag?.worst
-  const uncommitted = lag?.uncommitted.length ?? 0
-  const total = lag?.lag ?? unknownLag
+  const sample = lagTracker?.now
+  const worstPartition = sample?.worst
+  const uncommittedCount = sample?.uncommitted.length ?? 0
+  const totalLag = sample?.lag ?? unknownLag
   return {
     group: group.group,
     state: group.state === '' ? 'Unknown' : group.state,
@@ -62,16 +62,19 @@ export function summarizeGroup(
     memberCount,
     coordinatorId: group.coordinatorId,
     topics: group.topics,
-    lag: total,
-    totalLag: knownRecords(total),
-    ...(uncommitted > 0 && { uncommittedPartitions: uncommitted }),
-    worstLag: worst === undefined ? null : { topic: worst.topic, partition: worst.partition, lag: worst.lag ?? 0 },
-    lagGrowthPerSecond: lag?.growthPerSecond ?? null,
-    lagMs: lag?.lagMs ?? null,
-    secondsToCatchUp: lag?.secondsToCatchUp ?? null,
-    committedPerSecond: lag?.committedPerSecond ?? null,
-    pastEnd: lag?.pastEnd ?? null,
-    removed: lag?.removed ?? 0,
+    lag: totalLag,
+    totalLag: knownRecords(totalLag),
+    ...(uncommittedCount > 0 && { uncommittedPartitions: uncommittedCount }),
+    worstLag:
+      worstPartition === undefined
+        ? null
+        : { topic: worstPartition.topic, partition: worstPartition.partition, lag: worstPartition.lag ?? 0 },
+    lagGrowthPerSecond: sample?.growthPerSecond ?? null,
+    lagMs: sample?.lagMs ?? null,
+    secondsToCatchUp: sample?.secondsToCatchUp ?? null,
+    committedPerSecond: sample?.committedPerSecond ?? null,
+    pastEnd: sample?.pastEnd ?? null,
+    removed: sample?.removed ?? 0,
   }
 }
 
@@ -90,26 +93,28 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
   const options = { signal, timeoutMs: 10_000 }
   const { description, committed } = await describeWithOffsets(client, group, options)
   const missing: string[] = []
-  const named = groupPartitions(description, committed)
-  const partitionsOfGroup = groupPartitions(description, [...named, ...(await fetchPartitionsOfTopics(client, named, options))])
-  const [starts, ends] = await Promise.all([
+  const usedPartitions = mergeWithAssignments(description, committed)
+  const partitionsOfTopics = await fetchPartitionsOfTopics(client, usedPartitions, options)
+  const partitionsOfGroup = mergeWithAssignments(description, [...usedPartitions, ...partitionsOfTopics])
+  const [startOffsets, endOffsets] = await Promise.all([
     fetchLogOffsets(sources, partitionsOfGroup, 'earliest', missing),
     fetchLogOffsets(sources, partitionsOfGroup, 'latest', missing),
   ])
-  const offsets = new Map(committed.map(it => [toPartitionKey(it.topic, it.partition), it]))
+  const commitsByPartition = new Map(committed.map(it => [toPartitionKey(it.topic, it.partition), it]))
   const ages = { sample: sources.lagTracker?.now, findHistory: sources.findHistory, nowMs: sources.nowMs() }
   const owners = indexOwners(description)
   const partitions = partitionsOfGroup.map(({ topic, partition }): GroupPartition => {
     const key = toPartitionKey(topic, partition)
-    const found = offsets.get(key)
-    const committedOffset = found === undefined || found.offset < 0 ? null : found.offset
-    const endOffset = ends.get(key) ?? null
-    const startOffset = starts.get(key) ?? null
+    const commit = commitsByPartition.get(key)
+    const committedOffset = commit === undefined || commit.offset < 0 ? null : commit.offset
+    const endOffset = endOffsets.get(key) ?? null
+    const startOffset = startOffsets.get(key) ?? null
     const stall = sources.stalls.get(key)
-    // The end offsets were read after the committed ones, so a negative lag is real.
     const next = nextOffset({ committed: committedOffset, startOffset })
-    const unread = committedOffset === null || endOffset === null ? null : endOffset - next
-    const lag = unread === null ? null : Math.min(unread, found?.shareLag ?? unread)
+    // The end offsets were read after the committed ones, so a negative lag is real.
+    const offsetLag = committedOffset === null || endOffset === null ? null : endOffset - next
+    // The broker reports a share group's lag itself. It can be lower, because records are acknowledged out of order.
+    const lag = offsetLag === null ? null : Math.min(offsetLag, commit?.shareLag ?? offsetLag)
     const hasLag = lag !== null && lag > 0
     const ageMs = hasLag ? estimateLagMs({ topic, partition, next, endOffset }, ages) : null
     const isStalled = hasLag && stall !== undefined && stall.offset === committedOffset
@@ -122,7 +127,7 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
       lag,
       lagMs: lag === 0 ? 0 : ageMs,
       memberId: owners.get(key) ?? null,
-      metadata: found === undefined || found.metadata === '' ? null : found.metadata,
+      metadata: commit === undefined || commit.metadata === '' ? null : commit.metadata,
       stoodSinceMs: isStalled ? stall.fromMs : null,
     }
   })
@@ -146,28 +151,30 @@ async function fetchLogOffsets(
 ): Promise<ReadonlyMap<string, number>> {
   if (partitions.length === 0) return new Map()
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, at }))
-  const what = `${at === 'latest' ? 'end' : 'start'} offsets`
+  const offsetsLabel = `${at === 'latest' ? 'end' : 'start'} offsets`
   const timeoutMs = 3_000 + Math.round(queries.length * timeoutMsPerPartition)
   const results = await listOffsets(client, queries, { signal, timeoutMs }).catch((error: unknown) => {
-    missing.push(`${what} (${reasonOf(error)})`)
+    missing.push(`${offsetsLabel} (${reasonOf(error)})`)
     return []
   })
   const failed = results.filter(it => it.error !== 'NONE')
   const names = formatList(failed.map(it => partitionName(it.topic, it.partition)))
-  if (failed[0] !== undefined && at === 'latest') missing.push(`${what} of ${names} (${failed[0].error})`)
+  // Errors of individual partitions are reported for the end offsets only.
+  if (failed[0] !== undefined && at === 'latest') missing.push(`${offsetsLabel} of ${names} (${failed[0].error})`)
   return new Map(results.filter(it => it.error === 'NONE').map(it => [toPartitionKey(it.topic, it.partition), it.offset]))
 }
 
 /** Lists all partitions of these partitions' topics, so that one without a commit is not overlooked. Empty if that fails. */
 async function fetchPartitionsOfTopics(
   client: KafkaClient,
-  some: readonly TopicPartition[],
+  partitions: readonly TopicPartition[],
   options: RetryOptions = {},
 ): Promise<TopicPartition[]> {
-  const names = [...new Set(some.map(it => it.topic))]
-  const cached = client.cluster()
-  const unknown = names.filter(it => !cached.topics.has(it))
-  const { topics } = unknown.length === 0 ? cached : await client.refresh(unknown, options).catch(() => cached)
+  const names = [...new Set(partitions.map(it => it.topic))]
+  const cachedCluster = client.cluster()
+  const uncachedTopics = names.filter(it => !cachedCluster.topics.has(it))
+  const { topics } =
+    uncachedTopics.length === 0 ? cachedCluster : await client.refresh(uncachedTopics, options).catch(() => cachedCluster)
   return names.flatMap(topic => topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? [])
 }
 
@@ -178,6 +185,7 @@ async function describeWithOffsets(
   options: RetryOptions,
 ): Promise<{ readonly description: GroupDescription; readonly committed: readonly Committed[] }> {
   const committed = committedOffsets(client, group, options)
+  // This promise is not awaited for a share group, and must not cause an unhandled rejection.
   committed.catch(() => undefined)
   const description = await describeGroup(client, group, options)
   return { description, committed: await (description.type === 'share' ? fetchShareOffsets(client, group, options) : committed) }
@@ -190,26 +198,33 @@ function summarizeFreshGroup(
   lagTracker: GroupLagTracker | undefined,
 ): GroupSummary {
   const { groupId, state, type, protocolType, coordinatorId } = description
-  const sampled = summarizeGroup({ group: groupId, state, type, protocolType, coordinatorId, topics: [] }, lagTracker)
-  const known = partitions.filter(it => it.lag !== null)
-  const worst = known.reduce<GroupPartition | undefined>(
+  const sampledSummary = summarizeGroup({ group: groupId, state, type, protocolType, coordinatorId, topics: [] }, lagTracker)
+  const partitionsWithLag = partitions.filter(it => it.lag !== null)
+  const worstPartition = partitionsWithLag.reduce<GroupPartition | undefined>(
     (highest, partition) => (nonNegativeLag(partition) > (highest?.lag ?? -1) ? partition : highest),
     undefined,
   )
-  const uncommitted = partitions.filter(it => it.committed === null && it.endOffset !== it.startOffset).length
+  // An empty partition needs no commit, so it is not counted.
+  const uncommittedCount = partitions.filter(it => it.committed === null && it.endOffset !== it.startOffset).length
   const lag = partitions.some(it => it.committed !== null) ? sumLags(partitions.map(toPartitionLag)) : unknownLag
+  // A negative lag means that the committed offset is past the end offset.
+  const partitionsWithinLog = partitionsWithLag.filter(it => (it.lag ?? 0) >= 0)
+  const recordsLostToRetention = partitionsWithLag.reduce((sum, it) => sum + Math.max(0, nextOffset(it) - (it.committed ?? 0)), 0)
   return {
-    ...sampled,
-    ...(uncommitted > 0 && { uncommittedPartitions: uncommitted }),
-    lagMs: lag.kind === 'unknown' ? null : findHighestAgeMs(known.filter(it => (it.lag ?? 0) >= 0)),
-    secondsToCatchUp: secondsToCatchUp(lag, sampled.lagGrowthPerSecond),
-    pastEnd: summarizePastEnd(known.map(it => ({ ...it, recordsPastEnd: Math.max(0, -(it.lag ?? 0)) }))),
-    removed: known.reduce((sum, it) => sum + Math.max(0, nextOffset(it) - (it.committed ?? 0)), 0),
+    ...sampledSummary,
+    ...(uncommittedCount > 0 && { uncommittedPartitions: uncommittedCount }),
+    lagMs: lag.kind === 'unknown' ? null : findHighestAgeMs(partitionsWithinLog),
+    secondsToCatchUp: secondsToCatchUp(lag, sampledSummary.lagGrowthPerSecond),
+    pastEnd: summarizePastEnd(partitionsWithLag.map(it => ({ ...it, recordsPastEnd: Math.max(0, -(it.lag ?? 0)) }))),
+    removed: recordsLostToRetention,
     memberCount: description.members.length,
     topics: [...new Set(partitions.map(it => it.topic))],
     lag,
     totalLag: knownRecords(lag),
-    worstLag: worst === undefined ? null : { topic: worst.topic, partition: worst.partition, lag: nonNegativeLag(worst) },
+    worstLag:
+      worstPartition === undefined
+        ? null
+        : { topic: worstPartition.topic, partition: worstPartition.partition, lag: nonNegativeLag(worstPartition) },
   }
 }
 
@@ -220,9 +235,9 @@ const nextOffset = ({ committed, startOffset }: Pick<GroupPartition, 'committed'
 /** Counts a negative lag as 0, so that it does not hide the lag of other partitions. */
 const nonNegativeLag = ({ lag }: GroupPartition): number => Math.max(0, lag ?? 0)
 
-/** All partitions with a committed offset or an assigned member, without duplicates, sorted by topic and partition. */
-function groupPartitions(description: GroupDescription, committed: readonly TopicPartition[]): TopicPartition[] {
-  const all = [...committed, ...description.members.flatMap(member => member.assignment)]
+/** Returns these partitions and those that are assigned to a member, without duplicates, sorted by topic and partition. */
+function mergeWithAssignments(description: GroupDescription, extraPartitions: readonly TopicPartition[]): TopicPartition[] {
+  const all = [...extraPartitions, ...description.members.flatMap(member => member.assignment)]
   const distinct = new Map(all.map(({ topic, partition }) => [toPartitionKey(topic, partition), { topic, partition }]))
   return [...distinct.values()].sort(comparePartitions)
 }
@@ -243,6 +258,9 @@ export function memberView(member: DescribedMember & { readonly rackId?: string 
     clientId: member.clientId,
     host: member.host.replace(/^\//, ''),
     rack: member.rackId ?? null,
-    assigned: [...byTopic].map(([topic, own]) => ({ topic, partitions: own.map(it => it.partition).sort((a, b) => a - b) })),
+    assigned: [...byTopic].map(([topic, assigned]) => ({
+      topic,
+      partitions: assigned.map(it => it.partition).sort((a, b) => a - b),
+    })),
   }
 }

@@ -33,22 +33,24 @@ export async function fetchResetPartitions(
   { topicPartitions, committed, timestampMs }: ResetQuery,
   options: { readonly signal?: AbortSignal } = {},
 ): Promise<readonly ResetPartition[]> {
-  const timed =
+  const timeQueries =
     timestampMs === undefined ? [] : topicPartitions.map(({ topic, partition }) => ({ topic, partition, at: { timestampMs } }))
-  const [ranges, times] = await Promise.all([
+  const [ranges, offsetsAtTime] = await Promise.all([
     offsetRanges(client, topicPartitions, options),
-    timed.length === 0 ? [] : listOffsets(client, timed, options),
+    timeQueries.length === 0 ? [] : listOffsets(client, timeQueries, options),
   ])
-  const failed = times.find(it => it.error !== 'NONE')
-  if (failed !== undefined) throw new KafkaClientError(failed.error, failed)
-  const offsets = new Map(committed.filter(it => it.offset >= 0).map(it => [partitionName(it.topic, it.partition), it.offset]))
+  const failedLookup = offsetsAtTime.find(it => it.error !== 'NONE')
+  if (failedLookup !== undefined) throw new KafkaClientError(failedLookup.error, failedLookup)
+  const committedByPartition = new Map(
+    committed.filter(it => it.offset >= 0).map(it => [partitionName(it.topic, it.partition), it.offset]),
+  )
   return ranges.map(({ topic, partition, startOffset, endOffset }, index) => ({
     topic,
     partition,
     startOffset,
     endOffset,
-    committed: offsets.get(partitionName(topic, partition)) ?? null,
-    atTime: times[index]?.offset,
+    committed: committedByPartition.get(partitionName(topic, partition)) ?? null,
+    atTime: offsetsAtTime[index]?.offset,
   }))
 }
 
@@ -56,10 +58,11 @@ export async function fetchResetPartitions(
 export function planResetRows(partitions: readonly ResetPartition[], target: Target): ResetRow[] {
   if (target.kind !== 'offsets') return partitions.flatMap(it => planResetRow(it, target) ?? [])
   // Searching the whole list for each of 100,000 partitions would take minutes.
-  const given = groupedBy(target.offsets, it => partitionName(it.topic, it.partition))
-  return partitions.flatMap(
-    it => planResetRow(it, { ...target, offsets: given.get(partitionName(it.topic, it.partition)) ?? [] }) ?? [],
-  )
+  const offsetsByPartition = groupedBy(target.offsets, it => partitionName(it.topic, it.partition))
+  return partitions.flatMap(it => {
+    const offsetsOfPartition = offsetsByPartition.get(partitionName(it.topic, it.partition)) ?? []
+    return planResetRow(it, { ...target, offsets: offsetsOfPartition }) ?? []
+  })
 }
 
 /**
@@ -90,27 +93,27 @@ interface RequestedOffset {
 
 /** Undefined if the partition is not part of this reset. */
 function requestedOffset(partition: ResetPartition, target: Target): RequestedOffset | undefined {
-  const plain = (offset: number): RequestedOffset => ({ offset, note: null })
+  const withoutNote = (offset: number): RequestedOffset => ({ offset, note: null })
   switch (target.kind) {
     case 'earliest':
-      return plain(partition.startOffset)
+      return withoutNote(partition.startOffset)
     case 'latest':
-      return plain(partition.endOffset)
+      return withoutNote(partition.endOffset)
     case 'offset':
-      return plain(target.offset)
+      return withoutNote(target.offset)
     case 'time':
     case 'duration': {
-      const isNone = partition.atTime === undefined || partition.atTime < 0
-      return isNone
+      const hasNoRecordSince = partition.atTime === undefined || partition.atTime < 0
+      return hasNoRecordSince
         ? { offset: partition.endOffset, note: 'no record at or after that time: using the end' }
-        : plain(partition.atTime)
+        : withoutNote(partition.atTime)
     }
     case 'shift':
       if (partition.committed === null) return { offset: partition.startOffset, note: 'no committed offset: using the start' }
-      return plain(partition.committed + target.by)
+      return withoutNote(partition.committed + target.by)
     case 'offsets': {
-      const given = target.offsets.find(it => it.topic === partition.topic && it.partition === partition.partition)
-      return given === undefined ? undefined : plain(given.offset)
+      const entry = target.offsets.find(it => it.topic === partition.topic && it.partition === partition.partition)
+      return entry === undefined ? undefined : withoutNote(entry.offset)
     }
   }
 }

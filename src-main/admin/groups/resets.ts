@@ -15,7 +15,7 @@ import { toPartitionKey } from '../../sampling/polling/probe.ts'
 import { fetchResetPartitions, planResetRows } from './reset-plan.ts'
 
 /** The number of rows whose target record is read to show its time. Further rows have no time. */
-const datedRowsMax = 200
+const rowsWithTimeMax = 200
 const timeLookupsAtOnce = 16
 
 /** Previews a reset without changing anything. */
@@ -30,9 +30,16 @@ export async function planReset(
   const topicPartitions = await partitionsInScope(client, request, committed, signal)
   const timestampMs = findTargetTimeMs(request.target, context.nowMs())
   const partitions = await fetchResetPartitions(client, { topicPartitions, committed, timestampMs }, { signal })
-  const planned = planResetRows(partitions, request.target)
-  const dated = await mapConcurrently(planned.slice(0, datedRowsMax), timeLookupsAtOnce, row => withTime(client, row, signal))
-  return { group: request.group, asOfMs: context.nowMs(), rows: [...dated, ...planned.slice(datedRowsMax)], blocked }
+  const plannedRows = planResetRows(partitions, request.target)
+  const rowsWithTime = await mapConcurrently(plannedRows.slice(0, rowsWithTimeMax), timeLookupsAtOnce, row =>
+    withTime(client, row, signal),
+  )
+  return {
+    group: request.group,
+    asOfMs: context.nowMs(),
+    rows: [...rowsWithTime, ...plannedRows.slice(rowsWithTimeMax)],
+    blocked,
+  }
 }
 
 function findTargetTimeMs(target: ParsedOf<'groups.planReset'>['target'], nowMs: number): number | undefined {
@@ -40,26 +47,29 @@ function findTargetTimeMs(target: ParsedOf<'groups.planReset'>['target'], nowMs:
   return target.kind === 'duration' ? Math.max(0, nowMs - target.beforeMs) : undefined
 }
 
-/** All partitions with a committed offset, and those that the scope or the file names in addition. */
+/**
+ * Returns the partitions that the request's scope selects. Without a scope, returns all partitions with a committed offset, and those for
+ * which the target lists an explicit offset.
+ */
 async function partitionsInScope(
   client: KafkaClient,
   request: ParsedOf<'groups.planReset'>,
   committed: readonly TopicPartition[],
   signal: AbortSignal,
 ): Promise<TopicPartition[]> {
-  const named =
+  const targetPartitions =
     request.target.kind === 'offsets' ? request.target.offsets.map(({ topic, partition }) => ({ topic, partition })) : []
-  if (request.scope === null) return distinct([...committed, ...named])
-  const scoped = await Promise.all(
+  if (request.scope === null) return distinct([...committed, ...targetPartitions])
+  const partitionsByTopic = await Promise.all(
     request.scope.map(async ({ topic, partitions }) => {
-      const { partitions: all } = await client.topic(topic, { signal })
-      const requested = partitions ?? all.map(it => it.partition)
-      const unknown = requested.find(partition => partition >= all.length)
-      if (unknown !== undefined) throw notFound(`${topic} has no partition ${unknown}`)
-      return requested.map(partition => ({ topic, partition }))
+      const { partitions: topicPartitions } = await client.topic(topic, { signal })
+      const requestedPartitions = partitions ?? topicPartitions.map(it => it.partition)
+      const unknownPartition = requestedPartitions.find(partition => partition >= topicPartitions.length)
+      if (unknownPartition !== undefined) throw notFound(`${topic} has no partition ${unknownPartition}`)
+      return requestedPartitions.map(partition => ({ topic, partition }))
     }),
   )
-  return distinct(scoped.flat())
+  return distinct(partitionsByTopic.flat())
 }
 
 function distinct(topicPartitions: readonly TopicPartition[]): TopicPartition[] {
@@ -76,8 +86,8 @@ interface GroupState {
 async function fetchGroupState(client: KafkaClient, group: string, signal: AbortSignal): Promise<GroupState> {
   try {
     const { members, state, type } = await describeGroup(client, group, { signal })
-    const active = `the group is ${state} with ${members.length} ${members.length === 1 ? 'member' : 'members'}: stop all members first`
-    return { isShare: type === 'share', blocked: members.length === 0 ? null : active }
+    const activeMembersReason = `the group is ${state} with ${members.length} ${members.length === 1 ? 'member' : 'members'}: stop all members first`
+    return { isShare: type === 'share', blocked: members.length === 0 ? null : activeMembersReason }
   } catch (error) {
     // Older brokers do not list a group that has only committed offsets.
     if (error instanceof KafkaClientError && error.code === 'GROUP_ID_NOT_FOUND') return { isShare: false, blocked: null }
@@ -123,11 +133,12 @@ export async function applyReset(
   const { group, moves } = request
   const { blocked, isShare } = await fetchGroupState(client, group, signal)
   if (blocked !== null) throw refused(blocked)
-  const before = offsetsByPartition(await fetchGroupOffsets(client, group, isShare, signal))
-  const moved = moves.find(move => (before.get(toPartitionKey(move.topic, move.partition)) ?? null) !== move.from)
-  if (moved !== undefined)
+  const offsetsBefore = offsetsByPartition(await fetchGroupOffsets(client, group, isShare, signal))
+  // Each move has the committed offset that the preview showed (`from`) and the new offset (`to`).
+  const outdatedMove = moves.find(move => (offsetsBefore.get(toPartitionKey(move.topic, move.partition)) ?? null) !== move.from)
+  if (outdatedMove !== undefined)
     throw refused(
-      `The group has committed new offsets since the preview (${moved.topic}-${moved.partition}).`,
+      `The group has committed new offsets since the preview (${outdatedMove.topic}-${outdatedMove.partition}).`,
       'Nothing was changed. Preview a new reset from the current offsets.',
     )
   announce()
@@ -136,7 +147,7 @@ export async function applyReset(
     ? alterShareStartOffsets(client, group, offsets)
     : alterGroupOffsets(client, group, offsets, { signal }))
   const errors = new Map(outcomes.map(it => [toPartitionKey(it.topic, it.partition), it.error]))
-  const after = offsetsByPartition(await fetchGroupOffsets(client, group, isShare, signal))
+  const offsetsAfter = offsetsByPartition(await fetchGroupOffsets(client, group, isShare, signal))
   return {
     group,
     rows: moves.map(({ topic, partition }) => {
@@ -145,8 +156,8 @@ export async function applyReset(
       return {
         topic,
         partition,
-        before: before.get(key) ?? null,
-        after: after.get(key) ?? null,
+        before: offsetsBefore.get(key) ?? null,
+        after: offsetsAfter.get(key) ?? null,
         error: error === 'NONE' ? null : error,
       }
     }),
@@ -172,13 +183,13 @@ export async function deleteOffsets(
   const { isShare } = await fetchGroupState(client, group, signal)
   if (isShare && partitions !== null) throw refused('a share group’s offsets can only be deleted for a whole topic')
   const committed = await fetchGroupOffsets(client, group, isShare, signal)
-  const matching = committed.filter(
+  const offsetsToDelete = committed.filter(
     it => it.topic === topic && it.offset >= 0 && (partitions === null || partitions.includes(it.partition)),
   )
-  if (matching.length === 0) throw notFound(`the group has no committed offsets for ${topic}`)
+  if (offsetsToDelete.length === 0) throw notFound(`the group has no committed offsets for ${topic}`)
   const outcomes = await (isShare
     ? deleteShareOffsets(client, group, [topic])
-    : deleteGroupOffsets(client, group, matching, { signal }))
+    : deleteGroupOffsets(client, group, offsetsToDelete, { signal }))
   const failed = outcomes.find(it => it.error !== 'NONE')
   if (failed?.error === 'GROUP_SUBSCRIBED_TO_TOPIC')
     throw refused(
@@ -186,5 +197,5 @@ export async function deleteOffsets(
       'Stop these members first, or let them unsubscribe from the topic.',
     )
   if (failed !== undefined) throw toClientError(failed.error, failed.message, { api: 'OffsetDelete', topic, group })
-  return { topic, partitions: matching.map(({ partition, offset }) => ({ partition, offset })) }
+  return { topic, partitions: offsetsToDelete.map(({ partition, offset }) => ({ partition, offset })) }
 }

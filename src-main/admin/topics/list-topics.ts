@@ -1,3 +1,6 @@
+// Builds the list of topics from three sources: the cluster metadata; the *sampler*, which polls end offsets and rates in the background;
+// and a cache of *details* (`monitor.facts`), which has configs, sizes and start offsets. A long list is sent in *parts*, and the last part
+// of each update has `isWhole` set. In a large cluster (`budget.isLimited`), each poll covers only some of the topics.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { isElsewhere, type PartitionMetadata, type TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
@@ -11,38 +14,41 @@ import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
 import { isInternal } from '../../base/internal-topics.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 
-/** The number of topics per chunk, small enough for the UI to process quickly. */
+/** The number of topics per part, small enough for the UI to process quickly. */
 export const topicsPerPart = 500
 const cacheMaxAgeMs = 10_000
-/** How long the first chunks wait for sizes and configs. Later values follow as changes. */
+/** How long the first parts wait for sizes and configs. Later values follow as changes. */
 const firstLoadTimeoutMs = 300
 const refreshTimeoutMs = 10_000
 /** In a large cluster, only the details of the topics on screen are awaited. Late ones go out with the next poll. */
-const shownTimeoutMs = 1_000
+const onScreenTimeoutMs = 1_000
 /** After this time, a single list is returned with the details that have arrived so far. */
 const listTimeoutMs = 700
 
-type Round = Pick<TopicListPart, 'asOfMs' | 'missing' | 'failure' | 'removed'>
+type UpdateFields = Pick<TopicListPart, 'asOfMs' | 'missing' | 'failure' | 'removed'>
 type Monitor = Pick<ConnectionMonitor, 'client' | 'sampler' | 'facts'>
 
 /** Yields the list of topics, then its changes after each poll of the sampler, until the signal aborts. */
 export async function* watchTopics(monitor: Monitor, signal: AbortSignal): AsyncGenerator<TopicListPart, void> {
-  const { sampler, facts } = monitor
+  const { sampler, facts: topicDetails } = monitor
   const changes = new TopicListChanges(monitor)
   for await (const sample of sampler.now.read(signal)) {
     const { topics } = sample.cluster
-    const isLong = topics.size > topicsPerPart
-    if (sample.asOfMs === 0 && sample.failure === null) {
+    const isLongList = topics.size > topicsPerPart
+    const isBeforeFirstPoll = sample.asOfMs === 0 && sample.failure === null
+    if (isBeforeFirstPoll) {
       // A long list starts with its names, because the first poll of thousands of topics takes seconds.
-      if (isLong) for await (const part of changes.take(sample)) yield { ...part, isWhole: false }
+      if (isLongList) for await (const part of changes.take(sample)) yield { ...part, isWhole: false }
       continue
     }
-    // Cached values are shown immediately, however old they are. Changes follow.
-    const lacksDetails = !isLong && [...topics.keys()].some(name => facts.config(name, 'cleanup.policy') === undefined)
-    if (sample.failure === null && lacksDetails) await facts.refresh(topics, cacheMaxAgeMs, firstLoadTimeoutMs)
+    // Cached details are sent immediately, however old they are. Only a short list waits briefly for details that were never read.
+    // Every topic has a cleanup.policy, so a missing one means that the topic's configs are not in the cache.
+    const lacksDetails = !isLongList && [...topics.keys()].some(name => topicDetails.config(name, 'cleanup.policy') === undefined)
+    if (sample.failure === null && lacksDetails) await topicDetails.refresh(topics, cacheMaxAgeMs, firstLoadTimeoutMs)
     yield* changes.take(sample)
     if (sample.failure !== null || signal.aborted) continue
-    await facts.refresh(topics, cacheMaxAgeMs, sampler.budget.isLimited ? shownTimeoutMs : refreshTimeoutMs)
+    // Then the details are brought up to date, and the topics that this has changed are sent.
+    await topicDetails.refresh(topics, cacheMaxAgeMs, sampler.budget.isLimited ? onScreenTimeoutMs : refreshTimeoutMs)
     yield* changes.take(sample)
   }
 }
@@ -52,23 +58,23 @@ export async function listTopicSummaries(
   monitor: ConnectionMonitor,
   { includeInternal, signal }: { readonly includeInternal: boolean; readonly signal: AbortSignal },
 ): Promise<Omit<TopicList, 'asOfMs'>> {
-  const { client, sampler, facts } = monitor
+  const { client, sampler, facts: topicDetails } = monitor
   const { topics } = await fetchAllTopics(client, { signal, timeoutMs: 10_000 })
-  const listed = sortTopics(topics).filter(topic => includeInternal || !isInternal(topic))
-  const isUnsampled = listed.length > 0 && sampler.now.value.asOfMs === 0
+  const listedTopics = sortTopics(topics).filter(topic => includeInternal || !isInternal(topic))
+  const isUnsampled = listedTopics.length > 0 && sampler.now.value.asOfMs === 0
   await Promise.all([
-    facts.refresh(topics, cacheMaxAgeMs, listTimeoutMs),
+    topicDetails.refresh(topics, cacheMaxAgeMs, listTimeoutMs),
     isUnsampled ? sampler.nextRound(listTimeoutMs) : undefined,
   ])
-  const summaries = listed.map(topic => summarizeTopic(topic, monitor))
+  const summaries = listedTopics.map(topic => summarizeTopic(topic, monitor))
   const gaps = sampler.budget.isLimited || mayBeLarge(topics) ? describeGaps(summaries, client) : []
-  return { topics: summaries, missing: [...facts.missing, ...gaps] }
+  return { topics: summaries, missing: [...topicDetails.missing, ...gaps] }
 }
 
 function describeGaps(topics: readonly TopicSummary[], client: KafkaClient): string[] {
   const gaps: string[] = []
-  const unread = topics.filter(it => it.records === null || it.sizeBytes === null || it.cleanupPolicy === null).length
-  if (unread > 0) gaps.push(`figures of ${plural(unread, 'topic')} (not read yet)`)
+  const incompleteCount = topics.filter(it => it.records === null || it.sizeBytes === null || it.cleanupPolicy === null).length
+  if (incompleteCount > 0) gaps.push(`figures of ${plural(incompleteCount, 'topic')} (not read yet)`)
   const ageMs = client.env.clock.nowMs() - (findTopicsAsOfMs(client) ?? Number.POSITIVE_INFINITY)
   if (ageMs > cacheMaxAgeMs) gaps.push(`topics created in the last ${formatDuration(ageMs)} (not listed yet)`)
   return gaps
@@ -80,7 +86,7 @@ const sortTopics = oncePer((topics: Topics) => [...topics.values()].sort((a, b) 
 class TopicListChanges {
   readonly #monitor: Monitor
   readonly #sent = new Map<string, TopicSummary>()
-  /** Changed metadata is a new object, so it has no entry. */
+  /** The revision at which each topic was last summarized. Changed metadata is a new object, so it has no entry and is summarized again. */
   #revisions = new WeakMap<TopicMetadata, number>()
   #topics: Topics | undefined
   #wasLimited = false
@@ -89,23 +95,25 @@ class TopicListChanges {
     this.#monitor = monitor
   }
 
+  /** Yields the parts with the changes since the last call, and remembers them as sent. */
   async *take({ cluster: { topics }, asOfMs, failure }: ClusterSample): AsyncGenerator<TopicListPart, void> {
-    const { client, sampler, facts } = this.#monitor
+    const { client, sampler, facts: topicDetails } = this.#monitor
     const pauseIfDue = createTimeSlicer(client.env)
     const removed = topics === this.#topics ? [] : [...this.#sent.keys()].filter(name => !topics.has(name))
     // The revisions of the details start again when a cluster becomes large or small.
     if (sampler.budget.isLimited !== this.#wasLimited) this.#revisions = new WeakMap()
     this.#topics = topics
     this.#wasLimited = sampler.budget.isLimited
-    const updated: TopicSummary[] = []
+    const updatedTopics: TopicSummary[] = []
     for (const topic of sortTopics(topics)) {
-      const revision = (sampler.topic(topic.name)?.revision ?? 0) + facts.revision(topic)
+      // Both revisions are counters that only grow, so their sum changes whenever the offsets or the details do.
+      const revision = (sampler.topic(topic.name)?.revision ?? 0) + topicDetails.revision(topic)
       if (this.#revisions.get(topic) === revision) continue
       this.#revisions.set(topic, revision)
-      updated.push(summarizeTopic(topic, this.#monitor))
-      if (updated.length % topicsPerPart === 0) await pauseIfDue()
+      updatedTopics.push(summarizeTopic(topic, this.#monitor))
+      if (updatedTopics.length % topicsPerPart === 0) await pauseIfDue()
     }
-    for (const part of diffTopicList(this.#sent, updated, { asOfMs, failure, missing: facts.missing, removed })) {
+    for (const part of diffTopicList(this.#sent, updatedTopics, { asOfMs, failure, missing: topicDetails.missing, removed })) {
       yield part
       await pauseIfDue()
     }
@@ -113,23 +121,32 @@ class TopicListChanges {
 }
 
 /**
- * Returns the changes since the last poll and adds them to `sent`. If nothing has changed, returns one empty chunk to confirm that the
- * list is up to date.
+ * Returns the changes since the last poll and applies them to `sentSummaries`. If nothing has changed, returns one empty part to confirm
+ * that the list is up to date.
  */
-export function diffTopicList(sent: Map<string, TopicSummary>, updated: readonly TopicSummary[], round: Round): TopicListPart[] {
-  const { removed } = round
-  const changed = updated.filter(topic => !isSame(sent.get(topic.name), topic))
-  for (const name of removed) sent.delete(name)
-  for (const topic of changed) sent.set(topic.name, topic)
+export function diffTopicList(
+  sentSummaries: Map<string, TopicSummary>,
+  updatedTopics: readonly TopicSummary[],
+  update: UpdateFields,
+): TopicListPart[] {
+  const { removed } = update
+  const changedTopics = updatedTopics.filter(topic => !isSameSummary(sentSummaries.get(topic.name), topic))
+  for (const name of removed) sentSummaries.delete(name)
+  for (const topic of changedTopics) sentSummaries.set(topic.name, topic)
   const parts: TopicListPart[] = []
-  for (let at = 0; at < Math.max(1, changed.length); at += topicsPerPart) {
-    const isWhole = at + topicsPerPart >= changed.length
-    parts.push({ ...round, changed: changed.slice(at, at + topicsPerPart), removed: at === 0 ? removed : [], isWhole })
+  for (let start = 0; start < Math.max(1, changedTopics.length); start += topicsPerPart) {
+    const isWhole = start + topicsPerPart >= changedTopics.length
+    parts.push({
+      ...update,
+      changed: changedTopics.slice(start, start + topicsPerPart),
+      removed: start === 0 ? removed : [],
+      isWhole,
+    })
   }
   return parts
 }
 
-function isSame(a: TopicSummary | undefined, b: TopicSummary): boolean {
+function isSameSummary(a: TopicSummary | undefined, b: TopicSummary): boolean {
   return (
     a !== undefined &&
     a.topicId === b.topicId &&
@@ -149,13 +166,14 @@ function isSame(a: TopicSummary | undefined, b: TopicSummary): boolean {
 }
 
 function summarizeTopic(topic: TopicMetadata, monitor: Monitor): TopicSummary {
-  const { sampler, facts } = monitor
-  const readable = { ...topic, partitions: topic.partitions.filter(it => !isElsewhere(it)) }
-  const retention = facts.config(topic.name, 'retention.ms')
-  const cleanupPolicy = facts.config(topic.name, 'cleanup.policy') ?? null
-  const records = countRecords(readable, monitor)
-  const sizeBytes = sumSizeBytes(readable, monitor)
-  const asOfMs = Math.min(facts.asOfMs(topic) ?? Infinity, sampler.topic(topic.name)?.asOfMs ?? Infinity)
+  const { sampler, facts: topicDetails } = monitor
+  // An opened log directory has only one broker's partitions. Those on other brokers are left out of the figures.
+  const readableTopic = { ...topic, partitions: topic.partitions.filter(it => !isElsewhere(it)) }
+  const retention = topicDetails.config(topic.name, 'retention.ms')
+  const cleanupPolicy = topicDetails.config(topic.name, 'cleanup.policy') ?? null
+  const records = countRecords(readableTopic, monitor)
+  const sizeBytes = sumSizeBytes(readableTopic, monitor)
+  const asOfMs = Math.min(topicDetails.asOfMs(topic) ?? Infinity, sampler.topic(topic.name)?.asOfMs ?? Infinity)
   return {
     name: topic.name,
     topicId: topic.topicId,
@@ -163,23 +181,23 @@ function summarizeTopic(topic: TopicMetadata, monitor: Monitor): TopicSummary {
     partitionCount: topic.partitions.length,
     replicationFactor: topic.partitions[0]?.replicas.length ?? 0,
     records,
-    hasGaps: cleanupPolicy?.includes('compact') === true || facts.mayHaveTransactions(topic),
+    hasGaps: cleanupPolicy?.includes('compact') === true || topicDetails.mayHaveTransactions(topic),
     // Sizes are read less often than offsets. A size of 0 for a topic with records is outdated, so it counts as unknown.
     sizeBytes: sizeBytes === 0 && records !== 0 ? null : sizeBytes,
     recordsInPerSecond: sampler.topicRate(topic.name),
     cleanupPolicy,
     retentionMs: retention === undefined || retention === null ? null : Number(retention),
-    health: judgeHealth(readable.partitions),
+    health: judgeHealth(readableTopic.partitions),
     errors: topic.error === 'NONE' ? [] : [topic.error],
     ...(sampler.budget.isLimited && Number.isFinite(asOfMs) && { asOfMs }),
   }
 }
 
 /** The sum of end offsets minus start offsets. Null if one of them is unknown, because a partial sum would mislead. */
-function countRecords(topic: TopicMetadata, { sampler, facts }: Monitor): number | null {
+function countRecords(topic: TopicMetadata, { sampler, facts: topicDetails }: Monitor): number | null {
   let records = 0
   for (const { partition } of topic.partitions) {
-    const startOffset = facts.startOffset(topic.name, partition)
+    const startOffset = topicDetails.startOffset(topic.name, partition)
     const endOffset = sampler.end(topic.name, partition)
     if (startOffset === undefined || endOffset === undefined) return null
     // In a large cluster, retention may have passed an end offset that was read minutes ago.
@@ -189,10 +207,10 @@ function countRecords(topic: TopicMetadata, { sampler, facts }: Monitor): number
   return records
 }
 
-function sumSizeBytes(topic: TopicMetadata, { facts }: Monitor): number | null {
+function sumSizeBytes(topic: TopicMetadata, { facts: topicDetails }: Monitor): number | null {
   let bytes = 0
   for (const { partition, leaderId } of topic.partitions) {
-    const size = facts.sizeBytes(topic.name, partition, leaderId)
+    const size = topicDetails.sizeBytes(topic.name, partition, leaderId)
     if (size === undefined) return null
     bytes += size
   }

@@ -1,3 +1,6 @@
+// Derives the consumers of a topic, and their lag, from what the *sampler* has polled in the background. The sampler keeps a *lag tracker*
+// for each group, whose `now` is the group's latest sample. In a large cluster (`budget.isLimited`), each poll reads only some groups,
+// so a sample can be old or missing. The *figures* of a group are its totals for one topic, such as its lag and its worst partition.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { oncePer } from '../../base/once.ts'
@@ -32,9 +35,12 @@ export const selectConsumers = (sampler: ClusterSampler, topic?: string): Consum
 
 /** Whether the sampler knows the topics of a group, or that the user may not see them. */
 export function isGroupRead(sampler: ClusterSampler, group: string): boolean {
-  const now = sampler.group(group)?.now
-  if (now === undefined || now.asOfMs === null) return false
-  return !now.isStale || now.topics.length > 0 || sampler.listed(group)?.error !== null
+  const groupSample = sampler.group(group)?.now
+  if (groupSample === undefined || groupSample.asOfMs === null) return false
+  const wasLastReadSuccessful = !groupSample.isStale
+  const hasKnownTopics = groupSample.topics.length > 0
+  // `error` says why the group's offsets could not be read, for example because the user is not authorized.
+  return wasLastReadSuccessful || hasKnownTopics || sampler.listed(group)?.error !== null
 }
 
 /** Says why the sampler may not know every consumer of a topic. */
@@ -42,14 +48,14 @@ export function describeMissingGroups(sampler: ClusterSampler): MissingGroups {
   const { asOfMs, groups, groupsFailure } = sampler.now.value
   if (asOfMs === 0) return { incomplete: 'The groups have not been read yet.' }
   if (!sampler.budget.isLimited) return {}
-  const unread = groups.filter(it => !isGroupRead(sampler, it.group)).length
-  if (unread > 0) return { incomplete: `Not checked yet: ${formatCount(unread)} of ${plural(groups.length, 'group')}.` }
+  const unreadCount = groups.filter(it => !isGroupRead(sampler, it.group)).length
+  if (unreadCount > 0) return { incomplete: `Not checked yet: ${formatCount(unreadCount)} of ${plural(groups.length, 'group')}.` }
   return groupsFailure === null ? {} : { incomplete: toSentence(`Groups may be missing: ${groupsFailure.message}`) }
 }
 
 /** Says how old the committed offsets of these groups are, unless all are recent. */
 export function describeOldOffsets({ groups, lagTracker, isSampledInTurns }: ConsumersSample, nowMs: number): MissingGroups {
-  const ageMs = groups.reduce((most, { group }) => Math.max(most, nowMs - (lagTracker(group)?.now.asOfMs ?? nowMs)), 0)
+  const ageMs = groups.reduce((maxAgeMs, { group }) => Math.max(maxAgeMs, nowMs - (lagTracker(group)?.now.asOfMs ?? nowMs)), 0)
   return isSampledInTurns === true && ageMs >= recentMs
     ? { incomplete: `The committed offsets are up to ${formatDuration(ageMs)} old.` }
     : {}
@@ -66,11 +72,11 @@ export async function listConsumerRows(
 ): Promise<ConsumerRow[]> {
   const rows: ConsumerRow[] = []
   for (const { group, state, type } of sample.groups) {
-    const now = sample.lagTracker(group)?.now
-    if (now === undefined) continue
-    const figures = getFigures(topic, now)
+    const groupSample = sample.lagTracker(group)?.now
+    if (groupSample === undefined) continue
+    const figures = getFigures(topic, groupSample)
     if (figures.partitionCount > 0)
-      rows.push({ group, state: state === '' ? 'Unknown' : state, type, ...figures, ...findSampleTime(now, sample) })
+      rows.push({ group, state: state === '' ? 'Unknown' : state, type, ...figures, ...findSampleTime(groupSample, sample) })
     await pauseIfDue()
   }
   return rows.sort(byLag)
@@ -82,16 +88,16 @@ export async function listTopicConsumers(
   sample: ConsumersSample,
   pauseIfDue: () => Promise<void>,
 ): Promise<TopicConsumer[]> {
-  // A new sample may arrive during a pause, and the partitions must add up to their total.
-  const trackers = new Map(sample.groups.map(({ group }) => [group, sample.lagTracker(group)?.now]))
-  const lagTracker = (group: string) => {
-    const now = trackers.get(group)
-    return now && { now }
+  // A new sample may arrive while `pauseIfDue` yields to the event loop. The samples are fixed here, so that partitions and totals agree.
+  const samplesByGroup = new Map(sample.groups.map(({ group }) => [group, sample.lagTracker(group)?.now]))
+  const getFrozenTracker = (group: string) => {
+    const groupSample = samplesByGroup.get(group)
+    return groupSample && { now: groupSample }
   }
   const consumers: TopicConsumer[] = []
-  for (const row of await listConsumerRows(topic, { ...sample, lagTracker }, pauseIfDue)) {
+  for (const row of await listConsumerRows(topic, { ...sample, lagTracker: getFrozenTracker }, pauseIfDue)) {
     const { partitionCount: _count, worstPartition: _worst, ...totals } = row
-    const partitions = (trackers.get(row.group)?.lags.listTopic(topic) ?? []).map(
+    const partitions = (samplesByGroup.get(row.group)?.lags.listTopic(topic) ?? []).map(
       ({ partition, offset, endOffset, lag, lagMs }) => ({ partition, committed: offset, endOffset, lag, lagMs }),
     )
     consumers.push({ ...totals, totalLag: knownRecords(row.lag), partitions })
@@ -102,23 +108,29 @@ export async function listTopicConsumers(
 
 type Figures = Omit<ConsumerRow, 'group' | 'state' | 'type' | 'asOfMs'>
 
-/** The page of a topic requests the figures of all its groups every few seconds, but few of them have a new sample. */
+/**
+ * Caches the figures per sample. The page of a topic requests the figures of all its groups every few seconds, but few of them have a new
+ * sample.
+ */
 const lastFigures = new WeakMap<GroupLag, { readonly topic: string; readonly figures: Figures }>()
 
-function getFigures(topic: string, now: GroupLag): Figures {
-  const last = lastFigures.get(now)
-  if (last?.topic === topic) return last.figures
-  const lags = now.lags.listTopic(topic)
-  const total = sumTopicLag(topic, lags, now)
-  const worstLag = lags.reduce<number | null>((worst, { lag }) => (lag === null ? worst : Math.max(worst ?? 0, lag)), null)
+function getFigures(topic: string, groupSample: GroupLag): Figures {
+  const cachedEntry = lastFigures.get(groupSample)
+  if (cachedEntry?.topic === topic) return cachedEntry.figures
+  const partitionLags = groupSample.lags.listTopic(topic)
+  const totalLag = sumTopicLag(topic, partitionLags, groupSample)
+  const worstLag = partitionLags.reduce<number | null>(
+    (worst, { lag }) => (lag === null ? worst : Math.max(worst ?? 0, lag)),
+    null,
+  )
   const figures = {
-    lag: total,
+    lag: totalLag,
     worstLag,
-    worstPartition: lags.find(({ lag }) => lag !== null && lag === worstLag)?.partition ?? null,
-    lagMs: total.kind === 'unknown' ? null : findGreatestAgeMs(lags),
-    partitionCount: lags.length,
+    worstPartition: partitionLags.find(({ lag }) => lag !== null && lag === worstLag)?.partition ?? null,
+    lagMs: totalLag.kind === 'unknown' ? null : findGreatestAgeMs(partitionLags),
+    partitionCount: partitionLags.length,
   }
-  lastFigures.set(now, { topic, figures })
+  lastFigures.set(groupSample, { topic, figures })
   return figures
 }
 
@@ -128,19 +140,22 @@ const findSampleTime = ({ asOfMs }: GroupLag, { isSampledInTurns }: ConsumersSam
 /** A group may consume thousands of topics, so its partitions are not searched again for each. */
 const groupByTopic = oncePer((partitions: readonly TopicPartition[]) => groupedBy(partitions, it => it.topic))
 
-const sumTopicLag = (topic: string, lags: readonly PartitionLag[], { uncommitted }: GroupLag): Lag =>
-  sumGroupLag(lags, uncommitted.length === 0 ? [] : (groupByTopic(uncommitted).get(topic) ?? []))
+const sumTopicLag = (topic: string, partitionLags: readonly PartitionLag[], { uncommitted }: GroupLag): Lag =>
+  sumGroupLag(partitionLags, uncommitted.length === 0 ? [] : (groupByTopic(uncommitted).get(topic) ?? []))
 
-export function toGroupLagOnTopic(group: string, topic: string, now: GroupLag, sample: ConsumersSample): GroupLagOnTopic {
-  const lags = now.lags.listTopic(topic)
-  const total = sumTopicLag(topic, lags, now)
-  const lagMs = total.kind === 'unknown' ? null : findGreatestAgeMs(lags)
-  return { group, total, lag: knownRecords(total), lagMs, ...findSampleTime(now, sample) }
+export function toGroupLagOnTopic(group: string, topic: string, groupSample: GroupLag, sample: ConsumersSample): GroupLagOnTopic {
+  const partitionLags = groupSample.lags.listTopic(topic)
+  const totalLag = sumTopicLag(topic, partitionLags, groupSample)
+  const lagMs = totalLag.kind === 'unknown' ? null : findGreatestAgeMs(partitionLags)
+  return { group, total: totalLag, lag: knownRecords(totalLag), lagMs, ...findSampleTime(groupSample, sample) }
 }
 
 /** The greatest age; null if one is unknown. */
-const findGreatestAgeMs = (lags: readonly PartitionLag[]): number | null =>
-  lags.reduce<number | null>((oldest, { lagMs }) => (oldest === null || lagMs === null ? null : Math.max(oldest, lagMs)), 0)
+const findGreatestAgeMs = (partitionLags: readonly PartitionLag[]): number | null =>
+  partitionLags.reduce<number | null>(
+    (oldest, { lagMs }) => (oldest === null || lagMs === null ? null : Math.max(oldest, lagMs)),
+    0,
+  )
 
 /** The progress of one group on one topic. */
 export interface GroupTopicProgress extends GroupLagOnTopic {
@@ -151,12 +166,12 @@ export interface GroupTopicProgress extends GroupLagOnTopic {
 
 export const listGroupProgress = (sample: ConsumersSample): GroupTopicProgress[] =>
   sample.groups.flatMap(({ group }) => {
-    const now = sample.lagTracker(group)?.now
-    if (now === undefined) return []
-    return now.topics.map((topic, index) => ({
-      ...toGroupLagOnTopic(group, topic, now, sample),
+    const groupSample = sample.lagTracker(group)?.now
+    if (groupSample === undefined) return []
+    return groupSample.topics.map((topic, index) => ({
+      ...toGroupLagOnTopic(group, topic, groupSample, sample),
       topic,
-      perSecond: now.topicRates[index] ?? null,
+      perSecond: groupSample.topicRates[index] ?? null,
     }))
   })
 
@@ -171,9 +186,9 @@ export function commitsOfRecord(
   const committedBy: string[] = []
   const notCommittedBy: string[] = []
   for (const { group, type } of groups) {
-    const at = lagTracker(group)?.now.lags.find(record)
-    if (at === undefined || at.recordsPastEnd > 0) continue
-    if (at.offset > record.offset) committedBy.push(group)
+    const partitionLag = lagTracker(group)?.now.lags.find(record)
+    if (partitionLag === undefined || partitionLag.recordsPastEnd > 0) continue
+    if (partitionLag.offset > record.offset) committedBy.push(group)
     else if (type !== 'share') notCommittedBy.push(group)
   }
   return { committedBy, notCommittedBy }

@@ -10,54 +10,67 @@ export interface TopicLagChanges {
   readonly removed: readonly string[]
 }
 
-/** Keeps the lag of each group on each of its topics, so that an update only computes that of the groups with a new sample. */
+/**
+ * Keeps the lag of each group on each of its topics, so that an update only recomputes the groups that have been polled since the last
+ * one.
+ */
 export class TopicLagIndex {
+  /** The sample of each group from which `#lags` was computed. A new poll of a group yields a new object. */
   #indexed = new Map<string, GroupLag>()
   /** By topic and group. */
   readonly #lags = new Map<string, Map<string, GroupLagOnTopic>>()
 
   /** Returns the changes since the last call. The first call returns all topics that are consumed. */
-  async update(sample: ConsumersSample, pauseIfDue: () => Promise<void>): Promise<TopicLagChanges> {
-    const affected = new Set<string>()
-    const current = new Map<string, GroupLag>()
-    for (const { group } of sample.groups) {
-      const now = sample.lagTracker(group)?.now
-      if (now !== undefined) current.set(group, now)
+  async update(consumers: ConsumersSample, pauseIfDue: () => Promise<void>): Promise<TopicLagChanges> {
+    const affectedTopics = new Set<string>()
+    const latestSamples = new Map<string, GroupLag>()
+    for (const { group } of consumers.groups) {
+      const groupSample = consumers.lagTracker(group)?.now
+      if (groupSample !== undefined) latestSamples.set(group, groupSample)
     }
-    for (const [group, before] of this.#indexed) {
-      if (current.get(group) === before) continue
-      for (const topic of before.topics) {
+    // Removes the entries of the groups that have a new sample or no longer exist.
+    for (const [group, previousSample] of this.#indexed) {
+      if (latestSamples.get(group) === previousSample) continue
+      for (const topic of previousSample.topics) {
         this.#lags.get(topic)?.delete(group)
-        affected.add(topic)
+        affectedTopics.add(topic)
       }
     }
-    for (const [group, now] of current) {
-      if (this.#indexed.get(group) === now) continue
-      for (const topic of now.topics) {
+    // Adds the entries of the new samples.
+    for (const [group, groupSample] of latestSamples) {
+      if (this.#indexed.get(group) === groupSample) continue
+      for (const topic of groupSample.topics) {
         const byGroup = this.#lags.get(topic) ?? new Map<string, GroupLagOnTopic>()
-        byGroup.set(group, toGroupLagOnTopic(group, topic, now, sample))
+        byGroup.set(group, toGroupLagOnTopic(group, topic, groupSample, consumers))
         this.#lags.set(topic, byGroup)
-        affected.add(topic)
+        affectedTopics.add(topic)
       }
       await pauseIfDue()
     }
-    this.#indexed = current
-    return this.#summarize(affected)
+    this.#indexed = latestSamples
+    return this.#summarize(affectedTopics)
   }
 
+  /** Summarizes these topics, and removes those without groups from the index. */
   #summarize(topics: ReadonlySet<string>): TopicLagChanges {
     const changed: TopicLag[] = []
     const removed: string[] = []
     for (const topic of topics) {
-      const all = [...(this.#lags.get(topic)?.values() ?? [])]
-      if (all.length === 0) {
+      const groupLags = [...(this.#lags.get(topic)?.values() ?? [])]
+      if (groupLags.length === 0) {
         this.#lags.delete(topic)
         removed.push(topic)
         continue
       }
-      const readers = all.sort(byLag).slice(0, topConsumersMax)
-      const worst = readers.find(({ lag }) => lag !== null)
-      changed.push({ topic, groupCount: all.length, worstLag: worst?.lag ?? null, worstGroup: worst?.group ?? null, readers })
+      const topConsumers = groupLags.sort(byLag).slice(0, topConsumersMax)
+      const worstConsumer = topConsumers.find(({ lag }) => lag !== null)
+      changed.push({
+        topic,
+        groupCount: groupLags.length,
+        worstLag: worstConsumer?.lag ?? null,
+        worstGroup: worstConsumer?.group ?? null,
+        readers: topConsumers,
+      })
     }
     return { changed, removed }
   }

@@ -1,3 +1,5 @@
+// Streams lists of consumers to the UI. Each new poll of the sampler yields the changed rows, split into *parts*, of which the last has
+// `isWhole` set. In a large cluster (`budget.isLimited`), each poll covers only some topics and groups, and prefers those on screen.
 import { pauseUnlessAborted, type Time } from '../../base/scheduling/time.ts'
 import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
 import type { ConsumerRow, ListChanges, TopicLagsPart } from '../../contract/views/topics.ts'
@@ -20,12 +22,13 @@ export async function* watchTopicLags(
 ): AsyncGenerator<TopicLagsPart, void> {
   const index = new TopicLagIndex()
   for await (const { asOfMs, failure } of sampler.now.read(signal)) {
-    if (asOfMs === 0 && failure === null) continue
+    const isBeforeFirstPoll = asOfMs === 0 && failure === null
+    if (isBeforeFirstPoll) continue
     const { isLimited } = sampler.budget
-    const incomplete = describeMissingGroups(sampler)
+    const missingGroups = describeMissingGroups(sampler)
     const changes = await index.update(selectConsumers(sampler), createTimeSlicer(time))
     const rates = sampler.topicRates(isLimited ? sampler.onScreen.topics.list() : undefined)
-    for (const part of splitChanges({ asOfMs, ...changes, ...incomplete })) yield part.isWhole ? { ...part, rates } : part
+    for (const part of splitChanges({ asOfMs, ...changes, ...missingGroups })) yield part.isWhole ? { ...part, rates } : part
     await pauseUnlessAborted(time.timers, isLimited ? largeLagsIntervalMs : lagsIntervalMs, signal)
   }
 }
@@ -39,27 +42,29 @@ export async function* watchTopicConsumers(
 ): AsyncGenerator<ListChanges<ConsumerRow>, void> {
   let revisions = new Map<string, number>()
   for await (const { asOfMs, failure } of sampler.now.read(signal)) {
+    // Tells the sampler that the topic is on screen.
     sampler.show({ topics: [topic] })
-    if (asOfMs === 0 && failure === null) continue
-    const incomplete = describeMissingGroups(sampler)
+    const isBeforeFirstPoll = asOfMs === 0 && failure === null
+    if (isBeforeFirstPoll) continue
+    const missingGroups = describeMissingGroups(sampler)
     const sample = selectConsumers(sampler, topic)
-    const before = revisions
+    const previousRevisions = revisions
     revisions = new Map(sample.groups.map(it => [it.group, it.revision]))
-    const groups = sample.groups.filter(it => before.get(it.group) !== it.revision)
-    const changed = await listConsumerRows(topic, { ...sample, groups }, createTimeSlicer(time))
-    const removed = [...before.keys()].filter(group => !revisions.has(group))
-    yield* splitChanges({ asOfMs, changed, removed, ...incomplete })
+    const changedGroups = sample.groups.filter(it => previousRevisions.get(it.group) !== it.revision)
+    const changed = await listConsumerRows(topic, { ...sample, groups: changedGroups }, createTimeSlicer(time))
+    const removed = [...previousRevisions.keys()].filter(group => !revisions.has(group))
+    yield* splitChanges({ asOfMs, changed, removed, ...missingGroups })
     await pauseUnlessAborted(time.timers, consumersIntervalMs, signal)
   }
 }
 
 /** Returns one part even without changes, to confirm that the list is up to date. */
-function splitChanges<Row>({ changed, removed, ...round }: Omit<ListChanges<Row>, 'isWhole'>): ListChanges<Row>[] {
-  const count = Math.max(1, Math.ceil(changed.length / rowsPerPart))
-  return Array.from({ length: count }, (_, index) => ({
-    ...round,
+function splitChanges<Row>({ changed, removed, ...commonFields }: Omit<ListChanges<Row>, 'isWhole'>): ListChanges<Row>[] {
+  const partCount = Math.max(1, Math.ceil(changed.length / rowsPerPart))
+  return Array.from({ length: partCount }, (_, index) => ({
+    ...commonFields,
     changed: changed.slice(index * rowsPerPart, (index + 1) * rowsPerPart),
     removed: index === 0 ? removed : [],
-    isWhole: index === count - 1,
+    isWhole: index === partCount - 1,
   }))
 }

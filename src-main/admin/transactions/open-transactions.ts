@@ -1,4 +1,10 @@
-// Lists transactions, and finds the partitions that they hold: those whose last stable offset is below the end offset.
+// Lists transactions, and finds the partitions in which they hold back read_committed consumers.
+//
+// A partition is *blocked* if its last stable offset is below its end offset. Its *holder* is the producer whose open transaction started
+// first. A *held* partition is a blocked one whose holder has been identified. Its transaction is *hanging* if no coordinator knows it and
+// the producer stopped writing to the partition long ago, and *blocking* (`isBlocking`) if it has been idle or open long enough to report.
+// Example: orders-0 ends at offset 120, and producer 7 has a transaction open since offset 100. Producer 7 holds orders-0, and a group
+// that has committed offset 100 is *waiting* for it.
 import { longestTransactionMs } from '../../../broker-core/client/admin/hanging-transactions.ts'
 import {
   listTransactions,
@@ -34,20 +40,20 @@ import { TopicReader } from '../../records/reading/topic-reader.ts'
 
 async function describeRows(
   client: KafkaClient,
-  listed: readonly ListedTransaction[],
+  listedTransactions: readonly ListedTransaction[],
   options: RetryOptions,
 ): Promise<readonly TransactionRow[]> {
-  const described = await describeListedTransactions(client, listed, options)
-  return listed.map(one => {
-    const found = described.get(one.transactionalId)
-    if (found === undefined) return undescribedRow(one)
-    const { startTimestampMs, ...rest } = found
-    return { ...rest, coordinatorId: one.coordinatorId, startedAtMs: startTimestampMs < 0 ? null : startTimestampMs }
+  const descriptionsById = await describeListedTransactions(client, listedTransactions, options)
+  return listedTransactions.map(transaction => {
+    const description = descriptionsById.get(transaction.transactionalId)
+    if (description === undefined) return undescribedRow(transaction)
+    const { startTimestampMs, ...details } = description
+    return { ...details, coordinatorId: transaction.coordinatorId, startedAtMs: startTimestampMs < 0 ? null : startTimestampMs }
   })
 }
 
-const undescribedRow = (listed: ListedTransaction): TransactionRow => ({
-  ...listed,
+const undescribedRow = (listedTransactions: ListedTransaction): TransactionRow => ({
+  ...listedTransactions,
   producerEpoch: null,
   timeoutMs: null,
   startedAtMs: null,
@@ -104,28 +110,34 @@ export interface HeldPartitions {
 export async function findHeldPartitions(client: KafkaClient, sources: HeldSources): Promise<HeldPartitions> {
   const { signal, cluster, nowMs } = sources
   const options = { signal, timeoutMs: requestTimeoutMs }
-  const { blocked, failed } = await findBlockedPartitions(client, cluster, signal)
-  const { holders, unreadablePartitions } = await findHolders(client, blocked.slice(0, checkedPartitionsMax), cluster, signal)
-  const unreadable = [...failed, ...unreadablePartitions].map(it => it.topic)
-  const findListed = indexByProducer(sources.transactions)
+  const { blocked: blockedPartitions, failed: failedPartitions } = await findBlockedPartitions(client, cluster, signal)
+  const { holders, unreadablePartitions } = await findHolders(
+    client,
+    blockedPartitions.slice(0, checkedPartitionsMax),
+    cluster,
+    signal,
+  )
+  const unreadableTopics = [...failedPartitions, ...unreadablePartitions].map(it => it.topic)
+  const findListedTransactions = indexByProducer(sources.transactions)
   // Query the coordinators after the leaders. Otherwise, a transaction that began in between would look unknown to them.
-  const unknown = holders.filter(it => findOwner(it, findListed(it)) === undefined)
-  const unknownIds = [...new Set(unknown.map(it => it.producer.producerId))]
-  const named = await fetchRowsOfProducers(client, unknownIds, options).catch((error: unknown) =>
+  const holdersWithoutTransaction = holders.filter(it => findOwningTransaction(it, findListedTransactions(it)) === undefined)
+  const producerIdsToLookUp = [...new Set(holdersWithoutTransaction.map(it => it.producer.producerId))]
+  const lookedUpTransactions = await fetchRowsOfProducers(client, producerIdsToLookUp, options).catch((error: unknown) =>
     isUnsupported(error) ? undefined : Promise.reject(error),
   )
   // Kafka 2.8 names the producers, but not their transactions, so all of them would seem to be hanging.
-  if (named === undefined) return { held: [], leftOut: 0, unnamed: blocked, unreadable: blocked.map(it => it.topic) }
-  const findTransactions = indexByProducer([...sources.transactions, ...named])
+  if (lookedUpTransactions === undefined)
+    return { held: [], leftOut: 0, unnamed: blockedPartitions, unreadable: blockedPartitions.map(it => it.topic) }
+  const findTransactions = indexByProducer([...sources.transactions, ...lookedUpTransactions])
   const lastWrites = await findLastWrites(client, holders, findTransactions, sources)
   const commits = indexCommits(sources.groups, holders)
   const held = await mapConcurrently(holders, concurrency, async holder => ({
     ...describeHolder(holder, findTransactions(holder), nowMs(), lastWrites.get(holder.producer.producerId)),
     waitingGroups: await findWaitingGroups(client, holder.ends, commits.get(toPartitionName(holder.ends)) ?? [], signal),
   }))
-  const explained = new Set(holders.map(it => it.ends))
-  const leftOut = Math.max(0, blocked.length - checkedPartitionsMax)
-  return { held, leftOut, unnamed: blocked.filter(it => !explained.has(it)), unreadable }
+  const partitionsWithHolder = new Set(holders.map(it => it.ends))
+  const leftOut = Math.max(0, blockedPartitions.length - checkedPartitionsMax)
+  return { held, leftOut, unnamed: blockedPartitions.filter(it => !partitionsWithHolder.has(it)), unreadable: unreadableTopics }
 }
 
 const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
@@ -151,59 +163,66 @@ function indexCommits(groups: readonly SampledGroup[], holders: readonly Holder[
   return commits
 }
 
-/** All callers that poll through one client share what it has seen, so that they agree. */
-const activities = new WeakMap<KafkaClient, ProducerActivityTracker>()
+/** There is one tracker per client, so that all callers that poll through that client report the same activity. */
+const activityTrackers = new WeakMap<KafkaClient, ProducerActivityTracker>()
 const recheckAfterMs = 1_000
 
-/** Returns when each producer last wrote. A producer that counts as blocking only because it seems idle is polled a second time. */
+/**
+ * Returns when each producer last wrote, by producer id. A record's timestamp may be an old event time, which makes a busy producer look
+ * idle. So if a producer would be reported only for being idle, it is polled again after a second to see whether its sequence advances.
+ */
 async function findLastWrites(
   client: KafkaClient,
   holders: readonly Holder[],
   findTransactions: FindTransactions,
   { cluster, nowMs, signal }: HeldSources,
 ): Promise<ReadonlyMap<number, number>> {
-  const activity = activities.get(client) ?? new ProducerActivityTracker()
-  activities.set(client, activity)
-  activity.prune(nowMs())
+  const activityTracker = activityTrackers.get(client) ?? new ProducerActivityTracker()
+  activityTrackers.set(client, activityTracker)
+  activityTracker.prune(nowMs())
   const lastWrites = new Map<number, number>()
-  const observe = ({ ends, producer }: Holder) => {
-    const { activeAtMs, isIdle } = activity.observe(ends, producer, nowMs())
+  /** Updates the tracker and `lastWrites`. Returns true if the producer's sequence has not changed since the previous poll. */
+  const recordActivity = ({ ends, producer }: Holder) => {
+    const { activeAtMs, isIdle } = activityTracker.observe(ends, producer, nowMs())
     lastWrites.set(producer.producerId, Math.max(activeAtMs, lastWrites.get(producer.producerId) ?? 0))
     return isIdle
   }
-  const maybeActive: Holder[] = []
+  const possiblyActiveHolders: Holder[] = []
   for (const holder of holders) {
-    const isIdle = observe(holder)
-    if (!isIdle) maybeActive.push(holder)
+    const isIdle = recordActivity(holder)
+    if (!isIdle) possiblyActiveHolders.push(holder)
   }
-  const blocks = (holder: Holder, activeAtMs?: number) =>
+  const isBlockingIfActiveAt = (holder: Holder, activeAtMs?: number) =>
     describeHolder(holder, findTransactions(holder), nowMs(), activeAtMs).isBlocking
   const blocksOnlyIfIdle = (holder: Holder) =>
-    blocks(holder, lastWrites.get(holder.producer.producerId)) && !blocks(holder, nowMs())
-  const doubtful = maybeActive.filter(blocksOnlyIfIdle).map(it => it.ends)
-  if (doubtful.length === 0) return lastWrites
+    isBlockingIfActiveAt(holder, lastWrites.get(holder.producer.producerId)) && !isBlockingIfActiveAt(holder, nowMs())
+  const partitionsToRecheck = possiblyActiveHolders.filter(blocksOnlyIfIdle).map(it => it.ends)
+  if (partitionsToRecheck.length === 0) return lastWrites
   await pause(client.env.timers, recheckAfterMs, signal)
-  for (const holder of (await findHolders(client, doubtful, cluster, signal)).holders) observe(holder)
+  for (const holder of (await findHolders(client, partitionsToRecheck, cluster, signal)).holders) recordActivity(holder)
   return lastWrites
 }
 
-/** Sends one request per leader. An unresponsive leader must not hide the results of the others. */
+/**
+ * Finds the holder of each blocked partition, with one DescribeProducers request per leader. An unresponsive leader must not hide the
+ * results of the others.
+ */
 async function findHolders(
   client: KafkaClient,
-  blocked: readonly PartitionEnds[],
+  blockedPartitions: readonly PartitionEnds[],
   { topics }: ClusterMetadata,
   signal: AbortSignal,
 ): Promise<{ readonly holders: readonly Holder[]; readonly unreadablePartitions: readonly PartitionEnds[] }> {
   const unreadablePartitions: PartitionEnds[] = []
   const findLeader = ({ topic, partition }: PartitionEnds) => topics.get(topic)?.partitions[partition]?.leaderId ?? -1
-  const leaders = [...new Set(blocked.map(findLeader))].filter(nodeId => nodeId >= 0)
+  const leaders = [...new Set(blockedPartitions.map(findLeader))].filter(nodeId => nodeId >= 0)
   const responses = await mapConcurrently(leaders, concurrency, async nodeId => {
-    const led = blocked.filter(it => findLeader(it) === nodeId)
+    const partitionsOfLeader = blockedPartitions.filter(it => findLeader(it) === nodeId)
     const options = { signal, timeoutMs: requestTimeoutMs }
-    const response = await describeProducersOn(client, nodeId, led, options).catch(() => [])
+    const response = await describeProducersOn(client, nodeId, partitionsOfLeader, options).catch(() => [])
     signal.throwIfAborted()
     const producers = new Map(response.map(it => [partitionName(it.topic, it.partition), it.producers]))
-    return led.flatMap(ends => {
+    return partitionsOfLeader.flatMap(ends => {
       if (!producers.has(toPartitionName(ends))) unreadablePartitions.push(ends)
       const producer = firstOpen(producers.get(toPartitionName(ends)) ?? [])
       return producer === undefined ? [] : [{ ends, producer }]
@@ -222,25 +241,31 @@ async function findBlockedPartitions(
   )
   const options = { signal, timeoutMs: requestTimeoutMs }
   // End offsets come first. Otherwise, a transaction that ends in between would look as if it held something back.
-  const ends = await listOffsets(client, queries, { ...options, isolation: 'read_uncommitted' })
-  const stable = await listOffsets(client, queries, { ...options, isolation: 'read_committed' })
-  const blocked = ends.flatMap(({ topic, partition, offset: endOffset }, index) => {
-    const lastStableOffset = stable[index]?.offset ?? -1
+  const endOffsets = await listOffsets(client, queries, { ...options, isolation: 'read_uncommitted' })
+  const stableOffsets = await listOffsets(client, queries, { ...options, isolation: 'read_committed' })
+  const blockedPartitions = endOffsets.flatMap(({ topic, partition, offset: endOffset }, index) => {
+    const lastStableOffset = stableOffsets[index]?.offset ?? -1
     return lastStableOffset >= 0 && lastStableOffset < endOffset ? { topic, partition, lastStableOffset, endOffset } : []
   })
   // A topic that has been deleted since the last poll blocks nobody.
   const hasFailed = (it: OffsetAnswer | undefined) => it?.error !== 'NONE' && it?.error !== 'UNKNOWN_TOPIC_OR_PARTITION'
-  return { blocked, failed: ends.filter((it, index) => hasFailed(it) || hasFailed(stable[index])) }
+  return {
+    blocked: blockedPartitions,
+    failed: endOffsets.filter((it, index) => hasFailed(it) || hasFailed(stableOffsets[index])),
+  }
 }
 
-/** The transaction that started first holds back the last stable offset. Undefined if all have ended in the meantime. */
+/**
+ * Returns the producer whose open transaction started first, which determines the last stable offset. Undefined if all have ended in the
+ * meantime.
+ */
 export function firstOpen(producers: readonly ActiveProducer[]): ActiveProducer | undefined {
-  const open = producers.filter(it => it.transactionStartOffset >= 0)
-  return open.sort((a, b) => a.transactionStartOffset - b.transactionStartOffset)[0]
+  const openProducers = producers.filter(it => it.transactionStartOffset >= 0)
+  return openProducers.sort((a, b) => a.transactionStartOffset - b.transactionStartOffset)[0]
 }
 
 /** Returns the producer's transaction that includes the blocked partition. */
-function findOwner({ ends, producer }: Holder, transactions: readonly TransactionRow[]): TransactionRow | undefined {
+function findOwningTransaction({ ends, producer }: Holder, transactions: readonly TransactionRow[]): TransactionRow | undefined {
   const isBlocked = ({ topic, partition }: TopicPartition) => topic === ends.topic && partition === ends.partition
   return transactions.find(it => it.producerId === producer.producerId && it.partitions.some(isBlocked))
 }
@@ -253,27 +278,27 @@ export function describeHolder(
   activeAtMs = holder.producer.lastTimestampMs,
 ): Omit<HeldPartition, 'waitingGroups'> {
   const { producerId, producerEpoch, lastTimestampMs } = holder.producer
-  const owner = findOwner(holder, transactions)
+  const transaction = findOwningTransaction(holder, transactions)
   // A record's event time may be older than its transaction.
-  const lastActiveAtMs = Math.max(owner?.startedAtMs ?? 0, activeAtMs)
+  const lastActiveAtMs = Math.max(transaction?.startedAtMs ?? 0, activeAtMs)
   // A producer with a hanging transaction may have moved on to other partitions.
-  const isQuiet = nowMs - lastTimestampMs > longestTransactionMs
+  const isPartitionAbandoned = nowMs - lastTimestampMs > longestTransactionMs
   return {
     ...holder.ends,
     producerId,
     producerEpoch,
     lastWrittenAtMs: lastTimestampMs,
     lastActiveAtMs,
-    transactionalId: owner?.transactionalId ?? null,
+    transactionalId: transaction?.transactionalId ?? null,
     idOfProducer: transactions.find(it => it.producerId === producerId)?.transactionalId ?? null,
-    isHanging: owner === undefined && isQuiet,
-    isBlocking: isBlocking(owner, owner === undefined ? lastTimestampMs : lastActiveAtMs, nowMs),
+    isHanging: transaction === undefined && isPartitionAbandoned,
+    isBlocking: isBlocking(transaction, transaction === undefined ? lastTimestampMs : lastActiveAtMs, nowMs),
   }
 }
 
 /** A group with more lag than this is assumed to have real records left, not just markers. */
 const markerLagMax = 50
-const bytesMax = 65_536
+const readBytesMax = 65_536
 
 /**
  * The groups that have read everything before an open transaction. Some clients commit the offset after their last record, and
@@ -286,10 +311,11 @@ async function findWaitingGroups(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { lastStableOffset } = ends
-  const near = commits.filter(({ offset }) => offset >= lastStableOffset - markerLagMax && offset <= lastStableOffset)
-  const first = near.reduce((least, it) => Math.min(least, it.offset), Infinity)
-  const allReadFrom = first < lastStableOffset ? await findEndOfRecords(client, ends, first, signal) : lastStableOffset
-  return near.filter(it => it.offset >= allReadFrom).map(it => it.group)
+  const nearbyCommits = commits.filter(({ offset }) => offset >= lastStableOffset - markerLagMax && offset <= lastStableOffset)
+  const lowestCommit = nearbyCommits.reduce((least, it) => Math.min(least, it.offset), Infinity)
+  const endOfRecords =
+    lowestCommit < lastStableOffset ? await findEndOfRecords(client, ends, lowestCommit, signal) : lastStableOffset
+  return nearbyCommits.filter(it => it.offset >= endOfRecords).map(it => it.group)
 }
 
 /** The offset after the last record that read_committed consumers can get, or `from` if there is no such record after it. */
@@ -297,11 +323,14 @@ async function findEndOfRecords(client: KafkaClient, ends: PartitionEnds, from: 
   const { topic, partition, lastStableOffset } = ends
   const { batches, nextOffset } = await readCommitted(client, { topic, partition, offset: from }, lastStableOffset, signal)
   if (nextOffset < lastStableOffset) return lastStableOffset
-  const last = batches.findLast(hasRecords)
-  return last === undefined ? from : last.lastOffset + 1
+  const lastBatchWithRecords = batches.findLast(hasRecords)
+  return lastBatchWithRecords === undefined ? from : lastBatchWithRecords.lastOffset + 1
 }
 
-/** Reads up to `end`, `bytesMax` or the end of the client's budget. A cached response may end earlier than a new one would. */
+/**
+ * Reads batches until it reaches `end`, has read `readBytesMax`, or has used up the client's budget for background reads. It may take
+ * several reads, because a cached response can end earlier than a new one would.
+ */
 async function readCommitted(
   client: KafkaClient,
   from: TopicPartition & { readonly offset: number },
@@ -312,12 +341,12 @@ async function readCommitted(
   const batches: AnswerBatch[] = []
   let nextOffset = from.offset
   try {
-    for (let bytes = 0; nextOffset < end && bytes < bytesMax; ) {
-      const read = await reader.readBatches(from.partition, nextOffset, { bytesMax, signal })
-      if (read.nextOffset === nextOffset) break
-      batches.push(...read.batches)
-      nextOffset = read.nextOffset
-      bytes += read.bytes
+    for (let bytes = 0; nextOffset < end && bytes < readBytesMax; ) {
+      const response = await reader.readBatches(from.partition, nextOffset, { bytesMax: readBytesMax, signal })
+      if (response.nextOffset === nextOffset) break
+      batches.push(...response.batches)
+      nextOffset = response.nextOffset
+      bytes += response.bytes
     }
   } catch (error) {
     if (!(error instanceof BudgetExhausted)) throw error
@@ -325,11 +354,13 @@ async function readCommitted(
   return { batches, nextOffset }
 }
 
+/** Whether a read_committed consumer would get anything from the batch. A damaged batch is assumed to have records. */
 const hasRecords = (batch: AnswerBatch): boolean =>
   isDamaged(batch) || (!batchIsControl(batch.bytes, 0) && batch.outcome !== 'aborted')
 
 /**
- * Returns false if only markers and aborted records lie between the offset and `end`, and undefined if `bytesMax` is not enough to decide.
+ * Returns false if only markers and aborted records lie between the offset and `end`, and undefined if `readBytesMax` is not enough to
+ * decide.
  */
 export async function hasRecordsFrom(
   client: KafkaClient,
@@ -349,9 +380,9 @@ export async function abortHanging(
   signal: AbortSignal,
 ): Promise<null> {
   const producers = await describeProducers(client, { topic, partition }, { signal })
-  const found = producers.find(it => it.transactionStartOffset === startOffset)
-  if (found === undefined) throw notFound(`no open transaction starts at offset ${startOffset} in ${topic}-${partition}`)
-  await abortHangingTransaction(client, { topic, partition }, found, { signal })
+  const producer = producers.find(it => it.transactionStartOffset === startOffset)
+  if (producer === undefined) throw notFound(`no open transaction starts at offset ${startOffset} in ${topic}-${partition}`)
+  await abortHangingTransaction(client, { topic, partition }, producer, { signal })
   return null
 }
 
@@ -369,34 +400,41 @@ export interface ListSources {
 export async function fetchTransactionList(client: KafkaClient, sources: ListSources): Promise<TransactionList> {
   const { signal, nowMs } = sources
   const options = { signal, timeoutMs: requestTimeoutMs }
-  const listed = (await listTransactions(client, options)).toSorted(openFirst)
-  const described = await describeRows(client, listed.slice(0, describedMax), options)
-  const transactions = [...described, ...listed.slice(describedMax).map(undescribedRow)]
+  const listedTransactions = (await listTransactions(client, options)).toSorted(openFirst)
+  const describedRows = await describeRows(client, listedTransactions.slice(0, describedMax), options)
+  const transactions = [...describedRows, ...listedTransactions.slice(describedMax).map(undescribedRow)]
   const { held, missing } = await findHeldInTurn(client, { ...sources, transactions }).catch((error: unknown) => {
     signal.throwIfAborted()
     return { held: [], missing: [`The last stable offsets could not be read: ${reasonOf(error)}`] }
   })
-  const undescribed = listed.slice(describedMax).filter(isOpen).length
-  if (undescribed > 0) missing.push(`The details of ${plural(undescribed, 'open transaction')} were not read`)
+  const undescribedOpenCount = listedTransactions.slice(describedMax).filter(isOpen).length
+  if (undescribedOpenCount > 0) missing.push(`The details of ${plural(undescribedOpenCount, 'open transaction')} were not read`)
   return { asOfMs: nowMs(), transactions, held, missing }
 }
 
 const getTopicTurns = oncePer<KafkaClient, TopicTurns>(() => new TopicTurns())
 
-/** Checks the topics whose turn it is, and says what is still unchecked. */
+/** Finds the held partitions. In a large cluster, each call checks only the next few topics, and `missing` says what is still unchecked. */
 async function findHeldInTurn(client: KafkaClient, sources: HeldSources) {
   const { cluster, transactions } = sources
   const turns = getTopicTurns(client)
-  const open = transactions.filter(isOpen).flatMap(it => it.partitions.map(({ topic }) => topic))
-  const topics = turns.choose(cluster.topics, open)
-  const { held, leftOut, unnamed, unreadable } = await findHeldPartitions(client, { ...sources, cluster: { ...cluster, topics } })
-  const blocked = [...held, ...unnamed].map(it => it.topic)
-  const unchecked = turns.complete(cluster.topics, topics, blocked)
+  const openTopics = transactions.filter(isOpen).flatMap(it => it.partitions.map(({ topic }) => topic))
+  const topics = turns.choose(cluster.topics, openTopics)
+  const {
+    held,
+    leftOut,
+    unnamed,
+    unreadable: unreadableTopics,
+  } = await findHeldPartitions(client, { ...sources, cluster: { ...cluster, topics } })
+  const blockedTopics = [...held, ...unnamed].map(it => it.topic)
+  const uncheckedCount = turns.complete(cluster.topics, topics, blockedTopics)
   const missing: string[] = []
   if (leftOut > 0) missing.push(`Open transactions are blocking ${leftOut} more partitions, which were not examined`)
-  if (unreadable.length > 0)
-    missing.push(`${plural(unreadable.length, 'partition')} of ${formatList([...new Set(unreadable)])} could not be checked`)
-  if (unchecked > 0) missing.push(`Not checked for hanging transactions yet: ${plural(unchecked, 'partition')}`)
+  if (unreadableTopics.length > 0)
+    missing.push(
+      `${plural(unreadableTopics.length, 'partition')} of ${formatList([...new Set(unreadableTopics)])} could not be checked`,
+    )
+  if (uncheckedCount > 0) missing.push(`Not checked for hanging transactions yet: ${plural(uncheckedCount, 'partition')}`)
   return { held, missing }
 }
 

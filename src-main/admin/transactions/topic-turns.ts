@@ -9,7 +9,8 @@ const partitionsPerTurn = 2_000
 
 /**
  * Chooses the topics whose last stable offsets are read. A hanging transaction can be in any of them, so in a large cluster they take turns.
- * Those with an open transaction, and those that were blocked last time, are always read.
+ * With 10,000 partitions, for example, each refresh (a *turn*) reads about 2,000, and five turns make a *pass* over the cluster.
+ * Topics with an open transaction, and those in which a transaction held back the last stable offset last time, are read in every turn.
  */
 export class TopicTurns {
   /** The topics that have had their turn in the current pass over the cluster. */
@@ -17,29 +18,31 @@ export class TopicTurns {
   #blocked: readonly string[] = []
   #hasCompletedPass = false
 
-  choose(topics: Topics, open: readonly string[]): Topics {
-    const all = [...topics.values()]
-    if (countPartitions(all) <= allAtOnceMax) return topics
-    if (all.every(it => this.#done.has(it.name))) {
+  /** Returns the topics to check in this turn. For a small cluster, that is the `topics` object itself. */
+  choose(topics: Topics, openTransactionTopics: readonly string[]): Topics {
+    const allTopics = [...topics.values()]
+    if (countPartitions(allTopics) <= allAtOnceMax) return topics
+    if (allTopics.every(it => this.#done.has(it.name))) {
       this.#done.clear()
       this.#hasCompletedPass = true
     }
-    const urgent = new Set([...open, ...this.#blocked])
-    let left = partitionsPerTurn
-    const chosen = new Map<string, TopicMetadata>()
-    for (const topic of all) {
-      const isDue = left > 0 && !this.#done.has(topic.name)
-      if (isDue) left -= topic.partitions.length
-      if (isDue || urgent.has(topic.name)) chosen.set(topic.name, topic)
+    const alwaysCheckedTopics = new Set([...openTransactionTopics, ...this.#blocked])
+    let partitionsLeft = partitionsPerTurn
+    const chosenTopics = new Map<string, TopicMetadata>()
+    for (const topic of allTopics) {
+      const isDue = partitionsLeft > 0 && !this.#done.has(topic.name)
+      if (isDue) partitionsLeft -= topic.partitions.length
+      if (isDue || alwaysCheckedTopics.has(topic.name)) chosenTopics.set(topic.name, topic)
     }
-    return chosen
+    return chosenTopics
   }
 
   /** Records a successful check. Returns the number of partitions that no check has covered yet. */
-  complete(topics: Topics, checked: Topics, blocked: readonly string[]): number {
-    if (checked === topics) return 0
-    for (const name of checked.keys()) this.#done.add(name)
-    this.#blocked = blocked
+  complete(topics: Topics, checkedTopics: Topics, blockedTopics: readonly string[]): number {
+    const wasCheckedAtOnce = checkedTopics === topics
+    if (wasCheckedAtOnce) return 0
+    for (const name of checkedTopics.keys()) this.#done.add(name)
+    this.#blocked = blockedTopics
     return this.#hasCompletedPass ? 0 : countPartitions([...topics.values()].filter(it => !this.#done.has(it.name)))
   }
 }

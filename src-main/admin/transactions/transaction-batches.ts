@@ -9,29 +9,30 @@ import { recordsOfBatch } from '../../records/reading/batch-records.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
 
 const partitionsAtOnce = 4
-const bytesAtOnce = 1_048_576
+const bytesPerRequest = 1_048_576
 /** At most this much is read from each partition, since other producers may have written much more than this one. */
-const bytesMax = 16_777_216
+const bytesPerPartitionMax = 16_777_216
 /** With many partitions, the limit per partition shrinks, down to a single request. */
-const bytesOfAllMax = 67_108_864
+const totalBytesMax = 67_108_864
 const batchesMax = 2_000
 
-/** The batches that one producer has written to partitions since a given time. */
+/** The batches that one producer has written to partitions since a given time. `isCut` is set if a limit left some out. */
 export async function fetchTransactionBatches(
   client: KafkaClient,
   request: ParsedOf<'transactions.batches'>,
   signal: AbortSignal,
 ): Promise<TransactionBatches> {
   const queries = request.partitions.map(it => ({ ...it, at: { timestampMs: request.fromMs } }))
-  const starts = await listOffsets(client, queries, { signal })
-  const limit = Math.min(bytesMax, bytesOfAllMax / starts.length)
-  const found = await mapConcurrently(starts, partitionsAtOnce, start =>
+  const startOffsets = await listOffsets(client, queries, { signal })
+  const bytesPerPartition = Math.min(bytesPerPartitionMax, totalBytesMax / startOffsets.length)
+  const partitionResults = await mapConcurrently(startOffsets, partitionsAtOnce, start =>
+    // A negative offset means that the partition has no record since that time.
     start.offset < 0
       ? Promise.resolve({ batches: [], isCut: false })
-      : fetchProducerBatches(client, { ...request, ...start, bytesMax: limit }, signal),
+      : fetchProducerBatches(client, { ...request, ...start, bytesMax: bytesPerPartition }, signal),
   )
-  const batches = found.flatMap(it => it.batches).toSorted((a, b) => a.atMs - b.atMs || a.baseOffset - b.baseOffset)
-  return { batches: batches.slice(0, batchesMax), isCut: batches.length > batchesMax || found.some(it => it.isCut) }
+  const batches = partitionResults.flatMap(it => it.batches).toSorted((a, b) => a.atMs - b.atMs || a.baseOffset - b.baseOffset)
+  return { batches: batches.slice(0, batchesMax), isCut: batches.length > batchesMax || partitionResults.some(it => it.isCut) }
 }
 
 interface PartitionRequest {
@@ -52,13 +53,14 @@ async function fetchProducerBatches(
   const batches: TransactionBatch[] = []
   let { offset } = request
   for (let bytes = 0; bytes < request.bytesMax; ) {
-    const response = await reader.readBatches(partition, offset, { bytesMax: bytesAtOnce, signal })
+    const response = await reader.readBatches(partition, offset, { bytesMax: bytesPerRequest, signal })
     for (const batch of response.batches) {
       if (isDamaged(batch)) continue
       if (batch.header.producerId === producerId) batches.push(batchView(client, { topic, partition }, batch))
     }
     if (response.nextOffset <= offset) return { batches, isCut: false }
     offset = response.nextOffset
+    // Every response counts as at least one byte, so that the loop ends.
     bytes += Math.max(response.bytes, 1)
   }
   return { batches, isCut: true }
@@ -66,12 +68,12 @@ async function fetchProducerBatches(
 
 function batchView(
   client: KafkaClient,
-  at: { readonly topic: string; readonly partition: number },
+  topicPartition: { readonly topic: string; readonly partition: number },
   batch: FetchedBatch,
 ): TransactionBatch {
   const { header, bytes } = batch
   return {
-    ...at,
+    ...topicPartition,
     kind: batchIsControl(bytes, 0) ? readMarkerType(client, batch) : 'records',
     baseOffset: header.baseOffset,
     records: header.recordCount,

@@ -17,8 +17,14 @@ export function readDirectoryIdentity(path: string): DirectoryIdentity | undefin
   }
 }
 
-/** Either match is enough, because Node versions disagree about device numbers on Windows. */
+/**
+ * Whether the directory at `path` has this real path or this file id. One of them is enough, because Node versions disagree about device
+ * numbers on Windows.
+ */
 export function isSameDirectory(path: string, { fileId, realPath }: Partial<Record<keyof DirectoryIdentity, unknown>>): boolean {
-  const own = readDirectoryIdentity(path)
-  return own !== undefined && (own.realPath === realPath || (own.fileId !== undefined && own.fileId === fileId))
+  const actualIdentity = readDirectoryIdentity(path)
+  return (
+    actualIdentity !== undefined &&
+    (actualIdentity.realPath === realPath || (actualIdentity.fileId !== undefined && actualIdentity.fileId === fileId))
+  )
 }

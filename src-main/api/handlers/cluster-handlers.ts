@@ -1,3 +1,6 @@
+// Handlers for the `cluster.*` and `topics.*` operations. Most of them use the connection's *monitor*, which has its Kafka client, a cache
+// of topic configs and sizes (`facts`), and the *sampler*, which polls the cluster in the background. In a large cluster
+// (`budget.isLimited`), each poll covers only some topics and groups, and `sampler.show` names those that are on screen and come first.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterStatus, RateSample } from '../../contract/views/cluster.ts'
 import { knownRecords } from '../../contract/lag.ts'
@@ -46,38 +49,43 @@ import type { Workbench } from '../workbench.ts'
 const recheckDelaysMs = [1_000, 3_000, 10_000]
 /** How long a single call waits for the sampler to read every group. */
 const readTimeoutMs = 5_000
+const firstPollTimeoutMs = 5_000
 const shownConsumersMax = 50
 
-/** Handlers for clusters and topics. Their data comes from the Kafka protocol. */
-export function clusterHandlers(sources: Workbench): HandlersOf<'cluster' | 'topics'> {
-  const { clusters, connections, monitors, nowMs, memoryBytes = () => process.memoryUsage.rss() } = sources
+export function clusterHandlers(workbench: Workbench): HandlersOf<'cluster' | 'topics'> {
+  const { clusters, connections, monitors, nowMs, memoryBytes = () => process.memoryUsage.rss() } = workbench
   return {
     async 'cluster.overview'({ connection }, { signal }) {
-      const { polling: client, facts } = monitors.of(connection)
-      return await fetchClusterOverview({ connection: connections.get(connection), client, facts, nowMs, signal })
+      const { polling: client, facts: topicDetails } = monitors.of(connection)
+      return await fetchClusterOverview({ connection: connections.get(connection), client, facts: topicDetails, nowMs, signal })
     },
     'cluster.features': ({ connection }, { signal }) =>
       fetchClusterFeatures({ client: monitors.of(connection).client, nowMs, signal }),
     'cluster.snippets'({ connection }) {
       const { bootstrap, kind, security } = connections.get(connection)
-      const shape = kind === 'local' ? sources.host?.shape : undefined
-      if (shape?.security?.isPlainClosed === true) return Promise.resolve(clientSnippets(securedTarget(shape)))
+      const shape = kind === 'local' ? workbench.host?.shape : undefined
+      const isAuthenticationRequired = shape?.security?.isPlainClosed === true
+      if (isAuthenticationRequired) return Promise.resolve(clientSnippets(securedTarget(shape)))
       return Promise.resolve(clientSnippets({ bootstrap: bootstrap.join(','), security }))
     },
     'cluster.status': ({ connection }, { signal }) =>
-      untilClosed(monitors.of(connection), signal, (monitor, both) => watchStatus(connection, monitor, memoryBytes, both)),
+      untilClosed(monitors.of(connection), signal, (monitor, streamSignal) =>
+        watchStatus(connection, monitor, memoryBytes, streamSignal),
+      ),
     'cluster.show': async ({ connection, ...names }) => showListed(monitors.of(connection), names),
     'cluster.quotaWait': ({ connection }, { signal }) => clusters.quotaWaits.watch(connections.get(connection).id, signal),
     'cluster.rates': ({ connection }, { signal }) => untilClosed(monitors.of(connection), signal, watchRates),
     'cluster.events': ({ connection }, { signal }) =>
-      untilClosed(monitors.of(connection), signal, (monitor, both) => snapshotThenUpdates(monitor.sampler.events, both)),
+      untilClosed(monitors.of(connection), signal, (monitor, streamSignal) =>
+        snapshotThenUpdates(monitor.sampler.events, streamSignal),
+      ),
     async 'topics.list'({ connection, includeInternal }, { signal }) {
       const list = await listTopicSummaries(monitors.of(connection), { includeInternal, signal })
       return { asOfMs: nowMs(), ...list }
     },
     'topics.names': async ({ connection }, { signal }) => await fetchTopicNames(clusters.client(connection), signal),
     'topics.watch': ({ connection }, { signal }) => untilClosed(monitors.of(connection), signal, watchTopics),
-    ...consumerHandlers(sources),
+    ...consumerHandlers(workbench),
     'topics.planLayout': (request, { signal }) => planLayout(clusters.client(request.connection), request, signal),
     'topics.detail'({ connection, topic }, { signal }) {
       const monitor = monitors.find(connection)
@@ -99,13 +107,15 @@ export function clusterHandlers(sources: Workbench): HandlersOf<'cluster' | 'top
     'topics.configDefinitions': () => Promise.resolve(configDefinitions()),
     'topics.electLeaders': (request, { signal }) => electPreferred(clusters.client(request.connection), request, signal),
     'topics.planReassignment': (request, { signal }) => planReassignment(clusters.client(request.connection), request, signal),
-    'topics.reassign': (request, { signal }) => reassign(clusters.client(request.connection), request, sources.throttles, signal),
+    'topics.reassign': (request, { signal }) =>
+      reassign(clusters.client(request.connection), request, workbench.throttles, signal),
     'topics.cancelReassignment': (request, { signal }) =>
       cancelReassignment(clusters.client(request.connection), request, signal),
     'topics.reassignments': ({ connection }, { signal }) => watchReassignments(clusters.client(connection), signal),
   }
 }
 
+/** Tells the sampler which topics and groups are visible as rows of a list. */
 function showListed({ sampler }: ConnectionMonitor, names: ShowRequest): null {
   sampler.show({ ...names, isListed: true })
   return null
@@ -121,9 +131,9 @@ async function changeTopics<T>(
   topics: readonly string[],
   change: (client: KafkaClient) => Promise<T>,
 ): Promise<T> {
-  const { client, sampler, facts } = monitor
+  const { client, sampler, facts: topicDetails } = monitor
   const result = await change(client)
-  // The polls of a large cluster rarely list all topics.
+  // The polls of a large cluster rarely fetch the metadata of all topics, so that of the changed topics is requested here.
   if (sampler.budget.isLimited || mayBeLarge(client.cluster().topics)) {
     const refresh = () => client.refresh(topics, { signal: sampler.stopped, timeoutMs: 3_000 }).catch(() => undefined)
     await refresh()
@@ -133,14 +143,15 @@ async function changeTopics<T>(
     for (const delayMs of recheckDelaysMs) client.env.timers.after(delayMs, recheck, inBackground)
   }
   sampler.show({ topics, isListed: true })
-  facts.expire()
+  topicDetails.expire()
   sampler.sampleNow()
   return result
 }
 
 /** Returns the groups and their lag from the latest poll. Waits for the first poll if necessary. */
 export async function loadConsumersSample({ sampler }: ConnectionMonitor): Promise<{ asOfMs: number; sample: ConsumersSample }> {
-  if (sampler.now.value.asOfMs === 0) await sampler.nextRound(5_000)
+  const isBeforeFirstPoll = sampler.now.value.asOfMs === 0
+  if (isBeforeFirstPoll) await sampler.nextRound(firstPollTimeoutMs)
   return { asOfMs: sampler.now.value.asOfMs, sample: selectConsumers(sampler) }
 }
 
@@ -161,24 +172,27 @@ function consumerHandlers({ monitors }: Workbench): ConsumerHandlers {
     async 'topics.lags'({ connection }) {
       const { sampler, client } = monitors.of(connection)
       await sampler.untilRead(readTimeoutMs)
-      const round = { asOfMs: sampler.now.value.asOfMs, ...describeMissingGroups(sampler) }
-      const { changed } = await new TopicLagIndex().update(selectConsumers(sampler), createTimeSlicer(client.env))
-      return { ...round, topics: changed, rates: sampler.topicRates() }
+      const sampleInfo = { asOfMs: sampler.now.value.asOfMs, ...describeMissingGroups(sampler) }
+      // A new index reports all topics as changed.
+      const { changed: topicLags } = await new TopicLagIndex().update(selectConsumers(sampler), createTimeSlicer(client.env))
+      return { ...sampleInfo, topics: topicLags, rates: sampler.topicRates() }
     },
     'topics.watchLags': ({ connection }, { signal }) =>
-      untilClosed(monitors.of(connection), signal, ({ sampler, client }, both) => watchTopicLags(sampler, client.env, both)),
+      untilClosed(monitors.of(connection), signal, ({ sampler, client }, streamSignal) =>
+        watchTopicLags(sampler, client.env, streamSignal),
+      ),
     async 'topics.consumers'({ connection, topic }) {
       const monitor = monitors.of(connection)
       const { sampler } = monitor
       await sampler.untilRead(readTimeoutMs)
-      const round = { asOfMs: sampler.now.value.asOfMs, ...describeMissingGroups(sampler) }
+      const sampleInfo = { asOfMs: sampler.now.value.asOfMs, ...describeMissingGroups(sampler) }
       const groups = await listTopicConsumers(topic, selectConsumers(sampler, topic), createTimeSlicer(monitor.client.env))
       showConsumers(monitor, topic, groups)
-      return { topic, ...round, groups }
+      return { topic, ...sampleInfo, groups }
     },
     'topics.watchConsumers': ({ connection, topic }, { signal }) =>
-      untilClosed(monitors.of(connection), signal, ({ sampler, client }, both) =>
-        watchTopicConsumers(sampler, topic, client.env, both),
+      untilClosed(monitors.of(connection), signal, ({ sampler, client }, streamSignal) =>
+        watchTopicConsumers(sampler, topic, client.env, streamSignal),
       ),
     'topics.checkConsumers': ({ connection, topics }, { signal }) => checkConsumers(monitors.of(connection), topics, signal),
   }
@@ -199,20 +213,20 @@ async function* watchStatus(
   memoryBytes: () => number,
   signal: AbortSignal,
 ): AsyncGenerator<ClusterStatus, void> {
-  const everSeen = new Set<number>()
+  const seenBrokerIds = new Set<number>()
   for await (const sample of monitor.sampler.now.read(signal)) {
     const { cluster, failure, asOfMs, progress } = sample
     // There are no values before the first poll.
     if (asOfMs === 0 && failure === null) continue
-    for (const brokerId of cluster.brokers.keys()) everSeen.add(brokerId)
-    for (const brokerId of countReplicas(cluster.topics).brokers.keys()) everSeen.add(brokerId)
+    for (const brokerId of cluster.brokers.keys()) seenBrokerIds.add(brokerId)
+    for (const brokerId of countReplicas(cluster.topics).brokers.keys()) seenBrokerIds.add(brokerId)
     yield {
       connection,
       asOfMs,
       reachable: failure === null,
       failure,
       brokersUp: failure === null ? cluster.brokers.size : 0,
-      brokersTotal: everSeen.size,
+      brokersTotal: seenBrokerIds.size,
       health: computeClusterHealth(cluster.topics, monitor.facts),
       controllerId: sample.controllerId,
       recordsInPerSecond: sample.recordsInPerSecond,
@@ -227,9 +241,9 @@ async function* watchStatus(
 }
 
 async function* watchRates(monitor: ConnectionMonitor, signal: AbortSignal): AsyncGenerator<readonly RateSample[], void> {
-  const remembered = monitor.sampler.rates.items
-  yield remembered
-  let lastMs = remembered.at(-1)?.atMs ?? 0
+  const pastSamples = monitor.sampler.rates.items
+  yield pastSamples
+  let lastMs = pastSamples.at(-1)?.atMs ?? 0
   for await (const sample of monitor.sampler.rates.read(signal)) {
     if (sample.atMs <= lastMs) continue
     lastMs = sample.atMs

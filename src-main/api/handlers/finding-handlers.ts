@@ -1,3 +1,5 @@
+// Handlers for the `findings.*` operations. A *finding* is a problem or risk that was detected in a cluster or its clients, such as a
+// stuck consumer group. A *diagnosis* is the current set of findings about a connection or a group.
 import type { HandlersOf } from '../../base/calls/handlers.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import { ConnectionFindings } from '../../monitoring/diagnosis/collectors/connection-findings.ts'
@@ -17,18 +19,18 @@ import { fetchConnectors } from './connect-handlers.ts'
 const watchIntervalMs = 1_000
 
 /** The findings that the reset of a test cluster causes in a group that keeps running. */
-const causedByReset = new Set(['deleted-unread', 'offset-past-end'])
+const findingIdsCausedByReset = new Set(['deleted-unread', 'offset-past-end'])
 
 /** Returns a function that looks up the diagnosis of a connection, and starts its sampler if necessary. */
 export const getDiagnoses = oncePer((workbench: Workbench) => {
   const { connections, monitors, nowMs } = workbench
   const proxies = getProxies(workbench)
   // A reset gives the connection a new monitor, and with it a new diagnosis.
-  const known = new WeakMap<ConnectionMonitor, ConnectionFindings>()
+  const findingsByMonitor = new WeakMap<ConnectionMonitor, ConnectionFindings>()
   return (connection: string): ConnectionFindings => {
     const monitor = monitors.of(connection)
     const findings =
-      known.get(monitor) ??
+      findingsByMonitor.get(monitor) ??
       new ConnectionFindings(
         {
           kind: connections.get(connection).kind,
@@ -40,7 +42,7 @@ export const getDiagnoses = oncePer((workbench: Workbench) => {
         },
         () => proxies.of(connection)?.traffic,
       )
-    known.set(monitor, findings)
+    findingsByMonitor.set(monitor, findings)
     return findings
   }
 })
@@ -57,8 +59,9 @@ const recordSources = (workbench: Workbench, connection: string, { client, sampl
 export function findingHandlers(workbench: Workbench): HandlersOf<'findings'> {
   const getFindings = getDiagnoses(workbench)
   const isRelevant = ({ id, about }: Finding) => {
+    // `emptiedGroups` were running while a test cluster was reset, which deleted their records.
     const isAboutEmptiedGroup = about.kind === 'group' && workbench.state.emptiedGroups.has(about.group)
-    return !(isAboutEmptiedGroup && causedByReset.has(id))
+    return !(isAboutEmptiedGroup && findingIdsCausedByReset.has(id))
   }
   return {
     'findings.all': async ({ connection }) => (await getFindings(connection).all()).filter(isRelevant),
@@ -66,11 +69,13 @@ export function findingHandlers(workbench: Workbench): HandlersOf<'findings'> {
     'findings.coverage': ({ connection }) => getFindings(connection).coverage(),
     async 'findings.group'({ connection, group, isAbridged }) {
       const diagnosis = await getFindings(connection).ofGroup(group)
-      const large = isAbridged === true ? await describeLargeGroup(workbench.monitors.of(connection), group) : undefined
-      return diagnosis === null || large === undefined ? diagnosis : abridgeDiagnosis(diagnosis, large.partitions)
+      // With `isAbridged`, the diagnosis of a very large group only covers the partitions with the highest lag.
+      const largeGroup = isAbridged === true ? await describeLargeGroup(workbench.monitors.of(connection), group) : undefined
+      return diagnosis === null || largeGroup === undefined ? diagnosis : abridgeDiagnosis(diagnosis, largeGroup.partitions)
     },
     'findings.topic': ({ connection, topic }) => getFindings(connection).ofTopic(topic),
     async *'findings.watch'({ connection, groupFindingsMax }, { signal }) {
+      // With a limit, each diagnosis is reduced to the findings that have changed, or to undefined if it is the same diagnosis.
       const toUpdate = groupFindingsMax === undefined ? undefined : createDiagnosisUpdates(groupFindingsMax)
       while (!signal.aborted) {
         const diagnosis = await getFindings(connection).now()

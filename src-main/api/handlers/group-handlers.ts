@@ -20,13 +20,13 @@ import { lagHandlers } from './lag-handlers.ts'
 import { getProxies } from './proxy-handlers.ts'
 
 /** Handlers for consumer groups, their lag and their offsets. Reading joins no group and commits nothing. */
-export function groupHandlers(sources: Workbench): HandlersOf<'groups'> {
-  const { clusters, monitors, nowMs, timelines } = sources
+export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
+  const { clusters, monitors, nowMs, timelines } = workbench
   const getListSources = (connection: string) => ({
     monitor: monitors.of(connection),
-    findings: getDiagnoses(sources)(connection),
+    findings: getDiagnoses(workbench)(connection),
   })
-  const resample = (connection: string, group: string) => {
+  const pollGroupSoon = (connection: string, group: string) => {
     const sampler = monitors.find(connection)?.sampler
     sampler?.show({ groups: [group] })
     sampler?.sampleNow()
@@ -40,24 +40,25 @@ export function groupHandlers(sources: Workbench): HandlersOf<'groups'> {
       return isStreamsApplication(detail, monitor.sampler.now.value) ? { ...detail, hasTopology: true } : detail
     },
     'groups.topology'({ connection, group }, { signal }) {
-      return loadTopology(sources, connection, group, signal)
+      return loadTopology(workbench, connection, group, signal)
     },
-    ...shareHandlers(sources),
-    ...lagHandlers(sources),
+    ...shareHandlers(workbench),
+    ...lagHandlers(workbench),
     'groups.planReset': (request, { signal }) => planReset(clusters.client(request.connection), request, { nowMs, signal }),
     async 'groups.applyReset'(request, { signal }) {
       const client = clusters.client(request.connection)
       const sampler = monitors.find(request.connection)?.sampler
+      // Tells the group's lag tracker that the coming jump of the offsets is a reset.
       const announce = () => sampler?.group(request.group)?.expectReset(request.moves.map(it => ({ ...it, offset: it.to })))
       const result = await applyReset(client, request, { signal, announce })
-      resample(request.connection, request.group)
+      pollGroupSoon(request.connection, request.group)
       return result
     },
     'groups.delete': ({ connection, group }, { signal }) =>
-      deleteGroup(clusters.client(connection), group, signal).finally(() => resample(connection, group)),
+      deleteGroup(clusters.client(connection), group, signal).finally(() => pollGroupSoon(connection, group)),
     'groups.deleteOffsets': (request, { signal }) =>
       deleteOffsets(clusters.client(request.connection), request, signal).finally(() =>
-        resample(request.connection, request.group),
+        pollGroupSoon(request.connection, request.group),
       ),
     'groups.rebalances': ({ connection, group }, { signal }) =>
       watchRebalances(monitors.of(connection).sampler, timelines.of(connection), group, signal),
@@ -82,17 +83,22 @@ function loadTopology(workbench: Workbench, connection: string, group: string, s
   })
 }
 
+/**
+ * Returns a group's members and partitions. With `isAbridged`, a very large group only lists the partitions with the highest lag, and is
+ * described from the sampler's last poll if possible.
+ */
 async function readDetail(
   monitor: ConnectionMonitor,
   { group, isAbridged = false }: ParsedOf<'groups.detail'>,
   options: Pick<GroupSources, 'nowMs' | 'signal'>,
 ): Promise<GroupDetail> {
   const { sampler, lagStore } = monitor
+  // In a large cluster, these requests use a separate broker connection, named `pages`, so that they don't queue behind others.
   const client = sampler.budget.isLimited ? withConnection(monitor.client, 'pages') : monitor.client
   sampler.show({ groups: [group] })
   if (isAbridged) await waitForFirstSample(monitor, group)
-  const sampled = isAbridged ? await describeLargeGroup(monitor, group) : undefined
-  if (sampled !== undefined) return sampled
+  const sampledDetail = isAbridged ? await describeLargeGroup(monitor, group) : undefined
+  if (sampledDetail !== undefined) return sampledDetail
   const stalls = lagStore.currentWaits(group)
   const findHistory = (topic: string) => sampler.topic(topic)?.history
   const detail = await fetchGroupDetail(group, { ...options, client, lagTracker: sampler.group(group), findHistory, stalls })

@@ -51,8 +51,8 @@ export function healthHandlers(sources: HealthSources): Pick<Handlers, 'health.w
 type HealthItem = readonly ConnectionHealth[]
 
 /** Keeps only the newest health of each connection. */
-function mergeUnreadItems(before: HealthItem, next: HealthItem): HealthItem {
-  const byConnection = new Map([...before, ...next].map(it => [it.connection, it]))
+function mergeUnreadItems(unreadItem: HealthItem, newItem: HealthItem): HealthItem {
+  const byConnection = new Map([...unreadItem, ...newItem].map(it => [it.connection, it]))
   return [...byConnection.values()]
 }
 
@@ -80,8 +80,9 @@ async function checkHealth(
     const cluster = await fetchAllTopics(clusters.client(connection), { signal, timeoutMs })
     const monitor = monitors.find(connection)
     const figures = computeFigures(cluster, monitor)
-    const local = connection === localConnection ? host?.view.value : undefined
-    const brief = listedBrief({ figures, local, diagnosis: monitor && (await findingsOf(connection).now()) })
+    const localClusterView = connection === localConnection ? host?.view.value : undefined
+    // The brief is the short summary of the cluster's state in the list of connections.
+    const brief = listedBrief({ figures, local: localClusterView, diagnosis: monitor && (await findingsOf(connection).now()) })
     return { connection, failure: null, figures: { ...figures, brief } }
   } catch (error) {
     return { connection, failure: toShortFailure(error), figures: null }
@@ -90,9 +91,9 @@ async function checkHealth(
 
 /** The failure as the list of connections shows it: a timeout does not name the request. */
 function toShortFailure(error: unknown): Failure {
-  const last = error instanceof KafkaClientError && error.cause instanceof KafkaClientError ? error.cause : error
-  const isSilent = last instanceof KafkaClientError && last.code === 'TIMED_OUT'
-  return { ...describePollFailure(error), ...(isSilent ? { message: 'does not answer' } : {}) }
+  const underlyingError = error instanceof KafkaClientError && error.cause instanceof KafkaClientError ? error.cause : error
+  const isTimeout = underlyingError instanceof KafkaClientError && underlyingError.code === 'TIMED_OUT'
+  return { ...describePollFailure(error), ...(isTimeout ? { message: 'does not answer' } : {}) }
 }
 
 function computeFigures(
@@ -112,20 +113,21 @@ function computeFigures(
 function summarizeSamples({ sampler }: ConnectionMonitor): ClusterFigures['sampled'] {
   const { groups, recordsInPerSecond } = sampler.now.value
   // A group without lag scores 0, which leaves it out. Any other scores at least 1, even if the age of its lag is unknown.
-  const [slowest] = takeHighest(groups, 1, ({ group }) => {
-    const now = sampler.group(group)?.now
-    const hasLag = now !== undefined && (knownRecords(now.lag) ?? 0) > 0
-    return hasLag ? 1 + (now.lagMs ?? 0) : 0
+  const [slowestGroup] = takeHighest(groups, 1, ({ group }) => {
+    const lagSample = sampler.group(group)?.now
+    const hasLag = lagSample !== undefined && (knownRecords(lagSample.lag) ?? 0) > 0
+    return hasLag ? 1 + (lagSample.lagMs ?? 0) : 0
   })
   const samples = sampler.rates.items
   const rates = Array.from({ length: Math.ceil(samples.length / samplesPerPoint) }, (_, point) => {
-    const part = samples.slice(point * samplesPerPoint, (point + 1) * samplesPerPoint)
-    const sum = part.flatMap(({ brokers }) => brokers).reduce((total, broker) => total + broker.recordsInPerSecond, 0)
-    return { atMs: part.at(-1)?.atMs ?? 0, perSecond: sum / part.length }
+    const samplesOfPoint = samples.slice(point * samplesPerPoint, (point + 1) * samplesPerPoint)
+    // Each sample has one rate per broker. A point is the average of the cluster's total rate.
+    const sum = samplesOfPoint.flatMap(({ brokers }) => brokers).reduce((total, broker) => total + broker.recordsInPerSecond, 0)
+    return { atMs: samplesOfPoint.at(-1)?.atMs ?? 0, perSecond: sum / samplesOfPoint.length }
   })
   return {
     recordsInPerSecond,
     rates,
-    slowest: slowest === undefined ? null : summarizeGroup(slowest, sampler.group(slowest.group)),
+    slowest: slowestGroup === undefined ? null : summarizeGroup(slowestGroup, sampler.group(slowestGroup.group)),
   }
 }

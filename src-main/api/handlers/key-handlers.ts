@@ -15,7 +15,10 @@ import { getWorkerPool } from '../worker-pool.ts'
 /** Each table has a worker process, which needs about 200 MB for a million keys. */
 const tablesMax = 4
 
-/** Each table of keys lives in its own worker process for as long as its stream is open. */
+/**
+ * Handlers for *key tables*, which list the keys of a topic. The stream `keys.read` builds a table in its own worker process and reports the
+ * table's id. For as long as that stream is open, `keys.page` returns rows of the table.
+ */
 export function keyHandlers(workbench: Workbench): HandlersOf<'keys'> {
   const { workers, scanOptions } = getWorkerPool(workbench)
   /** In least recently used order. */
@@ -25,8 +28,8 @@ export function keyHandlers(workbench: Workbench): HandlersOf<'keys'> {
       if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
       const id = randomUUID()
       const table = openTable()
-      const [oldest] = tables.values()
-      if (tables.size >= tablesMax) oldest?.close(evictedError())
+      const [leastRecentTable] = tables.values()
+      if (tables.size >= tablesMax) leastRecentTable?.close(evictedError())
       tables.set(id, table)
       const options = {
         ...scanOptions(request, context),
@@ -48,6 +51,7 @@ export function keyHandlers(workbench: Workbench): HandlersOf<'keys'> {
     async 'keys.page'(request, { signal }) {
       const table = tables.get(request.table)
       if (table === undefined) throw expiredError()
+      // Marks the table as the most recently used.
       setNewest(tables, request.table, table, tablesMax)
       return await table.page(request, signal)
     },
@@ -71,35 +75,36 @@ interface OpenTable {
 }
 
 function openTable(): OpenTable {
-  const closing = new AbortController()
+  const closeController = new AbortController()
   let worker: WorkerPort | undefined
-  let ready = deferred<{ readonly worker: WorkerPort; readonly name: string }>()
+  let readyWorker = deferred<{ readonly worker: WorkerPort; readonly name: string }>()
   const whenClosed = new Promise<never>((_resolve, reject) =>
-    closing.signal.addEventListener('abort', () => reject(cancelled(closing.signal)), { once: true }),
+    closeController.signal.addEventListener('abort', () => reject(cancelled(closeController.signal)), { once: true }),
   )
+  // Prevents an unhandled rejection if the table is closed while no page is waiting.
   whenClosed.catch(() => undefined)
   return {
-    signal: closing.signal,
-    setWorker(next) {
-      worker = next
-      ready = deferred()
+    signal: closeController.signal,
+    setWorker(newWorker) {
+      worker = newWorker
+      readyWorker = deferred()
     },
     markReady(name) {
-      if (worker !== undefined) ready.resolve({ worker, name })
+      if (worker !== undefined) readyWorker.resolve({ worker, name })
     },
     async page(request, signal) {
       for (;;) {
-        const current = ready
-        const { worker: port, name } = await Promise.race([current.promise, whenClosed])
+        const awaitedWorker = readyWorker
+        const { worker: port, name } = await Promise.race([awaitedWorker.promise, whenClosed])
         try {
           return valueOf(await port.call('keys.page', { ...request, table: name }, signal))
         } catch (error) {
           if (!(error instanceof WorkerLost)) throw error
           // Wait for the replacement, unless `setWorker` has already announced it.
-          if (ready === current) ready = deferred()
+          if (readyWorker === awaitedWorker) readyWorker = deferred()
         }
       }
     },
-    close: reason => closing.abort(reason),
+    close: reason => closeController.abort(reason),
   }
 }

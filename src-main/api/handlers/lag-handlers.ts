@@ -6,20 +6,26 @@ import type { Workbench } from '../workbench.ts'
 
 type LagCall = 'groups.lagLines' | 'groups.fetchLags' | 'groups.stands' | 'groups.lagHistory'
 
-/** Handlers for lag over time. */
+const firstPollTimeoutMs = 5_000
+
+/** Handlers for lag over time. Without a time range, they return the last 15 minutes from memory. With one, they read the history on disk. */
 export function lagHandlers({ host, monitors, nowMs }: Workbench): Pick<Handlers, LagCall> {
   return {
+    // One chart line for each of the groups with the highest lag.
     async 'groups.lagLines'({ connection, fromMs, toMs, max }) {
       const { sampler, lagStore } = monitors.of(connection)
       if (fromMs === null && toMs === null) return lagStore.liveLines(max, sampler.group)
       return await lagStore.lines({ fromMs: fromMs ?? 0, toMs: toMs ?? nowMs(), max })
     },
+    // The lag of consumers that never commit, from their fetch offsets. Only the local brokers see those.
     async 'groups.fetchLags'({ connection }) {
       if (connection !== localConnection || host === undefined) return []
       const { sampler } = monitors.of(connection)
-      if (sampler.now.value.asOfMs === 0) await sampler.nextRound(5_000)
+      const isBeforeFirstPoll = sampler.now.value.asOfMs === 0
+      if (isBeforeFirstPoll) await sampler.nextRound(firstPollTimeoutMs)
       return listFetchLags(await host.traffic.activity('recent'), sampler.now.value.groups, sampler.currentEnd)
     },
+    // The periods in which a group was stuck at one record.
     'groups.stands': ({ connection, group, ...range }) => monitors.of(connection).lagStore.stalls(group, range),
     async 'groups.lagHistory'({ connection, group, fromMs, toMs }) {
       const { sampler, lagStore } = monitors.of(connection)

@@ -1,3 +1,5 @@
+// Handlers for observing a cluster: which applications use which topics (`applications.*`), its health, the timeline of its events, and
+// the requests of its clients (`wire.*`). *Traffic* is what the local brokers, or a proxy, have seen of those requests.
 import type { HandlersOf, Caller } from '../../base/calls/handlers.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { clientName } from '../../monitoring/diagnosis/libraries.ts'
@@ -41,14 +43,15 @@ function applicationHandlers(workbench: Workbench): HandlersOf<'applications'> {
   return {
     'applications.map': request => loadApplicationMap(workbench, request),
     async 'applications.ofRecord'({ connection, ...record }) {
-      const pending = getTraffic(workbench, connection)?.query<'author'>({ name: 'author', args: [record] })
+      // Each broker responds with the client that produced the record (its `author`), or with null.
+      const producerQuery = getTraffic(workbench, connection)?.query<'author'>({ name: 'author', args: [record] })
       const monitor = workbench.monitors.of(connection)
-      const [{ asOfMs }, responses] = await Promise.all([loadConsumersSample(monitor), pending])
+      const [{ asOfMs }, responses] = await Promise.all([loadConsumersSample(monitor), producerQuery])
       const sample = selectConsumers(monitor.sampler, record.topic)
       showConsumers(monitor, record.topic, sample.groups)
-      const author = [...(responses?.values() ?? [])].find(it => it !== null)
+      const producer = [...(responses?.values() ?? [])].find(it => it !== null)
       return {
-        author: author === undefined ? null : { name: clientName(author), client: author.key },
+        author: producer === undefined ? null : { name: clientName(producer), client: producer.key },
         ...commitsOfRecord(record, sample),
         ...describeOldOffsets(sample, asOfMs),
         ...describeMissingGroups(monitor.sampler),
@@ -68,12 +71,12 @@ export async function loadApplicationMap(workbench: Workbench, request: ParsedOf
   ])
   const { cluster, failure, groupsFailure, progress } = monitor.sampler.now.value
   if (failure !== null) throw new FailureError(failure)
-  const shown = [...cluster.topics.values()].filter(it => (topic === undefined ? !isInternal(it) : it.name === topic))
-  const created = monitor.sampler.events.items.filter(({ kind }) => kind === 'topic-created')
-  const createdMs = new Map(created.map(it => [it.topic ?? '', it.sinceMs]))
+  const mappedTopics = [...cluster.topics.values()].filter(it => (topic === undefined ? !isInternal(it) : it.name === topic))
+  const creationEvents = monitor.sampler.events.items.filter(({ kind }) => kind === 'topic-created')
+  const createdMsByTopic = new Map(creationEvents.map(it => [it.topic ?? '', it.sinceMs]))
   const sources = {
-    topics: new Set(shown.map(it => it.name)),
-    createdMs,
+    topics: new Set(mappedTopics.map(it => it.name)),
+    createdMs: createdMsByTopic,
     traffic,
     groups: sample.groups,
     findLag: (group: string) => knownRecords(sample.lagTracker(group)?.now.lag ?? unknownLag) ?? 0,
@@ -86,7 +89,7 @@ export async function loadApplicationMap(workbench: Workbench, request: ParsedOf
     hasForgotten: (traffic?.all.forgotten ?? 0) > 0,
     lacksGroups: groupsFailure !== null,
     ...(progress !== null && progress.unreadGroups > 0 && { unreadGroups: progress.unreadGroups }),
-    topicCount: shown.length,
+    topicCount: mappedTopics.length,
     ...selectUses(sources, request),
   }
 }
@@ -109,19 +112,20 @@ function requestsHandlers(timers: Timers, trafficOf: (connection: string) => Hos
     monitors.set(traffic, monitor)
     return monitor
   }
+  /** By caller id. A buffer keeps the requests that were sent to a window, so that `wire.fields` can return their fields later. */
   const buffers = new Map<string, RequestBuffer>()
   const bufferFor = (caller: Caller): RequestBuffer => {
-    const known = buffers.get(caller.id)
-    if (known !== undefined) return known
-    const requests = new RequestBuffer()
-    buffers.set(caller.id, requests)
+    const existingBuffer = buffers.get(caller.id)
+    if (existingBuffer !== undefined) return existingBuffer
+    const newBuffer = new RequestBuffer()
+    buffers.set(caller.id, newBuffer)
     caller.onClose(() => buffers.delete(caller.id))
-    return requests
+    return newBuffer
   }
   return {
     'wire.clients': ({ connection }, { signal }) => monitorFor(connection).clients(signal),
-    'wire.watch': ({ connection, ...choice }, { caller, signal }) =>
-      monitorFor(connection).requests(choice, bufferFor(caller), signal),
+    'wire.watch': ({ connection, ...requestFilter }, { caller, signal }) =>
+      monitorFor(connection).requests(requestFilter, bufferFor(caller), signal),
     'wire.fields': async ({ ids }, { caller }) => ids.map(id => buffers.get(caller.id)?.fields(id) ?? null),
   }
 }

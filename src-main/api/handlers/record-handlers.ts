@@ -21,10 +21,11 @@ import { isInternal } from '../../base/internal-topics.ts'
 /** Records are only decoded in worker processes. The handlers that run there are in `api/workers`. */
 export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'transfer' | 'masking' | 'trace'> {
   const { clusters } = workbench
-  const { worker, workers, forward, pathOf } = getWorkerPool(workbench)
+  const { worker: sharedWorker, workers: dedicatedWorkers, forward, pathOf } = getWorkerPool(workbench)
   const filesOf = replicaFiles(workbench.host, workbench.open)
   const search = searchHandlers(workbench)
   return {
+    // `forward` passes these calls unchanged to the shared worker, which serves all short calls.
     ...forward([
       'records.open',
       'records.page',
@@ -46,18 +47,18 @@ export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'tr
     ...search,
     ...recordHistoryHandlers(workbench, search['records.scan']),
     ...downstreamHandlers(workbench, search['records.scan']),
-    ...traceHandlers(clusters, workers),
+    ...traceHandlers(clusters, dedicatedWorkers),
     'records.location': (request, { signal }) =>
       locateRecord(clusters.client(request.connection), request, { files: filesOf(request.connection), signal }),
     async 'records.produce'(request, context) {
-      // A write is not retried after a crash, so the check runs first, which is retried until the worker skips the values that crash it.
-      // Its errors are ignored, because the write repeats the check and reports them.
-      await worker.call('records.checkWrite', { ...request, file: null }, context).catch(() => undefined)
+      // Decoding a bad value can crash the worker, and a write must not be retried after a crash. So the read-only check runs first: it is
+      // retried until the worker skips such values. Its errors are ignored, because the write repeats the check and reports them.
+      await sharedWorker.call('records.checkWrite', { ...request, file: null }, context).catch(() => undefined)
       context.signal.throwIfAborted()
-      return await worker.callOnce('records.produce', request, context)
+      return await sharedWorker.callOnce('records.produce', request, context)
     },
     'records.checkWrite': async (request, context) =>
-      await worker.call('records.checkWrite', { ...request, file: request.file && pathOf(request.file) }, context),
+      await sharedWorker.call('records.checkWrite', { ...request, file: request.file && pathOf(request.file) }, context),
     'records.partitionOfKey': (request, { signal }) => findKeyPartition(clusters.client(request.connection), request, signal),
   }
 }
@@ -65,17 +66,17 @@ export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'tr
 const tracesMax = 4
 
 /** Each trace searches all topics in its own worker process. */
-function traceHandlers(clusters: Clusters, workers: DedicatedWorkers): Pick<Handlers, 'trace.follow'> {
-  const enter = limitConcurrency(tracesMax, `${tracesMax} searches across topics are already running`)
+function traceHandlers(clusters: Clusters, dedicatedWorkers: DedicatedWorkers): Pick<Handlers, 'trace.follow'> {
+  const acquireSlot = limitConcurrency(tracesMax, `${tracesMax} searches across topics are already running`)
   return {
     async *'trace.follow'(request, { signal }) {
-      const leave = enter()
+      const releaseSlot = acquireSlot()
       try {
         const topics = request.topics ?? (await fetchTopicNames(clusters, request.connection))
         yield { kind: 'started', topics: topics.length }
-        yield* streamTrace({ ...request, topics }, workers, signal)
+        yield* streamTrace({ ...request, topics }, dedicatedWorkers, signal)
       } finally {
-        leave()
+        releaseSlot()
       }
     },
   }
@@ -84,12 +85,15 @@ function traceHandlers(clusters: Clusters, workers: DedicatedWorkers): Pick<Hand
 /** If the worker is replaced, the new one continues with the remaining topics. */
 async function* streamTrace(
   request: ParsedOf<'trace.follow'>,
-  workers: DedicatedWorkers,
+  dedicatedWorkers: DedicatedWorkers,
   signal: AbortSignal,
 ): AsyncGenerator<TraceItem, void> {
-  const left = new Set(request.topics)
-  for await (const item of workers.stream('trace.follow', () => ({ ...request, topics: [...left] }), { signal })) {
-    if (item.kind === 'read') left.delete(item.topic)
+  const remainingTopics = new Set(request.topics)
+  for await (const item of dedicatedWorkers.stream('trace.follow', () => ({ ...request, topics: [...remainingTopics] }), {
+    signal,
+  })) {
+    // A `read` item means that the topic has been searched.
+    if (item.kind === 'read') remainingTopics.delete(item.topic)
     yield item
   }
 }
@@ -107,35 +111,36 @@ const runsMax = 16
 /** Handlers that send many records. Each run has its own worker process. */
 function produceHandlers(workbench: Workbench): ProduceHandlers {
   const { clusters, nowMs } = workbench
-  const { workers, pathOf } = getWorkerPool(workbench)
-  const runs = new Map<string, WorkerPort>()
-  const enter = limitConcurrency(runsMax, `${runsMax} producer runs are already active`)
+  const { workers: dedicatedWorkers, pathOf } = getWorkerPool(workbench)
+  const workersByRun = new Map<string, WorkerPort>()
+  const acquireSlot = limitConcurrency(runsMax, `${runsMax} producer runs are already active`)
   return {
     async *'records.produceMany'(request, { signal }) {
-      const both = AbortSignal.any([signal, clusters.whileWritable(request.connection)])
+      const runSignal = AbortSignal.any([signal, clusters.whileWritable(request.connection)])
       const input = { ...request, file: request.file === null ? null : pathOf(request.file) }
       let worker: WorkerPort | undefined
-      let run = ''
-      const leave = enter()
+      let runId = ''
+      const releaseSlot = acquireSlot()
       try {
         const onWorker = (port: WorkerPort) => {
           worker = port
         }
-        const options = { signal: both, writes: true, onWorker }
-        for await (const progress of workers.stream('records.produceMany', () => input, options)) {
-          run = progress.run
-          if (worker !== undefined) runs.set(run, worker)
+        const options = { signal: runSignal, writes: true, onWorker }
+        for await (const progress of dedicatedWorkers.stream('records.produceMany', () => input, options)) {
+          runId = progress.run
+          if (worker !== undefined) workersByRun.set(runId, worker)
           yield progress
         }
       } catch (error) {
         throw toWriteError(error, 'the run')
       } finally {
-        leave()
-        runs.delete(run)
+        releaseSlot()
+        workersByRun.delete(runId)
       }
     },
+    // Commits or aborts the open transaction of a run.
     async 'records.endProduce'(request, { signal }) {
-      const worker = runs.get(request.run)
+      const worker = workersByRun.get(request.run)
       if (worker === undefined) throw notFound('this run has no open transaction')
       return await worker.call('records.endProduce', request, signal)
     },

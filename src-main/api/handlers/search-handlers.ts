@@ -28,36 +28,41 @@ import type { WorkerPort } from '../workers/worker-link.ts'
 type SearchHandlers = HandlersOf<'transfer'> &
   Pick<Handlers, `records.${'scan' | 'cacheScans' | 'stats' | 'compare' | 'testFilter' | 'tail' | 'histogram'}`>
 
+/** The number of stream items that may be buffered (`credits`) if a slow UI should get the newest item instead of a backlog. */
+const oneItemAtATime = 1
+
 /** Handlers that read many records or run a filter. Each has its own worker process. */
 export function searchHandlers(workbench: Workbench): SearchHandlers {
   const { connections, monitors } = workbench
   const { workers, pathOf, scanOptions } = getWorkerPool(workbench)
   const files = openUiFiles(workbench.dataDirectory)
-  const enterJob = limitConcurrency(jobsMax, `${jobsMax} searches, imports, exports and copies are already running`)
-  const enterTail = limitConcurrency(tailsMax, `${tailsMax} live views are already open`)
+  const acquireJobSlot = limitConcurrency(jobsMax, `${jobsMax} searches, imports, exports and copies are already running`)
+  const acquireTailSlot = limitConcurrency(tailsMax, `${tailsMax} live views are already open`)
   const copies = trackCopies(connections, workers)
   const histograms = createHistogramCache(Date.now)
   return {
     'records.scan': (request, context) =>
-      streamWithinLimit(enterJob, () => streamScan(workers, request, scanOptions(request, context))),
+      streamWithinLimit(acquireJobSlot, () => streamScan(workers, request, scanOptions(request, context))),
     'records.cacheScans': (request, context) => holdScanCache(workbench, request, context),
     // Each item is complete in itself, so a worker that replaces a crashed one simply starts over.
     'records.stats': (request, context) =>
-      streamWithinLimit(enterJob, () =>
-        workers.stream('records.stats', () => request, { ...scanOptions(request, context), credits: 1 }),
+      streamWithinLimit(acquireJobSlot, () =>
+        workers.stream('records.stats', () => request, { ...scanOptions(request, context), credits: oneItemAtATime }),
       ),
     'records.compare': (request, { signal }) =>
-      streamWithinLimit(enterJob, () => workers.stream('records.compare', () => request, { signal, credits: 1 })),
+      streamWithinLimit(acquireJobSlot, () =>
+        workers.stream('records.compare', () => request, { signal, credits: oneItemAtATime }),
+      ),
     async 'records.testFilter'(request, { signal }) {
       if (request.filter.kind === 'javascript') checkExpression(request.filter.expression)
-      return await callWithinLimit(enterJob, () => workers.call('records.testFilter', request, signal))
+      return await callWithinLimit(acquireJobSlot, () => workers.call('records.testFilter', request, signal))
     },
-    'records.tail': (request, { signal }) => streamWithinLimit(enterTail, () => streamTail(workers, request, signal)),
+    'records.tail': (request, { signal }) => streamWithinLimit(acquireTailSlot, () => streamTail(workers, request, signal)),
     async 'records.histogram'(request, { signal }) {
-      // Report the markers that the histogram finds: leaders forget transactions after a day, but their markers still take up
-      // offsets.
-      const { facts, histogramClient } = monitors.of(request.connection)
-      const histogram = await computeHistogram(histogramClient, request, signal, facts.noteMarker, histograms)
+      // The histogram reports the transaction markers that it finds to `noteMarker`. Leaders forget transactions after a day, but their
+      // markers still take up offsets, which makes the topic's record count inexact.
+      const { facts: topicDetails, histogramClient } = monitors.of(request.connection)
+      const histogram = await computeHistogram(histogramClient, request, signal, topicDetails.noteMarker, histograms)
       // A scan is likely to follow.
       workers.prepare()
       return histogram
@@ -66,28 +71,28 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
       if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
       const path = pathOf(request.path)
       const runExport = () => workers.stream('transfer.export', () => ({ ...request, path }), { signal })
-      yield* streamWithinLimit(enterJob, () => withUnfinishedFile(path, runExport))
+      yield* streamWithinLimit(acquireJobSlot, () => withUnfinishedFile(path, runExport))
     },
-    'transfer.upload': piece => files.upload(piece),
-    'transfer.download': piece => files.download({ ...piece, path: pathOf(piece.path) }),
+    'transfer.upload': chunk => files.upload(chunk),
+    'transfer.download': chunk => files.download({ ...chunk, path: pathOf(chunk.path) }),
     async 'transfer.preview'(request, { signal }) {
       const input = { ...request, path: pathOf(request.path) }
-      return await callWithinLimit(enterJob, () => workers.call('transfer.preview', input, signal))
+      return await callWithinLimit(acquireJobSlot, () => workers.call('transfer.preview', input, signal))
     },
     async *'transfer.import'(request, { signal }) {
       const input = { ...request, path: pathOf(request.path) }
       const options = { signal: AbortSignal.any([signal, connections.whileWritable(request.connection)]), writes: true }
       const runImport = () => workers.stream('transfer.import', () => input, options)
-      yield* streamWithinLimit(enterJob, runImport, error => toWriteError(error, 'the import'))
+      yield* streamWithinLimit(acquireJobSlot, runImport, error => toWriteError(error, 'the import'))
     },
     async 'transfer.previewCopy'(request, { signal }) {
       if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
-      return await callWithinLimit(enterJob, () => workers.call('transfer.previewCopy', request, signal))
+      return await callWithinLimit(acquireJobSlot, () => workers.call('transfer.previewCopy', request, signal))
     },
     async *'transfer.copy'(request, { signal }) {
       if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
       yield* streamWithinLimit(
-        enterJob,
+        acquireJobSlot,
         () => copies.run(request, signal),
         error => toWriteError(error, 'the copy'),
       )
@@ -97,18 +102,21 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
 }
 
 /** Runs a call that counts against a limit of concurrent jobs. */
-async function callWithinLimit<Value>(enter: () => () => void, call: () => Promise<Value>): Promise<Value> {
-  const leave = enter()
+async function callWithinLimit<Value>(acquireSlot: () => () => void, call: () => Promise<Value>): Promise<Value> {
+  const releaseSlot = acquireSlot()
   try {
     return await call()
   } catch (error) {
     throw toFilterError(error)
   } finally {
-    leave()
+    releaseSlot()
   }
 }
 
-/** Nothing is cached for a cluster or log directory in this app, which is as fast to read again. */
+/**
+ * Caches what scans fetch from a topic for as long as this stream is open. Only remote clusters are cached: a local cluster or a log
+ * directory is as fast to read again.
+ */
 async function* holdScanCache(
   workbench: Workbench,
   { connection, topic }: ParsedOf<'records.cacheScans'>,
@@ -124,6 +132,7 @@ async function* holdScanCache(
   }
 }
 
+/** If the worker crashes, its replacement resumes the scan, and `scan.take` leaves out what has already been sent. */
 async function* streamScan(
   workers: DedicatedWorkers,
   request: ParsedOf<'records.scan'>,
@@ -133,8 +142,8 @@ async function* streamScan(
   const scan = createResumableScan(request)
   try {
     for await (const item of workers.stream('records.scan', scan.nextRequest, options)) {
-      const fresh = scan.take(item)
-      if (fresh !== undefined) yield fresh
+      const unsentItem = scan.take(item)
+      if (unsentItem !== undefined) yield unsentItem
     }
   } catch (error) {
     if (!(error instanceof WorkerLost)) throw error
@@ -150,18 +159,18 @@ async function* streamTail(
   if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
   const tail = createResumableTail(request.from)
   // One item at a time, so that a slow UI sees the newest records instead of a backlog.
-  const items = workers.stream('records.tail', () => ({ ...request, from: tail.from() }), { signal, credits: 1 })
+  const items = workers.stream('records.tail', () => ({ ...request, from: tail.from() }), { signal, credits: oneItemAtATime })
   for await (const item of items) {
-    const fresh = tail.take(item)
-    if (fresh !== undefined) yield fresh
+    const unsentItem = tail.take(item)
+    if (unsentItem !== undefined) yield unsentItem
   }
 }
 
 /** Runs each copy in its own worker, and tracks the workers so that a copy can be stopped. */
 function trackCopies(connections: Pick<Connections, 'whileWritable'>, workers: DedicatedWorkers) {
-  const running = new Map<string, WorkerPort>()
+  const workersByRun = new Map<string, WorkerPort>()
   const stop = async (run: string, signal: AbortSignal): Promise<null> => {
-    const worker = running.get(run)
+    const worker = workersByRun.get(run)
     if (worker === undefined) throw notFound('this copy is not running')
     await worker.call('transfer.stopCopy', { run }, signal)
     return null
@@ -170,23 +179,24 @@ function trackCopies(connections: Pick<Connections, 'whileWritable'>, workers: D
     stop,
     async *run(request: ParsedOf<'transfer.copy'>, signal: AbortSignal): AsyncGenerator<CopyProgress, void> {
       const { run = randomUUID() } = request
-      if (running.has(run)) throw refused(`a copy named ${run} is already running`)
-      const writable = connections.whileWritable(request.to.connection)
+      if (workersByRun.has(run)) throw refused(`a copy named ${run} is already running`)
+      // This signal aborts when the target connection becomes read-only.
+      const untilReadOnly = connections.whileWritable(request.to.connection)
       // A copy whose target becomes read-only is stopped and not cancelled, so that it can be continued.
       const onReadOnly = () => void stop(run, signal).catch(() => undefined)
-      writable.addEventListener('abort', onReadOnly)
+      untilReadOnly.addEventListener('abort', onReadOnly)
       try {
-        const options = { signal, writes: true, onWorker: (worker: WorkerPort) => void running.set(run, worker) }
+        const options = { signal, writes: true, onWorker: (worker: WorkerPort) => void workersByRun.set(run, worker) }
         let isDone = false
         for await (const progress of workers.stream('transfer.copy', () => ({ ...request, run }), options)) {
           isDone = progress.done
           yield progress
         }
         // The code is REFUSED, because READ_ONLY would imply that nothing was written.
-        if (writable.aborted && !isDone) throw refused(`the copy was stopped: ${cancelled(writable).message}`)
+        if (untilReadOnly.aborted && !isDone) throw refused(`the copy was stopped: ${cancelled(untilReadOnly).message}`)
       } finally {
-        writable.removeEventListener('abort', onReadOnly)
-        running.delete(run)
+        untilReadOnly.removeEventListener('abort', onReadOnly)
+        workersByRun.delete(run)
       }
     },
   }

@@ -1,3 +1,6 @@
+// Gives each long job, such as a scan or an export, a worker process of its own. One execution of a job in a worker is a *run*.
+// Decoding a hostile value can crash or hang a worker (`WorkerLost`). The job is then retried with a *guard*, which makes the next worker
+// note each value before decoding it. If that worker crashes too, its last note identifies the value, and the third worker skips it.
 import { badInput, cancelled, refused } from '../../base/failures.ts'
 import type { CallName, ItemOf, OutputOf, ParsedOf, StreamName } from '../../contract/contract.ts'
 import { valueOf } from '../../contract/encoded-json.ts'
@@ -28,10 +31,14 @@ export interface WorkerRunOptions {
 /** Runs a call or stream in a dedicated worker process. After a crash it is retried, without decoding the value that caused the crash. */
 export interface DedicatedWorkers {
   /**
-   * `inputNow` returns the input for the remaining work. Throws WorkerLost if no value caused the crash, which leaves the user's filter
-   * as the cause.
+   * `getRemainingInput` returns the input for the remaining work. Throws WorkerLost if no value caused the crash, which leaves the user's
+   * filter as the cause.
    */
-  stream<N extends StreamName>(name: N, inputNow: () => ParsedOf<N>, options: WorkerRunOptions): AsyncGenerator<ItemOf<N>, void>
+  stream<N extends StreamName>(
+    name: N,
+    getRemainingInput: () => ParsedOf<N>,
+    options: WorkerRunOptions,
+  ): AsyncGenerator<ItemOf<N>, void>
   call<N extends CallName>(name: N, input: ParsedOf<N>, signal: AbortSignal): Promise<OutputOf<N>>
   /** Starts a worker before it is needed. */
   prepare(): void
@@ -47,22 +54,23 @@ export interface DedicatedWorkerOptions extends Pick<LinkOptions, 'pinOf' | 'onT
   readonly limits?: WatchLimits
 }
 
-export function createDedicatedWorkers(sources: DedicatedWorkerOptions): DedicatedWorkers {
-  const { crashing, workers } = sources
+export function createDedicatedWorkers(workerOptions: DedicatedWorkerOptions): DedicatedWorkers {
+  const { crashing: crashingValues, workers } = workerOptions
   return {
-    stream(name, inputNow, options) {
+    stream(name, getRemainingInput, options) {
       const run = (guard: DecodeGuard) => {
-        const input = inputNow()
-        return withWorker(sources, { ...options, input, guard }, (port, signal) => port.stream(name, input, signal))
+        const input = getRemainingInput()
+        return withWorker(workerOptions, { ...options, input, guard }, (port, signal) => port.stream(name, input, signal))
       }
-      return options.writes === true ? run(noGuard) : retryAfterCrash(crashing, run)
+      return options.writes === true ? run(noGuard) : retryAfterCrash(crashingValues, run)
     },
     async call(name, input, signal) {
       const run = (guard: DecodeGuard) =>
-        withWorker(sources, { signal, input, guard }, async function* (port, runSignal) {
+        withWorker(workerOptions, { signal, input, guard }, async function* (port, runSignal) {
           yield valueOf(await port.call(name, input, runSignal))
         })
-      for await (const result of retryAfterCrash(crashing, run)) return result
+      // The call is wrapped as a stream with one item, so that it shares the retry logic.
+      for await (const result of retryAfterCrash(crashingValues, run)) return result
       throw new Error(`${name} exited without a response`)
     },
     prepare: () => workers.prepare(),
@@ -71,23 +79,23 @@ export function createDedicatedWorkers(sources: DedicatedWorkerOptions): Dedicat
 
 /** Retries after a crash, for as long as each crash reveals a new bad value. */
 async function* retryAfterCrash<Item>(
-  crashing: CrashingValues,
+  crashingValues: CrashingValues,
   run: (guard: DecodeGuard) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void> {
   let hasCrashed = false
   for (;;) {
-    const guard = crashing.guard(hasCrashed)
+    const guard = crashingValues.guard(hasCrashed)
     try {
       yield* run(guard)
       return
     } catch (error) {
       if (!(error instanceof WorkerLost)) throw error
-      const hasFoundBadValue = crashing.learn(guard)
+      const hasFoundBadValue = crashingValues.learn(guard)
       // Only a replacement worker records which value it is decoding, so the first crash is always retried.
       if (hasCrashed && !hasFoundBadValue) throw error
       hasCrashed = true
     } finally {
-      crashing.discard(guard)
+      crashingValues.discard(guard)
     }
   }
 }
@@ -118,17 +126,17 @@ async function* withWorker<Item>(
   })
   const port = link.port('run')
   onWorker?.(port)
-  const replaced = AbortSignal.any(listCallConnections(input).flatMap(connection => untilReplaced?.(connection) ?? []))
+  const clusterReplaced = AbortSignal.any(listCallConnections(input).flatMap(connection => untilReplaced?.(connection) ?? []))
   // A cancelled producer would still retry its last batches, and write them to the new cluster.
   const kill = () => void worker.end()
-  replaced.addEventListener('abort', kill)
+  clusterReplaced.addEventListener('abort', kill)
   try {
-    yield* run(port, AbortSignal.any([signal, replaced]))
+    yield* run(port, AbortSignal.any([signal, clusterReplaced]))
   } catch (error) {
-    throw replaced.aborted ? cancelled(replaced) : error
+    throw clusterReplaced.aborted ? cancelled(clusterReplaced) : error
   } finally {
-    replaced.removeEventListener('abort', kill)
-    const isReusable = !replaced.aborted && !runsExpression(input) && (await link.idle(finishTimeoutMs))
+    clusterReplaced.removeEventListener('abort', kill)
+    const isReusable = !clusterReplaced.aborted && !runsUserJavaScript(input) && (await link.idle(finishTimeoutMs))
     link.closePort('run')
     link.leave()
     lease?.release()
@@ -141,7 +149,7 @@ async function* withWorker<Item>(
 }
 
 /** The user's JavaScript may never return, or may leave something running. */
-const runsExpression = (input: unknown): boolean => listFilters(input).some(({ kind }) => kind === 'javascript')
+const runsUserJavaScript = (input: unknown): boolean => listFilters(input).some(({ kind }) => kind === 'javascript')
 
 function listFilters(input: unknown) {
   const { filter } = input as Partial<Pick<ParsedOf<'records.stats'>, 'filter'>>
@@ -178,7 +186,7 @@ export const toFilterError = (error: unknown): unknown =>
   error instanceof WorkerLost ? badInput(`filter: ${describeFilterCrash(error)}`) : error
 
 /** Converts the crash of a worker that was writing to a cluster into an error for the user. It is unknown how much was written. */
-export const toWriteError = (error: unknown, what: string): unknown =>
+export const toWriteError = (error: unknown, jobName: string): unknown =>
   error instanceof WorkerLost
-    ? refused(`${what} ended early: ${error.message}`, 'Some records may already have been written: check the topic.')
+    ? refused(`${jobName} ended early: ${error.message}`, 'Some records may already have been written: check the topic.')
     : error

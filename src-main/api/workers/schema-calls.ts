@@ -38,8 +38,8 @@ export function schemaCalls(context: WorkerContext): Partial<Handlers> {
   const readNewestTexts = async (request: ParsedOf<'records.inferSchemas'> & SourceRequest, signal: AbortSignal) => {
     const { topic, part, records } = request
     const { client, schemas } = await openSource(sources, request)
-    const newest = await sampleNewestRecords(client, topic, { count: records, signal })
-    return await decodeTexts(newest, part, createRequestDecoding(context, autoDecoders(topic), schemas))
+    const newestRecords = await sampleNewestRecords(client, topic, { count: records, signal })
+    return await decodeTexts(newestRecords, part, createRequestDecoding(context, autoDecoders(topic), schemas))
   }
   return {
     async 'records.topicSchemas'({ connection, topic }, { signal }) {
@@ -74,9 +74,10 @@ export function schemaCalls(context: WorkerContext): Partial<Handlers> {
     },
     async 'registry.outlines'({ connection, subject, versions }, { signal }) {
       const client = registryClient(requireRegistry(connection))
-      const read = (version: number) => orFailure(`read ${subject}`, () => schemaVersion(client, { subject, version }, signal))
-      const found = await Promise.all(versions.map(read))
-      return found.map(it => ({ ...it, ...toOutline(it.type, formatSchema(it.type, it.schema)) }))
+      const readVersion = (version: number) =>
+        orFailure(`read ${subject}`, () => schemaVersion(client, { subject, version }, signal))
+      const schemaVersions = await Promise.all(versions.map(readVersion))
+      return schemaVersions.map(it => ({ ...it, ...toOutline(it.type, formatSchema(it.type, it.schema)) }))
     },
     'registry.outline': async ({ type, schema, isFormatted }) =>
       toOutline(type, isFormatted ? formatSchema(type, schema) : schema),

@@ -1,3 +1,7 @@
+// The main code of a worker process, which reads and decodes records for the main process. Each caller, such as a window of the UI, has a
+// named *port*, and all ports share the one channel to the main process. Other messages manage the worker: pings, the settings of a
+// connection (a *source*), the *guard* that lists values which crashed earlier workers, and values that those workers *remembered*.
+// Streams use `emitted(signal, work, newest)`: it yields what `work` emits, and replaces an unread progress report by the newest one.
 import { createDispatcher } from '../../base/calls/dispatcher.ts'
 import { emitted, newest } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
@@ -32,21 +36,21 @@ import { autoDecoders, createRequestDecoding, newSeed, runScan, scanClientId, ty
 
 /** Serves the calls of all ports to this process. The main process may kill it at any time. */
 export function serveWorker(parent: ParentPort): void {
-  let run: { readonly guard: DecodeGuard; readonly hasCache: boolean } = { guard: noGuard, hasCache: false }
+  let currentRun: { readonly guard: DecodeGuard; readonly hasCache: boolean } = { guard: noGuard, hasCache: false }
   const cache = connectCache(parent)
   const send = (message: FromWorker) => parent.post(message)
-  const decoderAt = customDecoders({ onWait: heartbeat(send) })
-  const sources = openSources(decoderAt, send)
-  const remembered = new Map<string, unknown>()
+  const getDecoderAt = customDecoders({ onWait: createHeartbeat(send) })
+  const sources = openSources(getDecoderAt, send)
+  const rememberedValues = new Map<string, unknown>()
   const context = {
     sources,
-    guard: () => run.guard,
-    cache: () => (run.hasCache ? cache : undefined),
+    guard: () => currentRun.guard,
+    cache: () => (currentRun.hasCache ? cache : undefined),
     busy: (forMs: number) => send({ kind: 'busy', forMs }),
     memory: {
-      get: (name: string) => remembered.get(name),
+      get: (name: string) => rememberedValues.get(name),
       set(name: string, value: unknown) {
-        remember(remembered, name, value)
+        remember(rememberedValues, name, value)
         send({ kind: 'remember', name, value })
       },
     },
@@ -60,14 +64,14 @@ export function serveWorker(parent: ParentPort): void {
     ...transferWorkerCalls(context),
     ...sliceCalls(context),
     ...copyWorkerCalls(context),
-    'decoders.add': async ({ path }) => await Promise.resolve(loadDecoder(decoderAt(path))),
+    'decoders.add': async ({ path }) => await Promise.resolve(loadDecoder(getDecoderAt(path))),
   }
-  // The main process has already checked the caller's transport and the permission to write.
+  // The main process has already checked the caller's transport and the permission to write, so every call counts as one from the UI.
   const dispatcher = createDispatcher({ transport: 'ui', loadHandlers: () => handlers })
   const ports = new Map<string, CallerPort>()
   const getPort = (name: string): CallerPort => {
-    const known = ports.get(name)
-    if (known !== undefined) return known
+    const existingPort = ports.get(name)
+    if (existingPort !== undefined) return existingPort
     const port = createCallerPort(name, send, () => ports.delete(name))
     ports.set(name, port)
     servePort(port, { dispatcher, appVersion: '', toFailure: withDetails, report: () => undefined })
@@ -78,9 +82,9 @@ export function serveWorker(parent: ParentPort): void {
     if (message.kind === 'port') getPort(message.port).take(message.message)
     else if (message.kind === 'closed') ports.get(message.port)?.close()
     else if (message.kind === 'ping') send({ kind: 'pong' })
-    else if (message.kind === 'guard') run = message
+    else if (message.kind === 'guard') currentRun = message
     else if (message.kind === 'source') sources.set(message.connection, message.source)
-    else if (message.kind === 'remembered') remember(remembered, message.name, message.value)
+    else if (message.kind === 'remembered') remember(rememberedValues, message.name, message.value)
   })
   // Loading is complete. From now on, a missed ping means that the worker is stuck.
   send({ kind: 'pong' })
@@ -92,7 +96,7 @@ const heartbeatEveryMs = 500
  * This process cannot respond to pings while it waits for a custom decoder, so it sends pongs on its own. The decoder has its own
  * timeout.
  */
-function heartbeat(send: (message: FromWorker) => void): () => void {
+function createHeartbeat(send: (message: FromWorker) => void): () => void {
   let sentAtMs = 0
   return () => {
     if (performance.now() - sentAtMs < heartbeatEveryMs) return
@@ -124,22 +128,23 @@ interface CallerPort extends Port<unknown, ToWindow> {
   take(message: ToMain): void
 }
 
-function createCallerPort(name: string, send: (message: FromWorker) => void, closed: () => void): CallerPort {
-  const onClosed = new Set<() => void>([closed])
-  let take: (message: unknown) => void = () => undefined
+function createCallerPort(name: string, send: (message: FromWorker) => void, forgetPort: () => void): CallerPort {
+  const closeListeners = new Set<() => void>([forgetPort])
+  let messageListener: (message: unknown) => void = () => undefined
   return {
-    take: message => take(message),
+    take: message => messageListener(message),
     send(message) {
+      // A result without binary data is sent as JSON text, which the main process passes on without parsing it.
       if (message.kind !== 'ok' || holdsBytes(message.value)) send({ kind: 'port', port: name, message })
       else send({ kind: 'json', port: name, id: message.id, text: JSON.stringify(message.value) })
     },
     onMessage(listener) {
-      take = listener
+      messageListener = listener
     },
-    onClose: listener => void onClosed.add(listener),
+    onClose: listener => void closeListeners.add(listener),
     close() {
-      for (const listener of onClosed) listener()
-      onClosed.clear()
+      for (const listener of closeListeners) listener()
+      closeListeners.clear()
     },
     bufferedBytes: () => 0,
   }
@@ -148,7 +153,7 @@ function createCallerPort(name: string, send: (message: FromWorker) => void, clo
 /** Handlers that read many records or run a filter. The main process runs each in a dedicated worker, and limits their number. */
 const searchCalls = (context: WorkerContext) => {
   const { sources } = context
-  const tables = createKeyTables({ nowMs: Date.now, busy: context.busy })
+  const keyTables = createKeyTables({ nowMs: Date.now, busy: context.busy })
   return {
     'records.scan': (request, { signal }) =>
       runScan(context, request, ({ client, schemas }) => {
@@ -165,10 +170,11 @@ const searchCalls = (context: WorkerContext) => {
         )
       }),
     'records.compare': (request, { signal }) =>
-      sources.run(request.connection, scanClientId, own =>
-        sources.run(request.to.connection, scanClientId, other => {
-          const first = { client: own.client, decoding: createRequestDecoding(context, request, own.schemas) }
-          const second = { client: other.client, decoding: createRequestDecoding(context, request.to, other.schemas) }
+      sources.run(request.connection, scanClientId, firstSource =>
+        sources.run(request.to.connection, scanClientId, secondSource => {
+          const first = { client: firstSource.client, decoding: createRequestDecoding(context, request, firstSource.schemas) }
+          const secondDecoding = createRequestDecoding(context, request.to, secondSource.schemas)
+          const second = { client: secondSource.client, decoding: secondDecoding }
           const run = async (emit: (item: ComparisonItem) => void, runSignal: AbortSignal) => {
             const onProgress = (progress: number) => emit({ state: 'running', progress })
             emit(await compareTopics({ request, first, second, signal: runSignal, onProgress, busy: context.busy }))
@@ -198,22 +204,26 @@ const searchCalls = (context: WorkerContext) => {
       }),
     'keys.read': (request, { signal }) =>
       runScan(context, request, ({ client, schemas }) =>
-        tables.read({ client, request, decoding: createRequestDecoding(context, request, schemas), signal, seed: newSeed() }),
+        keyTables.read({ client, request, decoding: createRequestDecoding(context, request, schemas), signal, seed: newSeed() }),
       ),
-    'keys.page': request => tables.page(request),
+    'keys.page': request => keyTables.page(request),
     'storage.compactionForecast': (request, { signal }) =>
       sources.run(request.connection, scanClientId, async function* ({ client, files }) {
         const { runCompactionForecast } = await import('../../storage-inspection/forecast/worker-forecast.ts')
         const { directory } = sources.get(request.connection)
-        const about = { client, files, directory }
-        yield* emitted(signal, (emit, runSignal) => runCompactionForecast(request, { ...about, signal: runSignal, emit }), newest)
+        const logSource = { client, files, directory }
+        yield* emitted(
+          signal,
+          (emit, runSignal) => runCompactionForecast(request, { ...logSource, signal: runSignal, emit }),
+          newest,
+        )
       }),
   } satisfies Partial<Handlers>
 }
 
 /** Replaces an unread progress report by a newer one. Hits are never dropped. */
-const newestProgress = (before: ScanItem, next: ScanItem): ScanItem | undefined =>
-  before.kind === 'progress' && next.kind !== 'hits' ? next : undefined
+const newestProgress = (unreadItem: ScanItem, newItem: ScanItem): ScanItem | undefined =>
+  unreadItem.kind === 'progress' && newItem.kind !== 'hits' ? newItem : undefined
 
 /** Reports an error in the user's expression, or in decoding this record, as bad input. */
 function runFilter(matches: () => boolean): boolean {

@@ -1,3 +1,6 @@
+// One worker process for the short record calls of all callers. A worker is *lost* when it crashes or hangs, usually while decoding a bad
+// value. Its successor then gets a *guard* that makes it note each value before decoding it. If the successor is lost too, the last note
+// identifies the value, and later workers skip it.
 import type { CallContext, Caller } from '../../base/calls/handlers.ts'
 import { refused } from '../../base/failures.ts'
 import type { CallName, ParsedOf } from '../../contract/contract.ts'
@@ -35,72 +38,70 @@ export interface SharedOptions extends Pick<LinkOptions, 'pinOf' | 'onThrottle'>
 }
 
 /** Starts a worker on the first call, and ends it when it is idle. Its successor gets its connections and reopens its sessions. */
-export function sharedWorker({
-  workers,
-  crashing,
-  sourceOf,
-  pinOf,
-  onThrottle,
-  limits = loadScaledLimits,
-}: SharedOptions): SharedWorker {
+export function sharedWorker(options: SharedOptions): SharedWorker {
+  const { workers, crashing: crashingValues, sourceOf, pinOf, onThrottle, limits = loadScaledLimits } = options
   const { timers } = workers
-  const named = new Set<string>()
-  const memory = new Map<string, unknown>()
-  let current: { readonly link: WorkerLink; end(): void } | undefined
-  let hasLost = false
-  const callers = new WeakSet<Caller>()
-  const start = () => {
+  const usedConnections = new Set<string>()
+  /** What workers have stored for their successors: the requests of the open sessions (lists of records in the UI). */
+  const rememberedValues = new Map<string, unknown>()
+  let currentWorker: { readonly link: WorkerLink; end(): void } | undefined
+  let hasLostWorker = false
+  const registeredCallers = new WeakSet<Caller>()
+  const startWorker = () => {
     const worker = workers.take()
-    const guard = crashing.guard(hasLost)
-    const end = () => {
+    const guard = crashingValues.guard(hasLostWorker)
+    const endWorker = () => {
       link.leave()
       return worker.end()
     }
-    const lost = (error: WorkerLost) => {
-      if (current?.link === link) current = undefined
-      hasLost = true
-      void end()
-      return new SharedWorkerLost(error, crashing.learn(guard))
+    const onLost = (error: WorkerLost) => {
+      if (currentWorker?.link === link) currentWorker = undefined
+      hasLostWorker = true
+      void endWorker()
+      return new SharedWorkerLost(error, crashingValues.learn(guard))
     }
-    const link: WorkerLink = workerLink(worker, { timers, guard, sourceOf, pinOf, onThrottle, named, memory, limits, lost })
-    return { link, end: () => void end().then(() => crashing.discard(guard)) }
+    const linkOptions = { timers, guard, sourceOf, pinOf, onThrottle, usedConnections, memory: rememberedValues, limits, onLost }
+    const link: WorkerLink = workerLink(worker, linkOptions)
+    return { link, end: () => void endWorker().then(() => crashingValues.discard(guard)) }
   }
   const close = () => {
-    idle.stop()
-    current?.end()
-    current = undefined
+    idleTimer.stop()
+    currentWorker?.end()
+    currentWorker = undefined
   }
-  const idle = createIdleTimer(timers, idlePeriods => {
-    if (current?.link.isBusy() === true) idle.restart()
-    else if (memory.size === 0 || idlePeriods >= idlePeriodsWithSessions) close()
+  const idleTimer = createIdleTimer(timers, idlePeriods => {
+    const hasOpenSessions = rememberedValues.size > 0
+    if (currentWorker?.link.isBusy() === true) idleTimer.restart()
+    else if (!hasOpenSessions || idlePeriods >= idlePeriodsWithSessions) close()
   })
-  const callOnce: SharedWorker['callOnce'] = async (name, input, { caller, signal }) => {
-    idle.restart()
-    current ??= start()
-    if (!callers.has(caller)) caller.onClose(() => current?.link.closePort(caller.id))
-    callers.add(caller)
-    return await current.link.port(caller.id).call(name, input, signal)
+  const callWorker: SharedWorker['callOnce'] = async (name, input, { caller, signal }) => {
+    idleTimer.restart()
+    currentWorker ??= startWorker()
+    if (!registeredCallers.has(caller)) caller.onClose(() => currentWorker?.link.closePort(caller.id))
+    registeredCallers.add(caller)
+    return await currentWorker.link.port(caller.id).call(name, input, signal)
   }
   return {
     async call(name, input, context) {
-      for (let losses = 0; ; ) {
+      for (let unexplainedLosses = 0; ; ) {
         try {
-          return await callOnce(name, input, context)
+          return await callWorker(name, input, context)
         } catch (error) {
           if (!(error instanceof SharedWorkerLost)) throw error
-          if (!error.hasLearned) losses += 1
-          if (losses >= lossesMax) throw refused(`reading these records took too much time or memory: ${error.message}`)
+          if (!error.hasFoundBadValue) unexplainedLosses += 1
+          if (unexplainedLosses >= lossesMax)
+            throw refused(`reading these records took too much time or memory: ${error.message}`)
         }
       }
     },
     async callOnce(name, input, context) {
       try {
-        return await callOnce(name, input, context)
+        return await callWorker(name, input, context)
       } catch (error) {
         throw toWriteError(error, 'the call')
       }
     },
-    prepare: () => (current === undefined ? workers.prepare() : idle.restart()),
+    prepare: () => (currentWorker === undefined ? workers.prepare() : idleTimer.restart()),
     close,
   }
 }
@@ -118,12 +119,12 @@ function createIdleTimer(timers: Timers, onPeriod: (idlePeriods: number) => void
   }
 }
 
-/** `hasLearned` is true if the value that caused the crash is now known, and will not be decoded again. */
+/** `hasFoundBadValue` is true if the value that caused the crash is now known, and will not be decoded again. */
 class SharedWorkerLost extends WorkerLost {
-  readonly hasLearned: boolean
+  readonly hasFoundBadValue: boolean
 
-  constructor({ message, isStuck }: WorkerLost, hasLearned: boolean) {
+  constructor({ message, isStuck }: WorkerLost, hasFoundBadValue: boolean) {
     super(message, isStuck)
-    this.hasLearned = hasLearned
+    this.hasFoundBadValue = hasFoundBadValue
   }
 }

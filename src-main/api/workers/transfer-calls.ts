@@ -1,3 +1,6 @@
+// The worker's handlers for moving records: produce, import, export, copy, slices and the replay of dead-letter records.
+// A *source* is a connection as the worker sees it. `sources.open` returns its shared client, and `sources.run` gives a long job its own.
+// Streams use `emitted(signal, work, newest)`: it yields what `work` emits, and replaces an unread progress report by the newest one.
 import { setMaxListeners } from 'node:events'
 import { basename, isAbsolute } from 'node:path'
 import { emitted, newest } from '../../base/calls/emitted.ts'
@@ -36,20 +39,20 @@ import { autoDecoders, createRequestDecoding, newSeed, scanClientId, openSource,
 export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
   const runs = createProduceRuns({ nowMs: Date.now, pathOf: path => path })
-  const openCheck = ({ connection, topic }: { readonly connection: string; readonly topic: string }, source: OpenSource) =>
+  const openWriteCheck = ({ connection, topic }: { readonly connection: string; readonly topic: string }, source: OpenSource) =>
     WriteCheck.open({ ...describeWriteSide(context, connection, source), topic })
   return {
     async 'records.produce'(request, { signal }) {
       const source = await sources.open(request.connection)
-      return await produceOne(source.client, request, { nowMs: Date.now, signal, check: await openCheck(request, source) })
+      return await produceOne(source.client, request, { nowMs: Date.now, signal, check: await openWriteCheck(request, source) })
     },
     async 'records.checkWrite'(request) {
-      const check = await openCheck(request, await sources.open(request.connection))
+      const check = await openWriteCheck(request, await sources.open(request.connection))
       return await checkRequest(check, request, Date.now())
     },
     'records.produceMany': (request, { signal }) =>
       sources.run(request.connection, scanClientId, async function* (source) {
-        yield* runs.start(source.client, request, signal, await openCheck(request, source))
+        yield* runs.start(source.client, request, signal, await openWriteCheck(request, source))
       }),
     async 'records.endProduce'(request) {
       runs.end(request)
@@ -58,12 +61,12 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
     'transfer.export': (request, { signal }) =>
       sources.run(request.connection, scanClientId, ({ client, schemas }) => {
         const { path, keys } = request
-        const about = { client, request, path, decoding: createRequestDecoding(context, request, schemas) }
+        const jobInput = { client, request, path, decoding: createRequestDecoding(context, request, schemas) }
         return emitted<ExportProgress>(
           signal,
           async (emit, runSignal) => {
-            const exporting = { ...about, signal: runSignal, emit }
-            await (keys === undefined ? exportRecords(exporting) : exportKeys(exporting, keys, newSeed()))
+            const exportJob = { ...jobInput, signal: runSignal, emit }
+            await (keys === undefined ? exportRecords(exportJob) : exportKeys(exportJob, keys, newSeed()))
           },
           newest,
         )
@@ -71,7 +74,7 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
     async 'transfer.preview'(request, { signal }) {
       const source = await sources.open(request.connection)
       const { client, schemas } = source
-      const check = await openCheck(request, source)
+      const check = await openWriteCheck(request, source)
       const decoding = createRequestDecoding(context, autoDecoders(request.topic), schemas)
       const { timeZone } = sources.get(request.connection)
       return await previewImport({ client, request, path: request.path, timeZone, decoding, check, signal })
@@ -79,8 +82,14 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
     'transfer.import': (request, { signal }) =>
       sources.run(request.connection, scanClientId, async function* (source) {
         const { timeZone } = sources.get(request.connection)
-        const about = { client: source.client, request, path: request.path, timeZone, check: await openCheck(request, source) }
-        yield* emitted(signal, (emit, runSignal) => importRecords({ ...about, signal: runSignal, emit }), newest)
+        const jobInput = {
+          client: source.client,
+          request,
+          path: request.path,
+          timeZone,
+          check: await openWriteCheck(request, source),
+        }
+        yield* emitted(signal, (emit, runSignal) => importRecords({ ...jobInput, signal: runSignal, emit }), newest)
       }),
   }
 }
@@ -88,11 +97,13 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
 /** Handlers for copying records. The main process checks whether the target is writable. */
 export function copyWorkerCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
-  const stops = new Map<string | undefined, AbortController>()
-  /** Runs `work` with dedicated clients for both connections. */
+  const stopControllers = new Map<string | undefined, AbortController>()
+  /** Runs `work` with dedicated clients for both connections. It gets a function that prepares the copy, including its masking. */
   const withBothClients = <Item>(
     request: ParsedOf<'transfer.copy'>,
-    work: (openCopy: (signal: AbortSignal, isPreview?: boolean) => Promise<CopyContext>) => AsyncIterable<Item>,
+    work: (
+      openCopy: (signal: AbortSignal, options?: { readonly isPreview: boolean }) => Promise<CopyContext>,
+    ) => AsyncIterable<Item>,
   ) => {
     const describeSide = (source: OpenSource, connection: string) => describeWriteSide(context, connection, source)
     return sources.run(request.connection, scanClientId, source =>
@@ -100,7 +111,7 @@ export function copyWorkerCalls(context: WorkerContext): Partial<Handlers> {
         const decoding = createRequestDecoding(context, request, source.schemas)
         const sides = { source: describeSide(source, request.connection), target: describeSide(target, request.to.connection) }
         const secret = () => loadSourceSecret(context, request.connection)
-        return work((signal, isPreview = false) =>
+        return work((signal, { isPreview } = { isPreview: false }) =>
           withMasking({ ...sides, request, decoding, signal }, source.schemas, { secret, isPreview }),
         )
       }),
@@ -109,14 +120,15 @@ export function copyWorkerCalls(context: WorkerContext): Partial<Handlers> {
   return {
     async 'transfer.previewCopy'(request, { signal }) {
       const previews = withBothClients({ ...request, ratePerSecond: null }, async function* (openCopy) {
-        yield await previewCopy(await openCopy(signal, true))
+        yield await previewCopy(await openCopy(signal, { isPreview: true }))
       })
+      // The preview is wrapped as a stream with one item, because `withBothClients` only runs streams.
       for await (const preview of previews) return preview
       throw new Error('the preview ended without a response')
     },
     async *'transfer.copy'(request, { signal }) {
       const stop = new AbortController()
-      stops.set(request.run, stop)
+      stopControllers.set(request.run, stop)
       try {
         yield* withBothClients(request, openCopy =>
           emitted<CopyProgress>(
@@ -126,11 +138,11 @@ export function copyWorkerCalls(context: WorkerContext): Partial<Handlers> {
           ),
         )
       } finally {
-        stops.delete(request.run)
+        stopControllers.delete(request.run)
       }
     },
     async 'transfer.stopCopy'({ run }) {
-      stops.get(run)?.abort()
+      stopControllers.get(run)?.abort()
       return await Promise.resolve(null)
     },
   }
@@ -138,12 +150,15 @@ export function copyWorkerCalls(context: WorkerContext): Partial<Handlers> {
 
 /** The combined signal has no limit on listeners, because each request to a broker adds one, which Node would report as a leak. */
 function combineSignals(...signals: AbortSignal[]): AbortSignal {
-  const any = AbortSignal.any(signals)
-  setMaxListeners(0, any)
-  return any
+  const combinedSignal = AbortSignal.any(signals)
+  setMaxListeners(0, combinedSignal)
+  return combinedSignal
 }
 
-/** Handlers that read slices. The main process passes absolute paths, and imports the staged files. */
+/**
+ * Handlers that take a *slice*: an extract of a cluster's topics. It is written to a bundle file, or to a staging folder from which the main
+ * process imports it. The main process passes absolute paths.
+ */
 export function sliceCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
   const toSliceSource = (connection: string, { client }: OpenSource): SliceSource => {
@@ -159,22 +174,22 @@ export function sliceCalls(context: WorkerContext): Partial<Handlers> {
         signal,
       ),
     'slices.take': (request, { signal }) =>
-      sources.run(request.connection, 'brokerbench-slice', opened => {
+      sources.run(request.connection, 'brokerbench-slice', openedSource => {
         const { target, masking, stagingFolder = '' } = request
-        const files = target.kind === 'bundle' ? target : { stagingFolder }
-        const createDecoding = (topic: string) => createRequestDecoding(context, autoDecoders(topic), opened.schemas)
-        const take = async (emit: (progress: SliceProgress) => void, runSignal: AbortSignal) => {
-          const source = toSliceSource(request.connection, opened)
+        const destination = target.kind === 'bundle' ? target : { stagingFolder }
+        const createDecoding = (topic: string) => createRequestDecoding(context, autoDecoders(topic), openedSource.schemas)
+        const takeSlice = async (emit: (progress: SliceProgress) => void, runSignal: AbortSignal) => {
+          const source = toSliceSource(request.connection, openedSource)
           const maskFor: TakeOptions['maskFor'] = async scan => {
             if (masking === null) return undefined
             const maskRequest = { masking, secret: loadSourceSecret(context, request.connection) }
-            return await createSliceMask(await openMaskSource(source, runSignal, opened.schemas), maskRequest, scan)
+            return await createSliceMask(await openMaskSource(source, runSignal, openedSource.schemas), maskRequest, scan)
           }
           const options = { signal: runSignal, onProgress: emit, decodingOf: createDecoding, maskFor }
           const { groups, bytesPerSecond } = request
-          emit(await writeSlice({ ...toSliceSelection(request), groups, bytesPerSecond }, source, files, options))
+          emit(await writeSlice({ ...toSliceSelection(request), groups, bytesPerSecond }, source, destination, options))
         }
-        return emitted(signal, take, newest)
+        return emitted(signal, takeSlice, newest)
       }),
   }
 }
@@ -190,8 +205,9 @@ export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
     topic,
     signal,
   })
-  const openJournal = async (connection: string, reading: DeadLetterReader) =>
-    new ReplayJournal(await journalPath(sources.get(connection).sentLetters, reading))
+  /** The journal records which dead-letter records have already been replayed. */
+  const openJournal = async (connection: string, reader: DeadLetterReader) =>
+    new ReplayJournal(await journalPath(sources.get(connection).sentLetters, reader))
   return {
     'deadLetters.probe': async ({ connection, topic }, { signal }) =>
       await probeDeadLetters({ client: (await openSource(sources, { connection, inBackground: true })).client, topic, signal }),
@@ -203,25 +219,25 @@ export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
       sources.run(request.connection, scanClientId, ({ client, schemas }) => {
         const decoding = createRequestDecoding(context, request, schemas)
         return emitted(signal, async (emit, runSignal) => {
-          const reading = { ...request, client, signal: runSignal }
-          // `deadLetters.sent` reports a journal that cannot be read.
-          const replays = (await openJournal(request.connection, reading).catch(() => undefined))?.entries() ?? []
-          const firstReplayAtMs = replays.reduce((first, it) => Math.min(first, it.atMs), Number.POSITIVE_INFINITY)
-          await readDeadLetters({ ...reading, decoding, emit, firstReplayAtMs })
+          const reader = { ...request, client, signal: runSignal }
+          // An unreadable journal is ignored here, because `deadLetters.sent` reports it.
+          const replays = (await openJournal(request.connection, reader).catch(() => undefined))?.entries() ?? []
+          const firstReplayAtMs = replays.reduce((earliestMs, it) => Math.min(earliestMs, it.atMs), Number.POSITIVE_INFINITY)
+          await readDeadLetters({ ...reader, decoding, emit, firstReplayAtMs })
         })
       }),
     async 'deadLetters.plan'(request, { signal }) {
-      const reading = await openReader(request, signal)
+      const reader = await openReader(request, signal)
       const writeSide = describeWriteSide(context, request.connection, await sources.open(request.connection))
-      return await planReplay({ ...request, ...reading, writeSide, journal: await openJournal(request.connection, reading) })
+      return await planReplay({ ...request, ...reader, writeSide, journal: await openJournal(request.connection, reader) })
     },
     'deadLetters.send': (request, { signal }) =>
       sources.run(request.connection, scanClientId, async function* (source) {
         const { connection, topic } = request
         const { client } = source
         const writeSide = describeWriteSide(context, connection, source)
-        const sending = { ...request, client, writeSide, journal: await openJournal(connection, { client, topic, signal }) }
-        yield* emitted(signal, (emit, runSignal) => replayDeadLetters({ ...sending, signal: runSignal, emit }), newest)
+        const replayJob = { ...request, client, writeSide, journal: await openJournal(connection, { client, topic, signal }) }
+        yield* emitted(signal, (emit, runSignal) => replayDeadLetters({ ...replayJob, signal: runSignal, emit }), newest)
       }),
   }
 }

@@ -1,16 +1,9 @@
-import {
-  type Decoding,
-  type DecodingChoice,
-  type SchemaSources,
-  type Part,
-  newDecoding,
-} from '../../formats/decoders/decoding.ts'
+// What the handlers in a worker process share, and how they get a client and a *decoding* (the key and value decoders for one topic).
+// A *source* is a connection as the worker sees it. The *guard* protects against values whose decoding crashes the worker.
+import type { Decoding, DecodingChoice, SchemaSources } from '../../formats/decoders/decoding.ts'
 import type { DecodeGuard } from './decode-guard.ts'
+import { guardedDecoding } from './guarded-decoding.ts'
 import type { OpenSource, Sources } from './sources.ts'
-import { createHash } from 'node:crypto'
-import { openSync, writeSync } from 'node:fs'
-import { decodePart, decodePreview, detectDecoder } from '../../formats/decoders/decode.ts'
-import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { oncePer } from '../../base/once.ts'
 import { createBackgroundClients } from '../../records/reading/background-reads.ts'
@@ -31,7 +24,7 @@ export interface WorkerContext {
 
 /** The time allowed for decoding a whole value, which depends on its size. Generous enough for slow machines. */
 const msPerMebibyte = 500
-const largeBytes = 1_048_576
+const mebibyte = 1_048_576
 
 export interface DecoderSelection {
   readonly topic: string
@@ -49,21 +42,23 @@ export function createRequestDecoding(
     { topic: request.topic, key: request.keyDecoder, value: request.valueDecoder, ...schemas },
     guard(),
   )
-  let checkedBytes = 0
+  let unannouncedBytes = 0
+  /** Tells the main process that decoding will take a while, so that it does not consider the worker stuck. */
   const announceIfLarge = ({ length }: Pick<Uint8Array, 'length'>) => {
-    if (length >= largeBytes) busy(Math.ceil((length / largeBytes) * msPerMebibyte))
+    if (length >= mebibyte) busy(Math.ceil((length / mebibyte) * msPerMebibyte))
   }
   return {
     ...decoding,
+    // In each of these methods, the second argument is the bytes to decode.
     whole(...args) {
       announceIfLarge(args[1])
       return decoding.whole(...args)
     },
     checkFormat(...args) {
       // A page checks all its values in one step, so smaller ones add up.
-      checkedBytes += args[1].length
-      announceIfLarge({ length: checkedBytes })
-      if (checkedBytes >= largeBytes) checkedBytes = 0
+      unannouncedBytes += args[1].length
+      announceIfLarge({ length: unannouncedBytes })
+      if (unannouncedBytes >= mebibyte) unannouncedBytes = 0
       return decoding.checkFormat(...args)
     },
     text(...args) {
@@ -88,10 +83,11 @@ export async function openSource(sources: Sources, { connection, inBackground }:
   return inBackground === true ? { ...source, client: chooseBackgroundClient(sources, connection, source.client) } : source
 }
 
-/** Reads from this machine have no budget. */
+/** Returns a client with a download budget, except for the local cluster and log directories, which are read from this machine. */
 export function chooseBackgroundClient(sources: Sources, connection: string, client: KafkaClient): KafkaClient {
   const { localData, directory } = sources.get(connection)
-  return localData === null && directory === null ? backgroundClientOf(client) : client
+  const isRemote = localData === null && directory === null
+  return isRemote ? backgroundClientOf(client) : client
 }
 
 /** The client id for long runs. */
@@ -112,63 +108,3 @@ export function runScan<Item>(
 
 /** Returns a random seed for hashing keys. */
 export const newSeed = (): number => Math.floor(Math.random() * 2 ** 32)
-
-const skippedReason = 'decoding this value took too much time or memory: showing its bytes'
-const skippedCheck = { result: { unknown: 'decoding this value took too much time or memory' } }
-
-/**
- * Skips values that have crashed a worker before, and, if `guard` asks for it, notes which value is being decoded. Without either, returns the
- * plain decoding.
- */
-function guardedDecoding(choice: DecodingChoice, guard: DecodeGuard): Decoding {
-  if (guard.known.length === 0 && guard.notePath === null) return newDecoding(choice)
-  const known = new Set(guard.known)
-  const note = guard.notePath === null ? () => undefined : openNoteFile(guard.notePath)
-  /** Returns undefined for a value that must not be decoded. */
-  function runGuarded<T>(
-    [part, bytes]: readonly [Part, Uint8Array, ...unknown[]],
-    work: () => T,
-    decoder = part === 'header' ? 'auto' : choice[part],
-  ): { readonly result: T } | undefined {
-    const name = identifyValue(`${choice.topic} ${part} ${decoder}`, bytes)
-    if (known.has(name)) return undefined
-    note(name)
-    try {
-      return { result: work() }
-    } finally {
-      note('')
-    }
-  }
-  function runGuardedOrThrow<T>(input: readonly [Part, Uint8Array, ...unknown[]], work: () => T): T {
-    const found = runGuarded(input, work)
-    if (found === undefined) throw new DecodeError(skippedReason)
-    return found.result
-  }
-  const canSample = (part: Part, bytes: Uint8Array) => runGuarded([part, bytes], () => detectDecoder(bytes), 'auto') !== undefined
-  const decoding = newDecoding({ ...choice, canSample, isPlain: true })
-  return {
-    ...decoding,
-    preview: (...input) =>
-      runGuarded(input, () => decoding.preview(...input))?.result ?? { ...decodePreview(input[1], 'hex'), reason: skippedReason },
-    whole: (...input) =>
-      runGuarded(input, () => decoding.whole(...input))?.result ?? { ...decodePart(input[1], 'hex'), reason: skippedReason },
-    text: (...input) => runGuardedOrThrow(input, () => decoding.text(...input)),
-    checkFormat: (...input) => (runGuarded(input, () => decoding.checkFormat(...input)) ?? skippedCheck).result,
-    classify: (...input) => runGuarded(input, () => decoding.classify(...input))?.result ?? { kind: 'other' },
-    listKeyForms: (bytes, context) => runGuardedOrThrow(['key', bytes], () => decoding.listKeyForms(bytes, context)),
-    spans: (...input) => runGuardedOrThrow(input, () => decoding.spans(...input)),
-    compact: (...input) => runGuardedOrThrow(input, () => decoding.compact(...input)),
-    isBinary: (...input) => runGuarded(input, () => decoding.isBinary(...input))?.result ?? true,
-    isUnreadable: (...input) => runGuarded(input, () => decoding.isUnreadable(...input))?.result ?? true,
-  }
-}
-
-/** Identifies a value by its bytes and by how they are decoded, wherever it occurs. */
-const identifyValue = (decodedAs: string, bytes: Uint8Array): string =>
-  `${bytes.length} ${createHash('sha256').update(decodedAs).update(bytes).digest('hex')}`
-
-/** Notes the value being decoded, or an empty line. The write is synchronous, so that it survives a crash of this process. */
-function openNoteFile(path: string): (name: string) => void {
-  const file = openSync(path, 'w', 0o600)
-  return name => void writeSync(file, `${name}\n`, 0)
-}

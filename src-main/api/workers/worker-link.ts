@@ -1,3 +1,6 @@
+// The main process's side of the channel to one worker process. A *link* carries the calls of several callers, each on its own named *port*,
+// and watches the worker, which is *lost* if it exits or stops responding. Before a call, the link sends the worker the *source* of each
+// connection that the call uses: its address, credentials and *pin*, which is the cluster id that the connection must stay on.
 import type { ClusterPin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { cancelled } from '../../base/failures.ts'
@@ -42,7 +45,7 @@ export interface LinkOptions {
   readonly pinOf?: ((connection: string) => ClusterPin) | undefined
   readonly onThrottle?: ((connection: string, throttleTimeMs: number) => void) | undefined
   /** The connections that calls have used so far. They are sent to every new worker, because a call may continue an earlier one. */
-  readonly named?: Set<string>
+  readonly usedConnections?: Set<string>
   /** The values that workers stored for their successors. */
   readonly memory?: Map<string, unknown>
   readonly limits?: WatchLimits | undefined
@@ -50,28 +53,28 @@ export interface LinkOptions {
   /** How many stream items may be in flight. */
   readonly credits?: number | undefined
   /** Returns the error that pending calls are rejected with when the worker is lost. */
-  readonly lost?: (error: WorkerLost) => Error
+  readonly onLost?: (error: WorkerLost) => Error
 }
 
 /** Connects to a worker until it is lost or `leave` is called. */
 export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerLink {
-  const { guard, memory = new Map<string, unknown>(), lost = (error: WorkerLost) => error } = options
-  const named = options.named ?? new Set<string>()
-  const clients = new Map<string, BridgeClient>()
+  const { guard, memory = new Map<string, unknown>(), onLost = (error: WorkerLost) => error } = options
+  const usedConnections = options.usedConnections ?? new Set<string>()
+  const clientsByPort = new Map<string, BridgeClient>()
   const post = (message: ToWorker) => worker.post(message)
-  const pending = trackPendingCalls(worker)
+  const pendingCalls = trackPendingCalls(worker)
   const receive = (port: string, message: ToWindow) => {
     const endsCall = message.kind !== 'hello' && message.kind !== 'item'
-    if (endsCall) pending.change(-1)
-    clients.get(port)?.receive(message)
+    if (endsCall) pendingCalls.change(-1)
+    clientsByPort.get(port)?.receive(message)
   }
   let failure: Error | undefined
   const fail = (error: WorkerLost) => {
-    failure = lost(error)
-    for (const client of clients.values()) client.disconnected(failure)
-    pending.giveUp()
+    failure = onLost(error)
+    for (const client of clientsByPort.values()) client.disconnected(failure)
+    pendingCalls.giveUp()
   }
-  const stops = [
+  const stopListeners = [
     worker.onMessage(raw => {
       const message = raw as FromWorker
       if (message.kind === 'port') receive(message.port, message.message)
@@ -80,36 +83,40 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
       else if (message.kind === 'remember') remember(memory, message.name, message.value)
       else if (message.kind === 'cluster-id' || message.kind === 'mismatch') updatePin(message, options)
       else if (message.kind === 'throttled') options.onThrottle?.(message.connection, message.throttleTimeMs)
-      // A busy worker responds to pings, which keeps the credentials and mismatches of a long run up to date.
-      else if (message.kind === 'pong' && [...named].some(it => needsUpdates(it, options))) sendSources({})
+      else if (message.kind === 'pong') refreshSources()
     }),
-    watchWorker(worker, fail, { timers: options.timers, limits: options.limits, isBusy: pending.isBusy }),
+    watchWorker(worker, fail, { timers: options.timers, limits: options.limits, isBusy: pendingCalls.isBusy }),
   ]
-  if (options.cache !== undefined) stops.push(serveCache(worker, options.cache))
+  if (options.cache !== undefined) stopListeners.push(serveCache(worker, options.cache))
   post({ kind: 'guard', guard, hasCache: options.cache !== undefined })
   for (const [name, value] of memory) post({ kind: 'remembered', name, value })
-  const sendSources = createSourceSender(options.sourceOf, named, post)
+  const sendSources = createSourceSender(options.sourceOf, usedConnections, post)
+  /** Runs at every pong of a busy worker, which keeps the credentials and cluster id mismatches of a long run up to date. */
+  const refreshSources = () => {
+    const inputWithoutConnections = {}
+    if ([...usedConnections].some(it => mayChangeDuringRun(it, options))) sendSources(inputWithoutConnections)
+  }
   const newClient = (port: string) =>
     bridgeClient(message => {
-      if (message.kind === 'call' || message.kind === 'open') pending.change(1)
+      if (message.kind === 'call' || message.kind === 'open') pendingCalls.change(1)
       post({ kind: 'port', port, message })
     }, options.credits)
   const prepareClient = (port: string, input: unknown): BridgeClient => {
     if (failure !== undefined) throw failure
     sendSources(input)
-    const client = clients.get(port) ?? newClient(port)
-    clients.set(port, client)
+    const client = clientsByPort.get(port) ?? newClient(port)
+    clientsByPort.set(port, client)
     return client
   }
   return {
     port: name => createPort(input => prepareClient(name, input)),
     closePort(name) {
-      if (clients.delete(name)) post({ kind: 'closed', port: name })
+      if (clientsByPort.delete(name)) post({ kind: 'closed', port: name })
     },
-    isBusy: pending.isBusy,
-    idle: pending.idle,
+    isBusy: pendingCalls.isBusy,
+    idle: pendingCalls.idle,
     leave() {
-      for (const stop of stops) stop()
+      for (const stop of stopListeners) stop()
     },
   }
 }
@@ -129,24 +136,24 @@ const createPort = (clientFor: (input: unknown) => BridgeClient): WorkerPort => 
 function trackPendingCalls(worker: WorkerProcess) {
   let count = 0
   let isLost = false
-  let settled = () => {}
+  let notifyWaiter = () => {}
   return {
     isBusy: () => count > 0,
     change(by: 1 | -1) {
       count += by
       worker.hold(count > 0)
-      if (count === 0) settled()
+      if (count === 0) notifyWaiter()
     },
     /** Call this when the worker is lost, because its pending calls will never finish. */
     giveUp() {
       isLost = true
-      settled()
+      notifyWaiter()
     },
     idle: (withinMs: number): Promise<boolean> =>
       new Promise(resolve => {
         if (count === 0 || isLost) return resolve(count === 0)
         const timer = setTimeout(() => resolve(false), withinMs)
-        settled = () => {
+        notifyWaiter = () => {
           clearTimeout(timer)
           resolve(count === 0)
         }
@@ -163,29 +170,34 @@ export function listCallConnections(input: unknown): string[] {
 /** Returns a function that sends a worker the connections that a call needs, and any others that have changed. */
 function createSourceSender(
   sourceOf: LinkOptions['sourceOf'],
-  named: Set<string>,
+  usedConnections: Set<string>,
   post: (message: ToWorker) => void,
 ): (input: unknown) => void {
-  const sent = new Map<string, string>()
+  const sentSources = new Map<string, string>()
   const send = (connection: string, source: RecordSource | null) => {
     const text = JSON.stringify(source)
-    if (sent.get(connection) !== text) post({ kind: 'source', connection, source })
-    sent.set(connection, text)
+    if (sentSources.get(connection) !== text) post({ kind: 'source', connection, source })
+    sentSources.set(connection, text)
   }
   return input => {
-    const used = listCallConnections(input)
-    for (const one of used) {
-      send(one, sourceOf(one))
-      named.add(one)
+    const connectionsOfCall = listCallConnections(input)
+    for (const connection of connectionsOfCall) {
+      send(connection, sourceOf(connection))
+      usedConnections.add(connection)
     }
-    for (const other of named) if (!used.includes(other)) send(other, sourceIfKnown(other, sourceOf))
+    for (const connection of usedConnections)
+      if (!connectionsOfCall.includes(connection)) send(connection, sourceIfKnown(connection, sourceOf))
   }
 }
 
-const needsUpdates = (connection: string, { sourceOf }: LinkOptions): boolean =>
+/** The local cluster's credentials can change at any time, and so can the state of a connection that has reached a wrong cluster. */
+const mayChangeDuringRun = (connection: string, { sourceOf }: LinkOptions): boolean =>
   connection === localConnection || (sourceIfKnown(connection, sourceOf)?.pin.mismatches?.length ?? 0) > 0
 
-/** Ignores the message if the connection was edited or removed after it was sent to the worker. */
+/**
+ * Records the cluster id, or the wrong cluster, that a worker has found. Ignores the message if the connection was edited or removed after
+ * it was sent to the worker, which its `edition` counter shows.
+ */
 function updatePin(message: Extract<FromWorker, { kind: 'cluster-id' | 'mismatch' }>, { sourceOf, pinOf }: LinkOptions): void {
   const { connection, edition } = message
   const pin = sourceIfKnown(connection, sourceOf)?.edition === edition ? pinOf?.(connection) : undefined

@@ -31,14 +31,14 @@ const heapFloorMegabytes = 64
 /** Starts worker processes with the same Node executable as the app. */
 export const startNodeWorker: StartWorker = entryPath => {
   const heapFlags = [`--max-old-space-size=${heapMegabytesMax}`, `--initial-old-space-size=${heapFloorMegabytes}`]
-  // Not `fork`, which throws in the installed app, because that cannot run as Node. Electron in a checkout can.
+  // `fork` throws in the installed app, whose Electron cannot run as Node. Electron in a checkout can, so `spawn` is used.
   const child = spawn(process.execPath, [...heapFlags, entryPath], {
     serialization: 'advanced',
     env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
     // V8 prints long reports when memory runs out. They are hidden, because the UI shows the error next to the value.
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   })
-  const gone = new Promise<string>(resolve => {
+  const exitReason = new Promise<string>(resolve => {
     child.once('exit', (code, signal) => resolve(`its process ended unexpectedly (${signal ?? `exit status ${code}`})`))
     // An error without a process id means that the process could not be started. Failing to send a message is an error, too, but
     // then `exit` follows.
@@ -54,23 +54,23 @@ export const startNodeWorker: StartWorker = entryPath => {
       child.on('message', listener)
       return () => child.off('message', listener)
     },
-    onGone: listener => whenGone(gone, listener),
+    onGone: listener => whenGone(exitReason, listener),
     async end() {
       child.kill('SIGKILL')
-      await gone
+      await exitReason
     },
     hold(isHolding) {
-      const change = isHolding ? 'ref' : 'unref'
-      child[change]()
-      child.channel?.[change]()
+      const method = isHolding ? 'ref' : 'unref'
+      child[method]()
+      child.channel?.[method]()
     },
   }
 }
 
 /** Calls the listener with the result of the promise, unless it has been removed. */
-export function whenGone(gone: Promise<string>, listener: (why: string) => void): () => void {
+export function whenGone(exitReason: Promise<string>, listener: (why: string) => void): () => void {
   let isListening = true
-  void gone.then(why => {
+  void exitReason.then(why => {
     if (isListening) listener(why)
   })
   return () => {
@@ -95,42 +95,42 @@ export interface WorkerStore {
 
 /** Keeps one worker ready for a minute after its last use. An idle worker does not keep the app from exiting. */
 export function workerStore(entryPath: string, start: StartWorker, timers: Timers): WorkerStore {
-  let ready: { readonly worker: WorkerProcess; readonly forget: () => void } | undefined
+  let spareWorker: { readonly worker: WorkerProcess; readonly forget: () => void } | undefined
   let isClosed = false
-  const takeReady = () => {
-    const taken = ready
-    ready = undefined
-    taken?.forget()
-    return taken?.worker
+  const takeSpareWorker = () => {
+    const spare = spareWorker
+    spareWorker = undefined
+    spare?.forget()
+    return spare?.worker
   }
-  const keep = (worker: WorkerProcess) => {
-    const cancelTimer = timers.after(workerIdleMs, () => void takeReady()?.end(), inBackground)
-    // Ignore the error: the next job starts its own worker and reports the same problem.
-    const stop = worker.onGone(() => void takeReady())
+  const keepAsSpare = (worker: WorkerProcess) => {
+    const cancelTimer = timers.after(workerIdleMs, () => void takeSpareWorker()?.end(), inBackground)
+    // If the spare worker exits, it is dropped silently. The next job starts its own worker and reports the same problem.
+    const stopWatchingExit = worker.onGone(() => void takeSpareWorker())
     const forget = () => {
       cancelTimer()
-      stop()
+      stopWatchingExit()
     }
-    ready = { worker, forget }
+    spareWorker = { worker, forget }
     worker.hold(false)
   }
   return {
     timers,
     take() {
-      const worker = takeReady() ?? start(entryPath)
+      const worker = takeSpareWorker() ?? start(entryPath)
       worker.hold(true)
       return worker
     },
     giveBack(worker) {
-      if (isClosed || ready !== undefined) void worker.end()
-      else keep(worker)
+      if (isClosed || spareWorker !== undefined) void worker.end()
+      else keepAsSpare(worker)
     },
     prepare() {
-      if (!isClosed) keep(takeReady() ?? start(entryPath))
+      if (!isClosed) keepAsSpare(takeSpareWorker() ?? start(entryPath))
     },
     close() {
       isClosed = true
-      void takeReady()?.end()
+      void takeSpareWorker()?.end()
     },
   }
 }

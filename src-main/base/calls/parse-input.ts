@@ -14,19 +14,19 @@ export function parseInput<Schema extends z.ZodType>(schema: Schema, input: unkn
 /** Returns the message for a violated limit. Other issues, and limits with a message of their own, keep their text. */
 export function describeLimit(issue: z.core.$ZodRawIssue): string | undefined {
   if (issue.code !== 'too_big' && issue.code !== 'too_small') return undefined
-  const isMax = issue.code === 'too_big'
-  const limit = Number(isMax ? issue.maximum : issue.minimum)
+  const isUpperLimit = issue.code === 'too_big'
+  const limit = Number(isUpperLimit ? issue.maximum : issue.minimum)
   const { input } = issue
   if (typeof input === 'number') {
-    const exclusiveBound = isMax ? 'less than' : 'greater than'
-    const inclusiveBound = isMax ? 'at most' : 'at least'
+    const exclusiveBound = isUpperLimit ? 'less than' : 'greater than'
+    const inclusiveBound = isUpperLimit ? 'at most' : 'at least'
     const bound = issue.inclusive === false ? exclusiveBound : inclusiveBound
-    return `must be ${bound} ${formatCount(limit)}; use a ${isMax ? 'smaller' : 'larger'} number`
+    return `must be ${bound} ${formatCount(limit)}; use a ${isUpperLimit ? 'smaller' : 'larger'} number`
   }
   if (typeof input !== 'string' && !Array.isArray(input)) return undefined
-  const count = (size: number) => (typeof input === 'string' ? plural(size, 'character') : plural(size, 'entry', 'entries'))
-  if (issue.exact === true) return `must have exactly ${count(limit)}`
-  if (!isMax) return limit === 1 ? 'must not be empty' : `must have at least ${count(limit)}`
+  const formatSize = (size: number) => (typeof input === 'string' ? plural(size, 'character') : plural(size, 'entry', 'entries'))
+  if (issue.exact === true) return `must have exactly ${formatSize(limit)}`
+  if (!isUpperLimit) return limit === 1 ? 'must not be empty' : `must have at least ${formatSize(limit)}`
   const advice = typeof input === 'string' ? 'shorten it' : 'choose fewer at a time'
-  return `has ${count(input.length)}, but the limit is ${formatCount(limit)}; ${advice}`
+  return `has ${formatSize(input.length)}, but the limit is ${formatCount(limit)}; ${advice}`
 }

@@ -2,9 +2,11 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
 const checkIntervalMs = 30_000
+/** The heap is collected when it has grown by more than this factor. */
 const growthFactorMax = 1.1
 /** A larger heap would pause its thread for too long, and V8 collects it often enough. */
 const trimmedBytesMax = 128 * 1024 * 1024
+/** From this heap size on, V8 is told to favour low memory use over speed. */
 const largeHeapBytes = 100 * 1024 * 1024
 const largeHeapCheckMs = 5_000
 
@@ -20,7 +22,7 @@ export function createHeapTrimmer(readBytes: () => number, collect: () => Promis
   }
 }
 
-/** V8 hardly collects the old generation of a small heap, so even light traffic would slowly fill this thread's with garbage. */
+/** V8 hardly collects the old generation of a small heap, so even light traffic would slowly fill this thread's heap with garbage. */
 export function trimHeapRegularly(): void {
   const check = createHeapTrimmer(readHeapBytes, collectGarbage)
   setInterval(() => void check(), checkIntervalMs).unref()

@@ -14,13 +14,14 @@ import { ownImage } from './installation.ts'
  */
 export async function openManual(mainFolder: string, topic: string | undefined, opensBrowser: boolean): Promise<string> {
   // Browsers cannot read the desktop app's archive, so the installer puts the manual beside it.
-  const installed = join(mainFolder, '..', 'renderer', manualFolder).replace(/[\\/]app\.asar(?=[\\/])/, '$&.unpacked')
+  const installedFolder = join(mainFolder, '..', 'renderer', manualFolder).replace(/[\\/]app\.asar(?=[\\/])/, '$&.unpacked')
   const file = topic === undefined ? manualIndex : join('topics', `${topic}.html`)
-  if (topic !== undefined && !(/^[a-z0-9-]+$/.test(topic) && existsSync(join(installed, file)))) {
+  if (topic !== undefined && !(/^[a-z0-9-]+$/.test(topic) && existsSync(join(installedFolder, file)))) {
     const message = `the manual has no page or finding ${JSON.stringify(topic)}; "brokerbench help manual" opens its index`
     throw new FailureError({ code: 'NOT_FOUND', message })
   }
-  const folder = ownImage() === undefined ? installed : await copyOutOfImage(installed)
+  const isAppImage = ownImage() !== undefined
+  const folder = isAppImage ? await copyOutOfImage(installedFolder) : installedFolder
   const url = pathToFileURL(join(folder, file)).href
   if (opensBrowser) startBrowser(url)
   return url

@@ -44,6 +44,7 @@ export function rpcClient<Methods>(port: Port, ended?: Promise<string>): RpcClie
       request.args.filter(arg => arg instanceof MessagePort),
     )
   port.on('message', (message: Request | Response) => {
+    // Requests on the same port are handled by `serveRpc`.
     if ('method' in message) return
     const call = pending.get(message.id)
     pending.delete(message.id)
@@ -83,6 +84,7 @@ export function serveRpc<Methods extends object>(
 ): (message: unknown) => void {
   function handle(message: unknown): void {
     const { method, args, id } = message as Request
+    // Responses on the same port are handled by `rpcClient`.
     if (method === undefined) return
     const name = method as keyof Methods
     const invoke = () => (methods[name] as (...list: readonly unknown[]) => unknown)(...args)
@@ -92,7 +94,8 @@ export function serveRpc<Methods extends object>(
     }
     const respond = (result: unknown) => port.postMessage({ id, result } satisfies Response)
     const fail = (error: unknown) => {
-      if (mayFail?.includes(name) === false) throw error
+      const isUnexpectedFailure = mayFail !== undefined && !mayFail.includes(name)
+      if (isUnexpectedFailure) throw error
       port.postMessage({ id, error: serializeError(error) } satisfies Response)
     }
     try {

@@ -2,9 +2,10 @@ import { pause } from '../../../broker-core/client/cancel.ts'
 import type { CancelTimer, TimerOptions, Timers } from '../../../broker-core/kafka/env/clock.ts'
 import type { Env } from '../../../broker-core/kafka/env/env.ts'
 
-/** The ports for time. The `env` of every Kafka client has them, and so has the workbench. */
+/** A clock and timers, which tests can replace. The `env` of every Kafka client has them, and so has the workbench. */
 export type Time = Pick<Env, 'clock' | 'timers'>
 
+/** For a timer that does not keep the process alive. */
 export const inBackground: TimerOptions = { isBackground: true }
 
 /** Calls `callback` every `intervalMs` until it is cancelled. Does not keep the process alive. */

@@ -1,6 +1,6 @@
 /**
  * Two ways to pass changes to many readers of different speed, both with bounded memory. `Watched` keeps only the newest value,
- * so a slow reader misses the values in between. `Feed` keeps the last `kept` items and gives them to every new reader. A reader
+ * so a slow reader misses the values in between. `Feed` keeps the last `capacity` items and gives them to every new reader. A reader
  * that falls further behind loses the oldest ones.
  */
 export interface Watched<T> {
@@ -24,10 +24,10 @@ export function watched<T>(initial: T): Watched<T> {
       changes.notify()
     },
     async *read(signal) {
-      let seen = -1
+      let yieldedVersion = -1
       while (!signal.aborted) {
-        if (seen !== version) {
-          seen = version
+        if (yieldedVersion !== version) {
+          yieldedVersion = version
           yield value
         } else await changes.next(signal)
       }
@@ -42,13 +42,13 @@ export async function* readChanges(
 ): AsyncGenerator<void, void> {
   const changes = watched(undefined)
   const ended = new AbortController()
-  const both = AbortSignal.any([signal, ended.signal])
+  const readSignal = AbortSignal.any([signal, ended.signal])
   const forward = async (source: (typeof sources)[number]) => {
-    for await (const _ of source.read(both)) changes.set(undefined)
+    for await (const _ of source.read(readSignal)) changes.set(undefined)
   }
   for (const source of sources) void forward(source)
   try {
-    yield* changes.read(both)
+    yield* changes.read(readSignal)
   } finally {
     ended.abort()
   }
@@ -66,31 +66,32 @@ export interface Feed<T> {
   read(signal: AbortSignal, from?: number): AsyncGenerator<T, void>
 }
 
-export function feed<T>(kept: number): Feed<T> {
+export function feed<T>(capacity: number): Feed<T> {
   let items: T[] = []
-  let pushed = 0
+  let pushedCount = 0
   const changes = createNotifier()
   return {
     push(item) {
       items.push(item)
-      pushed += 1
+      pushedCount += 1
       // Remove old items rarely, so that a push stays cheap.
-      if (items.length >= kept * 2) items = items.slice(-kept)
+      if (items.length >= capacity * 2) items = items.slice(-capacity)
       changes.notify()
     },
     get items() {
-      return items.slice(-kept)
+      return items.slice(-capacity)
     },
     get pushed() {
-      return pushed
+      return pushedCount
     },
     async *read(signal, from) {
-      let next = from ?? Math.max(0, pushed - kept)
+      let nextIndex = from ?? Math.max(0, pushedCount - capacity)
       while (!signal.aborted) {
-        next = Math.max(next, pushed - items.length)
-        if (next < pushed) {
-          yield items[items.length - (pushed - next)] as T
-          next += 1
+        // The index counts all items ever pushed. A reader whose next item has been dropped continues with the oldest that is left.
+        nextIndex = Math.max(nextIndex, pushedCount - items.length)
+        if (nextIndex < pushedCount) {
+          yield items[items.length - (pushedCount - nextIndex)] as T
+          nextIndex += 1
         } else await changes.next(signal)
       }
     },
@@ -109,20 +110,20 @@ export async function* snapshotThenUpdates<T>(
 }
 
 function createNotifier(): { notify(): void; next(signal: AbortSignal): Promise<void> } {
-  const waiting = new Set<() => void>()
+  const waiters = new Set<() => void>()
   return {
     notify() {
-      for (const wake of [...waiting]) wake()
+      for (const wake of [...waiters]) wake()
     },
     next(signal) {
       return new Promise(resolve => {
         const wake = () => {
-          waiting.delete(wake)
+          waiters.delete(wake)
           signal.removeEventListener('abort', wake)
           resolve()
         }
         if (signal.aborted) return resolve()
-        waiting.add(wake)
+        waiters.add(wake)
         signal.addEventListener('abort', wake, { once: true })
       })
     },

@@ -16,18 +16,19 @@ interface ParsedYaml {
   readonly findLine: (path: Path) => number
 }
 
-/** Parses a file that people write by hand. `content` is what it holds, such as `scenario`. */
-export function parseYaml(text: string, content: string, options: SchemaOptions = {}): ParsedYaml {
+/** Parses a file that people write by hand. `contentName` names what it holds in messages, such as `scenario`. */
+export function parseYaml(text: string, contentName: string, options: SchemaOptions = {}): ParsedYaml {
   const lineCounter = new LineCounter()
   const source = text.replace(/^\uFEFF/, '')
   const document = parseDocument(source, { ...options, lineCounter, prettyErrors: false, logLevel: 'error' })
   const lineAt = (position: number) => Math.max(1, lineCounter.linePos(position).line)
-  const syntaxError = findSyntaxError(document, source, content)
+  const syntaxError = findSyntaxError(document, source, contentName)
+  // A misreading is valid YAML that drops part of the text, such as `#1` in `name: order #1`. A certain one counts as an error.
   const misreadings = syntaxError === undefined ? findMisreadings(document, source) : []
-  const error = syntaxError ?? misreadings.find(it => it.isCertain)
+  const problem = syntaxError ?? misreadings.find(it => it.isCertain)
   return {
     document,
-    problem: error && { line: lineAt(error.position), message: error.message },
+    problem: problem && { line: lineAt(problem.position), message: problem.message },
     warnings: misreadings.flatMap(({ isCertain, position, path, message }) =>
       isCertain ? [] : [{ line: lineAt(position), path, message }],
     ),
@@ -35,12 +36,19 @@ export function parseYaml(text: string, content: string, options: SchemaOptions 
   }
 }
 
-function findSyntaxError(document: Document, text: string, content: string): { position: number; message: string } | undefined {
+function findSyntaxError(
+  document: Document,
+  text: string,
+  contentName: string,
+): { position: number; message: string } | undefined {
   const [error] = document.errors
   if (error === undefined) return undefined
   const knownCauses = [
     { pattern: /^<{7} /m, message: 'A merge conflict begins here. Resolve it.' },
-    { pattern: /^```/m, message: `This line belongs to Markdown, not to the ${content}. Remove it, and the one that closes it.` },
+    {
+      pattern: /^```/m,
+      message: `This line belongs to Markdown, not to the ${contentName}. Remove it, and the one that closes it.`,
+    },
     {
       pattern: /[:-]\u00a0|^ *\u00a0/m,
       message: 'This line has a no-break space, as in text from a web page. Type a plain one.',
@@ -48,33 +56,38 @@ function findSyntaxError(document: Document, text: string, content: string): { p
   ]
   const cause = knownCauses.find(({ pattern }) => pattern.test(text))
   if (cause !== undefined) return { position: text.search(cause.pattern), message: cause.message }
-  const messages: Readonly<Record<string, string>> = {
+  const messagesByCode: Readonly<Record<string, string>> = {
     TAB_AS_INDENT: 'YAML does not indent with tabs. Use spaces.',
-    MULTIPLE_DOCS: `A file holds one ${content}. Remove this "---" and what follows it.`,
+    MULTIPLE_DOCS: `A file holds one ${contentName}. Remove this "---" and what follows it.`,
     DUPLICATE_KEY: 'This name is there twice. If a new entry of a list begins here, put "- " before it.',
   }
   const position = error.pos[0]
-  const message = messages[error.code]
+  const message = messagesByCode[error.code]
   if (message !== undefined) return { position, message }
-  const fix = suggestQuotes(text, position)
-  const advice = fix === undefined ? '' : ` If the value is text, write ${fix.quoted}.`
-  return { position: fix?.position ?? position, message: `This is not YAML: ${error.message}.${advice}` }
+  const quoteFix = suggestQuotes(text, position)
+  const advice = quoteFix === undefined ? '' : ` If the value is text, write ${quoteFix.quoted}.`
+  return { position: quoteFix?.position ?? position, message: `This is not YAML: ${error.message}.${advice}` }
 }
 
 /** A line such as `name: value` or `- name: value`. The group `name` has everything before the value. */
 const entryLine = /^(?<name> *(?:- +)?[\w.-]+: +)(?<value>\S.*)/gm
 
-/** Finds the value whose quoting removes the error. An unclosed bracket is reported only on the next line. */
+/**
+ * Finds the value whose quoting removes the error, such as `a: b` in `title: a: b`. The last two entries up to the error's line are tried,
+ * because an unclosed bracket is reported only on the next line.
+ */
 function suggestQuotes(text: string, errorPosition: number): { readonly position: number; readonly quoted: string } | undefined {
   const lineEnd = text.includes('\n', errorPosition) ? text.indexOf('\n', errorPosition) : text.length
   const entries = [...text.slice(0, lineEnd).matchAll(entryLine)]
   for (const entry of entries.slice(-2).reverse()) {
     const { name, value } = entry.groups as Record<'name' | 'value', string>
     const quoted = quoteYaml(value.trimEnd())
-    const fixed = `${text.slice(0, entry.index)}${name}${quoted}${text.slice(entry.index + entry[0].length)}`
-    const fixedLineEnd = lineEnd + fixed.length - text.length
-    const [nextError] = parseDocument(fixed, { prettyErrors: false, logLevel: 'error' }).errors
-    if (nextError === undefined || nextError.pos[0] > fixedLineEnd + 1) return { position: entry.index, quoted }
+    const fixedText = `${text.slice(0, entry.index)}${name}${quoted}${text.slice(entry.index + entry[0].length)}`
+    const fixedLineEnd = lineEnd + fixedText.length - text.length
+    const [nextError] = parseDocument(fixedText, { prettyErrors: false, logLevel: 'error' }).errors
+    // An error after the end of this line and its line break is a different one.
+    const isErrorFixed = nextError === undefined || nextError.pos[0] > fixedLineEnd + 1
+    if (isErrorFixed) return { position: entry.index, quoted }
   }
   return undefined
 }
@@ -82,10 +95,10 @@ function suggestQuotes(text: string, errorPosition: number): { readonly position
 /** The text position of the key at the end of the path, or of its closest existing ancestor. */
 function findPosition(document: Document, path: Path): number {
   const parent = document.getIn(path.slice(0, -1), true)
-  const last = path.at(-1)
-  if (last === undefined) return 0
-  const pair = isMap(parent) ? parent.items.find(({ key }) => isScalar(key) && String(key.value) === last) : undefined
-  const node = isSeq(parent) ? parent.items[Number(last)] : pair?.key
+  const lastKey = path.at(-1)
+  if (lastKey === undefined) return 0
+  const pair = isMap(parent) ? parent.items.find(({ key }) => isScalar(key) && String(key.value) === lastKey) : undefined
+  const node = isSeq(parent) ? parent.items[Number(lastKey)] : pair?.key
   const position = isNode(node) ? node.range?.[0] : undefined
   return position ?? findPosition(document, path.slice(0, -1))
 }

@@ -1,3 +1,5 @@
+// Finds *misreadings*: unquoted values that are valid YAML, but lose a part that the author meant as text. For example,
+// `title: order #1` is read as "order", `filter: !paid` as an empty value with a tag, and `pattern: *-dlq` as an alias.
 import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, type Scalar } from 'yaml'
 import type { Path } from './yaml-fields.ts'
 
@@ -18,11 +20,11 @@ export const quoteYaml = (text: string): string => `'${text.replaceAll("'", "''"
 /** Finds the tags, anchors, aliases and comments that were probably meant as text. YAML drops them without an error. */
 export function findMisreadings(document: Document, source: string): Misreading[] {
   const leaves = [...listLeaves(document.contents, [])]
-  const aliases = new Set(leaves.flatMap(({ node }) => (isAlias(node) ? [node.source] : [])))
+  const aliasNames = new Set(leaves.flatMap(({ node }) => (isAlias(node) ? [node.source] : [])))
   return leaves.flatMap(({ node, path }) => {
     const cause = isAlias(node)
       ? checkAlias(node, document)
-      : (checkTag(node, source) ?? checkAnchor(node, source, aliases) ?? checkComment(node, source))
+      : (checkTag(node, source) ?? checkAnchor(node, source, aliasNames) ?? checkComment(node, source))
     return cause === undefined ? [] : [{ ...cause, path, position: node.range?.[0] ?? 0 }]
   })
 }
@@ -36,7 +38,7 @@ function* listLeaves(node: unknown, path: Path): Generator<{ readonly node: Scal
 function checkAlias(node: Alias, document: Document): Cause | undefined {
   if (node.resolve(document) !== undefined) return undefined
   const text = `*${node.source}`
-  return { message: `YAML reads ${text} as an alias, but no anchor has that name. ${advise(text)}`, isCertain: true }
+  return { message: `YAML reads ${text} as an alias, but no anchor has that name. ${suggestQuoting(text)}`, isCertain: true }
 }
 
 const standardTag = /^tag:yaml\.org,2002:(?:str|int|float|bool|null|binary|timestamp)$/
@@ -44,35 +46,41 @@ const plainName = /^[\w-]+$/
 
 function checkTag(node: Scalar, source: string): Cause | undefined {
   if (node.tag === undefined || standardTag.test(node.tag)) return undefined
-  const typed = readTyped(node, source)
-  const tag = /!\S*/.exec(typed)?.[0] ?? node.tag
+  const typedText = readTypedText(node, source)
+  const tag = /!\S*/.exec(typedText)?.[0] ?? node.tag
   // Before quotes or a block, a tag such as `!json` may be a deliberate label.
   const isLabel = node.type !== 'PLAIN' && plainName.test(tag.slice(1))
-  return { message: `YAML reads ${tag} as a tag, and drops it. ${advise(typed)}`, isCertain: !isLabel }
+  return { message: `YAML reads ${tag} as a tag, and drops it. ${suggestQuoting(typedText)}`, isCertain: !isLabel }
 }
 
-function checkAnchor(node: Scalar, source: string, aliases: ReadonlySet<string>): Cause | undefined {
-  if (node.anchor === undefined || aliases.has(node.anchor)) return undefined
-  const message = `YAML reads &${node.anchor} as an anchor, and drops it. ${advise(readTyped(node, source))}`
+function checkAnchor(node: Scalar, source: string, aliasNames: ReadonlySet<string>): Cause | undefined {
+  if (node.anchor === undefined || aliasNames.has(node.anchor)) return undefined
+  const message = `YAML reads &${node.anchor} as an anchor, and drops it. ${suggestQuoting(readTypedText(node, source))}`
+  // An unused anchor with an ordinary name, such as `&defaults`, may be deliberate.
   return { message, isCertain: !plainName.test(node.anchor) }
 }
 
 function checkComment(node: Scalar, source: string): Cause | undefined {
   const [start = 0, end = 0] = node.range ?? []
-  const rest = /[ \t]*(?<comment>#[^\s#].*)/y
-  rest.lastIndex = end
-  const comment = node.type === 'PLAIN' ? rest.exec(source)?.groups?.['comment']?.trimEnd() : undefined
+  // The sticky pattern only matches directly after the value: a `#` that is not followed by a space.
+  const trailingComment = /[ \t]*(?<comment>#[^\s#].*)/y
+  trailingComment.lastIndex = end
+  const comment = node.type === 'PLAIN' ? trailingComment.exec(source)?.groups?.['comment']?.trimEnd() : undefined
   if (comment === undefined) return undefined
-  const typed = source.slice(start, rest.lastIndex).trim()
-  return { message: `YAML reads ${comment} as a comment. ${advise(typed)} Otherwise, put a space after the #.`, isCertain: false }
+  const typedText = source.slice(start, trailingComment.lastIndex).trim()
+  return {
+    message: `YAML reads ${comment} as a comment. ${suggestQuoting(typedText)} Otherwise, put a space after the #.`,
+    isCertain: false,
+  }
 }
 
-const advise = (typed: string): string => `If it is part of the text, write ${quoteYaml(typed)}.`
+const suggestQuoting = (typedText: string): string => `If it is part of the text, write ${quoteYaml(typedText)}.`
 
 /** Returns the first line of a scalar as it was typed, with the tag and the anchor before it. */
-function readTyped({ range }: Scalar, source: string): string {
+function readTypedText({ range }: Scalar, source: string): string {
   const [start = 0, end = 0] = range ?? []
   const lineStart = source.lastIndexOf('\n', start - 1) + 1
+  // The node's range excludes its tag and anchor. They are the words directly before it that start with `!` or `&`.
   const wordsBefore = source.slice(lineStart, start).split(/(?<=\s)(?=\S)/)
   const lastOtherWord = wordsBefore.findLastIndex(word => !/^[!&]/.test(word))
   const tagAndAnchor = wordsBefore.slice(lastOtherWord + 1).join('')

@@ -1,3 +1,6 @@
+// Injects faults into the local cluster. Most faults, such as an error for Produce requests, are applied by the brokers, which all get the
+// list of active faults. Others are carried out here and have an *undo* function: `{ broker: 2, kill: true }` kills broker 2, and its undo
+// restarts it. A *hit* is one occasion on which a fault took effect. The *journal* is shared memory in which brokers record client requests.
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { type ActiveFault, countHits, delayByFault, takeHit } from '../../../broker-core/traffic/faults/active-fault.ts'
 import { FaultList, type FaultStatus } from '../../../broker-core/traffic/faults/fault-list.ts'
@@ -22,6 +25,9 @@ const undoTimeoutMs = 30_000
 const stopTimeoutMs = 3_500
 /** A broker that cannot hand over its partitions within this time, for example without a quorum, is killed. */
 const handOverTimeoutMs = 10_000
+
+/** The broker id of log entries that concern no particular broker. */
+const wholeClusterId = -1
 
 type Members = ReturnType<FaultTarget['members']>
 type Undo = () => Promise<void>
@@ -53,11 +59,11 @@ class ClusterFaultInjector implements FaultInjector {
         traffic.expire()
         return traffic.activity('all')
       },
-      admit: (fault, others) => validateForCluster(fault, others, members(), this.#hasRegistry),
+      admit: (fault, otherFaults) => validateForCluster(fault, otherFaults, members(), this.#hasRegistry),
       begin: active => this.#begin(active),
       end: active => this.#end(active),
     })
-    this.#list.watch(changed => log.add(-1, toFaultEvent(changed)))
+    this.#list.watch(changedFault => log.add(wholeClusterId, toFaultEvent(changedFault)))
     this.faults = Object.assign(this.#list, {
       forRegistry: () => this.#forRegistry(),
       keepJournal: (memory: SharedArrayBuffer | undefined) => {
@@ -67,19 +73,21 @@ class ClusterFaultInjector implements FaultInjector {
     })
   }
 
+  /** Wraps the function that starts a broker, so that each broker is tracked and gets the active faults. */
   wrapRun(run: RunBroker): RunBroker {
     return (properties, ...callbacks) => {
       const brokerId = Number(properties.get('node.id'))
       const handle = run(properties, ...callbacks)
       // A restarted broker has a new handle, which the end of this one must not remove.
       const isCurrent = () => this.#running.get(brokerId) === handle
-      const stop: BrokerHandle['stop'] = (...how) => {
+      const stop: BrokerHandle['stop'] = (...stopArguments) => {
         const active = this.#list.active()
         if (isCurrent()) {
           this.#running.delete(brokerId)
-          if (active.length > 0) void this.#update(brokerId, handle, active.filter(letsBrokerRun))
+          // A pause or a slow disk would hold up the shutdown, so the broker loses those faults first.
+          if (active.length > 0) void this.#update(brokerId, handle, active.filter(letsBrokerShutDown))
         }
-        return handle.stop(...how)
+        return handle.stop(...stopArguments)
       }
       this.#running.set(brokerId, handle)
       void handle.ended.then(() => {
@@ -90,6 +98,7 @@ class ClusterFaultInjector implements FaultInjector {
     }
   }
 
+  /** Ends all faults without restarting brokers or moving coordinators back, because the whole cluster is stopping. */
   abandon(): void {
     this.#lifetime.abort()
     this.#lifetime = new AbortController()
@@ -113,17 +122,18 @@ class ClusterFaultInjector implements FaultInjector {
     const active = this.#list.active()
     // Update every broker, because a new broker has ports that the others do not know yet.
     if (active.length > 0 || this.#journal !== undefined) void this.#updateAll()
+    // A fault that has killed or stopped this broker is over now that the broker is running again.
     for (const { id, fault } of active)
       if ((fault.kill ?? fault.stop) === true && fault.broker === brokerId) void this.#list.remove(id)
   }
 
   async #begin(active: ActiveFault): Promise<void> {
-    const applied = this.#apply(active, this.#lifetime.signal)
+    const application = this.#apply(active, this.#lifetime.signal)
     this.#undo.set(
       active.id,
-      applied.catch(() => undefined),
+      application.catch(() => undefined),
     )
-    await Promise.all([applied, this.#updateAll()])
+    await Promise.all([application, this.#updateAll()])
   }
 
   async #end({ id, fault }: ActiveFault): Promise<void> {
@@ -141,9 +151,9 @@ class ClusterFaultInjector implements FaultInjector {
 
   async #apply(active: ActiveFault, signal: AbortSignal): Promise<Undo | undefined> {
     if (isSecurityFault(active.fault)) {
-      const injected = this.#security.injectFault(active.fault)
+      const injection = this.#security.injectFault(active.fault)
       // A paused broker applies it when it resumes.
-      await Promise.race([injected, resultWithin(nodeTimers, updateTimeoutMs, injected)])
+      await Promise.race([injection, resultWithin(nodeTimers, updateTimeoutMs, injection)])
       return undefined
     }
     const { broker: brokerId, coordinator, disk, kill, stop } = active.fault
@@ -156,6 +166,7 @@ class ClusterFaultInjector implements FaultInjector {
     }
     if (kill === true) return await broker?.kill().then(() => restart)
     if (stop === true) return await broker?.stop(handOverTimeoutMs).then(() => restart)
+    // The broker simulates the full disk itself. If that has failed a write, the broker needs a restart afterwards.
     if (disk === 'full')
       return async () => {
         if (countHits(active) === 0 || broker?.view.state === 'stopped') return
@@ -164,9 +175,9 @@ class ClusterFaultInjector implements FaultInjector {
       }
     if (coordinator === undefined) return undefined
     const { moveCoordinator } = await import('./move-coordinator.ts')
-    const before = await moveCoordinator(this.#members().shape, coordinator, signal)
+    const originalCoordinator = await moveCoordinator(this.#members().shape, coordinator, signal)
     return async () => {
-      if (!signal.aborted) await moveCoordinator(this.#members().shape, coordinator, signal, before)
+      if (!signal.aborted) await moveCoordinator(this.#members().shape, coordinator, signal, originalCoordinator)
     }
   }
 
@@ -194,7 +205,7 @@ export const toFaultEvent = ({ id, sentence, fault, hits, ended }: FaultStatus):
   },
 })
 
-const letsBrokerRun = ({ fault }: ActiveFault): boolean => fault.pause === undefined && fault.disk !== 'slow'
+const letsBrokerShutDown = ({ fault }: ActiveFault): boolean => fault.pause === undefined && fault.disk !== 'slow'
 
 const listPortsByBroker = (shape: ClusterShape): Map<number, number[]> =>
   new Map(
@@ -205,24 +216,24 @@ const listPortsByBroker = (shape: ClusterShape): Map<number, number[]> =>
   )
 
 /** Throws FaultRefused unless the cluster supports this fault in addition to the active ones. */
-function validateForCluster(fault: Fault, others: readonly Fault[], members: Members, hasRegistry: boolean): void {
+function validateForCluster(fault: Fault, otherFaults: readonly Fault[], members: Members, hasRegistry: boolean): void {
   if (isSecurityFault(fault)) validateSecurityFault(fault, members.shape.security)
   const brokers = new Map(members.all().map(broker => [broker.view.brokerId, broker]))
   const cutIds = fault.cut === 'all' ? [] : (fault.cut ?? [])
-  const unknown = [fault.broker ?? [], cutIds].flat().find(id => !brokers.has(id))
+  const unknownBrokerId = [fault.broker ?? [], cutIds].flat().find(id => !brokers.has(id))
   const kind = kindOf(fault)
   const broker = brokers.get(fault.broker ?? -1)
-  if (unknown !== undefined)
-    throw new FaultRefused(`the cluster has no broker ${unknown}, only ${[...brokers.keys()].join(', ')}`)
+  if (unknownBrokerId !== undefined)
+    throw new FaultRefused(`the cluster has no broker ${unknownBrokerId}, only ${[...brokers.keys()].join(', ')}`)
   if (['cut', 'follower', 'coordinator'].includes(kind) && brokers.size === 1)
     throw new FaultRefused(`"${kind}" needs a cluster with several brokers`)
   if (kind === 'registry' && !hasRegistry) throw new FaultRefused('this cluster has no schema registry')
   const isRunning = broker?.view.state === 'running'
   if (kind === 'kill' && !isRunning) throw new FaultRefused(`broker ${fault.broker} is not running, so it cannot be killed`)
   if (kind === 'stop' && !isRunning) throw new FaultRefused(`broker ${fault.broker} is not running, so it cannot be stopped`)
-  if (kind === 'coordinator' && others.some(other => other.coordinator === fault.coordinator))
+  if (kind === 'coordinator' && otherFaults.some(other => other.coordinator === fault.coordinator))
     throw new FaultRefused(`another fault has already moved the coordinator of ${fault.coordinator}: remove it first`)
-  if (isSecurityFault(fault) && others.some(isSecurityFault))
+  if (isSecurityFault(fault) && otherFaults.some(isSecurityFault))
     throw new FaultRefused('a security fault is already active: remove it first')
 }
 

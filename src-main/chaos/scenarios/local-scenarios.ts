@@ -1,4 +1,7 @@
 // Offers, plans and runs scenarios on the local cluster, for the Scenarios page.
+// A *scenario* is a YAML file with topics, input records (*feeds*), faults and expectations. The *shop* is the built-in sample application.
+// A plan has an *obstacle* if the run cannot start, such as a stopped broker. It has *doubts* if the run can start but its faults may have
+// too little effect, for example because a topic already exists with other replicas.
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { listTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -28,15 +31,15 @@ export type Shop = Pick<SampleShopView, 'state' | 'ordersPerSecond' | 'topics' |
 const shopScenarioName = 'broker-disappears'
 
 /** With fewer orders, partitions pause without a fault. With more, a run has too many records to compare. */
-const rateMin = 10
-const rateMax = 500
+const ordersPerSecondMin = 10
+const ordersPerSecondMax = 500
 
 /** Why the shop cannot be evaluated in its current state. */
 export function findShopObstacle({ state, isReading, ordersPerSecond }: Shop): string | undefined {
   if (state !== 'running') return 'This scenario is about the sample shop. Start it on the Overview.'
   if (!isReading) return 'The consumers of the sample shop have left their groups. Resume them first.'
-  if (ordersPerSecond >= rateMin && ordersPerSecond <= rateMax) return undefined
-  return `This scenario needs ${rateMin} to ${rateMax} orders a second. Change the rate of the sample shop on the Overview.`
+  if (ordersPerSecond >= ordersPerSecondMin && ordersPerSecond <= ordersPerSecondMax) return undefined
+  return `This scenario needs ${ordersPerSecondMin} to ${ordersPerSecondMax} orders a second. Change the rate of the sample shop on the Overview.`
 }
 
 /**
@@ -46,25 +49,26 @@ export function findShopObstacle({ state, isReading, ordersPerSecond }: Shop): s
 export function createShopScenario({ topics, groups, ordersPerSecond }: Shop): string {
   // The shop prefixes a name that is already taken.
   const findShopName = (names: readonly string[], name: string) => names.find(it => it.replace(/^(shop-)+/, '') === name) ?? name
-  const judged = ['orders', 'payments', 'shipments'].map(name => findShopName(topics, name))
-  const under = Math.ceil(10 * ordersPerSecond)
-  const catchUp = ['billing', 'shipping-mail', 'dashboards']
+  const judgedTopics = ['orders', 'payments', 'shipments'].map(name => findShopName(topics, name))
+  // A group has caught up when its lag is below ten seconds' worth of orders.
+  const lagLimit = Math.ceil(10 * ordersPerSecond)
+  const catchUpLines = ['billing', 'shipping-mail', 'dashboards']
     .map(name => findShopName(groups, name))
-    .map(group => `  - { group: ${group}, under: ${under}, within: 20s }`)
+    .map(group => `  - { group: ${group}, under: ${lagLimit}, within: 20s }`)
   return `title: A broker disappears
 about: >
   Broker 2 is killed while the sample shop runs, and starts again after 20 s. Parts of the shop are not evaluated:
   its click tracker is buggy on purpose, its profiles are compacted, and fulfilment falls behind by itself.
 brokers: 3
 topics:
-${judged.map(topic => `  ${topic}:`).join('\n')}
+${judgedTopics.map(topic => `  ${topic}:`).join('\n')}
 faults:
   - { at: 5s, broker: 2, kill: true, for: 20s }
 length: 40s
 expect:
-  - { never: lost, topic: [${judged.join(', ')}] }
-  - { writable: [${judged.join(', ')}], within: 20s }
-${catchUp.join('\n')}
+  - { never: lost, topic: [${judgedTopics.join(', ')}] }
+  - { writable: [${judgedTopics.join(', ')}], within: 20s }
+${catchUpLines.join('\n')}
 `
 }
 
@@ -82,25 +86,26 @@ interface ExistingTopic {
 
 /** The shop uses the same names as the shipped scenarios, but is a different application. */
 export function findShopNameClash({ topics, expectations }: Scenario, shop: Shop): string | undefined {
-  const taken = [
+  const clashingNames = [
     ...topics.map(it => it.name).filter(name => shop.topics.includes(name)),
     ...listExpectedGroups({ expectations }).filter(group => shop.groups.includes(group)),
   ]
-  if (taken.length === 0) return undefined
-  return `This scenario is about an application of your own, but the sample shop has ${formatFullList(taken)}. Stop and delete the shop first, or choose "A broker disappears".`
+  if (clashingNames.length === 0) return undefined
+  return `This scenario is about an application of your own, but the sample shop has ${formatFullList(clashingNames)}. Stop and delete the shop first, or choose "A broker disappears".`
 }
 
 /** Why the faults may have less effect on this cluster than intended. Such a run can fail, but cannot pass. */
-export function listDoubts({ properties, topics }: Scenario, present: ScenarioClusterState): string[] {
+export function listDoubts({ properties, topics }: Scenario, clusterState: ScenarioClusterState): string[] {
   const doubts: string[] = []
-  const otherProperties = Object.entries(properties).filter(([name, value]) => present.properties.get(name) !== value)
-  if (otherProperties.length > 0)
+  const differingProperties = Object.entries(properties).filter(([name, value]) => clusterState.properties.get(name) !== value)
+  if (differingProperties.length > 0)
     doubts.push(
-      `The brokers may not react in time without the server properties ${formatFullList(otherProperties.map(formatSetting))}.`,
+      `The brokers may not react in time without the server properties ${formatFullList(differingProperties.map(formatSetting))}.`,
     )
   for (const topic of topics) {
-    const lacking = listMissingSettings(present.topics.get(topic.name), topic)
-    if (lacking.length > 0) doubts.push(`The faults may miss ${topic.name}, which exists without ${formatFullList(lacking)}.`)
+    const missingSettings = listMissingSettings(clusterState.topics.get(topic.name), topic)
+    if (missingSettings.length > 0)
+      doubts.push(`The faults may miss ${topic.name}, which exists without ${formatFullList(missingSettings)}.`)
   }
   return doubts
 }
@@ -108,13 +113,13 @@ export function listDoubts({ properties, topics }: Scenario, present: ScenarioCl
 const formatSetting = ([name, value]: readonly [string, string]): string => `${name}=${value}`
 
 /** Lists the replicas and configs that the scenario declares for a topic, but that the existing topic doesn't have. */
-function listMissingSettings(found: ExistingTopic | undefined, { replicas, configs }: ScenarioTopic): string[] {
-  if (found === undefined) return []
-  const hasOtherReplicas = typeof replicas !== 'number' && found.replicas.some(ids => ids.join() !== replicas.join())
-  const otherConfigs = Object.entries(configs).filter(
-    ([name, value]) => found.configs.get(name) !== normalizeConfigValue(name, value),
+function listMissingSettings(existingTopic: ExistingTopic | undefined, { replicas, configs }: ScenarioTopic): string[] {
+  if (existingTopic === undefined) return []
+  const hasOtherReplicas = typeof replicas !== 'number' && existingTopic.replicas.some(ids => ids.join() !== replicas.join())
+  const differingConfigs = Object.entries(configs).filter(
+    ([name, value]) => existingTopic.configs.get(name) !== normalizeConfigValue(name, value),
   )
-  const settings = otherConfigs.map(formatSetting)
+  const settings = differingConfigs.map(formatSetting)
   return hasOtherReplicas ? [`the replicas [${replicas.join(', ')}]`, ...settings] : settings
 }
 
@@ -130,22 +135,23 @@ const noBaselineNote =
 /** What a run needs, and what it leaves in the cluster. */
 export function describeSteps(
   { topics, feeds, expectations, lengthMs, hasBaseline }: Scenario,
-  present: ScenarioClusterState,
+  clusterState: ScenarioClusterState,
 ): string[] {
-  const missing = topics.map(it => it.name).filter(name => !present.topics.has(name))
+  const topicsToCreate = topics.map(it => it.name).filter(name => !clusterState.topics.has(name))
   const groups = listExpectedGroups({ expectations })
-  const writes = [...new Set(feeds.map(it => it.topic))].map(topic => {
+  const produceSteps = [...new Set(feeds.map(it => it.topic))].map(topic => {
     const topicFeeds = feeds.filter(it => it.topic === topic)
+    // A feed has either a rate, or a single poison record.
     const count = topicFeeds.reduce((sum, it) => sum + ('rate' in it ? Math.ceil((it.rate * it.forMs) / 1_000) : 1), 0)
-    const poison = topicFeeds.some(it => 'poison' in it) ? ', with poison,' : ''
-    const known = present.topics.has(topic) ? ', which already exists, so its consumers will get them' : ''
-    return `It produces at least ${plural(count, 'record')}${poison} to ${topic}${known}. They stay there.`
+    const poisonRemark = topicFeeds.some(it => 'poison' in it) ? ', with poison,' : ''
+    const existingTopicRemark = clusterState.topics.has(topic) ? ', which already exists, so its consumers will get them' : ''
+    return `It produces at least ${plural(count, 'record')}${poisonRemark} to ${topic}${existingTopicRemark}. They stay there.`
   })
   return [
     `It takes at least ${durationText(lengthMs)}, and your applications must be running.`,
     ...(groups.length === 0 ? [] : [`It evaluates the group${groups.length === 1 ? '' : 's'} ${formatFullList(groups)}.`]),
-    ...(missing.length === 0 ? [] : [`It creates ${formatFullList(missing)}.`]),
-    ...(writes.length === 0 ? ['It produces no records.'] : writes),
+    ...(topicsToCreate.length === 0 ? [] : [`It creates ${formatFullList(topicsToCreate)}.`]),
+    ...(produceSteps.length === 0 ? ['It produces no records.'] : produceSteps),
     ...(hasBaseline ? [noBaselineNote] : []),
   ]
 }
@@ -166,7 +172,8 @@ export interface ScenarioParts {
 
 type ScenarioRequest = { readonly name: string } | { readonly text: string }
 
-const showEveryMs = 500
+const publishEveryMs = 500
+const firstBrokerId = 1
 const doubtfulPassNote = 'No failure was found, but this cluster lacks settings that the faults need.'
 
 function toShippedView([name, text]: readonly [string, string]): ShippedScenarioView {
@@ -177,35 +184,35 @@ function toShippedView([name, text]: readonly [string, string]): ShippedScenario
 export const shippedViews = (): ShippedScenarioView[] => [...shippedScenarios].map(toShippedView)
 
 function listOfferedScenarios(shop: Shop): ShippedScenarioView[] {
-  const ofShop = toShippedView([shopScenarioName, createShopScenario(shop)])
-  return shop.state === 'running' ? [ofShop, ...shippedViews()] : [...shippedViews(), ofShop]
+  const shopScenario = toShippedView([shopScenarioName, createShopScenario(shop)])
+  return shop.state === 'running' ? [shopScenario, ...shippedViews()] : [...shippedViews(), shopScenario]
 }
 
 /** Runs scenarios on the local cluster, one at a time, and publishes the state of the run in `view`. */
 export function localScenarios(parts: ScenarioParts, view: Watched<ScenarioRunView | null>): LocalScenarios {
-  let current: { readonly run: ScenarioRun; readonly shown: Promise<void> } | undefined
-  parts.host?.onReplaced(({ summary }) => current?.run.stop(summary))
+  let activeRun: { readonly run: ScenarioRun; readonly finalViewPublished: Promise<void> } | undefined
+  parts.host?.onReplaced(({ summary }) => activeRun?.run.stop(summary))
   const close = async () => {
-    current?.run.stop('it was stopped')
-    await current?.shown
+    activeRun?.run.stop('it was stopped')
+    await activeRun?.finalViewPublished
   }
   async function start(request: ScenarioRequest): Promise<void> {
     const { name, scenario, brokers, plan } = await planRun(request, parts)
-    if (current !== undefined) throw refused('A scenario is already running.', 'Stop it first.')
+    if (activeRun !== undefined) throw refused('A scenario is already running.', 'Stop it first.')
     if (plan.obstacle !== null) throw refused(plan.obstacle)
     const doubt = plan.doubts.length === 0 ? undefined : doubtfulPassNote
     const run = new ScenarioRun({ name, scenario, brokers, doubt, registry: parts.registry() })
     run.notes.push(...plan.doubts)
     const timer = setInterval(() => {
       if (run.view().phase !== 'ended') view.set(run.view())
-    }, showEveryMs)
+    }, publishEveryMs)
     view.set(run.view())
-    const shown = awaitFinalView(run, scenario, parts).then(last => {
+    const finalViewPublished = awaitFinalView(run, scenario, parts).then(finalView => {
       clearInterval(timer)
-      current = undefined
-      view.set(last)
+      activeRun = undefined
+      view.set(finalView)
     })
-    current = { run, shown }
+    activeRun = { run, finalViewPublished }
   }
   return {
     close,
@@ -228,21 +235,21 @@ function parseScenario(text: string): Scenario {
 function findClusterObstacle(host: ClusterHost, { brokers, faults }: Scenario): string | undefined {
   if (faults.some(it => it.application !== undefined))
     return 'This scenario has to start your application itself. Run it in a terminal with "brokerbench scenario".'
-  const present = host.view.value.brokers
-  const idle = present.find(it => it.state !== 'running')
-  if (idle !== undefined) return `Broker ${idle.brokerId} is not running. Start all brokers first.`
-  if (present.length < brokers)
-    return `This scenario needs ${brokers} brokers, and the local cluster has ${present.length}. Add brokers, or change "brokers" in its text.`
+  const localBrokers = host.view.value.brokers
+  const stoppedBroker = localBrokers.find(it => it.state !== 'running')
+  if (stoppedBroker !== undefined) return `Broker ${stoppedBroker.brokerId} is not running. Start all brokers first.`
+  if (localBrokers.length < brokers)
+    return `This scenario needs ${brokers} brokers, and the local cluster has ${localBrokers.length}. Add brokers, or change "brokers" in its text.`
   return host.faults.list().some(it => it.ended === null) ? 'Other faults are active. End them first.' : undefined
 }
 
 async function describeExistingTopics(client: KafkaClient, { topics }: Scenario): Promise<ScenarioClusterState['topics']> {
-  const named = (await listTopics(client)).filter(({ name }) => topics.some(it => it.name === name))
-  const described = named.map(async ({ name, partitions }) => {
+  const scenarioTopics = (await listTopics(client)).filter(({ name }) => topics.some(it => it.name === name))
+  const topicEntries = scenarioTopics.map(async ({ name, partitions }) => {
     const configs = new Map((await describeTopicConfigs(client, name)).map(it => [it.name, it.value]))
     return [name, { replicas: partitions.map(it => it.replicas), configs }] as const
   })
-  return new Map(await Promise.all(described))
+  return new Map(await Promise.all(topicEntries))
 }
 
 /** A user's own file, which has no name, may target the shop. So only shipped scenarios are checked for name clashes. */
@@ -252,9 +259,9 @@ function findShopConflict(name: string | null, scenario: Scenario, shop: Shop): 
 }
 
 /** Plans a run without changing anything. */
-async function planRun(request: ScenarioRequest, { host, client, shop: shopNow }: ScenarioParts) {
+async function planRun(request: ScenarioRequest, { host, client, shop: getShop }: ScenarioParts) {
   if (host === undefined) throw refused('Scenarios need the local cluster, and this window has none.')
-  const shop = shopNow()
+  const shop = getShop()
   const name = 'name' in request ? request.name : null
   const text = 'text' in request ? request.text : listOfferedScenarios(shop).find(it => it.name === name)?.text
   if (text === undefined) throw notFound(`There is no scenario "${name}".`)
@@ -265,12 +272,15 @@ async function planRun(request: ScenarioRequest, { host, client, shop: shopNow }
     expectations: scenario.expectations.map(describeExpectation),
   }
   if (obstacle !== null) return { name, scenario, brokers: host, plan: { ...outline, obstacle, steps: [], doubts: [] } }
-  const present = { properties: nodeProperties(host.shape, 1), topics: await describeExistingTopics(client(), scenario) }
+  const clusterState = {
+    properties: nodeProperties(host.shape, firstBrokerId),
+    topics: await describeExistingTopics(client(), scenario),
+  }
   return {
     name,
     scenario,
     brokers: host,
-    plan: { ...outline, obstacle, steps: describeSteps(scenario, present), doubts: listDoubts(scenario, present) },
+    plan: { ...outline, obstacle, steps: describeSteps(scenario, clusterState), doubts: listDoubts(scenario, clusterState) },
   }
 }
 
@@ -280,11 +290,11 @@ async function awaitFinalView(
   { version, findings }: ScenarioParts,
 ): Promise<ScenarioRunView> {
   await run.ended
-  const found = await findings().then(
+  const reportedFindings = await findings().then(
     all => all.map(reportedFinding),
     () => null,
   )
   const view = run.view()
-  const report = markdownOf({ ...view, about, version, notes: run.notes, findings: found })
+  const report = markdownOf({ ...view, about, version, notes: run.notes, findings: reportedFindings })
   return { ...view, report }
 }

@@ -42,12 +42,13 @@ export async function readEndOffsets(
   return new Map(results.map(it => [partitionName(it.topic, it.partition), it.offset]))
 }
 
+/** Throws if the leader of a partition does not respond. */
 export async function readAllEndOffsets(client: KafkaClient): Promise<Offsets> {
   const partitions = await listUserPartitions(client)
-  const ends = await readEndOffsets(client, partitions, 30_000)
-  const silent = partitions.map(it => partitionName(it.topic, it.partition)).find(name => !ends.has(name))
-  if (silent !== undefined) throw new Error(`${silent} has no leader that responds`)
-  return ends
+  const endOffsets = await readEndOffsets(client, partitions, 30_000)
+  const unreachablePartition = partitions.map(it => partitionName(it.topic, it.partition)).find(name => !endOffsets.has(name))
+  if (unreachablePartition !== undefined) throw new Error(`${unreachablePartition} has no leader that responds`)
+  return endOffsets
 }
 
 /**
@@ -56,31 +57,34 @@ export async function readAllEndOffsets(client: KafkaClient): Promise<Offsets> {
  */
 export async function readLogs(
   source: LogSource,
-  starts: Offsets,
-  findReader: (topic: string) => ScenarioFieldReader | undefined,
+  startOffsets: Offsets,
+  findFieldReader: (topic: string) => ScenarioFieldReader | undefined,
 ): Promise<TopicLog[]> {
   const { client, signal } = source
   const logs: TopicLog[] = []
-  let room = 2 * recordsMax
+  // Allows for the input of a run, and as much output.
+  let recordsLeft = 2 * recordsMax
   for (const [topic, partitions] of groupedBy(await listUserPartitions(client), it => it.topic)) {
-    const view = { topic, isolation: 'read-uncommitted' } as const
-    const numbers = partitions.map(it => it.partition)
-    const ends = await lookUpTopicOffsets(source, view, numbers, 'latest')
+    const topicView = { topic, isolation: 'read-uncommitted' } as const
+    const partitionNumbers = partitions.map(it => it.partition)
+    const endOffsets = await lookUpTopicOffsets(source, topicView, partitionNumbers, 'latest')
     const topicLogs = partitions.map(({ partition, replicas }, index) => {
-      const from = starts.get(partitionName(topic, partition)) ?? 0
-      return { topic, partition, replicas, from, end: ends[index] ?? 0, records: [] as LoggedRecord[] }
+      const from = startOffsets.get(partitionName(topic, partition)) ?? 0
+      return { topic, partition, replicas, from, end: endOffsets[index] ?? 0, records: [] as LoggedRecord[] }
     })
-    await new TopicReader(client, view).readRanges({
+    await new TopicReader(client, topicView).readRanges({
       ranges: topicLogs.map(({ partition, from, end }) => readRange({ partition, fromOffset: from, toOffset: end })),
       signal,
       async onChunk({ partition, from, to, batches }) {
-        const records = topicLogs[numbers.indexOf(partition)]?.records ?? []
+        const records = topicLogs[partitionNumbers.indexOf(partition)]?.records ?? []
         for (const batch of batches) {
           if (isDamaged(batch)) throw new Error(`${partitionName(topic, partition)} is damaged at ${batch.firstOffset}`)
-          const inRange = (await readBatch(batch, client, findReader(topic))).filter(it => it.offset >= from && it.offset < to)
-          for (const record of inRange) records.push(record)
-          room -= inRange.length
-          if (room < 0) throw new Error('the logs have more records than a scenario can compare')
+          const recordsInRange = (await readBatch(batch, client, findFieldReader(topic))).filter(
+            it => it.offset >= from && it.offset < to,
+          )
+          for (const record of recordsInRange) records.push(record)
+          recordsLeft -= recordsInRange.length
+          if (recordsLeft < 0) throw new Error('the logs have more records than a scenario can compare')
         }
         return true
       },
@@ -90,10 +94,11 @@ export async function readLogs(
   return logs
 }
 
-const states = { none: 'visible', committed: 'visible', aborted: 'aborted', open: 'open', unknown: 'open' } as const
+/** Maps the outcome of a batch's transaction to the state of its records. `none` is a batch outside any transaction. */
+const statesByOutcome = { none: 'visible', committed: 'visible', aborted: 'aborted', open: 'open', unknown: 'open' } as const
 
 async function readBatch({ bytes, header, outcome }: FetchedBatch, { env }: KafkaClient, readFields?: ScenarioFieldReader) {
-  const state = batchIsControl(bytes, 0) ? 'marker' : states[outcome]
+  const state = batchIsControl(bytes, 0) ? 'marker' : statesByOutcome[outcome]
   const fields = state === 'marker' ? undefined : await readFields?.([...recordsOf(bytes, env.compression)])
   const records: LoggedRecord[] = []
   for (const cursor = openRecords(bytes, 0, env.compression); cursor.next(); ) {

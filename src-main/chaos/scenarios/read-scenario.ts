@@ -1,3 +1,11 @@
+// Parses and validates a scenario file. A scenario declares topics, input records (`feed`), faults and expectations:
+//
+//   topics: { orders: { partitions: 3 } }
+//   feed: [{ topic: orders, rate: 100, for: 10s }]
+//   faults: [{ at: 2s, broker: 1, kill: true, for: 5s }]
+//   expect: [{ never: lost }]
+//
+// `YamlFields` reads one mapping: `whole` an integer, `word` one of several words, `only` rejects other fields, and `refuse` throws.
 import { topicConfigProblem } from '../../../broker-core/kafka/model/topic-config-checks.ts'
 import { topicConfigs } from '../../../broker-core/kafka/model/topic-configs.ts'
 import type { NormalizedFault } from '../../../broker-core/traffic/faults/error-rules.ts'
@@ -58,8 +66,17 @@ interface Declared {
 }
 
 const newestFormat = 3
-const namesOfFormat2 = ['correct', 'guarantee', 'catches', 'restart', 'link']
-const names = [
+const defaultFormat = 1
+/** A later format passes as a number, so that it gets a clearer message. */
+const formatMax = 1_000
+const defaultPartitions = 3
+const partitionsMax = 1_000
+const defaultReplicas = 3
+const recordsPerSecondMax = 10_000
+const lagLimitMax = 1e9
+const defaultTimeoutMs = 30_000
+const fieldsOfFormat2 = ['correct', 'guarantee', 'catches', 'restart', 'link']
+const topLevelFields = [
   'format',
   'title',
   'about',
@@ -72,37 +89,42 @@ const names = [
   'expect',
   'length',
   'patience',
-  ...namesOfFormat2,
+  ...fieldsOfFormat2,
   'baseline',
 ]
 
 /** Older releases reject the field `format`, so they never misread a file that needs a newer one. */
 function requireFormat2(entry: YamlFields, format: number, features: readonly string[]): void {
-  const used = features.find(name => entry.has(name))
-  if (used !== undefined && format < 2) entry.refuse(used, `"${used}" needs "format: 2" at the top of the file.`)
+  const usedField = features.find(name => entry.has(name))
+  if (usedField !== undefined && format < 2) entry.refuse(usedField, `"${usedField}" needs "format: 2" at the top of the file.`)
 }
 
 function readFormat(file: YamlFields): number {
-  const format = file.whole('format', 1, 1_000, 1)
+  const format = file.whole('format', 1, formatMax, defaultFormat)
   if (format > newestFormat) file.refuse('format', `This scenario has format ${format}, which needs a newer Brokerbench.`)
   for (const name of ['reset', 'result'])
     if (file.has(name)) file.refuse(name, `A scenario file cannot run commands. Pass --${name} on the command line.`)
-  requireFormat2(file.only(names), format, namesOfFormat2)
+  requireFormat2(file.only(topLevelFields), format, fieldsOfFormat2)
   if (file.has('baseline') && format < 3) file.refuse('baseline', '"baseline" needs "format: 3" at the top of the file.')
   return format
 }
 
 /** Errors in list entries are collected in `errors`; all others are thrown. */
-function readScenarioFields(file: YamlFields, name: string, requested: Guarantee | undefined, errors: FieldError[]): Scenario {
+function readScenarioFields(
+  file: YamlFields,
+  name: string,
+  requestedGuarantee: Guarantee | undefined,
+  errors: FieldError[],
+): Scenario {
   const format = readFormat(file)
   const guarantee = file.word('guarantee', guarantees, 'at-least-once')
   const brokers = file.whole('brokers', 1, brokersMax, defaultBrokers)
   const topics = readTopics(file.fields('topics', '"topics"'), brokers)
-  const declared = { format, guarantee: requested ?? guarantee, brokers, topics: topics.map(topic => topic.name) }
-  const readEach = <T>(list: string, what: string, read: (entry: YamlFields, declared: Declared) => T): T[] =>
-    file.list(list).flatMap((entry, index) => {
+  const declared = { format, guarantee: requestedGuarantee ?? guarantee, brokers, topics: topics.map(topic => topic.name) }
+  const readEach = <T>(listName: string, entryLabel: string, read: (entry: YamlFields, declared: Declared) => T): T[] =>
+    file.list(listName).flatMap((entry, index) => {
       try {
-        return [read(new YamlFields(entry, [list, index], what), declared)]
+        return [read(new YamlFields(entry, [listName, index], entryLabel), declared)]
       } catch (error) {
         if (!(error instanceof FieldError)) throw error
         errors.push(error)
@@ -118,8 +140,10 @@ function readScenarioFields(file: YamlFields, name: string, requested: Guarantee
     file.refuse('feed', `A scenario can compare at most ${formatCount(recordsMax)} records, and this feeds more.`)
   const lengthMs = readLength(file, feeds, faults)
   // Surplus output is harmless if an exactly-once scenario is run for at-least-once.
-  const allowsSurplus = format >= 3 && guarantee === 'exactly-once' && requested === 'at-least-once'
-  const required = expectations.filter(it => !allowsSurplus || (it.kind !== 'duplicated' && it.kind !== 'read-aborted'))
+  const allowsSurplus = format >= 3 && guarantee === 'exactly-once' && requestedGuarantee === 'at-least-once'
+  const requiredExpectations = expectations.filter(
+    it => !allowsSurplus || (it.kind !== 'duplicated' && it.kind !== 'read-aborted'),
+  )
   return {
     format,
     guarantee,
@@ -127,6 +151,7 @@ function readScenarioFields(file: YamlFields, name: string, requested: Guarantee
     hasBaseline: file.flag('baseline'),
     title: file.text('title', name),
     about: file.text('about', '').trim(),
+    // `careful` is the name of this field in format 1.
     correct: file.text('correct', file.text('careful', '')).trim(),
     catches: readCatches(file),
     restarts: file.flag('restart'),
@@ -137,12 +162,13 @@ function readScenarioFields(file: YamlFields, name: string, requested: Guarantee
     ),
     topics,
     feeds,
+    // A cluster fault without `for` lasts until the end of the scenario.
     faults: faults
       .map(it => (it.fault !== undefined && it.fault.for === undefined ? { ...it, untilMs: lengthMs } : it))
       .toSorted((a, b) => a.atMs - b.atMs),
-    expectations: required.length > 0 ? required : expectations,
+    expectations: requiredExpectations.length > 0 ? requiredExpectations : expectations,
     lengthMs,
-    timeoutMs: file.timeMs('patience', 30_000),
+    timeoutMs: file.timeMs('patience', defaultTimeoutMs),
   }
 }
 
@@ -162,38 +188,47 @@ function readLink(file: YamlFields): Scenario['link'] {
 const afterLastMs = 3_000
 
 function readLength(file: YamlFields, feeds: readonly ScenarioFeed[], faults: readonly PlannedFault[]): number {
-  const lastMs = Math.max(0, ...feeds.map(it => it.atMs + ('forMs' in it ? it.forMs : 0)), ...faults.map(it => it.untilMs))
-  const lengthMs = file.timeMs('length', lastMs + afterLastMs)
+  const lastActivityMs = Math.max(
+    0,
+    ...feeds.map(it => it.atMs + ('forMs' in it ? it.forMs : 0)),
+    ...faults.map(it => it.untilMs),
+  )
+  const lengthMs = file.timeMs('length', lastActivityMs + afterLastMs)
   if (lengthMs > faultMaxMs) file.refuse('faults', 'A scenario may last at most one hour.')
-  const isTooShort = lengthMs < lastMs || faults.some(it => it.atMs >= lengthMs)
-  return isTooShort ? file.refuse('length', `"length" must be longer: faults or feeds go on until ${lastMs / 1_000}s.`) : lengthMs
+  const isTooShort = lengthMs < lastActivityMs || faults.some(it => it.atMs >= lengthMs)
+  return isTooShort
+    ? file.refuse('length', `"length" must be longer: faults or feeds go on until ${lastActivityMs / 1_000}s.`)
+    : lengthMs
 }
 
-type Check = (name: string, value: string) => string | undefined
+type FindSettingProblem = (name: string, value: string) => string | undefined
 
 function readSettings(
   settings: YamlFields,
-  known: readonly { readonly name: string }[],
-  findProblem: Check,
+  definitions: readonly { readonly name: string }[],
+  findProblem: FindSettingProblem,
 ): Record<string, string> {
-  const knownNames = known.map(it => it.name)
-  const checked = (name: string) => {
+  const knownNames = definitions.map(it => it.name)
+  const readSetting = (name: string) => {
     const problem = findProblem(name, settings.text(name))
     if (problem === undefined) return [name, settings.text(name)] as const
     const suggestion = knownNames.includes(name) ? '' : didYouMean(name, knownNames)
     return settings.refuse(name, `${problem.replace(/\.$/, '')}.${suggestion}`)
   }
-  return Object.fromEntries(Object.keys(settings.values).map(checked))
+  return Object.fromEntries(Object.keys(settings.values).map(readSetting))
 }
 
-function readTopics(all: YamlFields, brokers: number): ScenarioTopic[] {
-  return Object.keys(all.values).map(name => {
+function readTopics(topicsMapping: YamlFields, brokers: number): ScenarioTopic[] {
+  return Object.keys(topicsMapping.values).map(name => {
     if (!topicName.safeParse(name).success || name.startsWith('_'))
-      all.refuse(name, 'The name of a topic has letters, digits, dots, hyphens and underscores, and no underscore first.')
-    const topic = all.fields(name, 'A topic').only(['partitions', 'replicas', 'configs'])
+      topicsMapping.refuse(
+        name,
+        'The name of a topic has letters, digits, dots, hyphens and underscores, and no underscore first.',
+      )
+    const topic = topicsMapping.fields(name, 'A topic').only(['partitions', 'replicas', 'configs'])
     return {
       name,
-      partitions: topic.whole('partitions', 1, 1_000, 3),
+      partitions: topic.whole('partitions', 1, partitionsMax, defaultPartitions),
       replicas: readReplicas(topic, brokers),
       configs: readSettings(topic.fields('configs', '"configs"'), topicConfigs, topicConfigProblem),
     }
@@ -201,10 +236,12 @@ function readTopics(all: YamlFields, brokers: number): ScenarioTopic[] {
 }
 
 function readReplicas(topic: YamlFields, brokers: number): ScenarioTopic['replicas'] {
-  if (!Array.isArray(topic.values['replicas'])) return topic.whole('replicas', 1, brokers, Math.min(3, brokers))
-  const given = topic.list('replicas')
-  const ids = new Set(given.filter((id): id is number => Number.isInteger(id) && Number(id) >= 1 && Number(id) <= brokers))
-  if (ids.size > 0 && ids.size === given.length) return [...ids]
+  if (!Array.isArray(topic.values['replicas'])) return topic.whole('replicas', 1, brokers, Math.min(defaultReplicas, brokers))
+  const listedReplicas = topic.list('replicas')
+  const ids = new Set(
+    listedReplicas.filter((id): id is number => Number.isInteger(id) && Number(id) >= 1 && Number(id) <= brokers),
+  )
+  if (ids.size > 0 && ids.size === listedReplicas.length) return [...ids]
   return topic.refuse('replicas', `"replicas" must name different brokers from 1 to ${brokers}.`)
 }
 
@@ -213,9 +250,9 @@ function readTopicName(entry: YamlFields, name: string, { topics }: Declared, to
 }
 
 function readTopicNames(entry: YamlFields, name: string, declared: Declared): string[] {
-  const given = Array.isArray(entry.values[name]) ? entry.list(name).map(String) : [entry.text(name)]
-  if (given.length === 0) entry.refuse(name, `"${name}" must name a topic.`)
-  return given.map(topic => readTopicName(entry, name, declared, topic))
+  const listedTopics = Array.isArray(entry.values[name]) ? entry.list(name).map(String) : [entry.text(name)]
+  if (listedTopics.length === 0) entry.refuse(name, `"${name}" must name a topic.`)
+  return listedTopics.map(topic => readTopicName(entry, name, declared, topic))
 }
 
 function readFeed(entry: YamlFields, declared: Declared): ScenarioFeed {
@@ -225,11 +262,11 @@ function readFeed(entry: YamlFields, declared: Declared): ScenarioFeed {
       : ['topic', 'at', 'rate', 'for', 'value', 'keys', 'aborted', 'backlog', 'poison'],
   )
   requireFormat2(entry, declared.format, ['keys', 'aborted', 'backlog'])
-  const common = { topic: readTopicName(entry, 'topic', declared), atMs: entry.timeMs('at', 0) }
-  if (entry.has('poison')) return { ...common, poison: entry.text('poison') }
+  const commonFields = { topic: readTopicName(entry, 'topic', declared), atMs: entry.timeMs('at', 0) }
+  if (entry.has('poison')) return { ...commonFields, poison: entry.text('poison') }
   return {
-    ...common,
-    rate: entry.whole('rate', 1, 10_000),
+    ...commonFields,
+    rate: entry.whole('rate', 1, recordsPerSecondMax),
     forMs: entry.timeMs('for'),
     value: entry.text('value', '{"id": {n}}'),
     keys: entry.has('keys') ? entry.whole('keys', 1, recordsMax) : undefined,
@@ -251,6 +288,7 @@ function readFault(entry: YamlFields, declared: Declared): PlannedFault {
     return { atMs, untilMs: atMs + entry.timeMs('for', 0), trigger, application }
   }
   const { fault, warning } = readClusterFault(entry)
+  // These two reads only check that the topic and the broker are declared.
   if (fault.topic !== undefined) readTopicName(entry, 'topic', declared)
   if (fault.broker !== undefined) entry.whole('broker', 1, declared.brokers)
   if (fault.cut !== 'all' && fault.cut?.some(id => id < 1 || id > declared.brokers) === true)
@@ -261,20 +299,22 @@ function readFault(entry: YamlFields, declared: Declared): PlannedFault {
   return { atMs, untilMs: atMs + (fault.for === undefined ? 0 : faultDurationMs(fault)), trigger, fault, warning }
 }
 
+/** With `when`, a fault waits for a protocol event, such as the application's next commit. */
 function readTrigger(entry: YamlFields, declared: Declared): Trigger | undefined {
   if (!entry.has('when')) return undefined
   const event = entry.word('when', protocolEvents)
   // In a fault on the cluster, `topic` belongs to the fault.
-  const isSelective = entry.has('topic') && entry.has('application')
-  if (isSelective && event.endsWith('transaction-end')) entry.refuse('topic', `"${event}" cannot be limited to a topic.`)
+  const hasTriggerTopic = entry.has('topic') && entry.has('application')
+  if (hasTriggerTopic && event.endsWith('transaction-end')) entry.refuse('topic', `"${event}" cannot be limited to a topic.`)
+  // With `at: 0`, the very first such request triggers the fault.
   const isFirst = declared.format >= 3 && entry.timeMs('at') === 0
-  return { event, topic: isSelective ? readTopicName(entry, 'topic', declared) : undefined, isFirst }
+  return { event, topic: hasTriggerTopic ? readTopicName(entry, 'topic', declared) : undefined, isFirst }
 }
 
 function readClusterFault(entry: YamlFields): NormalizedFault {
-  const { at: _, when: __, ...given } = entry.values
+  const { at: _, when: __, ...faultFields } = entry.values
   try {
-    return validateFault(given)
+    return validateFault(faultFields)
   } catch (error) {
     if (!(error instanceof FaultRefused)) throw error
     const { message, field = '' } = error
@@ -290,6 +330,7 @@ const expectationNames = {
 }
 
 function readExpectation(entry: YamlFields, declared: Declared): Expectation {
+  // Fields that no kind of expectation has are rejected first, and then those that this kind does not have.
   entry.only([...new Set(Object.values(expectationNames).flat())])
   const kinds = Object.keys(expectationNames) as (keyof typeof expectationNames)[]
   const kind = kinds.find(name => entry.has(name))
@@ -297,15 +338,15 @@ function readExpectation(entry: YamlFields, declared: Declared): Expectation {
   entry.only(expectationNames[kind])
   if (kind === 'never') return readNeverExpectation(entry, declared)
   if (kind === 'group')
-    return { kind, group: entry.text('group'), under: entry.whole('under', 1, 1e9), withinMs: entry.timeMs('within') }
+    return { kind, group: entry.text('group'), under: entry.whole('under', 1, lagLimitMax), withinMs: entry.timeMs('within') }
   if (kind === 'writable')
     return {
       kind,
       topics: entry.values[kind] === 'all' ? undefined : readTopicNames(entry, kind, declared),
       withinMs: entry.timeMs('within'),
     }
-  const usual = declared.format === 1 || declared.guarantee === 'exactly-once' ? 'once' : 'at-least-once'
-  const isOnce = entry.word('times', ['once', 'at-least-once'], usual) === 'once'
+  const defaultTimes = declared.format === 1 || declared.guarantee === 'exactly-once' ? 'once' : 'at-least-once'
+  const isOnce = entry.word('times', ['once', 'at-least-once'], defaultTimes) === 'once'
   return { kind: 'keys', ...readFlow(entry, 'keys', 'reach', declared), isOnce }
 }
 
@@ -321,6 +362,7 @@ function readNeverExpectation(entry: YamlFields, declared: Declared): Expectatio
   return kind === 'committed-early' ? { kind, ...flow, group: entry.text('group') } : { kind, ...flow }
 }
 
+/** Reads the input and the output topic of an expectation, from the fields with these names. */
 function readFlow(entry: YamlFields, input: string, output: string, declared: Declared): { from: string; to: string } {
   const from = readTopicName(entry, input, declared)
   const to = readTopicName(entry, output, declared)

@@ -1,3 +1,6 @@
+// Runs one failure scenario in three phases. *Preparing* creates its topics. *Running* plays its *timeline*, which produces the input and
+// injects the faults, while the brokers record the clients' requests in a *journal* in shared memory. *Judging* reads the logs and the
+// journal (together the *evidence*), and gives each expectation a *verdict*: `met` (passed), `missed` (failed), `unknown` or `waiting`.
 import { setTimeout as pause } from 'node:timers/promises'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
@@ -112,9 +115,12 @@ export class ScenarioRun {
     const { name, scenario } = this.#options
     const clock = this.#timeline?.clock
     const elapsedMs = this.#tookMs ?? clock?.elapsedMs ?? 0
-    const waitedMs = clock === undefined || this.#phase !== 'running' ? 0 : elapsedMs - clock.positionMs
+    // The timeline stops while it waits, for example for a fault's trigger. Faults that have not begun are shifted by that time.
+    const timelineDelayMs = clock === undefined || this.#phase !== 'running' ? 0 : elapsedMs - clock.positionMs
     const faults = (this.#timeline?.faults ?? planFaults(scenario)).map(fault =>
-      fault.state === 'planned' ? { ...fault, fromMs: fault.fromMs + waitedMs, untilMs: fault.untilMs + waitedMs } : fault,
+      fault.state === 'planned'
+        ? { ...fault, fromMs: fault.fromMs + timelineDelayMs, untilMs: fault.untilMs + timelineDelayMs }
+        : fault,
     )
     const expectations = scenario.expectations.map((expectation, index) => {
       const { awaited: _, ...verdict } = this.overload.review(this.#verdicts?.[index] ?? this.#describeProgress(expectation))
@@ -126,7 +132,7 @@ export class ScenarioRun {
       phase: this.#phase,
       startedAtMs: clock?.startMs ?? null,
       elapsedMs,
-      lengthMs: Math.max(scenario.lengthMs + waitedMs, elapsedMs, ...faults.map(it => it.untilMs)),
+      lengthMs: Math.max(scenario.lengthMs + timelineDelayMs, elapsedMs, ...faults.map(it => it.untilMs)),
       faults,
       samples: this.#measures?.samples ?? [],
       expectations,
@@ -139,8 +145,8 @@ export class ScenarioRun {
     if (this.#phase === 'preparing') return waiting('The timeline has not begun.')
     if (expectation.kind !== 'group')
       return waiting(`${plural(this.#journal.produced, 'record')} acknowledged so far, in all topics.`)
-    const last = this.#measures?.lags.get(expectation.group)?.at(-1)
-    const progress = last === undefined ? 'committed no offset yet' : `a lag of ${plural(last.lag, 'record')}`
+    const lastLag = this.#measures?.lags.get(expectation.group)?.at(-1)
+    const progress = lastLag === undefined ? 'committed no offset yet' : `a lag of ${plural(lastLag.lag, 'record')}`
     return waiting(`${expectation.group} has ${progress}.`)
   }
 
@@ -148,119 +154,127 @@ export class ScenarioRun {
     const { scenario, brokers, application, prepared, loadSource, startTimeoutMs = 0, say = () => undefined } = this.#options
     const tools = this.#tools
     const client = this.#client
-    const existing = await createMissingTopics(client, scenario.topics)
-    if (existing.length > 0) this.notes.push(`These topics already existed, and kept their settings: ${existing.join(', ')}.`)
+    const existingTopics = await createMissingTopics(client, scenario.topics)
+    if (existingTopics.length > 0)
+      this.notes.push(`These topics already existed, and kept their settings: ${existingTopics.join(', ')}.`)
     await waitUntilInSync(tools, client, scenario.topics)
-    const starts = await readAllEndOffsets(client)
-    const history = this.#createHistoryReader(await listUserPartitions(client), starts)
+    const startOffsets = await readAllEndOffsets(client)
+    const readHistory = this.#createHistoryReader(await listUserPartitions(client), startOffsets)
     await brokers.faults.keepJournal(this.#memory)
     await prepared?.(tools, client)
     const source = await loadSource?.()
-    const hold = new RequestHold(this.#memory)
+    const requestHold = new RequestHold(this.#memory)
     const journal = this.#journal
     const timeline = new ScenarioTimeline({
       scenario,
       tools,
       client,
       journal,
-      hold,
+      hold: requestHold,
       application,
       source,
       startTimeoutMs,
-      history,
+      history: readHistory,
       say,
     })
     this.#timeline = timeline
     this.#phase = 'running'
     const groups = listExpectedGroups(scenario)
-    this.#measures = new Measures({ tools, client, journal, starts, groups }, timeline.clock.startMs)
+    this.#measures = new Measures({ tools, client, journal, starts: startOffsets, groups }, timeline.clock.startMs)
     await timeline.play(error => this.stop(messageOf(error)))
     if (timeline.feeder.ranOut) this.notes.push('The input records ran out before the timeline ended. Supply more of them.')
     this.#phase = 'judging'
     say('The timeline has ended. Comparing the logs with what was sent.')
     await waitUntilInSync(tools, client, scenario.topics)
-    await this.#judge(client, timeline, starts, history)
+    await this.#judge(client, timeline, startOffsets, readHistory)
   }
 
-  #createHistoryReader(partitions: readonly TopicPartition[], starts: Offsets): () => RunEvidence {
-    const byKey = new Map(partitions.map(it => [partitionKey(it), starts.get(partitionName(it.topic, it.partition)) ?? 0]))
+  #createHistoryReader(partitions: readonly TopicPartition[], startOffsets: Offsets): () => RunEvidence {
+    const startOffsetsByKey = new Map(
+      partitions.map(it => [partitionKey(it), startOffsets.get(partitionName(it.topic, it.partition)) ?? 0]),
+    )
     return () => {
       if (this.#journal.hasOverflowed)
         throw new Error(`more than ${formatCount(recordsMax)} records were sent, which is more than a scenario can compare`)
-      return readRunEvidence(this.#journal.entries(), byKey)
+      return readRunEvidence(this.#journal.entries(), startOffsetsByKey)
     }
   }
 
   /** Records are decoded only if their keys may not be enough to link outputs to inputs. */
   #createFieldReaders(): (topic: string) => ScenarioFieldReader | undefined {
     const { scenario, registry, loadSource } = this.#options
-    const readers = new Map<string, ScenarioFieldReader>()
+    const readersByTopic = new Map<string, ScenarioFieldReader>()
     const findReader = (topic: string) => {
-      if (!readers.has(topic)) readers.set(topic, createScenarioFieldReader(topic, registry))
-      return readers.get(topic)
+      if (!readersByTopic.has(topic)) readersByTopic.set(topic, createScenarioFieldReader(topic, registry))
+      return readersByTopic.get(topic)
     }
+    // A run with a fixed input compares the content of all its outputs.
     if (scenario.inputSize !== undefined) return findReader
     const hasUniqueKeys = scenario.feeds.length > 0 && scenario.feeds.every(it => 'poison' in it || it.keys === undefined)
     const hasGeneratedInput = loadSource === undefined
     const areKeysEnough = hasGeneratedInput && (hasUniqueKeys || scenario.format === 1)
     if (scenario.link === undefined && areKeysEnough) return () => undefined
+    // Otherwise, only the topics of expectations that compare an output (`to`) with an input (`from`) are decoded.
     const topics = scenario.expectations.flatMap(it => ('from' in it ? [it.from, it.to] : []))
     return topic => (topics.includes(topic) ? findReader(topic) : undefined)
   }
 
+  /** Returns the application's result so far, or undefined unless the scenario compares one. */
   async #observeResult(logs: readonly TopicLog[]): Promise<ObservedResult | undefined> {
     const { scenario, readResult } = this.#options
     const expectation = scenario.expectations.find(it => 'input' in it)
     if (expectation === undefined) return undefined
+    // Unless the expectation lists its topics, every topic that is not fed counts as an output.
     const outputs = logs.filter(
       ({ topic }) => expectation.topics?.includes(topic) ?? !scenario.feeds.some(it => it.topic === topic),
     )
     const linkedField = scenario.link && formatPath(scenario.link.output)
-    const current = (await readResult?.(this.#abort.signal)) ?? { parts: collectOutputs(outputs, linkedField) }
-    return trackChanges(this.evidence?.result, current, Date.now())
+    const currentResult = (await readResult?.(this.#abort.signal)) ?? { parts: collectOutputs(outputs, linkedField) }
+    return trackChanges(this.evidence?.result, currentResult, Date.now())
   }
 
   /** Evaluates the expectations repeatedly, as long as waiting may change a verdict. */
   async #judge(
     client: KafkaClient,
     timeline: ScenarioTimeline,
-    starts: Offsets,
-    readHistoryNow: () => RunEvidence,
+    startOffsets: Offsets,
+    readHistory: () => RunEvidence,
   ): Promise<void> {
     const { scenario, doubt, application } = this.#options
     const { expectations, timeoutMs } = scenario
-    const readers = this.#createFieldReaders()
+    const findFieldReader = this.#createFieldReaders()
     const endMs = Date.now()
-    const fixed = {
+    const constantEvidence = {
       endMs,
       ends: await readAllEndOffsets(client),
       startMs: timeline.clock.startMs,
       disruptions: timeline.disruptions,
     }
     let fewestAwaited = Number.POSITIVE_INFINITY
-    let progressMs = endMs
+    let lastProgressMs = endMs
     for (;;) {
-      const observed = {
-        ...fixed,
+      const currentEvidence = {
+        ...constantEvidence,
         nowMs: Date.now(),
         isApplicationGone: application?.isRunning === false,
         lags: this.#measures?.lags ?? new Map(),
-        history: readHistoryNow(),
+        history: readHistory(),
         names: this.#journal.names(),
-        logs: await readLogs({ client, signal: this.#abort.signal }, starts, readers),
+        logs: await readLogs({ client, signal: this.#abort.signal }, startOffsets, findFieldReader),
       }
-      const evidence: Evidence = { ...observed, result: await this.#observeResult(observed.logs) }
+      const evidence: Evidence = { ...currentEvidence, result: await this.#observeResult(currentEvidence.logs) }
       this.evidence = evidence
       // The inputs are read again, so that they include the input of every output in the evidence.
       const logs = expectations.some(it => 'from' in it)
-        ? await readLogs({ client, signal: this.#abort.signal }, starts, readers)
+        ? await readLogs({ client, signal: this.#abort.signal }, startOffsets, findFieldReader)
         : evidence.logs
       const verdicts = expectations.map(it => judge(it, evidence, { ...scenario, logs, poison: timeline.poison }))
-      const awaited = verdicts.reduce((sum, it) => sum + (it.awaited ?? 0), 0)
-      if (awaited < fewestAwaited || timeline.isRestarting) progressMs = evidence.nowMs
-      progressMs = Math.max(progressMs, evidence.result?.changedMs ?? 0)
-      fewestAwaited = Math.min(fewestAwaited, awaited)
-      const wait = { waitedMs: evidence.nowMs - endMs, idleMs: evidence.nowMs - progressMs, timeoutMs }
+      // The timeout restarts at any progress: fewer records are awaited than ever, the application is restarting, or its result has changed.
+      const awaitedCount = verdicts.reduce((sum, it) => sum + (it.awaited ?? 0), 0)
+      if (awaitedCount < fewestAwaited || timeline.isRestarting) lastProgressMs = evidence.nowMs
+      lastProgressMs = Math.max(lastProgressMs, evidence.result?.changedMs ?? 0)
+      fewestAwaited = Math.min(fewestAwaited, awaitedCount)
+      const wait = { waitedMs: evidence.nowMs - endMs, idleMs: evidence.nowMs - lastProgressMs, timeoutMs }
       this.#verdicts = verdicts
         .map(it => applyTimeout(it, wait))
         .map(it => (it.state === 'met' && doubt !== undefined ? { ...it, ...inconclusive(doubt) } : it))
@@ -293,23 +307,24 @@ function createExemptClient({ brokers, bootstrap, atEnd }: RunTools): KafkaClien
 
 /** Returns the names of the topics that already exist. */
 async function createMissingTopics(client: KafkaClient, topics: readonly ScenarioTopic[]): Promise<string[]> {
-  const wanted = topics.map(({ name, partitions, replicas, configs }) =>
+  const topicSpecs = topics.map(({ name, partitions, replicas, configs }) =>
     typeof replicas === 'number'
       ? { name, configs, partitions, replicationFactor: replicas }
       : { name, configs, assignments: Array.from({ length: partitions }, () => replicas) },
   )
-  const failed = wanted.length === 0 ? [] : (await createTopics(client, wanted)).filter(it => it.error !== 'NONE')
-  const refused = failed.find(it => it.error !== 'TOPIC_ALREADY_EXISTS')
-  if (refused !== undefined) throw new Error(`${refused.name} could not be created: ${refused.message ?? refused.error}`)
-  return failed.map(it => it.name)
+  const failedTopics = topicSpecs.length === 0 ? [] : (await createTopics(client, topicSpecs)).filter(it => it.error !== 'NONE')
+  const unexpectedFailure = failedTopics.find(it => it.error !== 'TOPIC_ALREADY_EXISTS')
+  if (unexpectedFailure !== undefined)
+    throw new Error(`${unexpectedFailure.name} could not be created: ${unexpectedFailure.message ?? unexpectedFailure.error}`)
+  return failedTopics.map(it => it.name)
 }
 
 /** A log that is compared before its replicas are in sync may still be truncated. */
 function waitUntilInSync(tools: RunTools, client: KafkaClient, topics: readonly ScenarioTopic[]): Promise<true> {
   return waitFor(tools, 'a cluster with all replicas in sync', async () => {
     const partitions = await listUserPartitions(client).catch(() => undefined)
-    const hasAll = topics.every(({ name }) => partitions?.some(it => it.topic === name))
+    const doAllTopicsExist = topics.every(({ name }) => partitions?.some(it => it.topic === name))
     const areInSync = partitions?.every(it => it.leaderId >= 0 && it.isr.length === it.replicas.length)
-    return hasAll && areInSync ? true : undefined
+    return doAllTopicsExist && areInSync ? true : undefined
   })
 }

@@ -1,3 +1,5 @@
+// Finds the schema registry for a CLI command, and its credentials. `given` has the parsed options. The registry comes from `--registry`,
+// from the connection that was saved in the app and is named with `-c`, or from the running app's local cluster.
 import { type HttpAddress, serviceUrls } from '../../connections/http/http-address.ts'
 import { addressInUrl } from '../../connections/registry/client.ts'
 import { FailureError } from '../../contract/failure.ts'
@@ -17,15 +19,16 @@ type Context = Pick<CommandContext<Options>, 'io' | 'route' | 'loadWriteGuard'> 
 export async function commandRegistry(
   context: Context,
   url: string | undefined,
-  saved: string | undefined,
+  connectionName: string | undefined,
   configFile = context.given['command-config'],
 ): Promise<HttpAddress | null> {
-  const tunnel = saved === undefined ? undefined : await context.route(saved)
-  const address = url === undefined ? await findSavedRegistry(saved, context.io) : addressInUrl(url)
+  const tunnel = connectionName === undefined ? undefined : await context.route(connectionName)
+  const address = url === undefined ? await findSavedRegistry(connectionName, context.io) : addressInUrl(url)
   if (address === null) return null
+  // A password in the URL takes precedence over the properties file.
   const hasOwnLogin = address.password !== null
   const login = configFile === undefined || hasOwnLogin ? {} : await readLogin(address, configFile, context.io)
-  return { ...address, ...login, route: tunnel, writeGuard: await context.loadWriteGuard(saved) }
+  return { ...address, ...login, route: tunnel, writeGuard: await context.loadWriteGuard(connectionName) }
 }
 
 type SourceContext = Context &
@@ -41,14 +44,15 @@ export async function findSourceRegistry(context: SourceContext): Promise<HttpAd
 }
 
 /**
- * The registry with which `browse` decodes. Unlike in a copy or a slice, where a registry changes what is written, `-c local` also selects
- * the running app's.
+ * The registry with which `browse` decodes. Here, `-c local` also selects the running app's registry. It does not for a copy or a slice,
+ * because there a registry changes what is written.
  */
 export async function findBrowseRegistry(context: SourceContext): Promise<HttpAddress | null> {
   const { given, usesLocalCluster } = context
   if (usesLocalCluster) return await findSourceRegistry(context)
-  const namesOnlyLocal = given.connection === 'local' && (given['bootstrap-server'] ?? given['command-config']) === undefined
-  if (given.registry !== undefined || !namesOnlyLocal) return await namedRegistry(context)
+  const namesOnlyLocalConnection =
+    given.connection === 'local' && (given['bootstrap-server'] ?? given['command-config']) === undefined
+  if (given.registry !== undefined || !namesOnlyLocalConnection) return await namedRegistry(context)
   return await findLocalRegistry(context).catch((error: unknown) => {
     // `-c local` needs only the brokers, so it also works if the app doesn't respond.
     if (error instanceof CommandFailure || error instanceof FailureError) return null
@@ -89,9 +93,9 @@ async function readLogin(address: HttpAddress, configFile: string, io: CommandIo
   const { registryPassword: password = null, registryToken: token, registryClientSecret: clientSecret } = settings.secrets
   const hasSecret = (password ?? token ?? clientSecret) !== undefined
   if (!hasSecret) return {}
-  const { url = '', username = null, oauth, ...ids } = settings.registry
+  const { url = '', username = null, oauth, ...registryIds } = settings.registry
   const isNamedByFile = serviceUrls(address.url).every(it => serviceUrls(url).includes(it))
-  if (isNamedByFile) return { ...ids, username, password, token, oauth, clientSecret }
+  if (isNamedByFile) return { ...registryIds, username, password, token, oauth, clientSecret }
   warnOnce(
     `${configFile}: its registry credentials are not sent to ${address.url}, because schema.registry.url does not name it.`,
     io,

@@ -1,3 +1,6 @@
+// Lets a CLI command call the app or `brokerbench serve` while it is running in another process. That process writes `running.json` into its
+// data directory, with the port of its *control socket*, a `token` that authenticates requests, and a `proof` that authenticates responses.
+// For example, `-b localhost:9092` is resolved to the directory whose `running.json` lists the broker port 9092.
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -67,8 +70,8 @@ type Context = Pick<CommandContext<Options>, 'given' | 'io' | 'connect'>
  */
 export async function runningCluster(context: Context, options: LookupOptions = {}): Promise<RunningCluster> {
   const { given, io } = context
-  const isDefault = !hasAddress(given) || (given.connection === 'local' && given['bootstrap-server'] === undefined)
-  const folder = isDefault ? resolve(defaultFolder(io)) : await findFolderByAddress(context, options)
+  const usesDefaultFolder = !hasAddress(given) || (given.connection === 'local' && given['bootstrap-server'] === undefined)
+  const folder = usesDefaultFolder ? resolve(defaultFolder(io)) : await findFolderByAddress(context, options)
   return clusterRunningIn(folder, usualAdvice, options.transport)
 }
 
@@ -77,7 +80,7 @@ export async function requireLocalCluster(io: CommandIo): Promise<Pick<RunningFi
   const folder = resolve(defaultFolder(io))
   const file = readRunningFile(folder)
   if (file.brokerPorts.length === 0) throw notRunning(folder)
-  await send({ folder, file, advice: usualAdvice }, { question: { name: 'ping' } }, {})
+  await ping(folder, file)
   return file
 }
 
@@ -87,6 +90,7 @@ export function clusterRunningIn(folder: string, advice: string, transport: Cont
   async function run(name: string, input: unknown, options: RequestOptions = {}): Promise<never> {
     const request = { name, input, transport }
     if (file.protocolVersion !== undefined) return (await send({ folder, file, advice }, { request }, options)) as never
+    // A server without a protocol version speaks version 1, which takes a `question` instead of a `request`.
     const question = toLegacyQuestion(request)
     if (question === undefined)
       throw new CommandFailure(`the cluster in ${folder} is running an older version of Brokerbench: restart it`)
@@ -113,16 +117,16 @@ function readRunningFile(folder: string, advice?: string): RunningFile {
 /** Tries the usual directories first, which needs neither credentials nor a running broker. Otherwise, a broker reports its log directory. */
 async function findFolderByAddress({ given, io, connect: newClient }: Context, options: LookupOptions): Promise<string> {
   let { client } = options
-  const { possible, impossible } = purposeTexts[options.purpose ?? 'findings']
+  const { possible: whatIsPossible, impossible: whatIsImpossible } = purposeTexts[options.purpose ?? 'findings']
   const getClient = async () => {
     client ??= await newClient()
     return client
   }
-  const written = given['bootstrap-server']
-  const addresses = written === undefined ? (await getClient()).settings.bootstrap : parseAddresses(written)
-  const named = addresses.map(({ host, port }) => `${host}:${port}`).join(',')
+  const bootstrapText = given['bootstrap-server']
+  const addresses = bootstrapText === undefined ? (await getClient()).settings.bootstrap : parseAddresses(bootstrapText)
+  const addressList = addresses.map(({ host, port }) => `${host}:${port}`).join(',')
   if (!addresses.every(({ host }) => /^(localhost|127\.0\.0\.1|::1)$/i.test(host)))
-    throw new CommandFailure(`${possible} only where the cluster runs: write localhost there, in place of ${named}`)
+    throw new CommandFailure(`${whatIsPossible} only where the cluster runs: write localhost there, in place of ${addressList}`)
   const hasPort = (folder: string) => {
     const brokerPorts = undefinedOnError(() => readRunningFile(folder).brokerPorts) ?? []
     return addresses.some(({ port }) => brokerPorts.includes(port))
@@ -132,13 +136,13 @@ async function findFolderByAddress({ given, io, connect: newClient }: Context, o
   if (folder !== undefined && hasPort(folder)) return folder
   const proxyAdvice = options.purpose === 'snapshots' ? '' : '; if not, put brokerbench proxy in front of it'
   throw new CommandFailure(
-    `${named} is not a cluster that you started with the app, brokerbench serve or startCluster, so ${impossible}. If it is, name its directory with --data${proxyAdvice}`,
+    `${addressList} is not a cluster that you started with the app, brokerbench serve or startCluster, so ${whatIsImpossible}. If it is, name its directory with --data${proxyAdvice}`,
   )
 }
 
-function parseAddresses(written: string) {
+function parseAddresses(bootstrapText: string) {
   try {
-    return parseBootstrap(written)
+    return parseBootstrap(bootstrapText)
   } catch (error) {
     throw new UsageFailure(`--bootstrap-server: ${messageOf(error)}`)
   }
@@ -146,30 +150,33 @@ function parseAddresses(written: string) {
 
 /** Any user can create a temporary directory that claims a port, so only this user's directories count. */
 function listUsualFolders(io: CommandIo): string[] {
-  const names = undefinedOnError(() => readdirSync(tmpdir()))?.filter(name => name.startsWith(temporaryClusterPrefix)) ?? []
-  const isOwn = (folder: string) =>
+  const temporaryClusterNames =
+    undefinedOnError(() => readdirSync(tmpdir()))?.filter(name => name.startsWith(temporaryClusterPrefix)) ?? []
+  const isOwnedByUser = (folder: string) =>
     process.getuid === undefined || undefinedOnError(() => statSync(folder).uid) === process.getuid()
-  return [defaultFolder(io), ...names.map(name => join(tmpdir(), name)).filter(isOwn)]
+  return [defaultFolder(io), ...temporaryClusterNames.map(name => join(tmpdir(), name)).filter(isOwnedByUser)]
 }
 
 async function fetchBrokerFolder(client: KafkaClient): Promise<string | undefined> {
   const ports = client.settings.bootstrap.map(it => it.port)
-  const named = [...client.cluster().brokers.values()].filter(it => ports.includes(it.port))
-  const responses = named.map(({ nodeId }) => describeLogDirectories(client, { brokerIds: [nodeId], topics: [] }))
-  const [first] = await Promise.any(responses).catch(() => [])
-  return first && dirname(first.path)
+  const bootstrapBrokers = [...client.cluster().brokers.values()].filter(it => ports.includes(it.port))
+  const responses = bootstrapBrokers.map(({ nodeId }) => describeLogDirectories(client, { brokerIds: [nodeId], topics: [] }))
+  const [firstLogDirectory] = await Promise.any(responses).catch(() => [])
+  return firstLogDirectory && dirname(firstLogDirectory.path)
 }
 
 /** A cluster that was killed leaves its file behind, and another one may have its ports by now. */
 async function isResponding(folder: string): Promise<boolean> {
   try {
-    return (
-      (await send({ folder, file: readRunningFile(folder), advice: usualAdvice }, { question: { name: 'ping' } }, {})) === true
-    )
+    return (await ping(folder, readRunningFile(folder))) === true
   } catch {
     return false
   }
 }
+
+/** Resolves with true if the server responds. Every protocol version understands this message. */
+const ping = (folder: string, file: RunningFile): Promise<unknown> =>
+  send({ folder, file, advice: usualAdvice }, { question: { name: 'ping' } }, {})
 
 interface Endpoint {
   readonly folder: string
@@ -177,6 +184,7 @@ interface Endpoint {
   readonly advice: string
 }
 
+/** Sends one line of JSON, passes the items of a stream to `onItem`, and returns the final result. */
 async function send({ folder, file, advice }: Endpoint, message: object, options: RequestOptions): Promise<unknown> {
   const { timeoutMs = 30_000, signal = AbortSignal.timeout(timeoutMs), onItem } = options
   const directory = readDirectoryIdentity(folder)
@@ -186,6 +194,7 @@ async function send({ folder, file, advice }: Endpoint, message: object, options
   socket.write(`${JSON.stringify({ token: file.token, directory, ...message })}\n`)
   for await (const line of readLines(socket)) {
     const response = undefinedOnError(() => JSON.parse(line) as ControlResponse | null)
+    // Without the proof, some other program is listening on this port.
     if (response?.proof !== file.proof) break
     if (response.servedDirectory !== undefined)
       throw notRunning(`${folder} (its running.json is from the one in ${response.servedDirectory})`, advice)
@@ -198,7 +207,7 @@ async function send({ folder, file, advice }: Endpoint, message: object, options
   throw notRunning(folder, advice)
 }
 
-/** Detects a copied data directory for servers that are too old to check it: a running server holds the lock only of its own. */
+/** Detects a copied data directory for servers that are too old to check it: a running server holds only the lock of its own directory. */
 function isUnlocked(folder: string): boolean {
   const lock = undefinedOnError(() => lockFile(join(folder, '.lock')))
   lock?.release()
@@ -207,14 +216,14 @@ function isUnlocked(folder: string): boolean {
 
 /** Ends without an error if the connection fails. */
 async function* readLines(socket: Socket): AsyncGenerator<string, void> {
-  let rest = ''
+  let partialLine = ''
   try {
-    for await (const part of socket.setEncoding('utf8')) {
-      const lines = `${rest}${part as string}`.split('\n')
-      rest = lines.pop() ?? ''
+    for await (const chunk of socket.setEncoding('utf8')) {
+      const lines = `${partialLine}${chunk as string}`.split('\n')
+      partialLine = lines.pop() ?? ''
       yield* lines
     }
-    yield rest
+    yield partialLine
   } catch {
     // The caller reports that no response has arrived.
   }

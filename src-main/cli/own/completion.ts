@@ -47,40 +47,42 @@ export const completion = command({
 /** Bash splits `localhost:9092` into three words. This joins them again. */
 export function joinedAddresses(words: readonly string[]): readonly string[] {
   const isSeparator = (word: string | undefined) => word === ':' || word === '='
-  const joined: string[] = []
+  const joinedWords: string[] = []
   for (const [index, word] of words.entries()) {
-    const continuesPrevious = joined.length > 0 && (isSeparator(word) || isSeparator(words[index - 1]))
-    if (continuesPrevious) joined.push(`${joined.pop()}${word}`)
-    else joined.push(word)
+    const continuesPrevious = joinedWords.length > 0 && (isSeparator(word) || isSeparator(words[index - 1]))
+    if (continuesPrevious) joinedWords.push(`${joinedWords.pop()}${word}`)
+    else joinedWords.push(word)
   }
-  return joined
+  return joinedWords
 }
 
 async function listCandidates(words: readonly string[], context: CommandContext<{}>): Promise<readonly string[]> {
-  const [name = '', ...others] = words
+  const [name = '', ...argumentWords] = words
   const prefix = words.at(-1) ?? ''
-  const matching = (all: readonly string[]) => all.filter(it => it.startsWith(prefix))
-  if (others.length === 0) return matching([...allCommandNames, 'help'])
-  if (name === 'help') return others.length === 1 ? matching([...allCommandNames, 'manual']) : []
+  const filterByPrefix = (candidates: readonly string[]) => candidates.filter(it => it.startsWith(prefix))
+  if (argumentWords.length === 0) return filterByPrefix([...allCommandNames, 'help'])
+  if (name === 'help') return argumentWords.length === 1 ? filterByPrefix([...allCommandNames, 'manual']) : []
   const description = await describeCommand(name)
   if (description === undefined) return []
   const { flags, actions = {} } = description
-  const before = others.at(-2)
-  const isAboutCluster = (before === '--topic' || before === '--group') && Object.hasOwn(flags, 'bootstrap-server')
-  if (isAboutCluster) return matching(await fetchNames(before, words, context))
-  return matching([...Object.keys(actions), ...Object.keys(flags).map(option => `--${option}`)])
+  const previousWord = argumentWords.at(-2)
+  const needsNamesFromCluster =
+    (previousWord === '--topic' || previousWord === '--group') && Object.hasOwn(flags, 'bootstrap-server')
+  if (needsNamesFromCluster) return filterByPrefix(await fetchNames(previousWord, words, context))
+  return filterByPrefix([...Object.keys(actions), ...Object.keys(flags).map(option => `--${option}`)])
 }
 
 /** Names of topics or groups in the cluster that the command line refers to. */
 async function fetchNames(option: string, words: readonly string[], { connect }: CommandContext<{}>): Promise<readonly string[]> {
-  const has = (...names: readonly string[]) => words.some(word => names.includes(word))
+  const hasOption = (...names: readonly string[]) => words.some(word => names.includes(word))
   const findValue = (...names: readonly string[]) =>
-    has(...names) ? words[words.findIndex(word => names.includes(word)) + 1] : undefined
-  const mayUseApp = commandNames.ours.includes(words[0] ?? '') && !has('--bootstrap-server', '-b', '--command-config', '--data')
+    hasOption(...names) ? words[words.findIndex(word => names.includes(word)) + 1] : undefined
+  const mayUseApp =
+    commandNames.ours.includes(words[0] ?? '') && !hasOption('--bootstrap-server', '-b', '--command-config', '--data')
   const defaultConnection = mayUseApp ? 'local' : undefined
   const client = await connect({
     bootstrap: findValue('--bootstrap-server', '-b'),
-    saved: has('--connection', '-c') ? findValue('--connection', '-c') : defaultConnection,
+    saved: hasOption('--connection', '-c') ? findValue('--connection', '-c') : defaultConnection,
     configFile: findValue('--command-config'),
     topics: option === '--topic' ? null : [],
   })

@@ -10,6 +10,7 @@ import { withoutControls } from '../../shared/text/shell-text.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { flag, text, texts } from '../shell/options.ts'
 
+/** From the most to the least severe. */
 const levels: readonly FindingLevel[] = ['problem', 'risk', 'hint']
 
 export const doctor = command({
@@ -27,28 +28,28 @@ export const doctor = command({
   usageStatus: 2,
   async run(context) {
     const { given, io, rest } = context
-    const lowestFailing = levels.findIndex(it => it === (given['fail-on'] ?? 'problem'))
-    if (lowestFailing === -1) throw new UsageFailure(`--fail-on takes problem, risk or hint, not ${given['fail-on']}`)
-    const failing = levels.slice(0, lowestFailing + 1)
+    const lowestFailingIndex = levels.findIndex(it => it === (given['fail-on'] ?? 'problem'))
+    if (lowestFailingIndex === -1) throw new UsageFailure(`--fail-on takes problem, risk or hint, not ${given['fail-on']}`)
+    const failingLevels = levels.slice(0, lowestFailingIndex + 1)
     if (rest.length > 0) throw new UsageFailure(`write --bootstrap-server or --data before ${rest[0]}`)
-    const isKept = parseIgnored(given.ignore)
+    const isNotIgnored = parseIgnored(given.ignore)
     const cluster = await runningCluster(context)
-    const all = await cluster.call(given.recent ? 'findings.recent' : 'findings.all', { connection: 'local' })
-    const findings = all.map(toPublicFinding).filter(isKept)
+    const allFindings = await cluster.call(given.recent ? 'findings.recent' : 'findings.all', { connection: 'local' })
+    const findings = allFindings.map(toPublicFinding).filter(isNotIgnored)
     // An app of an earlier release does not report its coverage.
     const coverage = formatCoverage(await cluster.call('findings.coverage', { connection: 'local' }).catch(() => null))
-    const report = `${formatFindings(findings, all.length - findings.length)}${coverage}\n`
+    const report = `${formatFindings(findings, allFindings.length - findings.length)}${coverage}\n`
     // Return the status even if the output pipe was closed, for example by `head`.
     await io.write(given.json ? `${withoutControls(JSON.stringify(findings))}\n` : report).catch(() => undefined)
     if (given.json) io.printError(coverage)
-    return findings.some(it => failing.includes(it.level)) ? 1 : 0
+    return findings.some(it => failingLevels.includes(it.level)) ? 1 : 0
   },
 })
 
 function parseIgnored(values: readonly string[]): ReturnType<typeof createIgnoreFilter> {
   const rules = values.map(value => {
-    const [id, ...client] = value.split(':')
-    return { id: id === '*' ? undefined : id, client: client.length === 0 ? undefined : client.join(':') }
+    const [id, ...clientParts] = value.split(':')
+    return { id: id === '*' ? undefined : id, client: clientParts.length === 0 ? undefined : clientParts.join(':') }
   })
   try {
     return createIgnoreFilter(rules)
@@ -59,15 +60,16 @@ function parseIgnored(values: readonly string[]): ReturnType<typeof createIgnore
 
 function formatCoverage(coverage: DiagnosisScope | null): string {
   if (coverage === null) return 'The cluster did not report how many clients it has seen.'
+  // The duration is rounded to whole seconds, and is at least one.
   const duration = formatDuration(Math.max(1, Math.round(coverage.durationMs / 1_000)) * 1_000)
-  const gap = coverage.isComplete ? '' : ' The activity of some clients is missing.'
-  if (coverage.clients === 0) return `No client has connected in ${duration}, so no application was checked.${gap}`
-  return `Checked ${plural(coverage.clients, 'client')} and ${plural(coverage.groups, 'group')} over ${duration}.${gap}`
+  const incompleteNote = coverage.isComplete ? '' : ' The activity of some clients is missing.'
+  if (coverage.clients === 0) return `No client has connected in ${duration}, so no application was checked.${incompleteNote}`
+  return `Checked ${plural(coverage.clients, 'client')} and ${plural(coverage.groups, 'group')} over ${duration}.${incompleteNote}`
 }
 
-function formatFindings(findings: readonly PublicFinding[], ignored: number): string {
+function formatFindings(findings: readonly PublicFinding[], ignoredCount: number): string {
   const counts = levels.map(level => plural(findings.filter(it => it.level === level).length, level))
-  const summary = `${findings.length === 0 ? 'No findings' : counts.join(', ')}${ignored === 0 ? '' : ` (${ignored} ignored)`}.\n`
+  const summary = `${findings.length === 0 ? 'No findings' : counts.join(', ')}${ignoredCount === 0 ? '' : ` (${ignoredCount} ignored)`}.\n`
   const sections = findings.map(
     finding => `${formatFinding(finding)}  See: ${formatManualCommand(withoutControls(finding.id))}\n`,
   )

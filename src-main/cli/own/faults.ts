@@ -66,8 +66,10 @@ export const faults = command({
   ],
   async run(context) {
     const { given, io } = context
-    const named = Object.entries(given).filter(([name, value]) => name in faultOptions && value !== undefined && value !== false)
-    const [firstFaultOption] = named.map(([name]) => name)
+    const givenFaultOptions = Object.entries(given).filter(
+      ([name, value]) => name in faultOptions && value !== undefined && value !== false,
+    )
+    const [firstFaultOption] = givenFaultOptions.map(([name]) => name)
     const { action, id } = parseAction(context.rest, firstFaultOption)
     const cluster = await runningCluster(context, { purpose: 'faults' })
     const print = (value: unknown, lines: readonly string[]) =>
@@ -76,21 +78,21 @@ export const faults = command({
     if (action === 'remove') return void (await cluster.call('faults.remove', { connection, id }))
     if (action === 'clear') return void (await cluster.call('faults.clear', { connection }))
     if (action === 'add') {
-      const fault = Object.fromEntries(named.map(([name, value]) => [name, parseValue(name, value)]))
-      const added = await cluster.call('faults.add', { connection, fault })
-      if (added.warning !== undefined) io.printError(`Warning: ${withoutControls(added.warning)}`)
-      return await print(added, [formatFault(added)])
+      const fault = Object.fromEntries(givenFaultOptions.map(([name, value]) => [name, parseValue(name, value)]))
+      const addedFault = await cluster.call('faults.add', { connection, fault })
+      if (addedFault.warning !== undefined) io.printError(`Warning: ${withoutControls(addedFault.warning)}`)
+      return await print(addedFault, [formatFault(addedFault)])
     }
     // For `url`, this call only proves that the cluster is still running.
-    const listed = await cluster.call('faults.list', { connection })
+    const listedFaults = await cluster.call('faults.list', { connection })
     if (action === 'url') return await print(cluster.faultsUrl, [cluster.faultsUrl])
-    return await print(listed, listed.length === 0 ? ['No faults.'] : listed.map(formatFault))
+    return await print(listedFaults, listedFaults.length === 0 ? ['No faults.'] : listedFaults.map(formatFault))
   },
 })
 
-function parseAction([action = '', ...words]: readonly string[], option: string | undefined) {
+function parseAction([action = '', ...words]: readonly string[], firstFaultOption: string | undefined) {
   if (!Object.hasOwn(actions, action)) throw new UsageFailure(`choose one of ${Object.keys(actions).join(', ')}`)
-  if (action !== 'add' && option !== undefined) throw new UsageFailure(`--${option} is only valid with add`)
+  if (action !== 'add' && firstFaultOption !== undefined) throw new UsageFailure(`--${firstFaultOption} is only valid with add`)
   if (action === 'remove' && !/^\d{1,9}$/.test(words.join(' ')))
     throw new UsageFailure('remove takes the id of one fault: see list')
   if (action !== 'remove' && words.length > 0) throw new UsageFailure(`${action} takes only options, not ${words[0]}`)
@@ -103,9 +105,9 @@ function parseValue(name: string, value: unknown): unknown {
   return name === 'registry' && /^\d+$/.test(String(value)) ? Number(value) : value
 }
 
-const endings = { time: 'Expired', count: 'Count reached', removal: 'Removed' }
+const endingLabels = { time: 'Expired', count: 'Count reached', removal: 'Removed' }
 
 function formatFault({ id, sentence, hits, leftMs, ended }: FaultView): string {
-  const state = ended === null ? `${formatDuration(Math.ceil(leftMs / 1_000) * 1_000)} left` : endings[ended.by]
+  const state = ended === null ? `${formatDuration(Math.ceil(leftMs / 1_000) * 1_000)} left` : endingLabels[ended.by]
   return `${id}  ${sentence} ${state}${hits === null ? '' : `, ${plural(hits, 'hit')}`}.`
 }

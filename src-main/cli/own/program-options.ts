@@ -19,13 +19,13 @@ export function parseServeOptions(args: readonly string[], command: OwnCommand =
   const flags = parseFlags(args, command)
   if (flags.has('ephemeral') && flags.has('data'))
     throw new UsageFailure('--ephemeral and --data cannot be combined: an ephemeral cluster deletes its files')
-  const testFlag = ['topic', 'topic-config', 'from', ...listenerFlags].find(flags.has)
-  if (testFlag !== undefined && (!flags.has('ephemeral') || flags.has('open')))
-    throw new UsageFailure(`--${testFlag} needs a test cluster: add --ephemeral, without --open`)
+  const testClusterFlag = ['topic', 'topic-config', 'from', ...listenerFlags].find(flags.has)
+  if (testClusterFlag !== undefined && (!flags.has('ephemeral') || flags.has('open')))
+    throw new UsageFailure(`--${testClusterFlag} needs a test cluster: add --ephemeral, without --open`)
   return {
     isEphemeral: flags.has('ephemeral'),
     readyJson: flags.has('ready-json'),
-    brokers: flags.integer('brokers', 1, 9),
+    brokers: flags.integer('brokers', 1, brokersMax),
     port: flags.integer('port', 0, portMax),
     dataDirectory: flags.last('data'),
     uiPort: flags.integer('ui-port', 0, portMax),
@@ -48,12 +48,16 @@ function parseSecurity(flags: ParsedFlags): ServeOptions['security'] {
   const isSecured = choosesListener || flags.has('secure') || names.length > 0
   if (!isSecured) return undefined
   if (!choosesListener) return { names }
-  const given = { protocol: flags.last('secure-protocol'), mechanism: flags.last('secure-mechanism') }
-  const listener = parseListenerOptions(given, (name, requirement, value) => invalidValue(`secure-${name}`, requirement, value))
+  const listenerTexts = { protocol: flags.last('secure-protocol'), mechanism: flags.last('secure-mechanism') }
+  const listener = parseListenerOptions(listenerTexts, (name, requirement, value) =>
+    invalidValue(`secure-${name}`, requirement, value),
+  )
   return { names, listener }
 }
 
+/** Matches `NAME[:PARTITIONS[:REPLICAS]]`. */
 const topicSpec = /^(?<name>[^:]+)(?::(?<partitions>[1-9]\d{0,5})?(?::(?<replicas>[1-9]\d?)?)?)?$/
+/** Matches `NAME:KEY=VALUE`. */
 const topicConfigSpec = /^(?<name>[^:]+):(?<key>[^=]+)=(?<value>.*)$/s
 
 function parseTopics(specs: readonly string[], configs: readonly string[]): RequestedTopic[] {
@@ -89,7 +93,7 @@ export function parseProxyOptions(args: readonly string[]) {
 }
 
 export function parseExportOptions(args: readonly string[]) {
-  const flags = parseFlags(args, ownCommands.export, 1)
+  const flags = parseFlags(args, ownCommands.export, { positionalsMax: 1 })
   const [folder] = flags.positionals
   if (flags.last('for') !== 'kafka' || !folder)
     throw new UsageFailure('write export --for kafka DIR, where DIR is a new or empty folder')
@@ -113,13 +117,13 @@ function nodeOptions(command: string, flags: ParsedFlags) {
 
 export function parseFormatOptions(args: readonly string[]) {
   const flags = parseFlags(args, ownCommands.format)
-  const node = nodeOptions('format', flags)
+  const nodeSettings = nodeOptions('format', flags)
   if (flags.has('standalone') && flags.has('initial-controllers'))
     throw new UsageFailure('--standalone and --initial-controllers cannot be combined')
   const release = flags.last('release-version')
   const levels = new Map(flags.all('feature').map(parseFeatureLevel))
   return {
-    ...node,
+    ...nodeSettings,
     clusterId: flags.last('cluster-id'),
     isStandalone: flags.has('standalone'),
     initialControllers: flags.last('initial-controllers'),
@@ -132,16 +136,17 @@ export function parseFormatOptions(args: readonly string[]) {
 export type ScenarioOptions = ReturnType<typeof parseScenarioOptions>
 
 export function parseScenarioOptions(args: readonly string[]) {
-  const example = 'as in: brokerbench scenario lost-response -- node app.js'
-  const end = args.includes('--') ? args.indexOf('--') : args.length
-  const command: readonly string[] = args.slice(end + 1)
-  const flags = parseFlags(args.slice(0, end), ownCommands.scenario, Number.POSITIVE_INFINITY)
-  const [file = '', extra] = flags.positionals
-  if (extra !== undefined) throw new UsageFailure(`write -- between the scenario and the application, ${example}`)
+  const exampleHint = 'as in: brokerbench scenario lost-response -- node app.js'
+  const separatorIndex = args.includes('--') ? args.indexOf('--') : args.length
+  const command: readonly string[] = args.slice(separatorIndex + 1)
+  const flags = parseFlags(args.slice(0, separatorIndex), ownCommands.scenario, { positionalsMax: Number.POSITIVE_INFINITY })
+  const [file = '', extraArgument] = flags.positionals
+  if (extraArgument !== undefined) throw new UsageFailure(`write -- between the scenario and the application, ${exampleHint}`)
   const action = (['list', 'print', 'check'] as const).find(flags.has) ?? ('run' as const)
-  if (action !== 'list' && file === '') throw new UsageFailure(`scenario needs a file or a name from --list, ${example}`)
-  if (action === 'run' && !command[0]) throw new UsageFailure(`scenario needs the command of your application, ${example}`)
+  if (action !== 'list' && file === '') throw new UsageFailure(`scenario needs a file or a name from --list, ${exampleHint}`)
+  if (action === 'run' && !command[0]) throw new UsageFailure(`scenario needs the command of your application, ${exampleHint}`)
   const startTimeoutMs = parseFaultTimeMs(flags.last('wait') ?? '1m')
+  // The comparison is negated so that it also rejects NaN, which stands for an invalid time.
   if (!(startTimeoutMs <= faultMaxMs)) throw new UsageFailure('--wait must be a time such as 90s or 5m, and at most 1h')
   const outputs = { reportFile: flags.last('report'), junitFile: flags.last('junit'), isJson: flags.has('json') }
   return { action, file, command, restarts: flags.has('restart'), startTimeoutMs, ...outputs, ...parseApplicationOptions(flags) }
@@ -164,6 +169,7 @@ function parseApplicationOptions({ last }: ParsedFlags) {
     if (topic !== undefined && !applicationTopicName.test(topic))
       throw invalidValue(option, 'be a topic name that does not start with an underscore', topic)
   }
+  // These are the default topics of the built-in scenarios.
   if ((names.input ?? 'orders') === (names.output ?? 'payments'))
     throw new UsageFailure('--input and --output must be different topics')
   const input = { recordsFile: last('records'), subject: last('schema'), registryUrl: last('registry') }
@@ -172,6 +178,7 @@ function parseApplicationOptions({ last }: ParsedFlags) {
 }
 
 const portMax = 65_535
+const brokersMax = 9
 
 interface ParsedFlags {
   readonly positionals: readonly string[]
@@ -184,7 +191,7 @@ interface ParsedFlags {
 }
 
 /** Parses the flags of a table in `flags.mjs`. Unlike in Kafka's tools, any flag may be repeated, and the last value wins. */
-function parseFlags(args: readonly string[], command: OwnCommand, positionalsMax = 0): ParsedFlags {
+function parseFlags(args: readonly string[], command: OwnCommand, { positionalsMax = 0 } = {}): ParsedFlags {
   const options = Object.entries({ ...command.unused, ...command.flags }).map(([name, { value, help, letter }]) => {
     const option = value === undefined ? flag(help) : texts(value, help)
     return [name, letter === undefined ? option : withAlias<unknown>(letter, option)] as const
@@ -221,9 +228,9 @@ function parseValue<T>(name: string, text: string, parse: (text: string) => T): 
 
 function parseOverrides(pairs: readonly string[]): Readonly<Record<string, string>> {
   const entries = pairs.map(pair => {
-    const at = pair.indexOf('=')
-    if (at <= 0) throw invalidValue('override', 'look like name=value', pair)
-    return [pair.slice(0, at).trim(), pair.slice(at + 1).trim()]
+    const equalsIndex = pair.indexOf('=')
+    if (equalsIndex <= 0) throw invalidValue('override', 'look like name=value', pair)
+    return [pair.slice(0, equalsIndex).trim(), pair.slice(equalsIndex + 1).trim()]
   })
   return Object.fromEntries(entries)
 }

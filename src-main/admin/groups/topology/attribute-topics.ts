@@ -1,4 +1,9 @@
-// Infers which subtopology produces to each topic, by ruling out candidates with the clues of `name-clues.ts` and `traffic-clues.ts`.
+// Infers which subtopology of a Kafka Streams application produces to each topic, which the classic protocol does not tell.
+// Every subtopology starts as a *candidate*. A *clue* is a predicate that rules candidates out, based on topic names (`name-clues.ts`)
+// or on observed requests (`traffic-clues.ts`). A *write* is what one stream thread has produced to one topic.
+//
+// Example: a thread with tasks of subtopologies 0 and 1 writes to `shop-totals-changelog`, so both are candidates. Subtopology 1 consumes
+// `shop-totals-repartition`, which is named after the same store. That clue leaves ['1'], and the result is marked as a guess.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { Clue, TopologyEvidence } from './evidence.ts'
 import { matchJoinName, matchOrder, matchStoreName, matchTaskCount } from './name-clues.ts'
@@ -12,7 +17,7 @@ import {
   type ThreadOutput,
 } from './traffic-clues.ts'
 
-/** The subtopologies that may produce to a topic. Only a single candidate makes an edge. */
+/** The subtopologies that may produce to a topic. The graph shows an edge only if there is exactly one candidate. */
 export interface TopicAttribution {
   readonly topic: string
   readonly candidates: readonly string[]
@@ -26,21 +31,23 @@ export function attributeTopics(
   changelogs: readonly string[],
   repartitionTopics: readonly string[],
 ): { readonly stores: readonly TopicAttribution[]; readonly sinks: readonly TopicAttribution[] } {
-  const all = evidence.observed?.threads.flatMap(thread => thread.outputs.map(output => ({ ...output, thread }))) ?? []
-  const writes = groupedBy(all, it => it.topic)
-  const stores = changelogs.map(topic => attributeChangelog(topic, writes.get(topic) ?? [], evidence))
-  const owners = new Map(stores.map(it => [it.topic, it.candidates]))
-  const internal = new Set([...changelogs, ...repartitionTopics])
-  const outputs = [...writes.keys()].filter(topic => !internal.has(topic)).sort()
+  const allWrites = evidence.observed?.threads.flatMap(thread => thread.outputs.map(output => ({ ...output, thread }))) ?? []
+  const writesByTopic = groupedBy(allWrites, it => it.topic)
+  const stores = changelogs.map(topic => attributeChangelog(topic, writesByTopic.get(topic) ?? [], evidence))
+  const changelogOwners = new Map(stores.map(it => [it.topic, it.candidates]))
+  const internalTopics = new Set([...changelogs, ...repartitionTopics])
+  const outputTopics = [...writesByTopic.keys()].filter(topic => !internalTopics.has(topic)).sort()
   const attributeProducers = (topic: string) => {
-    const byThread = (writes.get(topic) ?? []).map(write => attributeOutput(write, evidence, owners))
-    return mergeProducers(byThread)
+    const attributionsOfThreads = (writesByTopic.get(topic) ?? []).map(write => attributeOutput(write, evidence, changelogOwners))
+    return mergeProducers(attributionsOfThreads)
   }
   return {
     stores,
     sinks: [
-      ...repartitionTopics.map(topic => attributeRepartitionTopic(topic, writes.get(topic) ?? [], evidence, owners)),
-      ...outputs.flatMap(attributeProducers),
+      ...repartitionTopics.map(topic =>
+        attributeRepartitionTopic(topic, writesByTopic.get(topic) ?? [], evidence, changelogOwners),
+      ),
+      ...outputTopics.flatMap(attributeProducers),
     ],
   }
 }
@@ -52,76 +59,90 @@ function narrow(candidates: readonly string[], clues: readonly Clue[]): readonly
   return remaining
 }
 
+/** Keeps the subtopologies that have an active task on every thread that currently writes to the topic. If none has, all remain. */
 function attributeByTasks(
   topic: string,
   writes: readonly ThreadOutput[],
   evidence: TopologyEvidence,
-  isChangelog = false,
+  { isChangelog } = { isChangelog: false },
 ): TopicAttribution {
-  const ids = [...evidence.sources.keys()]
-  const proofs = writes.filter(isCurrent).map(it => matchTasks(it, evidence, isChangelog))
-  const proven = ids.filter(id => proofs.every(proof => proof(id)))
-  return { topic, candidates: proven.length === 0 ? ids : proven, isGuess: proofs.length === 0 || proven.length !== 1 }
+  const allSubtopologies = [...evidence.sources.keys()]
+  const taskClues = writes.filter(isCurrent).map(it => matchTasks(it, evidence, isChangelog))
+  const provenCandidates = allSubtopologies.filter(id => taskClues.every(clue => clue(id)))
+  return {
+    topic,
+    candidates: provenCandidates.length === 0 ? allSubtopologies : provenCandidates,
+    isGuess: taskClues.length === 0 || provenCandidates.length !== 1,
+  }
 }
 
 function attributeChangelog(topic: string, writes: readonly ThreadOutput[], evidence: TopologyEvidence): TopicAttribution {
-  const byTasks = attributeByTasks(topic, writes, evidence, true)
-  const candidates = narrow(byTasks.candidates, [
+  const attributionByTasks = attributeByTasks(topic, writes, evidence, { isChangelog: true })
+  const candidates = narrow(attributionByTasks.candidates, [
     matchJoinName(topic, evidence),
     matchStoreName(topic, evidence),
     matchTaskCount(topic, evidence),
     ...writes.map(it => matchFirstInput(it, evidence)),
   ])
-  return { ...byTasks, candidates: findKeySources(topic, candidates, evidence) ?? candidates }
+  return { ...attributionByTasks, candidates: findKeySources(topic, candidates, evidence) ?? candidates }
 }
 
 function attributeRepartitionTopic(
   topic: string,
   writes: readonly ThreadOutput[],
   evidence: TopologyEvidence,
-  owners: Owners,
+  changelogOwners: Owners,
 ): TopicAttribution {
-  const byTasks = attributeByTasks(topic, writes, evidence)
-  const candidates = narrow(byTasks.candidates, [
+  const attributionByTasks = attributeByTasks(topic, writes, evidence)
+  const candidates = narrow(attributionByTasks.candidates, [
     matchJoinName(topic, evidence),
     matchOrder(topic, evidence),
     ...writes.map(it => matchFirstInput(it, evidence)),
-    ...writes.map(it => matchFlushes(it, evidence, owners)),
-    excludeSelfLoop(topic, evidence, owners),
+    ...writes.map(it => matchFlushes(it, evidence, changelogOwners)),
+    excludeSelfLoop(topic, evidence, changelogOwners),
   ])
-  return { ...byTasks, candidates }
+  return { ...attributionByTasks, candidates }
 }
 
 /**
- * A subtopology with several inputs can feed itself. That is ruled out only if this is its one repartition topic and the other candidates
- * have no store, as in a stream that is rekeyed for a join.
+ * A subtopology with several inputs can produce to a repartition topic that it also consumes. This clue rules that out only if the topic
+ * is the consumer's only repartition topic and every store may belong to the consumer, as when a stream is rekeyed for a join.
  */
-function excludeSelfLoop(topic: string, { sources, consumers }: TopologyEvidence, owners: Owners): Clue {
+function excludeSelfLoop(topic: string, { sources, consumers }: TopologyEvidence, changelogOwners: Owners): Clue {
   const consumer = consumers.get(topic) ?? ''
   const isOnlyRepartitionTopic = sources.get(consumer)?.every(it => it === topic || !it.endsWith('-repartition')) === true
-  const hasOtherStores = [...owners.values()].some(candidates => !candidates.includes(consumer))
+  const hasOtherStores = [...changelogOwners.values()].some(candidates => !candidates.includes(consumer))
   const mayFeedItself = !isOnlyRepartitionTopic || hasOtherStores
   return id => id !== consumer || mayFeedItself
 }
 
-/** Keys alone prove nothing, because any subtopology can rekey its output. They only confirm or contradict a flush. */
-function attributeOutput(write: ThreadOutput, evidence: TopologyEvidence, owners: Owners): TopicAttribution {
-  const byTasks = attributeByTasks(write.topic, [write], evidence)
-  const possible = narrow(byTasks.candidates, [matchFirstInput(write, evidence)])
-  const flushed = possible.filter(matchFlushes(write, evidence, owners))
-  if (flushed.length === 0) return { ...byTasks, candidates: possible }
-  const keySources = findKeySources(write.topic, possible, evidence) ?? flushed
-  return { ...byTasks, candidates: keySources.every(id => flushed.includes(id)) ? keySources : possible }
+/**
+ * Attributes one thread's write to an output topic. The main clue is a write at the same time as a store's flush. Equal keys in input and
+ * output prove nothing alone, because any subtopology can rekey its output, so they only confirm or contradict that clue.
+ */
+function attributeOutput(write: ThreadOutput, evidence: TopologyEvidence, changelogOwners: Owners): TopicAttribution {
+  const attributionByTasks = attributeByTasks(write.topic, [write], evidence)
+  const possibleProducers = narrow(attributionByTasks.candidates, [matchFirstInput(write, evidence)])
+  const flushingProducers = possibleProducers.filter(matchFlushes(write, evidence, changelogOwners))
+  if (flushingProducers.length === 0) return { ...attributionByTasks, candidates: possibleProducers }
+  const keySources = findKeySources(write.topic, possibleProducers, evidence) ?? flushingProducers
+  const doKeysConfirmFlush = keySources.every(id => flushingProducers.includes(id))
+  return { ...attributionByTasks, candidates: doKeysConfirmFlush ? keySources : possibleProducers }
 }
 
-/** Keeps one attribution for each known producer, and one for all writes that none of those explains. */
-function mergeProducers(all: readonly TopicAttribution[]): TopicAttribution[] {
+/**
+ * Merges the attributions of one topic's threads. Keeps one for each identified producer, and combines those that include no identified
+ * producer. For example, the candidates [0], [0, 1], [2, 3] and [3, 4] become [0] and [2, 3, 4].
+ */
+function mergeProducers(attributions: readonly TopicAttribution[]): TopicAttribution[] {
   // Guesses come first, so that a proven attribution of the same producer replaces them in the map.
-  const known = all.filter(it => it.candidates.length === 1).sort((one, other) => Number(other.isGuess) - Number(one.isGuess))
-  const producers = new Map(known.map(it => [it.candidates[0], it]))
-  const unexplained = all.filter(it => !it.candidates.some(id => producers.has(id)))
-  const first = unexplained[0]
-  if (first === undefined) return [...producers.values()]
-  const candidates = [...new Set(unexplained.flatMap(it => it.candidates))]
-  return [...producers.values(), { ...first, candidates }]
+  const unambiguousAttributions = attributions
+    .filter(it => it.candidates.length === 1)
+    .sort((one, other) => Number(other.isGuess) - Number(one.isGuess))
+  const attributionsByProducer = new Map(unambiguousAttributions.map(it => [it.candidates[0], it]))
+  const unexplainedAttributions = attributions.filter(it => !it.candidates.some(id => attributionsByProducer.has(id)))
+  const firstUnexplained = unexplainedAttributions[0]
+  if (firstUnexplained === undefined) return [...attributionsByProducer.values()]
+  const candidates = [...new Set(unexplainedAttributions.flatMap(it => it.candidates))]
+  return [...attributionsByProducer.values(), { ...firstUnexplained, candidates }]
 }

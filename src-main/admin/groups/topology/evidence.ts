@@ -1,3 +1,4 @@
+// The input for inferring the topology of a Kafka Streams application on the classic protocol, whose brokers do not know it.
 import type { StreamsTask } from '../../../contract/views/topology.ts'
 
 /** What the local brokers or the proxy have seen of an application on the classic protocol. */
@@ -23,7 +24,7 @@ export interface ObservedThread {
 
 export interface ObservedOutput {
   readonly topic: string
-  /** Before the thread joined if an earlier run of the instance produced to the topic too. */
+  /** The time of the first write. It is before the thread joined if an earlier run of the instance produced to the topic too. */
   readonly firstMs: number
   readonly lastMs: number
   /** The number of distinct seconds in which it was produced to. */

@@ -11,9 +11,12 @@ import type { ObservedApplication } from './evidence.ts'
 import { inferTopology, listInternalTopics } from './inferred-topology.ts'
 import { readReportedTopology } from './reported-topology.ts'
 
+const firstPollTimeoutMs = 5_000
+
 interface TopologySources {
+  /** Has the connection's client, and the sampler that polls metadata, groups and offsets in the background. */
   readonly monitor: ConnectionMonitor
-  /** Called only for the classic protocol. */
+  /** Returns what is known from the application's requests. It is called only for the classic protocol. */
   readonly observe: () => Promise<ObservedApplication | undefined>
   /** 0 if unknown. */
   readonly commitIntervalMs: number
@@ -24,11 +27,13 @@ interface TopologySources {
 export async function fetchTopology(group: string, sources: TopologySources): Promise<StreamsTopology> {
   const { monitor, observe, commitIntervalMs, signal } = sources
   const { client, sampler } = monitor
-  if (sampler.now.value.asOfMs === 0) await sampler.nextRound(5_000)
+  const isBeforeFirstPoll = sampler.now.value.asOfMs === 0
+  if (isBeforeFirstPoll) await sampler.nextRound(firstPollTimeoutMs)
   const options = { signal, timeoutMs: 10_000, includeTopologyDescription: true }
   const { cluster, groups, asOfMs, failure } = sampler.now.value
-  const sampled = groups.find(it => it.group === group)
-  const { type } = sampled ?? (await describeGroup(client, group, options))
+  const sampledGroup = groups.find(it => it.group === group)
+  const { type } = sampledGroup ?? (await describeGroup(client, group, options))
+  // The coordinator of a streams group (KIP-1071) knows the topology. For a classic group, it has to be inferred.
   const topology =
     type === 'streams'
       ? readReportedTopology(await client.retry(() => streamsGroupOf(client, group, options), options))
@@ -36,23 +41,24 @@ export async function fetchTopology(group: string, sources: TopologySources): Pr
           group,
           observed: await observe(),
           members: await client.retry(() => fetchClassicMembers(client, group, signal), options),
-          committedTopics: sampled?.committed.map(it => it.topic) ?? [],
+          committedTopics: sampledGroup?.committed.map(it => it.topic) ?? [],
           internalTopics: listInternalTopics(group, sampler.now.value),
           countPartitions: topic => cluster.topics.get(topic)?.partitions.length || undefined,
         })
-  const names = listTopicNames(topology)
-  const averages = averageTopicRates(sampler.topicRates(names), commitIntervalMs)
+  const topicNames = listTopicNames(topology)
+  const averages = averageTopicRates(sampler.topicRates(topicNames), commitIntervalMs)
   const findRate = (topic: string) => {
-    const latest = sampler.topicRate(topic)
-    return latest === null || averages === undefined ? latest : (averages.perSecond.get(topic) ?? 0)
+    const latestRate = sampler.topicRate(topic)
+    // The averages leave out idle topics, whose rate is 0.
+    return latestRate === null || averages === undefined ? latestRate : (averages.perSecond.get(topic) ?? 0)
   }
-  const isCurrent = asOfMs > 0 && failure === null
-  const topics = [...names].map(name => ({
+  const isSampleCurrent = asOfMs > 0 && failure === null
+  const topics = [...topicNames].map(name => ({
     name,
     // A classic assignment also names topics that the user may not describe, and that the metadata therefore omits.
-    isMissing: isCurrent && !topology.isInferred && !cluster.topics.has(name),
+    isMissing: isSampleCurrent && !topology.isInferred && !cluster.topics.has(name),
     partitionCount: cluster.topics.get(name)?.partitions.length || null,
-    perSecond: isCurrent ? findRate(name) : null,
+    perSecond: isSampleCurrent ? findRate(name) : null,
   }))
   return { ...topology, topics, ...(averages && { rateWindowMs: averages.windowMs }) }
 }
@@ -76,12 +82,12 @@ export async function fetchInferredTopology(
 ): Promise<Omit<StreamsTopology, 'topics'> | undefined> {
   const { type, assignor } = await describeGroup(client, group, { signal })
   if (type !== 'classic' || assignor !== 'stream') return undefined
-  const [cluster, listed] = await Promise.all([client.refresh(null, { signal }), listGroups(client, { signal })])
+  const [cluster, groupList] = await Promise.all([client.refresh(null, { signal }), listGroups(client, { signal })])
   return inferTopology({
     group,
     members: await client.retry(() => fetchClassicMembers(client, group, signal), { signal }),
     committedTopics: [],
-    internalTopics: listInternalTopics(group, { cluster, groups: listed.groups.map(it => ({ group: it.groupId })) }),
+    internalTopics: listInternalTopics(group, { cluster, groups: groupList.groups.map(it => ({ group: it.groupId })) }),
     countPartitions: topic => cluster.topics.get(topic)?.partitions.length || undefined,
     observed: undefined,
   })

@@ -1,3 +1,6 @@
+// Reconstructs the topology of a Kafka Streams application on the classic protocol from its assignments and its topic names.
+// For example, task `1_0` with the partition `shop-totals-repartition-0` shows that subtopology 1 consumes that topic.
+// Who produces to a topic is inferred in `attribute-topics.ts`, which returns the *candidate* subtopologies for each topic.
 import { Reader } from '../../../../broker-core/kafka/base/bytes/reader.ts'
 import { groupValues } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { comparePartitions } from '../../../../broker-core/kafka/model/ids.ts'
@@ -16,15 +19,16 @@ interface KnownNames {
 
 /** Lists the topics that are named like this application's changelogs and repartition topics. `shop-v2-…` belongs to `shop-v2`, not `shop`. */
 export function listInternalTopics(group: string, { cluster, groups }: KnownNames): string[] {
-  const isOwn = (name: string) => name.startsWith(`${group}-`)
-  const longerIds = groups.map(it => it.group).filter(isOwn)
+  const hasGroupPrefix = (name: string) => name.startsWith(`${group}-`)
+  const longerGroupIds = groups.map(it => it.group).filter(hasGroupPrefix)
+  const hasInternalSuffix = (topic: string) => streamsTopicSuffix.test(topic.slice(group.length + 1))
+  const belongsToOtherGroup = (topic: string) => longerGroupIds.some(id => topic.startsWith(`${id}-`))
   return [...cluster.topics.keys()].filter(
-    topic =>
-      isOwn(topic) && streamsTopicSuffix.test(topic.slice(group.length + 1)) && !longerIds.some(id => topic.startsWith(`${id}-`)),
+    topic => hasGroupPrefix(topic) && hasInternalSuffix(topic) && !belongsToOtherGroup(topic),
   )
 }
 
-/** A classic group has no assignor while it is empty or rebalancing. Its topics then have to tell. */
+/** A classic group has no assignor while it is empty or rebalancing. It then counts as a Streams application if it has internal topics. */
 export function isStreamsApplication(
   { summary, assignor }: Pick<GroupDetail, 'summary' | 'assignor'>,
   names: KnownNames,
@@ -33,6 +37,7 @@ export function isStreamsApplication(
   return assignor === null ? listInternalTopics(summary.group, names).length > 0 : assignor === 'stream'
 }
 
+/** For the group `shop`, turns `shop-totals-changelog` into `totals`. */
 export const findStoreName = (group: string, changelog: string): string =>
   changelog.slice(changelog.startsWith(`${group}-`) ? group.length + 1 : 0).replace(/-changelog$/, '')
 
@@ -79,22 +84,22 @@ export function inferTopology(application: ClassicApplication): Omit<StreamsTopo
 }
 
 function collectEvidence({ group, members, committedTopics, countPartitions, observed }: ClassicApplication): TopologyEvidence {
-  const assigned = members.flatMap(it => readTasks(it.memberId, it.memberAssignment))
-  const inputs = assigned.flatMap(({ task, topic }) => (topic === null ? [] : [{ id: task.subtopology, topic }]))
+  const assignedTasks = members.flatMap(it => readTasks(it.memberId, it.memberAssignment))
+  const assignedInputs = assignedTasks.flatMap(({ task, topic }) => (topic === null ? [] : [{ id: task.subtopology, topic }]))
   // Without assignments, all topics with committed offsets count as the sources of one unnamed subtopology.
-  const known = inputs.length > 0 ? inputs : committedTopics.map(topic => ({ id: '', topic }))
+  const inputs = assignedInputs.length > 0 ? assignedInputs : committedTopics.map(topic => ({ id: '', topic }))
   const sources = groupValues(
-    known.toSorted((one, other) => Number(one.id) - Number(other.id)),
+    inputs.toSorted((one, other) => Number(one.id) - Number(other.id)),
     it => it.id,
     it => it.topic,
   )
   const threads = observed?.threads.filter(thread => members.some(it => it.memberId === thread.memberId)) ?? []
   // A task appears once for each of its input partitions.
-  const tasksById = new Map(assigned.map(({ task }) => [`${task.memberId} ${task.subtopology}_${task.partition}`, task]))
+  const tasksById = new Map(assignedTasks.map(({ task }) => [`${task.memberId} ${task.subtopology}_${task.partition}`, task]))
   return {
     group,
     sources: new Map([...sources].map(([id, topics]) => [id, [...new Set(topics)].sort()])),
-    consumers: new Map(known.map(it => [it.topic, it.id])),
+    consumers: new Map(inputs.map(it => [it.topic, it.id])),
     tasks: [...tasksById.values()],
     countPartitions,
     observed: observed && threads.length > 0 ? { ...observed, threads } : undefined,
@@ -116,30 +121,36 @@ function readTasks(memberId: string, bytes: Uint8Array): AssignedTask[] {
   }
 }
 
+/** The versions of `AssignmentInfo` that added these fields. */
+const firstVersionWithSupportedVersion = 3
+const firstVersionWithTopologyName = 10
+const partitionNumberBytes = 4
+
 /** Reads the start of Streams' `AssignmentInfo`, which has one active task for each assigned partition, in sorted order. */
 function decodeTasks(memberId: string, bytes: Uint8Array): AssignedTask[] {
   const { assignedPartitions, userData } = decodeVersioned(consumerProtocolAssignment, bytes)
   const partitions = assignedPartitions.flatMap(({ topic, partitions }) => partitions.map(partition => ({ topic, partition })))
-  const from = new Reader(userData ?? new Uint8Array())
-  const version = from.int32()
+  const reader = new Reader(userData ?? new Uint8Array())
+  const version = reader.int32()
   // Skips the highest version that all members support.
-  if (version >= 3) from.int32()
+  if (version >= firstVersionWithSupportedVersion) reader.int32()
   const readTask = (role: StreamsTask['role']): StreamsTask => {
-    const task = { memberId, subtopology: String(from.int32()), partition: from.int32(), role, restore: null }
-    const topologyNameLength = version >= 10 ? from.int32() : 0
-    if (topologyNameLength !== 0) from.fail('named topologies are not supported')
+    const task = { memberId, subtopology: String(reader.int32()), partition: reader.int32(), role, restore: null }
+    const topologyNameLength = version >= firstVersionWithTopologyName ? reader.int32() : 0
+    if (topologyNameLength !== 0) reader.fail('named topologies are not supported')
     return task
   }
-  const activeCount = from.int32()
-  if (activeCount !== partitions.length) from.fail('the tasks do not match the partitions')
+  const activeCount = reader.int32()
+  if (activeCount !== partitions.length) reader.fail('the tasks do not match the partitions')
   const tasks = partitions.sort(comparePartitions).map(({ topic, partition }): AssignedTask => {
     const task = readTask('active')
-    return task.partition === partition ? { task, topic } : from.fail('the tasks do not match the partitions')
+    return task.partition === partition ? { task, topic } : reader.fail('the tasks do not match the partitions')
   })
-  for (let standbys = from.int32(); standbys > 0; standbys -= 1) {
+  for (let standbysLeft = reader.int32(); standbysLeft > 0; standbysLeft -= 1) {
     tasks.push({ task: readTask('standby'), topic: null })
     // Skips its partitions, each a topic name and an int32.
-    for (let count = from.int32(); count > 0; count -= 1) from.advance(from.uint16() + 4)
+    for (let partitionsLeft = reader.int32(); partitionsLeft > 0; partitionsLeft -= 1)
+      reader.advance(reader.uint16() + partitionNumberBytes)
   }
   return tasks
 }

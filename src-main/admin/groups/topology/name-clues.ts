@@ -1,4 +1,7 @@
-// What the names, ids and partition counts that Kafka Streams chooses reveal on any cluster.
+// Clues to the subtopology that produces to an internal Kafka Streams topic, from the names, ids and partition counts that Streams chooses.
+// Each `match…` function returns a *clue*: a predicate that is true for the ids of the subtopologies that could be the producer.
+// For example, `shop-totals-changelog` is produced by the subtopology that consumes `shop-totals-repartition`.
+// In the evidence, `consumers` maps a topic to the subtopology that consumes it, and `sources` maps a subtopology to its input topics.
 import type { Clue, TopologyEvidence } from './evidence.ts'
 
 type JoinPart = 'registration' | 'response' | 'store'
@@ -10,14 +13,17 @@ interface ForeignKeyJoin {
   readonly response: string
 }
 
+/** Matches `shop-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000006-topic`. */
 const generatedJoinName =
   /-KTABLE-FK-JOIN-SUBSCRIPTION-(?<kind>REGISTRATION|RESPONSE|STATE-STORE)-(?<number>\d+)-(?:topic|changelog)$/
-const givenJoinName = /^(?<name>.+)-subscription-(?<part>registration|response|store)-(?:topic|changelog)$/
+/** Matches `shop-with-customer-subscription-response-topic`. */
+const customJoinName = /^(?<name>.+)-subscription-(?<part>registration|response|store)-(?:topic|changelog)$/
+/** Matches `customers-STATE-STORE-0000000000-changelog`, once the application id has been removed. */
 const tableChangelogName = /^(?<source>.+)-STATE-STORE-\d+-changelog$/
 
 /** For a join that the application has named. */
 function findNamedJoin(topic: string): ForeignKeyJoin | undefined {
-  const { name, part } = givenJoinName.exec(topic)?.groups ?? {}
+  const { name, part } = customJoinName.exec(topic)?.groups ?? {}
   if (name === undefined) return undefined
   return {
     part: part as JoinPart,
@@ -35,18 +41,21 @@ function parseGeneratedName(
 }
 
 /** For a join with generated names. Streams numbers its registration topic first, and its response topic last. */
-function findNumberedJoin(topic: string, { consumers }: TopologyEvidence): ForeignKeyJoin | undefined {
-  const own = parseGeneratedName(topic)
-  if (own === undefined) return undefined
-  const joinTopics = [...consumers.keys()].sort().flatMap(name => parseGeneratedName(name) ?? [])
+function findNumberedJoin(topic: string, { consumers: consumersByTopic }: TopologyEvidence): ForeignKeyJoin | undefined {
+  const parsedName = parseGeneratedName(topic)
+  if (parsedName === undefined) return undefined
+  const joinTopics = [...consumersByTopic.keys()].sort().flatMap(name => parseGeneratedName(name) ?? [])
   return {
-    part: own.part,
-    registration: joinTopics.findLast(it => it.part === 'registration' && it.number <= own.number)?.topic ?? '',
-    response: joinTopics.find(it => it.part === 'response' && it.number >= own.number)?.topic ?? '',
+    part: parsedName.part,
+    registration: joinTopics.findLast(it => it.part === 'registration' && it.number <= parsedName.number)?.topic ?? '',
+    response: joinTopics.find(it => it.part === 'response' && it.number >= parsedName.number)?.topic ?? '',
   }
 }
 
-/** The left table sends registrations and receives responses. The right table stores the registrations and responds. */
+/**
+ * In a foreign-key join, the left table's subtopology produces the registrations and consumes the responses. The right table's subtopology
+ * consumes the registrations, stores them and produces the responses. So a producer is found as the consumer of the opposite topic.
+ */
 export function matchJoinName(topic: string, evidence: TopologyEvidence): Clue {
   const join = findNamedJoin(topic) ?? findNumberedJoin(topic, evidence)
   const producer = join && evidence.consumers.get(join.part === 'registration' ? join.response : join.registration)
@@ -54,22 +63,25 @@ export function matchJoinName(topic: string, evidence: TopologyEvidence): Clue {
 }
 
 /** An aggregation names its repartition topic after its store, and a table names its store after its source topic. */
-export function matchStoreName(changelog: string, { group, consumers }: TopologyEvidence): Clue {
+export function matchStoreName(changelog: string, { group, consumers: consumersByTopic }: TopologyEvidence): Clue {
   const source = tableChangelogName.exec(changelog.slice(group.length + 1))?.groups?.source
-  const owner = consumers.get(changelog.replace(/-changelog$/, '-repartition')) ?? consumers.get(source ?? '')
+  const owner = consumersByTopic.get(changelog.replace(/-changelog$/, '-repartition')) ?? consumersByTopic.get(source ?? '')
   return id => id === owner
 }
 
 /** A changelog has one partition for each task. */
 export function matchTaskCount(changelog: string, { sources, countPartitions }: TopologyEvidence): Clue {
   return id => {
-    const counts = (sources.get(id) ?? []).map(topic => countPartitions(topic) ?? Number.NaN)
-    return counts.some(Number.isNaN) || Math.max(...counts) === countPartitions(changelog)
+    const partitionCounts = (sources.get(id) ?? []).map(topic => countPartitions(topic) ?? Number.NaN)
+    // A subtopology has as many tasks as its largest input topic has partitions. NaN stands for an unknown count.
+    const taskCount = Math.max(...partitionCounts)
+    return Number.isNaN(taskCount) || taskCount === countPartitions(changelog)
   }
 }
 
 /** Subtopologies are numbered by their first node, so one that begins at a repartition topic comes after that topic's producer. */
-export function matchOrder(topic: string, { sources, consumers }: TopologyEvidence): Clue {
-  const consumer = consumers.get(topic) ?? ''
-  return id => sources.get(consumer)?.length !== 1 || Number(id) < Number(consumer)
+export function matchOrder(topic: string, { sources, consumers: consumersByTopic }: TopologyEvidence): Clue {
+  const consumer = consumersByTopic.get(topic) ?? ''
+  const isOnlyInput = sources.get(consumer)?.length === 1
+  return id => !isOnlyInput || Number(id) < Number(consumer)
 }

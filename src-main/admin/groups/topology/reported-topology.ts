@@ -1,3 +1,5 @@
+// Converts what the coordinator of a streams group (KIP-1071) reports into the topology view. The response has two parts: `topology` lists
+// the topics of each subtopology, and the optional `topologyDescription` adds the processor nodes, as in `Topology#describe()`.
 import type { StreamsGroup } from '../../../../broker-core/client/admin/streams-group.ts'
 import { topologyNodeType } from '../../../../broker-core/kafka/protocol/streams-group-parts.ts'
 import type { Processor, StreamsTask, StreamsTopology, Subtopology } from '../../../contract/views/topology.ts'
@@ -8,15 +10,15 @@ type Member = StreamsGroup['members'][number]
 
 /** Combines the topology that a streams group's coordinator holds with the application's description of its processors. */
 export function readReportedTopology(group: StreamsGroup): Omit<StreamsTopology, 'topics'> {
-  const reported = group.topology?.subtopologies ?? []
-  const repartitionTopics = new Set(reported.flatMap(it => it.repartitionSourceTopics.map(topic => topic.name)))
+  const reportedSubtopologies = group.topology?.subtopologies ?? []
+  const repartitionTopics = new Set(reportedSubtopologies.flatMap(it => it.repartitionSourceTopics.map(topic => topic.name)))
   const globalStores = (group.topologyDescription?.globalStores ?? []).flatMap(({ source, processor }) =>
     processor.stores.map(name => ({ name, changelog: source.sourceTopics[0] ?? null, isGuess: false })),
   )
   const globalStoreNames = globalStores.map(it => it.name)
   return {
     isInferred: false,
-    subtopologies: reported.map(it => readSubtopology(group, it, repartitionTopics, globalStoreNames)),
+    subtopologies: reportedSubtopologies.map(it => readSubtopology(group, it, repartitionTopics, globalStoreNames)),
     otherStores: globalStores,
     repartitionTopics: [...repartitionTopics],
     tasks: group.members.flatMap(listTasks),
@@ -27,25 +29,28 @@ function readSubtopology(
   { groupId, topologyDescription }: StreamsGroup,
   reported: ReportedSubtopology,
   repartitionTopics: ReadonlySet<string>,
-  globalStores: readonly string[],
+  globalStoreNames: readonly string[],
 ): Subtopology {
   const id = reported.subtopologyId
   const nodes = topologyDescription?.subtopologies.find(it => it.subtopologyId === id)?.nodes ?? []
   // A description names internal topics without the application id.
-  const resolve = (topic: string) => (repartitionTopics.has(`${groupId}-${topic}`) ? `${groupId}-${topic}` : topic)
-  const sinks = new Set([...reported.repartitionSinkTopics, ...nodes.flatMap(it => it.sinkTopic ?? []).map(resolve)])
+  const toFullTopicName = (topic: string) => (repartitionTopics.has(`${groupId}-${topic}`) ? `${groupId}-${topic}` : topic)
+  const sinks = new Set([...reported.repartitionSinkTopics, ...nodes.flatMap(it => it.sinkTopic ?? []).map(toFullTopicName)])
   const changelogs = new Map(reported.stateChangelogTopics.map(({ name }) => [findStoreName(groupId, name), name]))
-  const stores = new Set([...changelogs.keys(), ...nodes.flatMap(it => it.stores).filter(name => !globalStores.includes(name))])
+  const stores = new Set([
+    ...changelogs.keys(),
+    ...nodes.flatMap(it => it.stores).filter(name => !globalStoreNames.includes(name)),
+  ])
   return {
     id,
     sources: [...reported.sourceTopics, ...reported.repartitionSourceTopics.map(it => it.name)],
     sinks: [...sinks].map(topic => ({ topic, isGuess: false })),
     hasDynamicSink: nodes.some(it => it.nodeType === topologyNodeType.sink && it.sinkTopic === null),
     stores: [...stores].map(name => ({ name, changelog: changelogs.get(name) ?? null, isGuess: false })),
-    globalStores: findGlobalStores(nodes, globalStores),
+    globalStores: findGlobalStores(nodes, globalStoreNames),
     processors: nodes.map(({ name, sourceTopics, sinkTopic, stores, successors }) => ({
       name,
-      topics: (sinkTopic === null ? sourceTopics : [sinkTopic]).map(resolve),
+      topics: (sinkTopic === null ? sourceTopics : [sinkTopic]).map(toFullTopicName),
       stores,
       successors,
     })),
@@ -53,21 +58,21 @@ function readSubtopology(
 }
 
 /**
- * A description does not connect a join to its global table. But such a join is the only `KSTREAM-LEFTJOIN` without a store, which is enough
- * if there is just one global store.
+ * Returns the global stores that a subtopology uses. The description does not say which global table a join reads. However, such a join is
+ * the only `KSTREAM-LEFTJOIN` node without a store, so if the application has just one global store, that store is returned as a guess.
  */
-function findGlobalStores(nodes: readonly Pick<Processor, 'name' | 'stores'>[], globalStores: readonly string[]) {
+function findGlobalStores(nodes: readonly Pick<Processor, 'name' | 'stores'>[], globalStoreNames: readonly string[]) {
   const hasGlobalJoin = nodes.some(it => /^KSTREAM-LEFTJOIN-\d+$/.test(it.name) && it.stores.length === 0)
-  return globalStores.flatMap(name => {
+  return globalStoreNames.flatMap(name => {
     if (nodes.some(it => it.stores.includes(name))) return [{ name, isGuess: false }]
-    return hasGlobalJoin && globalStores.length === 1 ? [{ name, isGuess: true }] : []
+    return hasGlobalJoin && globalStoreNames.length === 1 ? [{ name, isGuess: true }] : []
   })
 }
 
 function listTasks({ memberId, assignment, taskOffsets, taskEndOffsets }: Member): StreamsTask[] {
   const offsets = indexOffsets(taskOffsets)
   const endOffsets = indexOffsets(taskEndOffsets)
-  const list = (role: StreamsTask['role'], tasks: Member['assignment']['activeTasks']) =>
+  const listWithRole = (role: StreamsTask['role'], tasks: Member['assignment']['activeTasks']) =>
     tasks.flatMap(({ subtopologyId: subtopology, partitions }) =>
       partitions.map((partition): StreamsTask => {
         const offset = offsets.get(`${subtopology}_${partition}`)
@@ -77,9 +82,9 @@ function listTasks({ memberId, assignment, taskOffsets, taskEndOffsets }: Member
       }),
     )
   return [
-    ...list('active', assignment.activeTasks),
-    ...list('standby', assignment.standbyTasks),
-    ...list('warm-up', assignment.warmupTasks),
+    ...listWithRole('active', assignment.activeTasks),
+    ...listWithRole('standby', assignment.standbyTasks),
+    ...listWithRole('warm-up', assignment.warmupTasks),
   ]
 }
 

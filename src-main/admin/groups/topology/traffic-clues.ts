@@ -1,4 +1,8 @@
-// What the requests of a stream thread reveal. A Produce request names no task, so each clue only rules subtopologies out.
+// Clues to the subtopology that produces to a topic, from the requests of a Kafka Streams thread. A Produce request names no task, so a
+// *clue* can only rule subtopologies out: it is a predicate that is true for the ids of those that could still be the producer.
+// A *write* is what one thread has produced to one topic. A *flush* is a store's cache being written to its changelog, usually at a commit.
+//
+// Example: a thread first produced to `alerts` at 10:00:05, but got the first input of subtopology 1 at 10:00:30. That rules out 1.
 import type { Clue, TopologyEvidence, ObservedKey, ObservedOutput, ObservedThread } from './evidence.ts'
 
 /** One thread's records in one topic. */
@@ -10,11 +14,14 @@ export interface ThreadOutput extends ObservedOutput {
 export type Owners = ReadonlyMap<string, readonly string[]>
 
 /** A flush and the records that it causes downstream arrive within this time. */
-const flushMs = 1_500
-/** Longer than the default commit interval, for which a cache can hold back the input of the next subtopology. */
+const flushWindowMs = 1_500
+/** All subtopologies get their first input within this time. It exceeds the default commit interval, for which a cache can delay records. */
 const startupMs = 45_000
 /** Comparing keys takes quadratic time, and rarely singles out one of many. */
 const comparedSubtopologiesMax = 16
+
+/** A topic that is written at flushes may be active in up to this many times as many seconds as the changelog. */
+const activeSecondsRatioMax = 1.5
 
 const isChangelog = (topic: string): boolean => topic.endsWith('-changelog')
 
@@ -22,18 +29,21 @@ const isChangelog = (topic: string): boolean => topic.endsWith('-changelog')
 export const isCurrent = ({ thread, lastMs }: ThreadOutput): boolean => lastMs > thread.rebalancedMs
 
 /** The only clue that is a proof: a thread produces for its active tasks, and task `s_p` writes to partition `p` of its changelogs. */
-export function matchTasks({ thread, partitions }: ThreadOutput, { tasks }: TopologyEvidence, isOfStore: boolean): Clue {
-  const active = tasks.filter(it => it.memberId === thread.memberId && it.role === 'active')
-  const needed = isOfStore ? partitions.filter(it => it.lastMs > thread.rebalancedMs) : []
+export function matchTasks({ thread, partitions }: ThreadOutput, { tasks }: TopologyEvidence, isChangelogWrite: boolean): Clue {
+  const activeTasks = tasks.filter(it => it.memberId === thread.memberId && it.role === 'active')
+  const writtenChangelogPartitions = isChangelogWrite ? partitions.filter(it => it.lastMs > thread.rebalancedMs) : []
   return id => {
-    const own = active.filter(it => it.subtopology === id)
-    return own.length > 0 && needed.every(({ partition }) => own.some(it => it.partition === partition))
+    const tasksOfSubtopology = activeTasks.filter(it => it.subtopology === id)
+    return (
+      tasksOfSubtopology.length > 0 &&
+      writtenChangelogPartitions.every(({ partition }) => tasksOfSubtopology.some(it => it.partition === partition))
+    )
   }
 }
 
 /**
- * Returns a function that tells when a subtopology first got input on the thread, or Infinity. Times from an earlier run count only if all inputs began together,
- * because a later one suggests that the topology has changed since.
+ * Returns a function that tells when a subtopology first got input on the thread, or Infinity if it never did. Returns undefined if these
+ * times are unknown, or cannot be compared with the time of the first write.
  */
 function createFirstInputLookup(
   { thread, firstMs }: ThreadOutput,
@@ -41,7 +51,9 @@ function createFirstInputLookup(
 ): ((id: string) => number) | undefined {
   const { firstInputsMs, joinedMs } = thread
   if (firstInputsMs === undefined) return undefined
-  if (firstMs < joinedMs && [...firstInputsMs.values()].some(it => it > firstMs + startupMs)) return undefined
+  const isFromEarlierRun = firstMs < joinedMs
+  // An input that began long after an earlier run's first write suggests that the topology has changed since.
+  if (isFromEarlierRun && [...firstInputsMs.values()].some(it => it > firstMs + startupMs)) return undefined
   return id => Math.min(...(sources.get(id) ?? []).map(topic => firstInputsMs.get(topic) ?? Number.POSITIVE_INFINITY))
 }
 
@@ -51,48 +63,58 @@ export function matchFirstInput(write: ThreadOutput, evidence: TopologyEvidence)
   return id => findFirstInputMs === undefined || findFirstInputMs(id) < write.firstMs
 }
 
-/** Whether a topic is only produced to when a store is flushed. One flush can coincide with any write, so this needs two, and silence in between. */
+/**
+ * Whether a topic is only produced to when a store is flushed, for example if both it and the changelog were written at 0 s, 30 s and 60 s.
+ * A single flush can coincide with a write by chance, so this requires at least two, with idle time in between.
+ */
 function isWrittenAtFlushes(write: ThreadOutput, changelog: ObservedOutput): boolean {
   const spanMs = changelog.lastMs - changelog.firstMs
-  const isFlushedRarely = spanMs > 2 * flushMs && changelog.activeSeconds * 1_000 <= spanMs / 2
-  const coincides = Math.abs(write.firstMs - changelog.firstMs) <= flushMs && Math.abs(write.lastMs - changelog.lastMs) <= flushMs
-  return isFlushedRarely && coincides && write.activeSeconds <= 1.5 * changelog.activeSeconds
+  const hasSeveralFlushes = spanMs > 2 * flushWindowMs
+  const isMostlyIdle = changelog.activeSeconds * 1_000 <= spanMs / 2
+  const startsTogether = Math.abs(write.firstMs - changelog.firstMs) <= flushWindowMs
+  const endsTogether = Math.abs(write.lastMs - changelog.lastMs) <= flushWindowMs
+  const isWrittenAsRarely = write.activeSeconds <= activeSecondsRatioMax * changelog.activeSeconds
+  return hasSeveralFlushes && isMostlyIdle && startsTogether && endsTogether && isWrittenAsRarely
 }
 
 /**
  * A cached store forwards its updates when it is flushed, so a topic downstream is written together with the changelog. A subtopology
  * that has just got its first input explains the write equally well. Matches nothing without such a flush.
  */
-export function matchFlushes(write: ThreadOutput, evidence: TopologyEvidence, owners: Owners): Clue {
+export function matchFlushes(write: ThreadOutput, evidence: TopologyEvidence, changelogOwners: Owners): Clue {
   const findFirstInputMs = createFirstInputLookup(write, evidence)
-  const flushed = write.thread.outputs.filter(it => isWrittenAtFlushes(write, it)).flatMap(it => owners.get(it.topic) ?? [])
-  if (findFirstInputMs === undefined || flushed.length === 0) return () => false
-  return id => flushed.includes(id) || Math.abs(findFirstInputMs(id) - write.firstMs) <= flushMs
+  const flushedStoreOwners = write.thread.outputs
+    .filter(it => isWrittenAtFlushes(write, it))
+    .flatMap(it => changelogOwners.get(it.topic) ?? [])
+  if (findFirstInputMs === undefined || flushedStoreOwners.length === 0) return () => false
+  return id => flushedStoreOwners.includes(id) || Math.abs(findFirstInputMs(id) - write.firstMs) <= flushWindowMs
 }
 
 /** A windowed key is followed by a timestamp, which begins with two zero bytes. */
-function isSameOrWindowedKey(key: ObservedKey, input: ObservedKey): boolean {
-  const windowed = `${input.hex}0000`
-  return key.hex === input.hex || key.hex.startsWith(windowed) || (key.isTruncated && windowed.startsWith(key.hex))
+function isSameOrWindowedKey(key: ObservedKey, inputKey: ObservedKey): boolean {
+  const windowedPrefix = `${inputKey.hex}0000`
+  return key.hex === inputKey.hex || key.hex.startsWith(windowedPrefix) || (key.isTruncated && windowedPrefix.startsWith(key.hex))
 }
 
 /**
- * Returns the candidates whose input may have the keys of a topic, or undefined unless one has at least half of them. A store's keys must
- * also be in the same partitions.
+ * Compares the sampled keys of a topic with those of each candidate's input topics. Returns the candidates that have one of these keys, or
+ * that have an input without a sample. Returns undefined if the comparison is inconclusive, because no candidate has at least half of the
+ * keys. For a changelog, a key only matches if it also has the same partition number.
  */
 export function findKeySources(topic: string, candidates: readonly string[], evidence: TopologyEvidence): string[] | undefined {
   const { observed, sources } = evidence
   const keys = observed?.keys.get(topic) ?? []
   if (keys.length === 0 || candidates.length > comparedSubtopologiesMax) return undefined
-  const isMatch = (key: ObservedKey, input: ObservedKey) =>
-    (key.partition === input.partition || !isChangelog(topic)) && isSameOrWindowedKey(key, input)
-  const compared = candidates.map(id => {
+  const isMatch = (key: ObservedKey, inputKey: ObservedKey) =>
+    (key.partition === inputKey.partition || !isChangelog(topic)) && isSameOrWindowedKey(key, inputKey)
+  const comparisons = candidates.map(id => {
     const inputTopics = (sources.get(id) ?? []).filter(it => it !== topic)
-    const samples = inputTopics.map(it => observed?.keys.get(it))
-    const inputs = samples.flatMap(it => it ?? [])
-    const matches = keys.filter(key => inputs.some(input => isMatch(key, input))).length
-    return { id, matches, isUnknown: samples.includes(undefined) }
+    const keysPerInputTopic = inputTopics.map(it => observed?.keys.get(it))
+    const inputKeys = keysPerInputTopic.flatMap(it => it ?? [])
+    const matchCount = keys.filter(key => inputKeys.some(inputKey => isMatch(key, inputKey))).length
+    return { id, matchCount, hasUnsampledInput: keysPerInputTopic.includes(undefined) }
   })
-  if (!compared.some(it => 2 * it.matches >= keys.length)) return undefined
-  return compared.filter(it => it.matches > 0 || it.isUnknown).map(it => it.id)
+  const isConclusive = comparisons.some(it => it.matchCount >= keys.length / 2)
+  if (!isConclusive) return undefined
+  return comparisons.filter(it => it.matchCount > 0 || it.hasUnsampledInput).map(it => it.id)
 }

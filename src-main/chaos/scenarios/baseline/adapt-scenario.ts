@@ -1,3 +1,7 @@
+// Fits a failure scenario to the user's application. The *baseline* is what runs without faults have shown about the application. Its
+// `result` is `copier` (one output record for each input record), `endless` (it never stops producing), or the expected outputs.
+// A scenario has *feeds* (records that it produces as input), faults and expectations. An *obstacle* is a reason why one does not apply.
+// Example: for an application without transactions, a scenario that fails EndTxn is skipped with "The application uses no transactions."
 import { hasProcessGroups } from '../../../base/process/child-processes.ts'
 import { type Expectation, type PlannedFault, type Scenario, signalledFaults } from '../scenario.ts'
 import { type ScenarioBaseline, findSteadyFeeds, inputSize } from './baseline.ts'
@@ -13,20 +17,27 @@ export function adaptScenario(scenario: Scenario, baseline: ScenarioBaseline): S
   const { input, output, result, settleMs } = baseline
   const obstacle = findScenarioObstacle(scenario, baseline)
   if (obstacle !== undefined) return obstacle
-  const adapted = removeInapplicable(scenario, baseline)
-  const isOnce = scenario.expectations.find(it => it.kind === 'keys')?.isOnce ?? scenario.countsDuplicates
-  if (result === 'endless') return { ...adapted, expectations: expectProducedRecords(output ?? '', isOnce) }
+  const adaptedScenario = removeInapplicable(scenario, baseline)
+  const expectsExactlyOnce = scenario.expectations.find(it => it.kind === 'keys')?.isOnce ?? scenario.countsDuplicates
+  if (result === 'endless') return { ...adaptedScenario, expectations: expectProducedRecords(output ?? '', expectsExactlyOnce) }
 
+  // The expected outputs only hold for the baseline's input, so the feed must use the same number of distinct keys.
   const hasBaselineInput = findSteadyFeeds(scenario)[0]?.keys === baseline.keys
   if (result === 'copier' || !hasBaselineInput)
-    return adapted.expectations.length > 0 ? adapted : 'None of its expectations applies to this kind of application.'
+    return adaptedScenario.expectations.length > 0
+      ? adaptedScenario
+      : 'None of its expectations applies to this kind of application.'
 
-  const topics = result[0]?.name === commandPart ? undefined : result.map(it => it.name)
+  // If the result is what the --result command prints, it has no topics.
+  const resultTopics = result[0]?.name === commandPart ? undefined : result.map(it => it.name)
   return {
-    ...adapted,
+    ...adaptedScenario,
     inputSize,
-    timeoutMs: Math.max(adapted.timeoutMs, 2 * settleMs),
-    expectations: [...adapted.expectations, { kind: 'result', input, topics, isOnce, parts: result }],
+    timeoutMs: Math.max(adaptedScenario.timeoutMs, 2 * settleMs),
+    expectations: [
+      ...adaptedScenario.expectations,
+      { kind: 'result', input, topics: resultTopics, isOnce: expectsExactlyOnce, parts: result },
+    ],
   }
 }
 
@@ -36,13 +47,14 @@ function findScenarioObstacle({ faults, feeds }: Scenario, baseline: ScenarioBas
   const [mainFault] = faults
   const obstacle = mainFault && findFaultObstacle(mainFault, baseline)
   if (obstacle !== undefined) return obstacle
+  // Poison records, aborted records and repeated keys all test how the application handles its input.
   const testsInput = feeds.some(it => 'poison' in it || it.isAborted || it.keys !== undefined)
   return testsInput && baseline.input === undefined ? noInput : undefined
 }
 
 /** Returns why a fault cannot hit the application. */
-const findFaultObstacle = (planned: PlannedFault, baseline: ScenarioBaseline): string | undefined =>
-  findMissingTraffic(planned, baseline) ?? findProcessObstacle(planned, baseline)
+const findFaultObstacle = (plannedFault: PlannedFault, baseline: ScenarioBaseline): string | undefined =>
+  findMissingTraffic(plannedFault, baseline) ?? findProcessObstacle(plannedFault, baseline)
 
 /** A fault may target, or wait for, a kind of request that the application never sends. */
 function findMissingTraffic({ fault, trigger }: PlannedFault, baseline: ScenarioBaseline): string | undefined {
@@ -73,6 +85,7 @@ function removeInapplicable(scenario: Scenario, baseline: ScenarioBaseline): Sce
   const { input, output, group, result } = baseline
   return {
     ...scenario,
+    // The description must not mention an output topic that the application does not have.
     about: output === undefined ? scenario.about.replace(/, and produces to \S+$/, '.') : scenario.about,
     // An application that remembers what it has processed would skip the records of its baseline.
     usedRecords: result === 'copier' ? inputSize : 0,
@@ -93,6 +106,7 @@ function adaptExpectation(expectation: Expectation, baseline: ScenarioBaseline):
   if (group === 'share' && ['group', 'committed-early', 'reordered'].includes(kind)) return undefined
   if ('group' in expectation && !commits) return undefined
   if (result === 'copier') return expectation
+  // These need each output to be traceable to its input (`isLinked`). With `isPartial`, inputs without an output are not judged.
   if (kind === 'committed-early' || kind === 'reordered') return isLinked ? { ...expectation, isPartial: true } : undefined
   const isSink = input !== undefined && output === undefined
   if (kind === 'lost' || kind === 'dropped' || kind === 'writable') return isSink ? undefined : expectation
@@ -101,7 +115,7 @@ function adaptExpectation(expectation: Expectation, baseline: ScenarioBaseline):
 }
 
 /** An endless producer has no final result, so only the records that reached a broker can be checked. */
-function expectProducedRecords(topic: string, isOnce: boolean): Expectation[] {
-  const kinds = isOnce ? (['lost', 'dropped', 'duplicated'] as const) : (['lost', 'dropped'] as const)
+function expectProducedRecords(topic: string, expectsExactlyOnce: boolean): Expectation[] {
+  const kinds = expectsExactlyOnce ? (['lost', 'dropped', 'duplicated'] as const) : (['lost', 'dropped'] as const)
   return kinds.map(kind => ({ kind, topics: [topic] }))
 }

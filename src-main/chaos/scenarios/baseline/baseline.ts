@@ -1,8 +1,12 @@
 // A baseline is what one or two runs without faults show about an application: what it consumes and produces, and its correct result.
+//
+// The runs get a fixed input from a *feed*. The result has *parts*: the records of each output topic, or the lines that the user's --result
+// command prints. The *main part* is the one that faults are aimed at. An output is *linked* to its input if it repeats the input's id.
+// Example: a filter turns 400 orders into the same 120 alerts in both runs. A run with faults is then expected to produce those 120 alerts.
 import { plural } from '../../../shared/text/numbers.ts'
 import type { Scenario, SteadyFeed } from '../scenario.ts'
 import { isOnlyProducing } from './judge-baseline.ts'
-import { type RunEvidence, listLoggedRecords } from '../verdicts/run-evidence.ts'
+import { type ClientEvent, type RunEvidence, listLoggedRecords } from '../verdicts/run-evidence.ts'
 import { linkRecords } from '../verdicts/link-records.ts'
 import type { Evidence } from '../verdicts/verdict.ts'
 import { type ExpectedPart, expectPart } from './expected-result.ts'
@@ -11,13 +15,16 @@ import { commandPart, isStreamsTopic, listEntries } from './run-result.ts'
 /** The number of records in the fixed input. */
 export const inputSize = 400
 
+const fastFeedMs = 500
+const slowFeedMs = 3_000
+
 /** What fault-free runs have shown about an application. */
 export interface ScenarioBaseline {
   /** Undefined for an application that only produces. */
   readonly input: string | undefined
   /** The output topic at which faults are aimed. */
   readonly output: string | undefined
-  /** The `keys` of the feed. */
+  /** The number of distinct keys in the input. Undefined if each record has its own. */
   readonly keys: number | undefined
   readonly group: 'consumer' | 'share' | undefined
   readonly commits: boolean
@@ -44,8 +51,9 @@ export const findSteadyFeeds = ({ feeds }: Scenario): SteadyFeed[] =>
   feeds.filter((it): it is SteadyFeed => 'rate' in it && !it.isAborted)
 
 /**
- * The first run gets its input almost at once, and the second one more slowly. With `variesPartitions`, the second one also has other
- * offsets, as the built-in scenarios do. Whatever depends on batches or offsets thus differs between the two.
+ * Returns the scenario for the first or second run without faults. The first run gets its input almost at once, and the second one more
+ * slowly. With `variesPartitions`, the second run's input topic also has another partition count, and therefore other offsets. Output fields
+ * that depend on batches or offsets thus differ between the two runs, and are later ignored.
  */
 export function planBaseline(
   scenario: Scenario,
@@ -54,7 +62,7 @@ export function planBaseline(
   variesPartitions: boolean,
 ): Scenario {
   const [feed] = findSteadyFeeds(scenario)
-  const lengthMs = round === 1 ? 500 : 3_000
+  const lengthMs = round === 1 ? fastFeedMs : slowFeedMs
   const variedTopic = round === 2 && variesPartitions ? feed?.topic : undefined
   const varyPartitions = (partitions: number): number => (partitions === 1 ? 3 : 1)
   return {
@@ -84,14 +92,14 @@ interface Observation {
 /** Returns the baseline, or why there is none. Returns undefined if it takes a second run to tell. */
 export function findBaseline(
   scenario: Scenario,
-  first: BaselineRun,
-  second?: BaselineRun,
+  firstRun: BaselineRun,
+  secondRun?: BaselineRun,
 ): ScenarioBaseline | string | undefined {
-  const { traits, isOneToOne, isCopier, isEndless } = observeRun(scenario, first)
-  const hasResultCommand = first.lines !== undefined
+  const { traits, isOneToOne, isCopier, isEndless } = observeRun(scenario, firstRun)
+  const hasResultCommand = firstRun.lines !== undefined
   // A producer needs no input, so it may already have stored its rows.
-  const staleLines = traits.input === undefined ? undefined : describeStaleLines(first, second ?? first)
-  if (staleLines !== undefined) return staleLines
+  const staleLinesProblem = traits.input === undefined ? undefined : describeStaleLines(firstRun, secondRun ?? firstRun)
+  if (staleLinesProblem !== undefined) return staleLinesProblem
   if (isCopier) return { ...traits, result: 'copier' }
   if (isEndless) {
     if (hasResultCommand) return 'The application keeps producing, so --result has nothing final to compare.'
@@ -100,47 +108,50 @@ export function findBaseline(
   }
 
   const mainPart = hasResultCommand ? commandPart : (traits.output ?? '')
-  if (listEntries(first.evidence.result, mainPart).length === 0)
+  if (listEntries(firstRun.evidence.result, mainPart).length === 0)
     return hasResultCommand
       ? '--result printed nothing after a run without faults. If the application expects other input, supply it with --records.'
       : 'The application produced no output in a run without faults. If it writes to a database, print its rows with --result. If it expects other input, use --records.'
 
-  if (second === undefined) return undefined
-  if (observeRun(scenario, second).isEndless)
+  if (secondRun === undefined) return undefined
+  if (observeRun(scenario, secondRun).isEndless)
     return 'The application finished producing in one run without faults, but not in the other.'
-  if (isOneToOne && listEntries(second.evidence.result, mainPart).length === 0) {
+  // An empty second result means that the application has recognized the input of the first run.
+  if (isOneToOne && listEntries(secondRun.evidence.result, mainPart).length === 0) {
     const note = `Only ${mainPart} was compared, because the application skips input that it has seen. Clear its state with --reset.`
     return { ...traits, result: 'copier', notes: [note] }
   }
-  return combineRuns(first, second, traits, mainPart)
+  return combineRuns(firstRun, secondRun, traits, mainPart)
 }
 
 /** Expects what both runs agree on. A part on which they disagree is left out, unless it is the main part. */
 function combineRuns(
-  first: BaselineRun,
-  second: BaselineRun,
+  firstRun: BaselineRun,
+  secondRun: BaselineRun,
   traits: Observation['traits'],
   mainPart: string,
 ): ScenarioBaseline | string {
-  const inputs = listLoggedRecords(first.evidence.logs, 'visible', traits.input ?? '').map(it => it.record.fields ?? new Map())
+  const inputFields = listLoggedRecords(firstRun.evidence.logs, 'visible', traits.input ?? '').map(
+    it => it.record.fields ?? new Map(),
+  )
   const parts: ExpectedPart[] = []
   const notes: string[] = []
-  for (const name of new Set([...listPartNames(first), ...listPartNames(second)])) {
+  for (const partName of new Set([...listPartNames(firstRun), ...listPartNames(secondRun)])) {
     const partOrReason = expectPart(
-      name,
-      listEntries(first.evidence.result, name),
-      listEntries(second.evidence.result, name),
-      inputs,
+      partName,
+      listEntries(firstRun.evidence.result, partName),
+      listEntries(secondRun.evidence.result, partName),
+      inputFields,
     )
     if (typeof partOrReason !== 'string') parts.push(partOrReason)
-    else if (name === mainPart) return `${partOrReason}${describePartitionChange(first, second, traits.input)}`
-    else notes.push(`${name} was not compared. ${partOrReason}`)
+    else if (partName === mainPart) return `${partOrReason}${describePartitionChange(firstRun, secondRun, traits.input)}`
+    else notes.push(`${partName} was not compared. ${partOrReason}`)
   }
   return {
     ...traits,
     isLinked: traits.isLinked && parts.some(it => it.name === mainPart && !it.isAggregate),
     // The result command may have failed in one of the runs, before the application had created its tables.
-    linesBefore: Math.max(traits.linesBefore, second.lines?.before.length ?? 0),
+    linesBefore: Math.max(traits.linesBefore, secondRun.lines?.before.length ?? 0),
     result: parts,
     notes,
   }
@@ -148,17 +159,20 @@ function combineRuns(
 
 const listPartNames = ({ evidence }: BaselineRun): Iterable<string> => evidence.result?.parts.keys() ?? []
 
-function describePartitionChange(first: BaselineRun, second: BaselineRun, input: string | undefined): string {
+function describePartitionChange(firstRun: BaselineRun, secondRun: BaselineRun, input: string | undefined): string {
   const countPartitions = ({ evidence }: BaselineRun) => evidence.logs.filter(it => it.topic === input).length
-  if (countPartitions(first) === countPartitions(second)) return ''
+  if (countPartitions(firstRun) === countPartitions(secondRun)) return ''
   return ' The second run had another number of input partitions, on which the result must not depend.'
 }
 
-/** Rows that outlive the reset would hide their loss in a later run. A header line may stay. */
-function describeStaleLines(first: BaselineRun, latest: BaselineRun): string | undefined {
-  const result = first.lines?.after ?? []
+/**
+ * Returns an error text if the --result command printed result lines before the application had any input. Rows that survive the --reset
+ * command would hide their loss in a later run. A single header line is allowed.
+ */
+function describeStaleLines(firstRun: BaselineRun, latestRun: BaselineRun): string | undefined {
+  const result = firstRun.lines?.after ?? []
   const resultLines = new Set(result)
-  const staleCount = (latest.lines?.before ?? []).filter(line => resultLines.has(line)).length
+  const staleCount = (latestRun.lines?.before ?? []).filter(line => resultLines.has(line)).length
   const isOnlyHeader = staleCount === 1 && result.length > 1
   if (staleCount === 0 || isOnlyHeader) return undefined
   return `--result printed ${plural(staleCount, 'line')} of the result before the application had any input. --reset must remove what an earlier run has stored.`
@@ -190,7 +204,7 @@ function observeRun(scenario: Scenario, { evidence, lines }: BaselineRun): Obser
       keys: feed?.keys,
       group: findGroupType(history),
       commits: history.commits.length > 0,
-      usesTransactions: history.produced.some(it => it.isApplication === 1 && it.producer >= 0),
+      usesTransactions: history.produced.some(isTransactionalWrite),
       isLinked,
       settleMs: changedMs - endMs,
       linesBefore: lines?.before.length ?? 0,
@@ -199,8 +213,11 @@ function observeRun(scenario: Scenario, { evidence, lines }: BaselineRun): Obser
   }
 }
 
+/** The journal stores numbers only: `isApplication` is 0 or 1, and `producer` is negative outside a transaction. */
+const isTransactionalWrite = ({ isApplication, producer }: ClientEvent): boolean => isApplication === 1 && producer >= 0
+
 function findGroupType({ fetched, assignments }: RunEvidence): ScenarioBaseline['group'] {
-  // Only the fetch requests of a share group name the group.
+  // Only the fetch requests of a share group name the group. For all others, `group` is 0.
   if (fetched.some(it => it.group !== 0)) return 'share'
   return assignments.length > 0 ? 'consumer' : undefined
 }
@@ -210,6 +227,8 @@ function findOutputTopic({ logs }: Evidence, scenario: Scenario): string | undef
   const isOutput = (topic: string) => !scenario.feeds.some(it => it.topic === topic) && !isStreamsTopic(topic)
   const countRecords = (topic: string) => listLoggedRecords(logs, 'visible', topic).length
   const topics = [...new Set(logs.map(it => it.topic))]
-  const outputs = topics.filter(it => isOutput(it) && countRecords(it) > 0).toSorted((a, b) => countRecords(b) - countRecords(a))
-  return outputs.find(topic => scenario.topics.some(it => it.name === topic)) ?? outputs[0]
+  const outputTopics = topics
+    .filter(it => isOutput(it) && countRecords(it) > 0)
+    .toSorted((a, b) => countRecords(b) - countRecords(a))
+  return outputTopics.find(topic => scenario.topics.some(it => it.name === topic)) ?? outputTopics[0]
 }

@@ -1,4 +1,6 @@
-// Compares the result of a run with the expected one.
+// Compares the result of a run with faults with the expected one. A *part* of a result is one output topic, or the output of the user's
+// --result command, and its *entries* are the records or lines. In an *aggregate*, only the last entry of each key counts.
+// Example: the totals {a: 5, b: 3, c: 1} are expected, and the run gives {a: 6, b: 2, c: 1}. Then a is duplicated, and b is missing.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { type Entries, type ChangeDirection, findChanges, findUpdates, keepLastPerKey, serializeFields } from './entry-changes.ts'
 import type { ExpectedPart } from './expected-result.ts'
@@ -17,35 +19,39 @@ export interface Difference {
 const hasUniqueKeys = (entries: Entries): boolean =>
   entries.every(it => it.key !== undefined) && keepLastPerKey(entries).length === entries.length
 
-export function comparePart(expected: ExpectedPart, result: Entries): Difference {
+export function comparePart(expected: ExpectedPart, actualEntries: Entries): Difference {
   const { entries, fields, canDecrease } = expected
-  const isAggregate = expected.isAggregate || revealsAggregate(expected, result)
-  const { absent, duplicated, unclear, unmatched } = matchByContent(
-    entries,
-    isAggregate ? keepLastPerKey(result) : result,
-    fields,
-  )
+  const isAggregate = expected.isAggregate || revealsAggregate(expected, actualEntries)
+  const {
+    absent: absentEntries,
+    duplicated,
+    unclear,
+    unmatched: unmatchedEntries,
+  } = matchByContent(entries, isAggregate ? keepLastPerKey(actualEntries) : actualEntries, fields)
 
   // An absent entry may be there with other values, which only a unique key can show.
-  const unmatchedByKey = new Map(hasUniqueKeys(entries) ? unmatched.map(it => [it.key, it]) : [])
-  const unexpected = new Set(unmatched)
+  const unmatchedByKey = new Map(hasUniqueKeys(entries) ? unmatchedEntries.map(it => [it.key, it]) : [])
+  const unexpected = new Set(unmatchedEntries)
   const difference = { missing: [] as ResultEntry[], duplicated, unclear }
-  for (const entry of absent) {
-    const changed = unmatchedByKey.get(entry.key)
-    if (changed === undefined) difference.missing.push(entry)
+  for (const entry of absentEntries) {
+    const changedEntry = unmatchedByKey.get(entry.key)
+    if (changedEntry === undefined) difference.missing.push(entry)
     else {
-      unexpected.delete(changed)
-      const kind = classifyChanges(findChanges(entry, changed, fields), isAggregate, canDecrease)
+      unexpected.delete(changedEntry)
+      const kind = classifyChanges(findChanges(entry, changedEntry, fields), isAggregate, canDecrease)
       difference[kind].push(entry)
     }
   }
   return { ...difference, unexpected: [...unexpected] }
 }
 
-/** An application that caches its updates may have emitted only the final ones in both fault-free runs, but more under a fault. */
-function revealsAggregate({ name, entries, fields, link }: ExpectedPart, result: Entries): boolean {
+/**
+ * Whether the run shows that a part is an aggregate after all, because a key has several different values. An application that caches its
+ * updates may have emitted only the final ones in both fault-free runs, but more under a fault.
+ */
+function revealsAggregate({ name, entries, fields, link }: ExpectedPart, actualEntries: Entries): boolean {
   const canBeAggregate = name !== commandPart && link === undefined && hasUniqueKeys(entries)
-  return canBeAggregate && findUpdates(result, fields).length > 0
+  return canBeAggregate && findUpdates(actualEntries, fields).length > 0
 }
 
 interface ContentMatch extends Pick<Difference, 'duplicated' | 'unclear'> {
@@ -61,24 +67,27 @@ function matchByContent(expected: Entries, actual: Entries, fields: readonly str
   const actualByContent = groupedBy(actual, it => serializeFields(it, fields))
   const duplicated: ResultEntry[] = []
   const unclear: ResultEntry[] = []
-  const unmatched: ResultEntry[] = []
+  const unmatchedEntries: ResultEntry[] = []
   for (const [content, equalEntries] of actualByContent) {
     const expectedCount = expectedByContent.get(content)?.length ?? 0
-    for (const surplus of equalEntries.slice(expectedCount)) {
-      if (expectedCount === 0) unmatched.push(surplus)
-      else if (expectedCount === 1) duplicated.push(surplus)
+    for (const surplusEntry of equalEntries.slice(expectedCount)) {
+      if (expectedCount === 0) unmatchedEntries.push(surplusEntry)
+      else if (expectedCount === 1) duplicated.push(surplusEntry)
       // Among several equal entries, duplicates may make up for a loss.
-      else unclear.push(surplus)
+      else unclear.push(surplusEntry)
     }
   }
-  const absent = [...expectedByContent].flatMap(([content, equalEntries]) => {
+  const absentEntries = [...expectedByContent].flatMap(([content, equalEntries]) => {
     const actualCount = actualByContent.get(content)?.length ?? 0
     return equalEntries.slice(actualCount)
   })
-  return { absent, duplicated, unclear, unmatched }
+  return { absent: absentEntries, duplicated, unclear, unmatched: unmatchedEntries }
 }
 
-/** Counting a record twice raises a count or a sum, and losing one lowers it. */
+/**
+ * Counting a record twice raises a count or a sum, and losing one lowers it. `canDecrease` means that the numbers also fall without a fault,
+ * so the direction proves nothing.
+ */
 function classifyChanges(
   changes: readonly ChangeDirection[],
   isAggregate: boolean,
@@ -86,15 +95,17 @@ function classifyChanges(
 ): 'missing' | 'duplicated' | 'unclear' {
   if (canDecrease) return 'unclear'
   if (changes.every(it => it === 'higher')) return 'duplicated'
-  return isAggregate && changes.some(it => it !== 'lower') ? 'unclear' : 'missing'
+  const areAllLower = changes.every(it => it === 'lower')
+  return isAggregate && !areAllLower ? 'unclear' : 'missing'
 }
 
 /** Returns the fields in which the result has other values for these entries. */
-export function findChangedFields(part: ExpectedPart, entries: Entries, result: Entries): string[] {
+export function findChangedFields(part: ExpectedPart, entries: Entries, actualEntries: Entries): string[] {
   const { link, fields } = part
+  // An entry is identified by the field that repeats its input's id (`link`), or else by its key.
   if (link === undefined && !hasUniqueKeys(part.entries)) return []
   const identify = (entry: ResultEntry) => (link === undefined ? entry.key : entry.fields.get(link.output))
-  const actualById = new Map(result.map(it => [identify(it), it]))
+  const actualById = new Map(actualEntries.map(it => [identify(it), it]))
   const hasChanged = (entry: ResultEntry, field: string): boolean => {
     const actual = actualById.get(identify(entry))
     return actual !== undefined && findChanges(entry, actual, [field]).length > 0

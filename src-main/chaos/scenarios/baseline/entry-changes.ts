@@ -1,4 +1,6 @@
 // Compares the entries of results field by field, so that the spelling and the rounding errors of numbers make no difference.
+// An *entry* is an output record, or a line of the user's --result command. From {total: 1.0} to {total: 1}, nothing has changed; from
+// {total: 1} to {total: 2}, the change is `higher`.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { normalizeNumbers } from './normalize-numbers.ts'
 import type { ResultEntry } from './run-result.ts'
@@ -34,8 +36,8 @@ const readNumber = ({ fields }: ResultEntry, field: string): number => Number(fi
 
 /** Returns the changes from each entry to the next one with the same key. */
 export function findUpdates(entries: Entries, fields: readonly string[]): ChangeDirection[] {
-  return [...groupedBy(entries, it => it.key).values()].flatMap(sameKey => {
-    const successors = sameKey.slice(1)
-    return successors.flatMap((successor, index) => findChanges(sameKey[index] as ResultEntry, successor, fields))
+  return [...groupedBy(entries, it => it.key).values()].flatMap(entriesOfKey => {
+    const successors = entriesOfKey.slice(1)
+    return successors.flatMap((successor, index) => findChanges(entriesOfKey[index] as ResultEntry, successor, fields))
   })
 }

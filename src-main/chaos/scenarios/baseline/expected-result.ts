@@ -1,4 +1,9 @@
 // Learns from the results of two fault-free runs what to expect of a run with faults.
+//
+// A *part* is one output topic, or the output of the user's --result command, and its *entries* are the records or lines. A part is an
+// *aggregate* if later entries replace earlier ones of their key. A *link* is an output field that repeats the unique id of an input record.
+// Example: both runs give 400 records {orderId, amount, processedAt} that differ only in `processedAt`. That field is ignored, `orderId` is
+// the link, and a run with faults must produce the same 400 pairs of `orderId` and `amount`.
 import { formatList } from '../../../shared/text/lists.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
 import type { ScenarioFields } from '../record-fields.ts'
@@ -26,31 +31,35 @@ export interface ExpectedPart {
 /** Returns what to expect after these two fault-free results, or why they cannot serve as a baseline. */
 export function expectPart(
   name: string,
-  first: Entries,
-  second: Entries,
+  firstEntries: Entries,
+  secondEntries: Entries,
   inputs: readonly ScenarioFields[],
 ): ExpectedPart | string {
-  const link = findLink(first, second, inputs)
-  const isLinked = link !== undefined || hasOneInputPerKey(first, inputs)
-  const aggregate = name === commandPart ? undefined : expectAggregate(first, second, isLinked)
+  const link = findLink(firstEntries, secondEntries, inputs)
+  const isLinked = link !== undefined || hasOneInputPerKey(firstEntries, inputs)
+  const aggregate = name === commandPart ? undefined : expectAggregate(firstEntries, secondEntries, isLinked)
   if (aggregate !== undefined) return { name, link: undefined, ...aggregate }
 
-  const { fields, ignored } = splitFields(first, second)
-  const disagreement = describeDisagreement(first, second, { fields, ignored })
+  const { fields, ignored: ignoredFields } = splitFields(firstEntries, secondEntries)
+  const disagreement = describeDisagreement(firstEntries, secondEntries, { fields, ignored: ignoredFields })
   if (disagreement !== undefined) return `Two runs without faults differ in ${name}: ${disagreement}`
-  return { name, entries: first, fields, ignored, isAggregate: false, canDecrease: false, link }
+  return { name, entries: firstEntries, fields, ignored: ignoredFields, isAggregate: false, canDecrease: false, link }
 }
 
 type FieldSplit = Pick<ExpectedPart, 'fields' | 'ignored'>
 
-function describeDisagreement(first: Entries, second: Entries, { fields, ignored }: FieldSplit): string | undefined {
-  if (first.length !== second.length)
-    return `${formatCount(first.length)} and ${formatCount(second.length)} entries. If the application keeps state, clear it with --reset.`
+function describeDisagreement(
+  firstEntries: Entries,
+  secondEntries: Entries,
+  { fields, ignored: ignoredFields }: FieldSplit,
+): string | undefined {
+  if (firstEntries.length !== secondEntries.length)
+    return `${formatCount(firstEntries.length)} and ${formatCount(secondEntries.length)} entries. If the application keeps state, clear it with --reset.`
   const advice = 'Use --result to print only an id that comes from the input.'
-  const areMostlyEqual = countDistinct(first.map(it => serializeFields(it, fields))) <= first.length / 2
-  if (ignored.length > 0 && (fields.length === 0 || areMostlyEqual))
-    return `without ${formatList(ignored, Infinity)}, its entries cannot be told apart. ${advice}`
-  if (!haveSameContent(first, second, fields))
+  const haveFewDistinctEntries = countDistinct(firstEntries.map(it => serializeFields(it, fields))) <= firstEntries.length / 2
+  if (ignoredFields.length > 0 && (fields.length === 0 || haveFewDistinctEntries))
+    return `without ${formatList(ignoredFields, Infinity)}, its entries cannot be told apart. ${advice}`
+  if (!haveSameContent(firstEntries, secondEntries, fields))
     return `they combine ${formatList(fields, Infinity)} differently, as a row number would. ${advice}`
   return undefined
 }
@@ -58,16 +67,16 @@ function describeDisagreement(first: Entries, second: Entries, { fields, ignored
 const countDistinct = (values: readonly unknown[]): number => new Set(values).size
 
 /** Compares the entries in these fields, in any order. */
-function haveSameContent(first: Entries, second: Entries, fields: readonly string[]): boolean {
+function haveSameContent(firstEntries: Entries, secondEntries: Entries, fields: readonly string[]): boolean {
   const serialize = (entries: Entries) => entries.map(it => serializeFields(it, fields)).toSorted()
-  return serialize(first).join() === serialize(second).join()
+  return serialize(firstEntries).join() === serialize(secondEntries).join()
 }
 
 /** Separates the fields on which both runs agree from those to ignore, such as timestamps and random ids. */
-function splitFields(first: Entries, second: Entries): FieldSplit {
-  const all = [...new Set([...first, ...second].flatMap(it => [...it.fields.keys()]))]
-  const fields = all.filter(it => haveSameContent(first, second, [it]) && !isCurrentTime(first, it))
-  return { fields, ignored: all.filter(it => !fields.includes(it)) }
+function splitFields(firstEntries: Entries, secondEntries: Entries): FieldSplit {
+  const allFields = [...new Set([...firstEntries, ...secondEntries].flatMap(it => [...it.fields.keys()]))]
+  const fields = allFields.filter(it => haveSameContent(firstEntries, secondEntries, [it]) && !isCurrentTime(firstEntries, it))
+  return { fields, ignored: allFields.filter(it => !fields.includes(it)) }
 }
 
 const dateOrTime = /^(?:\d{4}-\d\d-\d\d|\d\d:\d\d)/
@@ -82,15 +91,15 @@ function isCurrentTime(entries: Entries, field: string): boolean {
 const linkedEntriesMin = 20
 
 /** Finds a field that is unique in the input, and a field of the entries that repeats it. */
-function findLink(first: Entries, second: Entries, inputs: readonly ScenarioFields[]): ExpectedPart['link'] {
-  if (first.length < linkedEntriesMin || first.length !== second.length) return undefined
-  const isUnique = (field: string) => countDistinct(first.map(it => it.fields.get(field))) === first.length
-  const outputFields = [...(first[0]?.fields.keys() ?? [])]
-  const candidates = outputFields.filter(field => isUnique(field) && haveSameContent(first, second, [field]))
+function findLink(firstEntries: Entries, secondEntries: Entries, inputs: readonly ScenarioFields[]): ExpectedPart['link'] {
+  if (firstEntries.length < linkedEntriesMin || firstEntries.length !== secondEntries.length) return undefined
+  const isUnique = (field: string) => countDistinct(firstEntries.map(it => it.fields.get(field))) === firstEntries.length
+  const outputFields = [...(firstEntries[0]?.fields.keys() ?? [])]
+  const candidateFields = outputFields.filter(field => isUnique(field) && haveSameContent(firstEntries, secondEntries, [field]))
   for (const inputField of inputs[0]?.keys() ?? []) {
     const ids = new Set(inputs.flatMap(it => it.get(inputField) ?? []))
     if (ids.size !== inputs.length) continue
-    const outputField = candidates.find(field => first.every(it => ids.has(it.fields.get(field) ?? '')))
+    const outputField = candidateFields.find(field => firstEntries.every(it => ids.has(it.fields.get(field) ?? '')))
     if (outputField !== undefined) return { input: inputField, output: outputField }
   }
   return undefined
@@ -106,28 +115,32 @@ function hasOneInputPerKey(entries: Entries, inputs: readonly ScenarioFields[]):
 }
 
 /** Returns undefined unless the entries look like the updates of an aggregate, with the same final values in both runs. */
-function expectAggregate(first: Entries, second: Entries, isLinked: boolean): Omit<ExpectedPart, 'name' | 'link'> | undefined {
-  const finalOfFirst = keepLastPerKey(first)
-  const finalOfSecond = keepLastPerKey(second)
-  const { fields, ignored } = splitFields(finalOfFirst, finalOfSecond)
-  const hasUnstableKeys = ignored.some(field => field.startsWith('key'))
+function expectAggregate(
+  firstEntries: Entries,
+  secondEntries: Entries,
+  isLinked: boolean,
+): Omit<ExpectedPart, 'name' | 'link'> | undefined {
+  const finalOfFirst = keepLastPerKey(firstEntries)
+  const finalOfSecond = keepLastPerKey(secondEntries)
+  const { fields, ignored: ignoredFields } = splitFields(finalOfFirst, finalOfSecond)
+  const hasUnstableKeys = ignoredFields.some(field => field.startsWith('key'))
   if (hasUnstableKeys || !haveSameContent(finalOfFirst, finalOfSecond, fields)) return undefined
 
   const updatesByField = fields
-    .map(field => [...findUpdates(first, [field]), ...findUpdates(second, [field])])
+    .map(field => [...findUpdates(firstEntries, [field]), ...findUpdates(secondEntries, [field])])
     .filter(updates => updates.length > 0)
   const hasGrowingField = updatesByField.some(updates => updates.every(it => it === 'higher'))
   // In entries that are linked to their inputs, the growing number may just be the id.
   const hasRunningTotal = hasGrowingField && !isLinked
   // An aggregate may emit more or fewer updates, depending on how its input is batched.
-  const dependsOnBatching = updatesByField.length > 0 && first.length !== second.length
+  const dependsOnBatching = updatesByField.length > 0 && firstEntries.length !== secondEntries.length
   if (!hasRunningTotal && !dependsOnBatching) return undefined
   return {
     entries: finalOfFirst,
     fields,
-    ignored,
+    ignored: ignoredFields,
     isAggregate: true,
-    events: haveSameContent(first, second, fields) ? first : undefined,
+    events: haveSameContent(firstEntries, secondEntries, fields) ? firstEntries : undefined,
     canDecrease: !hasGrowingField && updatesByField.flat().includes('lower'),
   }
 }

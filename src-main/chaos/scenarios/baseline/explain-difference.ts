@@ -1,4 +1,6 @@
 // Words the failure for missing or duplicated entries, and traces them to input records or produce requests where it can.
+// A *part* of a result is one output topic, or the output of the user's --result command, and its *entries* are the records or lines.
+// Example: "3 of 400 records in payments are missing or changed, first for orders-0 at offset 17."
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { formatFullList } from '../scenario.ts'
@@ -11,6 +13,8 @@ import type { Entries } from './entry-changes.ts'
 import type { ExpectedPart } from './expected-result.ts'
 import { findFullyCommittedMs } from './input-progress.ts'
 import { commandPart, listEntries } from './run-result.ts'
+
+const noErrorCode = 0
 
 /** Returns a text such as "3 lines", "3 keys" or "3 records". */
 export function formatEntryCount(count: number, { name, isAggregate }: ExpectedPart): string {
@@ -29,36 +33,39 @@ interface WrongEntries {
 }
 
 /** `input` is the topic that the application consumes, if any. */
-export function failForEntries(wrong: WrongEntries, input: string | undefined, evidence: Evidence): ScenarioVerdict {
-  const { problem, part, entries } = wrong
+export function failForEntries(wrongEntries: WrongEntries, input: string | undefined, evidence: Evidence): ScenarioVerdict {
+  const { problem, part, entries } = wrongEntries
   const changedFields = findChangedFields(part, entries, listEntries(evidence.result, part.name))
-  const sentence = `${describeAffected(entries, part)} ${describeProblem(wrong, changedFields)}`
+  const sentence = `${describeAffected(entries, part)} ${describeProblem(wrongEntries, changedFields)}`
   // Nothing is delivered again once it has been committed, or once a producer has exited.
   const isFinal = input === undefined ? evidence.isApplicationGone : findFullyCommittedMs(input, evidence) <= evidence.nowMs
   const verdict = {
     ...failed(`${sentence}.`),
-    // The result may still be on its way, and an aggregate may be between two updates.
+    // `awaited` keeps the verdict open for now: the result may still be on its way, and an aggregate may be between two updates.
     awaited: entries.length,
+    // A correct application that is merely slow could have this failure too.
     mayBeTimeout: problem === 'missing' && !isFinal,
   }
-  if (input === undefined) return { ...verdict, ...explainProducer(wrong, evidence) }
+  if (input === undefined) return { ...verdict, ...explainProducer(wrongEntries, evidence) }
 
   const isTooHigh = problem === 'duplicated' && changedFields.length > 0
   const hasAbortedInput = listLoggedRecords(evidence.logs, 'aborted', input).length > 0
   if (isTooHigh && !hasAbortedInput) return { ...verdict, explanation: { records: [], ...likelyBugs.countedTwice } }
 
-  const inputs = findLinkedInputs(wrong, input, evidence)
-  const committed = keepCommitted(inputs, evidence.history)
-  const shown = committed.length > 0 ? committed : inputs
-  const [first] = shown
-  if (first === undefined) return verdict
-  const explanation = explainInputs(problem, shown, evidence, part.name === commandPart ? '' : part.name)
-  const hasChangedOutput = problem === 'missing' && first.isIdSeen
+  const linkedInputs = findLinkedInputs(wrongEntries, input, evidence)
+  const committedInputs = keepCommitted(linkedInputs, evidence.history)
+  const inputsToExplain = committedInputs.length > 0 ? committedInputs : linkedInputs
+  const [firstInput] = inputsToExplain
+  if (firstInput === undefined) return verdict
+  const outputTopic = part.name === commandPart ? '' : part.name
+  const explanation = explainInputs(problem, inputsToExplain, evidence, outputTopic)
+  // If an output with the input's id exists, the entry is not missing but has other values.
+  const hasChangedOutput = problem === 'missing' && firstInput.isIdSeen
   return {
     ...verdict,
-    evidence: `${sentence}, first for ${describePosition(first.log, first.record.offset)}.`,
+    evidence: `${sentence}, first for ${describePosition(firstInput.log, firstInput.record.offset)}.`,
     explanation: hasChangedOutput ? { ...explanation, ...likelyBugs.changedOutput } : explanation,
-    mayBeTimeout: verdict.mayBeTimeout && committed.length === 0,
+    mayBeTimeout: verdict.mayBeTimeout && committedInputs.length === 0,
   }
 }
 
@@ -73,16 +80,17 @@ function findLinkedInputs({ part: { name, link }, entries }: WrongEntries, input
   if (link === undefined) return []
   const ids = new Set(entries.map(it => it.fields.get(link.output)))
   const outputsById = groupedBy(listEntries(evidence.result, name), it => it.fields.get(link.output))
-  return listLoggedRecords(evidence.logs, 'visible', input).flatMap(located => {
-    const id = located.record.fields?.get(link.input)
+  return listLoggedRecords(evidence.logs, 'visible', input).flatMap(inputRecord => {
+    const id = inputRecord.record.fields?.get(link.input)
     if (!ids.has(id)) return []
     const outputs = outputsById.get(id) ?? []
-    return [{ ...located, outputs: outputs.flatMap(it => it.located ?? []), isIdSeen: outputs.length > 0 }]
+    return [{ ...inputRecord, outputs: outputs.flatMap(it => it.located ?? []), isIdSeen: outputs.length > 0 }]
   })
 }
 
 /** A producer has no input to trace, but the brokers may have seen its attempts to send the same records. */
 function explainProducer({ problem, entries }: WrongEntries, evidence: Evidence): Pick<ScenarioVerdict, 'explanation'> {
+  // Records and produce attempts are matched by the checksum of their content.
   const lastAttempts = new Map(evidence.history.produced.map(it => [it.checksum, it]))
   const attempts = entries.flatMap(it => lastAttempts.get(it.located?.record.checksum ?? -1) ?? [])
   const [firstAttempt] = attempts
@@ -91,6 +99,6 @@ function explainProducer({ problem, entries }: WrongEntries, evidence: Evidence)
     return problem === 'missing' && wasRestarted ? { explanation: { records: [], ...likelyBugs.exitWithoutFlush } } : {}
   }
   if (problem === 'duplicated') return { explanation: explainAttempts(problem, attempts, evidence) }
-  const wasAcknowledged = firstAttempt.code === 0
+  const wasAcknowledged = firstAttempt.code === noErrorCode
   return { explanation: explainAttempts(wasAcknowledged ? 'lost' : 'dropped', attempts, evidence) }
 }

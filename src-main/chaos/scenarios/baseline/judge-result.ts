@@ -1,4 +1,8 @@
-// Judges a run with faults by how its result differs from the baseline.
+// Judges a run with faults by how its result differs from the baseline, which is the result of runs without faults.
+//
+// A *part* of a result is one output topic, or the output of the user's --result command, and its *entries* are the records or lines.
+// Missing entries always fail. Repeated or new ones fail only under exactly-once (`isOnce`). A verdict with `awaited` is not final yet,
+// because that many entries may still arrive.
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { type ExpectationOf, formatFullList } from '../scenario.ts'
 import { type Evidence, failed, inconclusive, isOrAre, passed, type ScenarioVerdict, waiting } from '../verdicts/verdict.ts'
@@ -22,11 +26,14 @@ export function judgeResult(expectation: ExpectationOf<'result'>, evidence: Evid
   if (result?.failure !== undefined) return { ...inconclusive(result.failure), awaited: 1 }
 
   const comparisons = expectation.parts.map(part => compare(part, evidence))
-  const objections = comparisons.flatMap(it => judgePart(it, expectation, evidence) ?? [])
-  const worst = objections.find(it => it.state === 'missed') ?? objections[0]
-  if (worst !== undefined) return { ...worst, awaited: objections.reduce((sum, it) => sum + (it.awaited ?? 0), 0) }
+  const negativeVerdicts = comparisons.flatMap(it => judgePart(it, expectation, evidence) ?? [])
+  // `missed` is the state of a failure, which outweighs an inconclusive verdict.
+  const worstVerdict = negativeVerdicts.find(it => it.state === 'missed') ?? negativeVerdicts[0]
+  if (worstVerdict !== undefined)
+    return { ...worstVerdict, awaited: negativeVerdicts.reduce((sum, it) => sum + (it.awaited ?? 0), 0) }
 
-  if (findFullyFetchedMs(expectation.input, evidence) > nowMs)
+  const hasUnfetchedInput = findFullyFetchedMs(expectation.input, evidence) > nowMs
+  if (hasUnfetchedInput)
     return { ...inconclusive(`The application did not consume all records of ${expectation.input}.`), awaited: 1 }
   const unchangedMs = nowMs - (result?.changedMs ?? 0)
   if (unchangedMs < confirmMs.min && nowMs - endMs < confirmMs.max) return waiting('The result is still changing.')
@@ -50,8 +57,8 @@ function describeSurplus(comparisons: readonly Comparison[]): string {
 }
 
 /**
- * Returns undefined if the part is as expected. Events with a growing number look like the updates of a total, so the verdict on such
- * records must hold for both interpretations.
+ * Returns undefined if the part is as expected. A part with `events` is ambiguous: the records (a, 1), (a, 2), (a, 3) may be the updates of a
+ * total, of which only the last counts, or three separate events. It is compared in both ways, and is inconclusive if they disagree.
  */
 function judgePart(
   comparison: Comparison,
@@ -62,24 +69,24 @@ function judgePart(
   const verdict = judgeDifference(comparison, expectation, evidence)
   if (part.events === undefined) return verdict
 
-  const asEvents = compare({ ...part, entries: part.events, isAggregate: false }, evidence)
-  const { missing, unexpected } = asEvents.difference
+  const comparisonAsEvents = compare({ ...part, entries: part.events, isAggregate: false }, evidence)
+  const { missing, unexpected } = comparisonAsEvents.difference
   const hasSameRecords = missing.length === 0 && unexpected.length === 0
-  const staleKeys = difference.missing.length + difference.unclear.length
-  if (hasSameRecords && staleKeys > 0)
+  const staleKeyCount = difference.missing.length + difference.unclear.length
+  if (hasSameRecords && staleKeyCount > 0)
     return dependsOnInterpretation(
-      `${part.name} has every record, but an earlier one comes last for ${plural(staleKeys, 'key')}. That is wrong only for totals.`,
-      staleKeys,
+      `${part.name} has every record, but an earlier one comes last for ${plural(staleKeyCount, 'key')}. That is wrong only for totals.`,
+      staleKeyCount,
     )
   if (verdict !== undefined) return verdict
-  // A total that adds its inputs in another order has a new value for each one that it lacks.
-  const lacking = missing.length - unexpected.length
-  if (lacking > 0)
+  // A total that adds its inputs in another order has other intermediate values. Each of those makes up for one missing value.
+  const lackingCount = missing.length - unexpected.length
+  if (lackingCount > 0)
     return dependsOnInterpretation(
-      `${part.name} has the last value of each key, but lacks ${plural(lacking, 'earlier record')}. That is a loss unless they are totals.`,
-      lacking,
+      `${part.name} has the last value of each key, but lacks ${plural(lackingCount, 'earlier record')}. That is a loss unless they are totals.`,
+      lackingCount,
     )
-  return hasSameRecords && expectation.isOnce ? judgeDifference(asEvents, expectation, evidence) : undefined
+  return hasSameRecords && expectation.isOnce ? judgeDifference(comparisonAsEvents, expectation, evidence) : undefined
 }
 
 const dependsOnInterpretation = (sentence: string, awaited: number): ScenarioVerdict => ({
@@ -104,7 +111,7 @@ function judgeDifference(
       : inconclusive(`${sentence} Duplicates would explain that, but could also hide a loss.`)
     return { ...verdict, awaited: unclear.length }
   }
-  // An application may record each poison record that it sets aside.
+  // An application may write one extra entry for each poison record that it skips. A disruption without a planned fault is such a record.
   const poisonCount = evidence.disruptions.filter(it => it.planned === undefined).length
   if (!isOnce || unexpected.length <= poisonCount) return undefined
   const sentence = `The baseline lacks ${formatEntryCount(unexpected.length, part)} in ${part.name}.`

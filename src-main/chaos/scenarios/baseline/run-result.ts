@@ -1,4 +1,6 @@
 // The result of a run consists of parts: the records of each output topic, or the lines that the --result command prints.
+// Each record or line becomes an *entry* with named fields. The line `42 | paid` has the fields `column 1` and `column 2`, and a record
+// with the JSON value {"id": 42} has the fields `key` and `value.id`.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { type TopicLog, type LocatedRecord, listLoggedRecords } from '../verdicts/run-evidence.ts'
 import { addPart, type ScenarioFields } from '../record-fields.ts'
@@ -32,16 +34,16 @@ export const listEntries = (result: ObservedResult | undefined, part: string): r
   result?.parts.get(part) ?? []
 
 /** The blank lines, rulers and row counts that database clients print. */
-const decoration = /^[-+|\s]*$|^\(\d+ rows?\)$/
+const decorationLine = /^[-+|\s]*$|^\(\d+ rows?\)$/
 
-export const splitLines = (output: string): string[] => output.split(/\r?\n/).filter(line => !decoration.test(line))
+export const splitLines = (output: string): string[] => output.split(/\r?\n/).filter(line => !decorationLine.test(line))
 
 /** A line is a JSON object, or has columns. */
 export function parseLine(line: string): ResultEntry {
-  const all = line.startsWith('{') ? parseJsonLine(line) : parseColumns(line)
-  const fields = keepLeaves(all)
+  const allFields = line.startsWith('{') ? parseJsonLine(line) : parseColumns(line)
+  const fields = keepLeaves(allFields)
   const [firstValue] = fields.values()
-  return { key: fields.size > 1 ? firstValue : '', fields, strings: findStrings(all, ['line']) }
+  return { key: fields.size > 1 ? firstValue : '', fields, strings: findStrings(allFields, ['line']) }
 }
 
 function parseJsonLine(line: string): ScenarioFields {
@@ -59,13 +61,14 @@ function parseColumns(line: string): ScenarioFields {
 }
 
 /** Returns the names of the fields that are JSON strings in these texts of a record or line. */
-function findStrings(fields: ScenarioFields, parts: readonly string[]): Set<string> {
-  const strings = new Set<string>()
-  for (const part of parts) addPart(new Map(), part, fields.get(part), strings)
-  return strings
+function findStrings(fields: ScenarioFields, textNames: readonly string[]): Set<string> {
+  const stringFieldNames = new Set<string>()
+  // `addPart` parses a JSON text into fields. Only the names that it adds to the set are needed here.
+  for (const textName of textNames) addPart(new Map(), textName, fields.get(textName), stringFieldNames)
+  return stringFieldNames
 }
 
-/** Removes the whole text of a key, value or line that also has fields of its own. */
+/** Removes the whole text of a key, value or line that also has fields of its own: `value` is dropped if there is a `value.id`. */
 function keepLeaves(fields: ScenarioFields): ScenarioFields {
   const findParent = (name: string) => /^(?<parent>key|value|line)[.[]/.exec(name)?.groups?.['parent']
   const parents = new Set([...fields.keys()].map(findParent))
@@ -74,13 +77,23 @@ function keepLeaves(fields: ScenarioFields): ScenarioFields {
 
 export const isStreamsTopic = (topic: string): boolean => /-(changelog|repartition)$/.test(topic)
 
-/** Headers describe a delivery rather than its content, so only `linkedField` is kept of them. */
+/**
+ * Converts the visible records of each topic to entries. Headers describe a delivery rather than its content, so they are dropped, except
+ * for `linkedField`, which identifies the input record.
+ */
 export function collectOutputs(logs: readonly TopicLog[], linkedField: string | undefined): RunResult {
   const outputs = listLoggedRecords(logs, 'visible').filter(it => !isStreamsTopic(it.log.topic))
   const toEntry = (located: LocatedRecord): ResultEntry => {
-    const content = [...(located.record.fields ?? [])].filter(([name]) => !name.startsWith('headers') || name === linkedField)
-    const all = new Map(content)
-    return { key: all.get('key'), fields: keepLeaves(all), strings: findStrings(all, ['key', 'value']), located }
+    const contentFields = [...(located.record.fields ?? [])].filter(
+      ([name]) => !name.startsWith('headers') || name === linkedField,
+    )
+    const allFields = new Map(contentFields)
+    return {
+      key: allFields.get('key'),
+      fields: keepLeaves(allFields),
+      strings: findStrings(allFields, ['key', 'value']),
+      located,
+    }
   }
   return new Map([...groupedBy(outputs, it => it.log.topic)].map(([topic, records]) => [topic, records.map(toEntry)]))
 }

@@ -30,6 +30,7 @@ export class UserCommands {
     this.#options = options
   }
 
+  /** Runs the --reset command, which removes what the application has stored. */
   async reset(signal: AbortSignal): Promise<void> {
     const outcome = await this.#run('reset', signal)
     if (outcome instanceof ChildProcessFailure) throw new Error(this.#report(outcome))
@@ -42,12 +43,14 @@ export class UserCommands {
     this.lines.before = outcome
     const { baseline } = this.#options
     // One line may be a header, which the baseline has not seen if the command failed there.
-    if (baseline !== undefined && outcome.length > Math.max(1, baseline.linesBefore))
+    const allowedLineCount = baseline === undefined ? Number.POSITIVE_INFINITY : Math.max(1, baseline.linesBefore)
+    if (outcome.length > allowedLineCount)
       throw new Error(
         `--result printed ${plural(outcome.length, 'line')} before the application had any input, so --reset has not worked`,
       )
   }
 
+  /** Runs the --result command, which prints what the application has stored, and parses its lines. */
   async readResult(signal: AbortSignal): Promise<Omit<ObservedResult, 'changedMs'>> {
     const outcome = await this.#run('result', signal)
     if (outcome instanceof ChildProcessFailure)
@@ -71,9 +74,10 @@ export class UserCommands {
     signal.throwIfAborted()
     const env = { ...process.env, ...variables }
     const child = spawn(command, { shell: true, env, detached: hasProcessGroups, stdio: ['ignore', 'pipe', 'pipe'] })
-    const guard = startGuard()
+    // The guard kills the processes that it watches if this process dies.
+    const processGuard = startGuard()
     const kill = () => killProcessGroup(child)
-    guard.watch(child.pid === undefined ? [] : [child.pid])
+    processGuard.watch(child.pid === undefined ? [] : [child.pid])
     signal.addEventListener('abort', kill)
     try {
       return splitLines((await collectOutput(child, `the --${name} command`, startTimeoutMs)).stdout)
@@ -83,9 +87,9 @@ export class UserCommands {
       return error
     } finally {
       signal.removeEventListener('abort', kill)
-      // A reset may have started a server, which must keep running.
-      guard.watch([])
-      guard.close()
+      // A reset may have started a server, which must keep running, so the guard is told to watch nothing before it is closed.
+      processGuard.watch([])
+      processGuard.close()
     }
   }
 }

@@ -1,3 +1,6 @@
+// Judges whether a scenario's cluster and application recover from its faults in time: a group's lag falls below a limit (`under`), and
+// partitions acknowledge records again. For example, `{ group: billing, under: 100, within: 20s }` passes if the lag of billing is below
+// 100 from 20 s after the last fault until the end. In the history of requests, topics and groups are hashes of their names.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { nameHash, producerIdOf } from '../../../../broker-core/traffic/journal/journal.ts'
@@ -19,14 +22,16 @@ import {
 
 /** Until a group's commit interval is known, allow for twice that of Kafka Streams. */
 export const slowCommitMs = 60_000
+/** How long to wait for a last lag measurement. */
 const measureTimeoutMs = 10_000
+const noErrorCode = 0
 
 /** The median time between two commits of a partition. */
 function findCommitInterval(commits: readonly ClientEvent[]): number {
-  const gaps = [...groupedBy(commits, partitionKey).values()].flatMap(ofPartition =>
-    ofPartition.slice(1).map((commit, index) => commit.atMs - (ofPartition[index]?.atMs ?? 0)),
+  const intervalsMs = [...groupedBy(commits, partitionKey).values()].flatMap(partitionCommits =>
+    partitionCommits.slice(1).map((commit, index) => commit.atMs - (partitionCommits[index]?.atMs ?? 0)),
   )
-  return gaps.toSorted((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? slowCommitMs
+  return intervalsMs.toSorted((a, b) => a - b)[Math.floor(intervalsMs.length / 2)] ?? slowCommitMs
 }
 
 /** Kafka's default `transaction.timeout.ms`, plus the interval at which the coordinator checks it. */
@@ -36,11 +41,16 @@ const transactionTimeoutMs = 70_000
  * Returns how long the group waited for an open transaction of a producer that later came back with the same transactional id. Spring
  * creates its producer only once it has records, so it cannot abort the transaction that withholds them.
  */
-function findTransactionWait(requests: readonly ClientEvent[], faultsEndMs: number): number {
-  const transactional = requests.filter(it => it.producer >= 0)
-  const open = transactional.filter(it => it.end === undefined && it.atMs < faultsEndMs).map(it => producerIdOf(it.producer))
-  const resumed = transactional.find(it => it.atMs >= faultsEndMs && open.includes(producerIdOf(it.producer)))
-  return resumed === undefined ? 0 : Math.min(resumed.atMs - faultsEndMs, transactionTimeoutMs)
+function findTransactionWait(commitRequests: readonly ClientEvent[], faultsEndMs: number): number {
+  // `producer` is negative outside a transaction, and `end` is undefined for a transaction that was not seen to end.
+  const transactionalRequests = commitRequests.filter(it => it.producer >= 0)
+  const openProducerIds = transactionalRequests
+    .filter(it => it.end === undefined && it.atMs < faultsEndMs)
+    .map(it => producerIdOf(it.producer))
+  const firstResumedRequest = transactionalRequests.find(
+    it => it.atMs >= faultsEndMs && openProducerIds.includes(producerIdOf(it.producer)),
+  )
+  return firstResumedRequest === undefined ? 0 : Math.min(firstResumedRequest.atMs - faultsEndMs, transactionTimeoutMs)
 }
 
 /**
@@ -50,37 +60,39 @@ function findTransactionWait(requests: readonly ClientEvent[], faultsEndMs: numb
 export function judgeGroupRecovery({ group, under, withinMs }: ExpectationOf<'group'>, evidence: Evidence): ScenarioVerdict {
   const { endMs, nowMs, isApplicationGone } = evidence
   const faultsEndMs = lastFaultEndMs(evidence)
-  const lags = evidence.lags.get(group) ?? []
+  const lagSamples = evidence.lags.get(group) ?? []
   const commits = evidence.history.commits.filter(it => it.group === nameHash(group))
   const hasMembers = evidence.history.assignments.some(it => it.group === nameHash(group))
   const mayCommit = !isApplicationGone && (hasMembers || commits.length > 0)
-  const requests = evidence.history.commitRequests.filter(it => it.group === nameHash(group))
-  const dueMs =
-    faultsEndMs + withinMs + (mayCommit ? findCommitInterval(commits) : 0) + findTransactionWait(requests, faultsEndMs)
-  const undecided = nowMs < dueMs ? waiting : inconclusive
-  const last = lags.at(-1)
-  if (last === undefined || commits.length === 0) return undecided(`${group} has committed no offset in this run.`)
-  const lastHigh = lags.findLast(it => it.lag >= under)
-  const recovered = lags.find(it => it.atMs >= faultsEndMs && it.atMs > (lastHigh?.atMs ?? 0))
-  if (lastHigh !== undefined && lastHigh.atMs >= dueMs)
+  const commitRequests = evidence.history.commitRequests.filter(it => it.group === nameHash(group))
+  const commitIntervalMs = mayCommit ? findCommitInterval(commits) : 0
+  const deadlineMs = faultsEndMs + withinMs + commitIntervalMs + findTransactionWait(commitRequests, faultsEndMs)
+  const waitingOrInconclusive = nowMs < deadlineMs ? waiting : inconclusive
+  const lastSample = lagSamples.at(-1)
+  if (lastSample === undefined || commits.length === 0)
+    return waitingOrInconclusive(`${group} has committed no offset in this run.`)
+  const lastHighSample = lagSamples.findLast(it => it.lag >= under)
+  const firstRecoveredSample = lagSamples.find(it => it.atMs >= faultsEndMs && it.atMs > (lastHighSample?.atMs ?? 0))
+  if (lastHighSample !== undefined && lastHighSample.atMs >= deadlineMs)
     return {
       ...timedOut(
-        `${group} still had a lag of ${plural(lastHigh.lag, 'record')} after ${durationText(lastHigh.atMs - faultsEndMs)}.`,
+        `${group} still had a lag of ${plural(lastHighSample.lag, 'record')} after ${durationText(lastHighSample.atMs - faultsEndMs)}.`,
       ),
       explanation: explainLag(evidence),
     }
-  if (recovered === undefined || last.atMs < endMs)
-    return nowMs < Math.max(dueMs, endMs) + measureTimeoutMs
-      ? waiting(`${group} has a lag of ${plural(last.lag, 'record')}.`)
+  if (firstRecoveredSample === undefined || lastSample.atMs < endMs)
+    return nowMs < Math.max(deadlineMs, endMs) + measureTimeoutMs
+      ? waiting(`${group} has a lag of ${plural(lastSample.lag, 'record')}.`)
       : inconclusive(`The lag of ${group} could not be measured at the end.`)
-  if (!commits.some(it => it.atMs >= faultsEndMs)) return undecided(`${group} has committed no offset since the last fault.`)
-  const peak = formatCount(lags.reduce((most, it) => Math.max(most, it.lag), 0))
-  if (lastHigh === undefined) return passed(`The lag was never measured above ${peak}.`)
-  if (recovered.atMs > dueMs) return inconclusive(`The lag of ${group} could not be measured at the deadline.`)
-  if (lastHigh.atMs < faultsEndMs)
-    return passed(`The lag peaked at ${peak}, and was below ${formatCount(under)} once the faults were over.`)
+  if (!commits.some(it => it.atMs >= faultsEndMs))
+    return waitingOrInconclusive(`${group} has committed no offset since the last fault.`)
+  const peakLag = formatCount(lagSamples.reduce((highestLag, it) => Math.max(highestLag, it.lag), 0))
+  if (lastHighSample === undefined) return passed(`The lag was never measured above ${peakLag}.`)
+  if (firstRecoveredSample.atMs > deadlineMs) return inconclusive(`The lag of ${group} could not be measured at the deadline.`)
+  if (lastHighSample.atMs < faultsEndMs)
+    return passed(`The lag peaked at ${peakLag}, and was below ${formatCount(under)} once the faults were over.`)
   return passed(
-    `The lag peaked at ${peak}, and was below ${formatCount(under)} after ${durationText(recovered.atMs - faultsEndMs)}.`,
+    `The lag peaked at ${peakLag}, and was below ${formatCount(under)} after ${durationText(firstRecoveredSample.atMs - faultsEndMs)}.`,
   )
 }
 
@@ -96,30 +108,38 @@ export function judgeWritable(
     if (partitionAttempts === undefined) return []
     return [{ name: partitionName(log.topic, log.partition), ...findLongestPause(partitionAttempts, evidence) }]
   })
-  const [longest] = pauses.toSorted((a, b) => b.ms - a.ms)
-  if (longest === undefined) return inconclusive('No record was sent that could have been acknowledged.')
-  if (longest.ms > withinMs) return timedOut(`${longest.name} acknowledged no record for ${durationText(longest.ms)}.`)
-  const unused = topics?.find(topic => !attempts.some(it => it.topic === nameHash(topic)))
-  if (unused !== undefined) return inconclusive(`No record was sent to ${unused} that could have been acknowledged.`)
-  const open = pauses.filter(it => !it.isOver)
-  if (open.length > 0)
-    return { ...inconclusive(`${open[0]?.name} acknowledged no record after the last fault.`), awaited: open.length }
-  return passed(`The longest pause was ${durationText(longest.ms)}, in ${longest.name}.`)
+  const [longestPause] = pauses.toSorted((a, b) => b.durationMs - a.durationMs)
+  if (longestPause === undefined) return inconclusive('No record was sent that could have been acknowledged.')
+  if (longestPause.durationMs > withinMs)
+    return timedOut(`${longestPause.name} acknowledged no record for ${durationText(longestPause.durationMs)}.`)
+  const unusedTopic = topics?.find(topic => !attempts.some(it => it.topic === nameHash(topic)))
+  if (unusedTopic !== undefined) return inconclusive(`No record was sent to ${unusedTopic} that could have been acknowledged.`)
+  const unfinishedPauses = pauses.filter(it => !it.isOver)
+  if (unfinishedPauses.length > 0)
+    return {
+      ...inconclusive(`${unfinishedPauses[0]?.name} acknowledged no record after the last fault.`),
+      awaited: unfinishedPauses.length,
+    }
+  return passed(`The longest pause was ${durationText(longestPause.durationMs)}, in ${longestPause.name}.`)
 }
 
 /**
  * Finds the longest time without an acknowledgement. It searches from the first fault until the first acknowledgement after the last
  * fault, or else until the last attempt.
  */
-function findLongestPause(attempts: readonly ClientEvent[], evidence: Evidence): { ms: number; isOver: boolean } {
+function findLongestPause(attempts: readonly ClientEvent[], evidence: Evidence): { durationMs: number; isOver: boolean } {
   const faultsEndMs = lastFaultEndMs(evidence)
-  let acknowledgedMs = firstFaultMs(evidence)
-  const outcomes = attempts.map(it => ({ code: it.code, atMs: it.answeredMs || it.atMs })).filter(it => it.atMs >= acknowledgedMs)
-  let ms = 0
+  let lastAcknowledgedMs = firstFaultMs(evidence)
+  // `answeredMs` is 0 for a request without a response.
+  const outcomes = attempts
+    .map(it => ({ code: it.code, atMs: it.answeredMs || it.atMs }))
+    .filter(it => it.atMs >= lastAcknowledgedMs)
+  let durationMs = 0
   for (const { atMs, code } of outcomes.toSorted((a, b) => a.atMs - b.atMs)) {
-    ms = Math.max(ms, atMs - acknowledgedMs)
-    if (code === 0) acknowledgedMs = atMs
-    if (code === 0 && atMs >= faultsEndMs) return { ms, isOver: true }
+    durationMs = Math.max(durationMs, atMs - lastAcknowledgedMs)
+    if (code !== noErrorCode) continue
+    lastAcknowledgedMs = atMs
+    if (atMs >= faultsEndMs) return { durationMs, isOver: true }
   }
-  return { ms, isOver: false }
+  return { durationMs, isOver: false }
 }

@@ -1,3 +1,5 @@
+// Gives each expectation of a scenario its *verdict*, by passing the *evidence* of the run (its logs and the clients' requests) to the judge
+// for that kind of expectation. A verdict with `awaited` is provisional: that many records may still arrive and change it.
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { judgeBaseline } from '../baseline/judge-baseline.ts'
 import { judgeResult } from '../baseline/judge-result.ts'
@@ -17,6 +19,7 @@ export interface Inputs extends Pick<Scenario, 'link' | 'format'> {
   readonly poison: ReadonlyMap<string, readonly number[]>
 }
 
+/** `requireWork` withholds a pass if the application did too little for the faults to have tested it. */
 export const judge = (expectation: Expectation, evidence: Evidence, inputs: Inputs): ScenarioVerdict =>
   requireWork(findVerdict(expectation, evidence, inputs), expectation, evidence)
 
@@ -47,6 +50,7 @@ function findVerdict(expectation: Expectation, evidence: Evidence, inputs: Input
   if (expectation.kind === 'result') return judgeResult(expectation, evidence)
   if (expectation.kind === 'group') return judgeGroupRecovery(expectation, evidence)
   if (expectation.kind === 'writable') return judgeWritable(expectation, limitToTopics(expectation.topics, evidence))
+  // A flow expectation compares an output topic (`to`) with an input topic (`from`).
   if ('from' in expectation) return linkAndJudgeFlow(expectation, evidence, inputs)
   return producerJudges[expectation.kind](limitToTopics(expectation.topics, evidence))
 }
@@ -57,11 +61,20 @@ function linkAndJudgeFlow(
   { logs, link, format, poison }: Inputs,
 ): ScenarioVerdict {
   const { from, to, isPartial } = expectation
-  const gaps = checkGaps(logs, from) ?? checkGaps(evidence.logs, to)
-  if (gaps !== undefined) return gaps
+  const gapVerdict = checkGaps(logs, from) ?? checkGaps(evidence.logs, to)
+  if (gapVerdict !== undefined) return gapVerdict
   const isPoison = ({ log, record }: LocatedRecord) =>
     poison.get(partitionName(log.topic, log.partition))?.includes(record.offset) === true
-  const linked = linkRecords({ from, to, link, inputLogs: logs, outputLogs: evidence.logs, history: evidence.history, isPoison })
-  const inputs = linked.inputs.filter(input => input.isIdSeen || isPartial !== true)
-  return judgeFlow(expectation, { ...linked, inputs }, evidence, format)
+  const linkedRecords = linkRecords({
+    from,
+    to,
+    link,
+    inputLogs: logs,
+    outputLogs: evidence.logs,
+    history: evidence.history,
+    isPoison,
+  })
+  // With `isPartial`, the application may drop inputs, as a filter does, so only those with an output are judged.
+  const inputs = linkedRecords.inputs.filter(input => input.isIdSeen || isPartial !== true)
+  return judgeFlow(expectation, { ...linkedRecords, inputs }, evidence, format)
 }

@@ -1,4 +1,6 @@
 // What a run leaves to be judged: the records in the logs, and the requests of the clients in the journal.
+// The brokers write the *journal* during a scenario. Its entries contain only numbers: `topic` and `group` are hashes of the names, `code` is
+// the Kafka error code (0 for success), and `producer` identifies a transactional producer, or is negative outside a transaction.
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { entryKinds, type JournalEntry, nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ScenarioFields } from '../record-fields.ts'
@@ -17,6 +19,7 @@ export interface LoggedRecord {
 /** The records that a partition has received since the run began. */
 export interface TopicLog extends TopicPartition {
   readonly replicas: readonly number[]
+  /** The partition's end offset when the run began, and when the log was read. */
   readonly from: number
   readonly end: number
   readonly records: readonly LoggedRecord[]
@@ -55,6 +58,7 @@ export interface RunEvidence {
   readonly assignments: readonly ClientEvent[]
 }
 
+/** Returns the same key for a partition, whether its topic is given by name or by hash. */
 export const partitionKey = ({ topic, partition }: { readonly topic: number | string; readonly partition: number }): string =>
   `${typeof topic === 'string' ? nameHash(topic) : topic} ${partition}`
 
@@ -63,48 +67,58 @@ export const isCommitted = ({ producer, end }: ClientEvent): boolean => producer
 
 /** A fetch names no member, so an event is attributed to the partition's latest assignment, unless several groups have had one. */
 export function findAssignment(event: ClientEvent, { assignments }: RunEvidence): ClientEvent | undefined {
-  const earlier = assignments.filter(it => it.order < event.order && it.topic === event.topic && it.partition === event.partition)
-  return earlier.every(it => it.group === earlier[0]?.group) ? earlier.at(-1) : undefined
+  const earlierAssignments = assignments.filter(
+    it => it.order < event.order && it.topic === event.topic && it.partition === event.partition,
+  )
+  return earlierAssignments.every(it => it.group === earlierAssignments[0]?.group) ? earlierAssignments.at(-1) : undefined
 }
 
 /** `starts` has the end offsets before the run, by `partitionKey`. */
-export function readRunEvidence(entries: readonly JournalEntry[], starts: ReadonlyMap<string, number>): RunEvidence {
+export function readRunEvidence(entries: readonly JournalEntry[], startOffsets: ReadonlyMap<string, number>): RunEvidence {
   const events = linkTransactions(entries)
-  const ofKind = (kind: number) => events.filter(it => it.kind === kind)
-  const commitRequests = ofKind(entryKinds.commit)
+  const listEventsOfKind = (kind: number) => events.filter(it => it.kind === kind)
+  const commitRequests = listEventsOfKind(entryKinds.commit)
   return {
-    produced: ofKind(entryKinds.produce),
-    fetched: ofKind(entryKinds.fetch),
-    commits: findEffectiveCommits(commitRequests, starts),
+    produced: listEventsOfKind(entryKinds.produce),
+    fetched: listEventsOfKind(entryKinds.fetch),
+    commits: findEffectiveCommits(commitRequests, startOffsets),
     commitRequests,
-    assignments: ofKind(entryKinds.assignment),
+    assignments: listEventsOfKind(entryKinds.assignment),
   }
 }
 
+/** Gives each event the end of its transaction. Going from newest to oldest, that is the last end seen for the same producer. */
 function linkTransactions(entries: readonly JournalEntry[]): ClientEvent[] {
-  const attempts = new Map<number, ClientEvent>()
-  const ends = new Map<number, ClientEvent>()
+  const nextCommitAttempts = new Map<number, ClientEvent>()
+  const nextTransactionEnds = new Map<number, ClientEvent>()
   const newestFirst = entries.toReversed().map((entry, index) => {
     const { kind, producer, code } = entry
-    const event = { ...entry, order: entries.length - index, commitAttempt: attempts.get(producer), end: ends.get(producer) }
-    if (kind === entryKinds.commitTransaction) attempts.set(producer, event)
-    if (code === 0 && (kind === entryKinds.commitTransaction || kind === entryKinds.abortTransaction)) ends.set(producer, event)
+    const event = {
+      ...entry,
+      order: entries.length - index,
+      commitAttempt: nextCommitAttempts.get(producer),
+      end: nextTransactionEnds.get(producer),
+    }
+    if (kind === entryKinds.commitTransaction) nextCommitAttempts.set(producer, event)
+    if (code === 0 && (kind === entryKinds.commitTransaction || kind === entryKinds.abortTransaction))
+      nextTransactionEnds.set(producer, event)
     return event
   })
   return newestFirst.toReversed()
 }
 
-function findEffectiveCommits(requests: readonly ClientEvent[], starts: ReadonlyMap<string, number>): ClientEvent[] {
-  const highest = new Map<string, number>()
+/** Keeps the successful commits that raise a group's offset. A transactional commit takes effect when its transaction ends. */
+function findEffectiveCommits(requests: readonly ClientEvent[], startOffsets: ReadonlyMap<string, number>): ClientEvent[] {
+  const highestCommits = new Map<string, number>()
   return requests
     .filter(it => it.code === 0 && isCommitted(it))
     .map(it => ({ ...it, order: (it.end ?? it).order, atMs: (it.end ?? it).atMs }))
     .toSorted((a, b) => a.order - b.order)
     .flatMap(commit => {
       const key = `${commit.group} ${partitionKey(commit)}`
-      const count = commit.offset - (highest.get(key) ?? starts.get(partitionKey(commit)) ?? 0)
-      if (count <= 0) return []
-      highest.set(key, commit.offset)
-      return [{ ...commit, count }]
+      const advancedBy = commit.offset - (highestCommits.get(key) ?? startOffsets.get(partitionKey(commit)) ?? 0)
+      if (advancedBy <= 0) return []
+      highestCommits.set(key, commit.offset)
+      return [{ ...commit, count: advancedBy }]
     })
 }

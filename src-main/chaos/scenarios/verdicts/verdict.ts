@@ -1,3 +1,5 @@
+// The types that all judges of a scenario share. A judge reads the `Evidence` of a run, and returns a *verdict* on one expectation: a state
+// and a sentence that supports it. That sentence is in the verdict's released field `evidence`.
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ExpectationView } from '../../../contract/views/scenarios.ts'
@@ -17,8 +19,9 @@ export interface Disruption {
   readonly planned: PlannedFault | undefined
   /** The position of a poison record, which is in partition 0. */
   readonly poison?: { readonly topic: string; readonly offset: number }
-  /** Work from this time until `fromMs` counts as work before it. Overlapping disruptions share this time. */
+  /** What the application did between this time and `fromMs` counts as work before the disruption. Overlapping ones share this time. */
   readonly sinceMs: number
+  /** When it began. */
   readonly fromMs: number
   /** When a fault on the cluster had reached every broker. */
   activeMs?: number
@@ -30,6 +33,7 @@ export interface Disruption {
 
 /** What is known once the timeline has ended. Times are epoch milliseconds. */
 export interface Evidence {
+  /** The requests that the clients sent during the run. */
   readonly history: RunEvidence
   /** Read after the history. */
   readonly logs: readonly TopicLog[]
@@ -56,8 +60,8 @@ export const lastFaultEndMs = ({ disruptions, startMs }: Evidence): number =>
 /** Limits the logs and produced records to these topics, if any are given. */
 export function limitToTopics(topics: readonly string[] | undefined, evidence: Evidence): Evidence {
   if (topics === undefined) return evidence
-  const hashes = new Set(topics.map(nameHash))
-  const history = { ...evidence.history, produced: evidence.history.produced.filter(it => hashes.has(it.topic)) }
+  const topicHashes = new Set(topics.map(nameHash))
+  const history = { ...evidence.history, produced: evidence.history.produced.filter(it => topicHashes.has(it.topic)) }
   return { ...evidence, history, logs: evidence.logs.filter(it => topics.includes(it.topic)) }
 }
 
@@ -68,16 +72,16 @@ export interface ScenarioVerdict extends Omit<ExpectationView, 'title'> {
   readonly mayBeTimeout?: boolean
 }
 
-export const passed = (evidence: string): ScenarioVerdict => ({ state: 'met', evidence })
-export const failed = (evidence: string): ScenarioVerdict => ({ state: 'missed', evidence })
-export const timedOut = (evidence: string): ScenarioVerdict => ({ ...failed(evidence), mayBeTimeout: true })
-export const inconclusive = (evidence: string): ScenarioVerdict => ({ state: 'unknown', evidence })
-export const waiting = (evidence: string): ScenarioVerdict => ({ state: 'waiting', evidence })
+export const passed = (sentence: string): ScenarioVerdict => ({ state: 'met', evidence: sentence })
+export const failed = (sentence: string): ScenarioVerdict => ({ state: 'missed', evidence: sentence })
+export const timedOut = (sentence: string): ScenarioVerdict => ({ ...failed(sentence), mayBeTimeout: true })
+export const inconclusive = (sentence: string): ScenarioVerdict => ({ state: 'unknown', evidence: sentence })
+export const waiting = (sentence: string): ScenarioVerdict => ({ state: 'waiting', evidence: sentence })
 
-/** A record that was committed is not delivered again. If its output is missing, the loss is proven. */
+/** Keeps the inputs whose offsets were committed. Such a record is not delivered again. If its output is missing, the loss is proven. */
 export function keepCommitted<Input extends LocatedRecord>(inputs: readonly Input[], { commits }: RunEvidence): Input[] {
-  const committed = new Map(commits.map(it => [partitionKey(it), it.offset]))
-  return inputs.filter(({ log, record }) => record.offset < (committed.get(partitionKey(log)) ?? 0))
+  const committedOffsets = new Map(commits.map(it => [partitionKey(it), it.offset]))
+  return inputs.filter(({ log, record }) => record.offset < (committedOffsets.get(partitionKey(log)) ?? 0))
 }
 
 /** Identifies a record by partition and offset, since a report must not reveal its content. */

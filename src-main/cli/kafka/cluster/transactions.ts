@@ -60,9 +60,9 @@ export const transactions = command({
 
 type Table = readonly (readonly (string | number)[])[]
 
-async function show({ io, given }: Context, head: readonly string[], rows: Table): Promise<void> {
-  if (!given.json) return io.write(tabbedTable([head, ...rows]))
-  const objects = rows.map(cells => Object.fromEntries(head.map((name, index) => [name, cells[index]])))
+async function printTable({ io, given }: Context, columnNames: readonly string[], rows: Table): Promise<void> {
+  if (!given.json) return io.write(tabbedTable([columnNames, ...rows]))
+  const objects = rows.map(cells => Object.fromEntries(columnNames.map((name, index) => [name, cells[index]])))
   await io.write(`${JSON.stringify(objects, null, 2)}\n`)
 }
 
@@ -70,20 +70,21 @@ async function list(context: Context): Promise<void> {
   const { 'transactional-id-pattern': pattern, 'duration-filter': durationMs = -1 } = context.given
   const client = await context.connect()
   const isSelected = pattern === undefined ? () => true : wholeMatch(pattern)
-  let found = (await listTransactions(client)).filter(it => isSelected(it.transactionalId))
+  let listed = (await listTransactions(client)).filter(it => isSelected(it.transactionalId))
   if (durationMs >= 0) {
-    const batched = await describeListedTransactions(client, found)
-    const described = await Promise.all(
-      found.map(async ({ transactionalId: id }) => batched.get(id) ?? (await describeTransaction(client, id))),
+    const batchDescriptions = await describeListedTransactions(client, listed)
+    // A transaction that the batch has not described is requested on its own.
+    const descriptions = await Promise.all(
+      listed.map(async ({ transactionalId: id }) => batchDescriptions.get(id) ?? (await describeTransaction(client, id))),
     )
-    const openSinceMs = client.env.clock.nowMs() - durationMs
-    found = found.filter((_, index) => {
-      const startedAtMs = described[index]?.startTimestampMs ?? -1
-      return startedAtMs >= 0 && startedAtMs < openSinceMs
+    const startedBeforeMs = client.env.clock.nowMs() - durationMs
+    listed = listed.filter((_, index) => {
+      const startedAtMs = descriptions[index]?.startTimestampMs ?? -1
+      return startedAtMs >= 0 && startedAtMs < startedBeforeMs
     })
   }
-  const rows = found.map(it => [it.transactionalId, it.coordinatorId, it.producerId, it.state])
-  await show(context, ['TransactionalId', 'Coordinator', 'ProducerId', 'TransactionState'], rows)
+  const rows = listed.map(it => [it.transactionalId, it.coordinatorId, it.producerId, it.state])
+  await printTable(context, ['TransactionalId', 'Coordinator', 'ProducerId', 'TransactionState'], rows)
 }
 
 async function describe(context: Context): Promise<void> {
@@ -94,7 +95,7 @@ async function describe(context: Context): Promise<void> {
   const coordinator = await client.coordinator('transaction', id)
   const { startTimestampMs } = transaction
   const isOpen = startTimestampMs >= 0
-  const head = [
+  const columnNames = [
     'CoordinatorId',
     'TransactionalId',
     'ProducerId',
@@ -115,7 +116,7 @@ async function describe(context: Context): Promise<void> {
     ...(isOpen ? [startTimestampMs, client.env.clock.nowMs() - startTimestampMs] : ['None', 'None']),
     transaction.partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(','),
   ]
-  await show(context, head, [row])
+  await printTable(context, columnNames, [row])
 }
 
 function requirePartition({ topic, partition }: Context['given']): TopicPartition {
@@ -125,8 +126,8 @@ function requirePartition({ topic, partition }: Context['given']): TopicPartitio
 
 async function producers(context: Context): Promise<void> {
   const partition = requirePartition(context.given)
-  const found = await describeProducers(await context.connect({ topics: [partition.topic] }), partition)
-  const head = [
+  const activeProducers = await describeProducers(await context.connect({ topics: [partition.topic] }), partition)
+  const columnNames = [
     'ProducerId',
     'ProducerEpoch',
     'LatestCoordinatorEpoch',
@@ -134,7 +135,7 @@ async function producers(context: Context): Promise<void> {
     'LastTimestamp',
     'CurrentTransactionStartOffset',
   ]
-  const rows = found.map(it => [
+  const rows = activeProducers.map(it => [
     it.producerId,
     it.producerEpoch,
     it.coordinatorEpoch,
@@ -142,11 +143,11 @@ async function producers(context: Context): Promise<void> {
     it.lastTimestampMs,
     it.transactionStartOffset < 0 ? 'None' : it.transactionStartOffset,
   ])
-  await show(context, head, rows)
+  await printTable(context, columnNames, rows)
 }
 
 async function findHanging(context: Context): Promise<void> {
-  const { topic, partition, 'broker-id': brokerId, 'max-transaction-timeout': minutes = 15 } = context.given
+  const { topic, partition, 'broker-id': brokerId, 'max-transaction-timeout': quietMinutes = 15 } = context.given
   if (partition !== undefined && topic === undefined) throw new UsageFailure('The --partition argument requires --topic')
   if (topic === undefined && brokerId === undefined) throw new UsageFailure('find-hanging needs --topic or --broker-id')
   const client = await context.connect({ topics: null })
@@ -156,9 +157,9 @@ async function findHanging(context: Context): Promise<void> {
     const leaderId = client.cluster().topics.get(candidate.topic)?.partitions[candidate.partition]?.leaderId
     return brokerId === undefined || leaderId === brokerId
   })
-  const found = await findHangingTransactions(client, partitions, { quietMs: minutes * 60_000 })
+  const hangingTransactions = await findHangingTransactions(client, partitions, { quietMs: quietMinutes * 60_000 })
   const nowMs = client.env.clock.nowMs()
-  const head = [
+  const columnNames = [
     'Topic',
     'Partition',
     'ProducerId',
@@ -168,7 +169,7 @@ async function findHanging(context: Context): Promise<void> {
     'LastTimestamp',
     'Duration(min)',
   ]
-  const rows = found.map(it => [
+  const rows = hangingTransactions.map(it => [
     it.topic,
     it.partition,
     it.producerId,
@@ -178,7 +179,7 @@ async function findHanging(context: Context): Promise<void> {
     it.lastTimestampMs,
     Math.floor((nowMs - it.lastTimestampMs) / 60_000),
   ])
-  await show(context, head, rows)
+  await printTable(context, columnNames, rows)
 }
 
 async function abort(context: Context): Promise<void> {
@@ -199,12 +200,12 @@ async function abort(context: Context): Promise<void> {
     const producer = { producerId: producerId ?? -1, producerEpoch: producerEpoch ?? -1, coordinatorEpoch: coordinatorEpoch ?? 0 }
     return abortHangingTransaction(client, partition, producer)
   }
-  const found = (await describeProducers(client, partition)).find(it => it.transactionStartOffset === startOffset)
-  if (found === undefined)
+  const producer = (await describeProducers(client, partition)).find(it => it.transactionStartOffset === startOffset)
+  if (producer === undefined)
     throw new CommandFailure(
       `Could not find any open transactions starting at offset ${startOffset} on partition ${partition.topic}-${partition.partition}`,
     )
-  await abortHangingTransaction(client, partition, found)
+  await abortHangingTransaction(client, partition, producer)
 }
 
 /** Creates a new producer with the same id, which fences the old one. The coordinator then aborts the open transaction. */

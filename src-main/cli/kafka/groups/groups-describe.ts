@@ -11,13 +11,13 @@ import { sortPartitions } from '../../shell/topic-pattern.ts'
 /** `consumer-groups --describe`: prints a table for each group. */
 export async function printGroupDescriptions(context: GroupsContext): Promise<void> {
   const { given, io } = context
-  const views = [given.offsets, given.members, given.state !== undefined].filter(Boolean)
-  if (views.length > 1)
+  const selectedViews = [given.offsets, given.members, given.state !== undefined].filter(Boolean)
+  if (selectedViews.length > 1)
     throw new UsageFailure('Option [describe] takes at most one of these options: [members], [offsets], [state]')
   if (given.state !== undefined && given.state !== '')
     throw new UsageFailure('Option [describe] does not take a value for [state]')
   const client = await context.connect()
-  const json: unknown[] = []
+  const jsonGroups: unknown[] = []
   const groups = given['all-groups'] ? await listConsumerGroups(client) : await selectGroups(client, context)
   const needsOffsets = !given.members && given.state === undefined
   for await (const batch of describeGroupsInBatches(client, groups)) {
@@ -28,11 +28,11 @@ export async function printGroupDescriptions(context: GroupsContext): Promise<vo
       if ('error' in result) throw result.error
       const { group, offsets } = result
       if (group.state !== 'Stable' && !given.json) printState(group, context)
-      if (given.json) json.push({ ...group, offsets })
+      if (given.json) jsonGroups.push({ ...group, offsets })
       else if (group.state !== 'Dead') await io.write(`\n${formatTable(group, offsets, client, given)}`)
     }
   }
-  if (given.json) await io.write(`${JSON.stringify(json, null, 2)}\n`)
+  if (given.json) await io.write(`${JSON.stringify(jsonGroups, null, 2)}\n`)
 }
 
 function printState({ groupId, state }: GroupDescription, { io }: GroupsContext): void {
@@ -52,18 +52,20 @@ function formatTable(
   return offsetsTable(group, offsets, given.verbose)
 }
 
-const shown = (value: string | number | null): string => (value === null || value === '' ? missing : String(value))
+const formatCell = (value: string | number | null): string => (value === null || value === '' ? missing : String(value))
+
+// In the tables below, the numbers in `widths` are the column widths of Kafka's own tool, and `missing` is its placeholder for no value.
 
 function offsetsTable({ groupId, members }: GroupDescription, offsets: readonly GroupOffset[], isVerbose: boolean): string {
-  const consumers = members.map(it => it.memberId)
+  const memberIds = members.map(it => it.memberId)
   const widths = [widthOf([groupId]), widthOf(offsets.map(it => it.topic)), 10, ...(isVerbose ? [15] : []), 15, 15, 15]
-  widths.push(widthOf(consumers), widthOf(members.map(it => it.host)))
-  const epoch = isVerbose ? ['LEADER-EPOCH'] : []
-  const head = [
+  widths.push(widthOf(memberIds), widthOf(members.map(it => it.host)))
+  const epochHeader = isVerbose ? ['LEADER-EPOCH'] : []
+  const headers = [
     'GROUP',
     'TOPIC',
     'PARTITION',
-    ...epoch,
+    ...epochHeader,
     'CURRENT-OFFSET',
     'LOG-END-OFFSET',
     'LAG',
@@ -75,23 +77,25 @@ function offsetsTable({ groupId, members }: GroupDescription, offsets: readonly 
     groupId,
     it.topic,
     it.partition,
-    ...(isVerbose ? [shown(it.leaderEpoch)] : []),
-    shown(it.committed),
-    shown(it.end),
-    shown(it.lag),
+    ...(isVerbose ? [formatCell(it.leaderEpoch)] : []),
+    formatCell(it.committed),
+    formatCell(it.end),
+    formatCell(it.lag),
     it.member?.memberId ?? missing,
     it.member?.host ?? missing,
     it.member?.clientId ?? missing,
   ])
-  const idle = members.filter(it => it.assignment.length === 0)
-  const idleRows = idle.map(it => [
+  const idleMembers = members.filter(it => it.assignment.length === 0)
+  // A member without partitions has no values in the columns from TOPIC to LAG.
+  const partitionColumnCount = isVerbose ? 6 : 5
+  const idleRows = idleMembers.map(it => [
     groupId,
-    ...Array.from({ length: isVerbose ? 6 : 5 }, () => missing),
+    ...Array.from({ length: partitionColumnCount }, () => missing),
     it.memberId,
     it.host,
     it.clientId,
   ])
-  return [head, ...rows, ...idleRows].map(cells => row(cells, widths)).join('')
+  return [headers, ...rows, ...idleRows].map(cells => row(cells, widths)).join('')
 }
 
 function membersTable({ groupId, members, type }: GroupDescription, isVerbose: boolean): string {
@@ -102,19 +106,20 @@ function membersTable({ groupId, members, type }: GroupDescription, isVerbose: b
     widthOf(members.map(it => it.clientId)),
     15,
   ]
-  const epoch = (member: DescribedGroupMember) => (type === 'classic' ? missing : String(member.memberEpoch))
-  const more = isVerbose ? ['CURRENT-EPOCH', 'CURRENT-ASSIGNMENT', 'TARGET-EPOCH', 'TARGET-ASSIGNMENT'] : []
-  const head = ['GROUP', 'CONSUMER-ID', 'HOST', 'CLIENT-ID', '#PARTITIONS', ...more]
+  const formatEpoch = (member: DescribedGroupMember) => (type === 'classic' ? missing : String(member.memberEpoch))
+  const verboseHeaders = isVerbose ? ['CURRENT-EPOCH', 'CURRENT-ASSIGNMENT', 'TARGET-EPOCH', 'TARGET-ASSIGNMENT'] : []
+  const headers = ['GROUP', 'CONSUMER-ID', 'HOST', 'CLIENT-ID', '#PARTITIONS', ...verboseHeaders]
   const rows = members.map(it => [
     groupId,
     it.memberId,
     it.host,
     it.clientId,
     it.assignment.length,
-    ...(isVerbose ? [epoch(it), assignmentText(it.assignment), epoch(it), assignmentText(it.targetAssignment)] : []),
+    ...(isVerbose ? [formatEpoch(it), assignmentText(it.assignment), formatEpoch(it), assignmentText(it.targetAssignment)] : []),
   ])
-  const all = [...widths, 15, 20, 15, 20]
-  return [head, ...rows].map(cells => row(cells, all)).join('')
+  const verboseWidths = [15, 20, 15, 20]
+  const allWidths = [...widths, ...verboseWidths]
+  return [headers, ...rows].map(cells => row(cells, allWidths)).join('')
 }
 
 /** Returns, for example, `orders:0,1;payments:2`. */
@@ -122,18 +127,18 @@ function assignmentText(assignment: readonly TopicPartition[] | null): string {
   const topics = groupByTopic(sortPartitions(assignment ?? []))
   return topics.length === 0
     ? missing
-    : topics.map(([topic, own]) => `${topic}:${own.map(it => it.partition).join(',')}`).join(';')
+    : topics.map(([topic, partitions]) => `${topic}:${partitions.map(it => it.partition).join(',')}`).join(';')
 }
 
 function stateTable(group: GroupDescription, client: KafkaClient, isVerbose: boolean): string {
   const node = client.cluster().brokers.get(group.coordinatorId)
   const coordinator = node === undefined ? missing : `${node.host}:${node.port}  (${node.nodeId})`
-  const epoch = (value: number) => (value < 0 ? missing : value)
+  const formatEpoch = (value: number) => (value < 0 ? missing : value)
   const widths = [widthOf([group.groupId]), 25, 20, 20, ...(isVerbose ? [15, 25] : [])]
-  const more = isVerbose ? ['GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH'] : []
-  const values = isVerbose ? [epoch(group.groupEpoch), epoch(group.assignmentEpoch)] : []
+  const verboseHeaders = isVerbose ? ['GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH'] : []
+  const verboseCells = isVerbose ? [formatEpoch(group.groupEpoch), formatEpoch(group.assignmentEpoch)] : []
   return (
-    row(['GROUP', 'COORDINATOR (ID)', 'ASSIGNMENT-STRATEGY', 'STATE', ...more, '#MEMBERS'], widths) +
-    row([group.groupId, coordinator, shown(group.assignor), group.state, ...values, group.members.length], widths)
+    row(['GROUP', 'COORDINATOR (ID)', 'ASSIGNMENT-STRATEGY', 'STATE', ...verboseHeaders, '#MEMBERS'], widths) +
+    row([group.groupId, coordinator, formatCell(group.assignor), group.state, ...verboseCells, group.members.length], widths)
   )
 }

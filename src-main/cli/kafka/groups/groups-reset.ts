@@ -1,3 +1,5 @@
+// `--reset-offsets` and `--delete-offsets` of `consumer-groups`, whose parts the tools for other group types share. `given` has the parsed
+// options. The *scope* says which groups and partitions to change, and the *target* where to, such as the earliest offset or a time.
 import { describeGroup } from '../../../../broker-core/client/admin/describe-group.ts'
 import { alterGroupOffsets, committedOffsets, deleteGroupOffsets } from '../../../../broker-core/client/admin/group-offsets.ts'
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
@@ -32,14 +34,14 @@ export async function deleteOffsets(
 ): Promise<void> {
   for (const group of scope.groups) {
     const outcomes = await deleteGroupOffsets(client, group, await scope.partitionsOf(group))
-    const failed = outcomes.filter(it => it.error !== 'NONE')
+    const failedOutcomes = outcomes.filter(it => it.error !== 'NONE')
     if (given.json) {
       await io.write(`${JSON.stringify(outcomes, null, 2)}\n`)
       continue
     }
-    if (failed.length === 0) await io.write(`Request succeeded for deleting offsets from group ${group}.\n`)
+    if (failedOutcomes.length === 0) await io.write(`Request succeeded for deleting offsets from group ${group}.\n`)
     else io.printError('Error: Encountered some partition-level error, see the follow-up details.')
-    const notes = failed.flatMap(({ error, topic }) => permissionNotes(error, { api: 'OffsetDelete', group, topic }))
+    const notes = failedOutcomes.flatMap(({ error, topic }) => permissionNotes(error, { api: 'OffsetDelete', group, topic }))
     for (const note of new Set(notes)) io.printError(note)
     const widths = [widthOf(outcomes.map(it => it.topic)), 10, 15]
     const rows = outcomes.map(it => [it.topic, it.partition, it.error === 'NONE' ? 'Successful' : `Error: ${it.message}`])
@@ -90,18 +92,18 @@ export async function resetGroups(
   for (const group of scope.groups) {
     const state = await fetchGroupState(client, group)
     // Members would overwrite the new offsets with their own commits.
-    if (state === 'Empty' || state === 'Dead') plans.set(group, await plan(client, group, scope, target, io))
+    if (state === 'Empty' || state === 'Dead') plans.set(group, await planGroupReset(client, group, scope, target, io))
     else
       io.printError(
         `Error: Assignments can only be reset if the group '${group}' is inactive, but the current state is ${state}.`,
       )
   }
-  const planned = [...plans.values()].flat()
-  if (given.execute) for (const [group, offsets] of plans) await commit(client, group, offsets)
+  const newOffsets = [...plans.values()].flat()
+  if (given.execute) for (const [group, offsets] of plans) await commitOffsets(client, group, offsets)
   else if (!given['dry-run'])
     io.printError('Nothing was changed: --execute commits these offsets, --dry-run only shows them without this line.')
-  await io.write(formatNewOffsets(planned, scope, given))
-  return [...new Set(planned.map(it => it.group))]
+  await io.write(formatNewOffsets(newOffsets, scope, given))
+  return [...new Set(newOffsets.map(it => it.group))]
 }
 
 export async function fetchGroupState(client: KafkaClient, group: string): Promise<string> {
@@ -113,7 +115,7 @@ export async function fetchGroupState(client: KafkaClient, group: string): Promi
   }
 }
 
-async function plan(
+async function planGroupReset(
   client: KafkaClient,
   group: string,
   scope: GroupScope,
@@ -155,55 +157,63 @@ export async function planOffsets(client: KafkaClient, reset: Reset): Promise<re
 /** Clamps the offsets from a file to the range of their partitions. */
 export async function offsetsFromRows(client: KafkaClient, rows: readonly NewOffset[]): Promise<readonly NewOffset[]> {
   const partitions = await fetchResetPartitions(client, { topicPartitions: rows, committed: [], timestampMs: undefined })
-  return rows.map((requested, index) => ({
-    ...requested,
-    offset: newOffset({ kind: 'offset', offset: requested.offset }, partitions[index] as ResetPartition),
+  return rows.map((requestedRow, index) => ({
+    ...requestedRow,
+    offset: newOffset({ kind: 'offset', offset: requestedRow.offset }, partitions[index] as ResetPartition),
   }))
 }
 
 /** Computes the offset like the UI, plus two rules of Kafka's tools: `--to-current` exists, and `--shift-by` needs a committed offset. */
-export function newOffset(target: ComputedTarget, state: ResetPartition): number {
-  const { topic, partition, committed, endOffset } = state
+export function newOffset(target: ComputedTarget, partitionState: ResetPartition): number {
+  const { topic, partition, committed, endOffset } = partitionState
   if (target.kind === 'shift' && committed === null)
     throw new CommandFailure(`Cannot shift offset for partition ${topic}-${partition} since there is no current committed offset`)
-  const row = planResetRow(state, target.kind === 'current' ? { kind: 'offset', offset: committed ?? endOffset } : target)
+  const row = planResetRow(
+    partitionState,
+    target.kind === 'current' ? { kind: 'offset', offset: committed ?? endOffset } : target,
+  )
   return (row as ResetRow).to
 }
 
 /** Parses `orders` or `orders:0,1`. */
 export function parsePartitions(client: KafkaClient, topics: readonly string[]): readonly TopicPartition[] {
   return topics.flatMap(input => {
-    const { topic = '', numbers } = /^(?<topic>[^:]*)(?::(?<numbers>[\d,]+))?$/.exec(input)?.groups ?? {}
+    const { topic = '', numbers: partitionList } = /^(?<topic>[^:]*)(?::(?<numbers>[\d,]+))?$/.exec(input)?.groups ?? {}
     if (topic === '') throw new UsageFailure(`--topic ${input}: expected a value like orders or orders:0,1`)
-    const known = client.cluster().topics.get(topic)
-    expectVisible(topic, known)
-    if (known === undefined || known.error !== 'NONE') throw new CommandFailure(`topic ${topic} does not exist`)
-    const partitions = numbers === undefined ? known.partitions.map(it => it.partition) : numbers.split(',').map(Number)
+    const topicMetadata = client.cluster().topics.get(topic)
+    expectVisible(topic, topicMetadata)
+    if (topicMetadata === undefined || topicMetadata.error !== 'NONE') throw new CommandFailure(`topic ${topic} does not exist`)
+    const partitions =
+      partitionList === undefined ? topicMetadata.partitions.map(it => it.partition) : partitionList.split(',').map(Number)
     return partitions.map(partition => ({ topic, partition }))
   })
 }
 
-async function commit(client: KafkaClient, group: string, offsets: readonly NewOffset[]): Promise<void> {
+async function commitOffsets(client: KafkaClient, group: string, offsets: readonly NewOffset[]): Promise<void> {
   if (offsets.length === 0) return
   for (const outcome of await alterGroupOffsets(client, group, offsets))
     expectDone(outcome, { api: 'OffsetCommit', group, topic: outcome.topic })
 }
 
 export function formatNewOffsets(
-  planned: readonly NewOffset[],
+  newOffsets: readonly NewOffset[],
   { groups, namesWidth }: Omit<GroupScope, 'partitionsOf'>,
   given: Pick<ResetContext['given'], 'json' | 'export'>,
 ): string {
-  if (given.json) return `${JSON.stringify(planned, null, 2)}\n`
+  if (given.json) return `${JSON.stringify(newOffsets, null, 2)}\n`
   if (given.export) {
     const cells = (it: NewOffset) => [...(groups.length > 1 ? [it.group] : []), it.topic, it.partition, it.offset]
-    return planned.map(it => `${cells(it).join(',')}\n`).join('')
+    return newOffsets.map(it => `${cells(it).join(',')}\n`).join('')
   }
-  return offsetsTable(planned, namesWidth)
+  return offsetsTable(newOffsets, namesWidth)
 }
 
-function offsetsTable(planned: readonly NewOffset[], namesWidth?: number): string {
-  const widths = [namesWidth ?? widthOf(planned.map(it => it.group)), namesWidth ?? widthOf(planned.map(it => it.topic)), 10]
+function offsetsTable(newOffsets: readonly NewOffset[], namesWidth?: number): string {
+  const widths = [
+    namesWidth ?? widthOf(newOffsets.map(it => it.group)),
+    namesWidth ?? widthOf(newOffsets.map(it => it.topic)),
+    10,
+  ]
   const head = row(['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], widths)
-  return `\n${head}${planned.map(it => row([it.group, it.topic, it.partition, it.offset], widths)).join('')}`
+  return `\n${head}${newOffsets.map(it => row([it.group, it.topic, it.partition, it.offset], widths)).join('')}`
 }

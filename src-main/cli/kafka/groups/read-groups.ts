@@ -43,14 +43,14 @@ export async function* describeGroupsInBatches(
   client: KafkaClient,
   groups: readonly (string | ListedGroup)[],
 ): AsyncGenerator<readonly (GroupDescription | FailedGroup)[], void> {
-  for (let at = 0; at < groups.length; at += groupsPerBatch) {
-    const batch = groups.slice(at, at + groupsPerBatch)
-    const listed = batch.filter(it => typeof it !== 'string')
-    const described = await describeListedGroups(client, listed)
+  for (let start = 0; start < groups.length; start += groupsPerBatch) {
+    const batch = groups.slice(start, start + groupsPerBatch)
+    const listedGroups = batch.filter(it => typeof it !== 'string')
+    const descriptionsById = await describeListedGroups(client, listedGroups)
     yield await mapConcurrently(batch, describedAtOnce, async group => {
       const { groupId, type } = typeof group === 'string' ? ({ groupId: group, type: 'unknown' } as const) : group
       try {
-        return described.get(groupId) ?? (await describeGroup(client, groupId, { type }))
+        return descriptionsById.get(groupId) ?? (await describeGroup(client, groupId, { type }))
       } catch (error) {
         if (error instanceof KafkaClientError) return { groupId, error }
         throw error
@@ -63,26 +63,26 @@ export async function* describeGroupsInBatches(
 export async function readGroupOffsets(
   client: KafkaClient,
   batch: readonly (GroupDescription | FailedGroup)[],
-  endOptions: RetryOptions = {},
+  endOffsetOptions: RetryOptions = {},
 ): Promise<readonly (ReadGroup | FailedGroup)[]> {
   // Like Kafka's tool, this reads committed offsets whatever the type of the group.
-  const described = batch.flatMap(it => ('error' in it ? [] : { ...it, type: 'consumer' }))
-  const commits = await readOffsetsOfGroups(client, described)
-  const assigned = batch.map(group => {
+  const describedGroups = batch.flatMap(it => ('error' in it ? [] : { ...it, type: 'consumer' }))
+  const commits = await readOffsetsOfGroups(client, describedGroups)
+  const groupsWithRows = batch.map(group => {
     if ('error' in group) return group
     const committed = commits.get(group.groupId) ?? []
     if (committed instanceof KafkaClientError) return { groupId: group.groupId, error: committed }
     return { group, rows: listRows(group, committed) }
   })
-  const partitions = assigned.flatMap(it => ('error' in it ? [] : it.rows))
-  const ends = await lookUpOffsets(client, partitions, 'latest', endOptions)
+  const partitions = groupsWithRows.flatMap(it => ('error' in it ? [] : it.rows))
+  const endOffsets = await lookUpOffsets(client, partitions, 'latest', endOffsetOptions)
   const toOffset = ({ commit, ...row }: Row): GroupOffset => {
     const committed = commit?.offset ?? null
-    const end = ends.get(toPartitionName(row)) ?? null
+    const end = endOffsets.get(toPartitionName(row)) ?? null
     const leaderEpoch = commit === undefined || commit.leaderEpoch < 0 ? null : commit.leaderEpoch
     return { ...row, committed, leaderEpoch, end, lag: committed === null || end === null ? null : end - committed }
   }
-  return assigned.map(it => ('error' in it ? it : { group: it.group, offsets: it.rows.map(toOffset) }))
+  return groupsWithRows.map(it => ('error' in it ? it : { group: it.group, offsets: it.rows.map(toOffset) }))
 }
 
 interface Row extends TopicPartition, Pick<GroupOffset, 'member'> {
@@ -91,11 +91,11 @@ interface Row extends TopicPartition, Pick<GroupOffset, 'member'> {
 
 function listRows({ members }: GroupDescription, offsets: readonly CommittedOffset[]): Row[] {
   const commits = new Map(offsets.map(it => [toPartitionName(it), it]))
-  const assigned = members.flatMap(member => sortPartitions(member.assignment).map(it => ({ ...it, member })))
-  const names = new Set(assigned.map(toPartitionName))
-  const others = sortPartitions(offsets.filter(it => !names.has(toPartitionName(it))))
-  const all = [...assigned, ...others.map(({ topic, partition }) => ({ topic, partition, member: null }))]
-  return all.map(it => ({ ...it, commit: commits.get(toPartitionName(it)) }))
+  const assignedRows = members.flatMap(member => sortPartitions(member.assignment).map(it => ({ ...it, member })))
+  const assignedNames = new Set(assignedRows.map(toPartitionName))
+  const unassignedCommits = sortPartitions(offsets.filter(it => !assignedNames.has(toPartitionName(it))))
+  const allRows = [...assignedRows, ...unassignedCommits.map(({ topic, partition }) => ({ topic, partition, member: null }))]
+  return allRows.map(it => ({ ...it, commit: commits.get(toPartitionName(it)) }))
 }
 
 /** Returns the offsets by partition name. Those that could not be read are missing. */

@@ -1,3 +1,5 @@
+// `kafka-streams-groups.sh`, for Kafka Streams applications on the streams protocol (KIP-1071). `given` has the parsed options.
+// A table column is `[title, width]`, with the widths of Kafka's own tool. A third entry, 'verbose', shows it only with `--verbose`.
 import { committedOffsets } from '../../../../broker-core/client/admin/group-offsets.ts'
 import { offsetRanges } from '../../../../broker-core/client/admin/offsets.ts'
 import {
@@ -33,7 +35,11 @@ import { fetchInferredTopology } from '../../../admin/groups/topology/fetch-topo
 import { formatInferredTopology, formatTopology } from './topology-text.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 
-const describeStreamsGroup = (client: KafkaClient, groupId: string, includeTopologyDescription = false): Promise<StreamsGroup> =>
+const describeStreamsGroup = (
+  client: KafkaClient,
+  groupId: string,
+  { includeTopologyDescription = false } = {},
+): Promise<StreamsGroup> =>
   client
     .retry(() => streamsGroupOf(client, groupId, { includeTopologyDescription }))
     .catch((error: unknown) => {
@@ -48,9 +54,12 @@ const listInputTopics = ({ topology }: StreamsGroup): readonly string[] =>
 
 /** An input topic can be the changelog of a table too, and the user's own topics must never be deleted. */
 function listInternalTopics(group: StreamsGroup): readonly string[] {
-  const inputs = listInputTopics(group)
-  const made = group.topology?.subtopologies?.flatMap(it => [...it.repartitionSourceTopics, ...it.stateChangelogTopics]) ?? []
-  return [...new Set(made.map(it => it.name))].filter(name => !inputs.includes(name) && isTopicOfApplication(name, group.groupId))
+  const inputTopics = listInputTopics(group)
+  const createdTopics =
+    group.topology?.subtopologies?.flatMap(it => [...it.repartitionSourceTopics, ...it.stateChangelogTopics]) ?? []
+  return [...new Set(createdTopics.map(it => it.name))].filter(
+    name => !inputTopics.includes(name) && isTopicOfApplication(name, group.groupId),
+  )
 }
 
 /** Ignores topics that are already deleted, so that the command can be repeated. */
@@ -61,8 +70,8 @@ async function deleteInternalTopics(client: KafkaClient, topics: readonly string
 }
 
 async function inputPartitions(client: KafkaClient, group: StreamsGroup): Promise<readonly TopicPartition[]> {
-  const inputs = listInputTopics(group)
-  return sortPartitions((await partitionsWithOffsets(client, group.groupId)).filter(it => inputs.includes(it.topic)))
+  const inputTopics = listInputTopics(group)
+  return sortPartitions((await partitionsWithOffsets(client, group.groupId)).filter(it => inputTopics.includes(it.topic)))
 }
 
 function requireGroups({ given }: StreamsContext, action: string): void {
@@ -98,12 +107,12 @@ function validateResetOptions(context: StreamsContext): void {
 }
 
 function topicsToDelete(group: StreamsGroup, { given }: StreamsContext): readonly string[] {
-  const internal = listInternalTopics(group)
-  if (given['delete-all-internal-topics']) return internal
-  const foreign = given['delete-internal-topic'].find(name => !internal.includes(name))
-  if (foreign === undefined) return given['delete-internal-topic']
+  const internalTopics = listInternalTopics(group)
+  if (given['delete-all-internal-topics']) return internalTopics
+  const unknownTopic = given['delete-internal-topic'].find(name => !internalTopics.includes(name))
+  if (unknownTopic === undefined) return given['delete-internal-topic']
   throw new CommandFailure(
-    `${foreign} is not an internal topic of the group '${group.groupId}'. It has: ${internal.join(', ') || 'none'}`,
+    `${unknownTopic} is not an internal topic of the group '${group.groupId}'. It has: ${internalTopics.join(', ') || 'none'}`,
   )
 }
 
@@ -113,9 +122,11 @@ async function partitionsToReset(
   { given, io }: StreamsContext,
 ): Promise<readonly TopicPartition[]> {
   if (given['all-input-topics']) return inputPartitions(client, await describeStreamsGroup(client, group))
-  const named = parsePartitions(client, given['input-topic'])
-  const known = await partitionsWithOffsets(client, group)
-  if (named.every(one => known.some(it => it.topic === one.topic && it.partition === one.partition))) return named
+  const requestedPartitions = parsePartitions(client, given['input-topic'])
+  const committedPartitions = await partitionsWithOffsets(client, group)
+  const hasCommit = ({ topic, partition }: TopicPartition) =>
+    committedPartitions.some(it => it.topic === topic && it.partition === partition)
+  if (requestedPartitions.every(hasCommit)) return requestedPartitions
   io.printError(`Error: One or more topics are not part of the group '${group}'.`)
   return []
 }
@@ -139,18 +150,20 @@ async function deleteStreamsGroups(context: StreamsContext): Promise<void> {
   if (given['delete-internal-topic'].length > 0 || given['input-topic'].length > 0 || given['all-input-topics'])
     throw new UsageFailure('Option [delete] takes no topics, except with [delete-all-internal-topics]')
   const client = await context.connect()
-  const named = await selectGroupsOfType(client, 'streams', given)
-  const known = given['delete-all-internal-topics'] ? await listGroupsOfType(client, 'streams') : []
+  const requestedGroups = await selectGroupsOfType(client, 'streams', given)
+  const existingGroups = given['delete-all-internal-topics'] ? await listGroupsOfType(client, 'streams') : []
   // Describe the groups first, because their topology is deleted with them.
-  const described = await Promise.all(
-    known.flatMap(({ groupId }) => (named.includes(groupId) ? [describeStreamsGroup(client, groupId)] : [])),
+  const descriptions = await Promise.all(
+    existingGroups.flatMap(({ groupId }) => (requestedGroups.includes(groupId) ? [describeStreamsGroup(client, groupId)] : [])),
   )
-  const done = await deleteGroupsOfType(client, 'streams', named, io)
-  const emptied = described.filter(it => done.includes(it.groupId) && listInternalTopics(it).length > 0)
-  await deleteInternalTopics(client, emptied.flatMap(listInternalTopics))
-  if (emptied.length > 0)
+  const deletedGroupIds = await deleteGroupsOfType(client, 'streams', requestedGroups, io)
+  const groupsWithTopicsToDelete = descriptions.filter(
+    it => deletedGroupIds.includes(it.groupId) && listInternalTopics(it).length > 0,
+  )
+  await deleteInternalTopics(client, groupsWithTopicsToDelete.flatMap(listInternalTopics))
+  if (groupsWithTopicsToDelete.length > 0)
     await io.write(
-      `Deletion of associated internal topics of the streams groups (${quoted(emptied.map(it => it.groupId))}) was successful.\n`,
+      `Deletion of associated internal topics of the streams groups (${quoted(groupsWithTopicsToDelete.map(it => it.groupId))}) was successful.\n`,
     )
 }
 
@@ -192,13 +205,13 @@ export const streamsGroups = command({
 async function describe(context: StreamsContext): Promise<void> {
   const { given, io } = context
   if (given.topology) return describeTopologies(context)
-  const part = selectView(given)
+  const view = selectView(given)
   const client = await context.connect()
   for (const groupId of await selectGroupsOfType(client, 'streams', given)) {
     const group = await describeStreamsGroup(client, groupId)
     if (group.members.length === 0) io.printError(`Streams group '${groupId}' has no active members.`)
     if (given.json) await io.write(`${JSON.stringify(group, null, 2)}\n`)
-    else if (part === 'state' || group.members.length > 0) await io.write(await tables[part](client, group, given.verbose))
+    else if (view === 'state' || group.members.length > 0) await io.write(await tables[view](client, group, given.verbose))
   }
 }
 
@@ -221,17 +234,21 @@ async function printClassicTopology(client: KafkaClient, groupId: string, io: St
 /** One group without a description does not hide the others. */
 async function describeTopologies(context: StreamsContext): Promise<void> {
   const { given, io } = context
-  if (selectView(given) !== 'offsets' || given.offsets)
+  // `offsets` is also the view if no option selects one.
+  const hasViewOption = selectView(given) !== 'offsets' || given.offsets
+  if (hasViewOption)
     throw new UsageFailure('Option [describe] takes at most one of these options: [members], [offsets], [state], [topology]')
   const client = await context.connect()
   const failures: string[] = []
   for (const groupId of await selectGroupsOfType(client, 'streams', given)) {
-    const group = await describeStreamsGroup(client, groupId, true).catch(async (error: unknown) => {
-      if (given.json) throw error
-      const isClassic = await printClassicTopology(client, groupId, io)
-      if (!isClassic) throw error
-      return undefined
-    })
+    const group = await describeStreamsGroup(client, groupId, { includeTopologyDescription: true }).catch(
+      async (error: unknown) => {
+        if (given.json) throw error
+        const isClassic = await printClassicTopology(client, groupId, io)
+        if (!isClassic) throw error
+        return undefined
+      },
+    )
     if (group === undefined) continue
     if (group.topologyDescription === null) failures.push(explainMissingTopology(group))
     else await io.write(given.json ? `${JSON.stringify(group, null, 2)}\n` : formatTopology(group.topologyDescription))

@@ -7,12 +7,14 @@ type TopologyNode = TopologyDescription['subtopologies'][number]['nodes'][number
 /** The format of `Topology.describe()` in Kafka Streams, which tools that draw topologies can read. */
 export function formatTopology({ subtopologies, globalStores }: TopologyDescription): string {
   // A description has no ids for its global stores. They are the numbers that the subtopologies skip.
-  const taken = new Set(subtopologies.map(it => it.subtopologyId))
-  const skipped = [...Array(subtopologies.length + globalStores.length).keys()].filter(id => !taken.has(String(id)))
+  const subtopologyIds = new Set(subtopologies.map(it => it.subtopologyId))
+  const globalStoreIds = [...Array(subtopologies.length + globalStores.length).keys()].filter(
+    id => !subtopologyIds.has(String(id)),
+  )
   const sections = [
     ...subtopologies.map(({ subtopologyId, nodes }) => formatSection(subtopologyId, nodes)),
     ...globalStores.map(({ source, processor }, index) =>
-      formatSection(`${skipped[index]} for global store (will not generate tasks)`, [source, processor]),
+      formatSection(`${globalStoreIds[index]} for global store (will not generate tasks)`, [source, processor]),
     ),
   ]
   return `Topologies:\n${sections.join('')}\n`
@@ -20,14 +22,14 @@ export function formatTopology({ subtopologies, globalStores }: TopologyDescript
 
 /** A classic application reports no processors, so this lists the topics and stores of each subtopology, as the Topology tab draws them. */
 export function formatInferredTopology({ subtopologies, unattributed = [] }: Omit<StreamsTopology, 'topics'>): string {
-  const mark = (isGuess: boolean) => (isGuess ? ' (inferred)' : '')
+  const formatGuessMark = (isGuess: boolean) => (isGuess ? ' (inferred)' : '')
   const lines = [
     'Topologies:',
     ...subtopologies.flatMap(({ id, sources, stores, sinks }) => [
       `   Sub-topology: ${id}`,
       ...sources.map(topic => `    Source: ${topic}`),
-      ...stores.map(it => `    Store: ${it.name}${mark(it.isGuess)}`),
-      ...sinks.map(it => `    Sink: ${it.topic}${mark(it.isGuess)}`),
+      ...stores.map(it => `    Store: ${it.name}${formatGuessMark(it.isGuess)}`),
+      ...sinks.map(it => `    Sink: ${it.topic}${formatGuessMark(it.isGuess)}`),
       '',
     ]),
     ...unattributed.map(it => `   Producer unknown: ${it.topic} (candidates: ${it.candidates.join(', ')})`),
@@ -40,11 +42,12 @@ const formatSection = (title: string, nodes: readonly TopologyNode[]): string =>
 
 const joinSorted = (names: readonly string[]): string => names.toSorted().join(', ')
 
-function formatNode(node: TopologyNode, all: readonly TopologyNode[]): string {
-  const predecessors = all.filter(other => other.successors.includes(node.name)).map(other => other.name)
-  const next = `\n      --> ${joinSorted(node.successors) || 'none'}`
-  const previous = `\n      <-- ${joinSorted(predecessors) || 'none'}`
-  if (node.nodeType === topologyNodeType.source) return `Source: ${node.name} (topics: [${joinSorted(node.sourceTopics)}])${next}`
-  if (node.nodeType === topologyNodeType.sink) return `Sink: ${node.name} (topic: ${node.sinkTopic})${previous}`
-  return `Processor: ${node.name} (stores: [${joinSorted(node.stores)}])${next}${previous}`
+function formatNode(node: TopologyNode, allNodes: readonly TopologyNode[]): string {
+  const predecessors = allNodes.filter(other => other.successors.includes(node.name)).map(other => other.name)
+  const successorLine = `\n      --> ${joinSorted(node.successors) || 'none'}`
+  const predecessorLine = `\n      <-- ${joinSorted(predecessors) || 'none'}`
+  if (node.nodeType === topologyNodeType.source)
+    return `Source: ${node.name} (topics: [${joinSorted(node.sourceTopics)}])${successorLine}`
+  if (node.nodeType === topologyNodeType.sink) return `Sink: ${node.name} (topic: ${node.sinkTopic})${predecessorLine}`
+  return `Processor: ${node.name} (stores: [${joinSorted(node.stores)}])${successorLine}${predecessorLine}`
 }

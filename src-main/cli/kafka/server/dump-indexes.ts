@@ -1,3 +1,4 @@
+// The part of `dump-log` that prints a log segment's index files and producer snapshots, in the format of Kafka's tool.
 import { closeSync, existsSync, openSync, readSync } from 'node:fs'
 import { basename } from 'node:path'
 import { getInt16, getInt32, getInt64 } from '../../../../broker-core/kafka/base/bytes/big-endian.ts'
@@ -15,20 +16,31 @@ interface IndexContext {
 
 type Dump = (bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer) => void
 
-const dumps: Readonly<Record<string, Dump>> = { index: offsetIndex, timeindex: timeIndex, txnindex: transactionIndex, snapshot }
+const dumpersBySuffix: Readonly<Record<string, Dump>> = {
+  index: dumpOffsetIndex,
+  timeindex: dumpTimeIndex,
+  txnindex: dumpTransactionIndex,
+  snapshot: dumpProducerSnapshot,
+}
 
 const suffixOf = (path: string): string => basename(path).split('.').at(-1) ?? ''
 
-export const isIndex = (path: string): boolean => Object.hasOwn(dumps, suffixOf(path))
+export const isIndex = (path: string): boolean => Object.hasOwn(dumpersBySuffix, suffixOf(path))
 
 export async function dumpIndex(path: string, context: IndexContext, output: OutputBuffer): Promise<void> {
-  dumps[suffixOf(path)]?.(context.io.readFile(path), path, context, output)
+  dumpersBySuffix[suffixOf(path)]?.(context.io.readFile(path), path, context, output)
 }
 
 const baseOffsetOf = (path: string): number => Number(/^\d+/.exec(basename(path))?.[0] ?? 0)
 
-/** Returns true if only the size was to be checked. */
-function isChecked(bytes: Uint8Array, entryBytes: number, path: string, { given }: IndexContext, output: OutputBuffer): boolean {
+/** With `--index-sanity-check`, checks the file's size, prints the result and returns true. The entries are then not printed. */
+function runSanityCheckIfRequested(
+  bytes: Uint8Array,
+  entryBytes: number,
+  path: string,
+  { given }: IndexContext,
+  output: OutputBuffer,
+): boolean {
   if (!given['index-sanity-check']) return false
   if (bytes.length % entryBytes !== 0)
     throw new CommandFailure(`${path} is damaged: ${bytes.length} bytes are not a whole number of entries`)
@@ -36,29 +48,35 @@ function isChecked(bytes: Uint8Array, entryBytes: number, path: string, { given 
   return true
 }
 
+const int16Bytes = 2
+const int32Bytes = 4
+const int64Bytes = 8
+
+/** An entry is a relative offset (int32) and a file position (int32). */
 const offsetEntryBytes = 8
 
-function offsetIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
-  if (isChecked(bytes, offsetEntryBytes, path, context, output)) return
+function dumpOffsetIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
+  if (runSanityCheckIfRequested(bytes, offsetEntryBytes, path, context, output)) return
   const baseOffset = baseOffsetOf(path)
-  const segment = path.replace(/\.index$/, '.log')
-  const wrong: string[] = []
-  for (let at = 0; at + offsetEntryBytes <= bytes.length; at += offsetEntryBytes) {
-    const offset = baseOffset + getInt32(bytes, at)
-    const position = getInt32(bytes, at + 4)
+  const segmentPath = path.replace(/\.index$/, '.log')
+  const mismatches: string[] = []
+  for (let entryStart = 0; entryStart + offsetEntryBytes <= bytes.length; entryStart += offsetEntryBytes) {
+    const offset = baseOffset + getInt32(bytes, entryStart)
+    const position = getInt32(bytes, entryStart + int32Bytes)
     // A file that is still being written ends with zeros.
-    if (at > 0 && offset === baseOffset) break
-    const found = lastOffsetAt(segment, position)
-    if (found !== undefined && found !== offset) wrong.push(`  Index offset: ${offset}, log offset: ${found}`)
+    if (entryStart > 0 && offset === baseOffset) break
+    const offsetInLog = lastOffsetAt(segmentPath, position)
+    if (offsetInLog !== undefined && offsetInLog !== offset)
+      mismatches.push(`  Index offset: ${offset}, log offset: ${offsetInLog}`)
     if (!context.given['verify-index-only']) output.addText(`offset: ${offset} position: ${position}\n`)
   }
-  if (wrong.length > 0) context.io.printError([`Mismatches in :${path}`, ...wrong].join('\n'))
+  if (mismatches.length > 0) context.io.printError([`Mismatches in :${path}`, ...mismatches].join('\n'))
 }
 
-/** The last offset of the batch at this position; undefined if the segment is missing. */
-function lastOffsetAt(segment: string, position: number): number | undefined {
-  if (!existsSync(segment)) return undefined
-  const file = openSync(segment, 'r')
+/** The last offset of the batch at this position; -1 if the segment ends before that, and undefined if the segment is missing. */
+function lastOffsetAt(segmentPath: string, position: number): number | undefined {
+  if (!existsSync(segmentPath)) return undefined
+  const file = openSync(segmentPath, 'r')
   try {
     const header = new Uint8Array(batchHeaderBytes)
     return readSync(file, header, 0, header.length, position) === header.length ? batchLastOffset(header, 0) : -1
@@ -67,30 +85,33 @@ function lastOffsetAt(segment: string, position: number): number | undefined {
   }
 }
 
+/** An entry is a timestamp (int64) and a relative offset (int32). */
 const timeEntryBytes = 12
 
-function timeIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
-  if (isChecked(bytes, timeEntryBytes, path, context, output)) return
-  for (let at = 0; at + timeEntryBytes <= bytes.length; at += timeEntryBytes) {
-    const timestampMs = getInt64(bytes, at)
-    const offset = baseOffsetOf(path) + getInt32(bytes, at + 8)
-    if (at > 0 && timestampMs === 0) break
+function dumpTimeIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
+  if (runSanityCheckIfRequested(bytes, timeEntryBytes, path, context, output)) return
+  for (let entryStart = 0; entryStart + timeEntryBytes <= bytes.length; entryStart += timeEntryBytes) {
+    const timestampMs = getInt64(bytes, entryStart)
+    const offset = baseOffsetOf(path) + getInt32(bytes, entryStart + int64Bytes)
+    // A file that is still being written ends with zeros.
+    if (entryStart > 0 && timestampMs === 0) break
     if (!context.given['verify-index-only']) output.addText(`timestamp: ${timestampMs} offset: ${offset}\n`)
   }
 }
 
+/** An entry is a version (int16) and four int64 fields. */
 const transactionEntryBytes = 34
 
-function transactionIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
-  if (isChecked(bytes, transactionEntryBytes, path, context, output)) return
-  const names = ['producerId', 'firstOffset', 'lastOffset', 'lastStableOffset']
-  for (let at = 0; at + transactionEntryBytes <= bytes.length; at += transactionEntryBytes) {
-    const values = names.map((name, index) => `${name}: ${getInt64(bytes, at + 2 + index * 8)}`)
-    output.addText(`version: ${getInt16(bytes, at)} ${values.join(' ')}\n`)
+function dumpTransactionIndex(bytes: Uint8Array, path: string, context: IndexContext, output: OutputBuffer): void {
+  if (runSanityCheckIfRequested(bytes, transactionEntryBytes, path, context, output)) return
+  const fieldNames = ['producerId', 'firstOffset', 'lastOffset', 'lastStableOffset']
+  for (let entryStart = 0; entryStart + transactionEntryBytes <= bytes.length; entryStart += transactionEntryBytes) {
+    const values = fieldNames.map((name, index) => `${name}: ${getInt64(bytes, entryStart + int16Bytes + index * int64Bytes)}`)
+    output.addText(`version: ${getInt16(bytes, entryStart)} ${values.join(' ')}\n`)
   }
 }
 
-function snapshot(bytes: Uint8Array, path: string, _context: IndexContext, output: OutputBuffer): void {
+function dumpProducerSnapshot(bytes: Uint8Array, path: string, _context: IndexContext, output: OutputBuffer): void {
   const entries = decodeProducerSnapshot(bytes, crc32c)
   if (entries === undefined) throw new CommandFailure(`${path} is damaged: its checksum or length is wrong`)
   for (const {
@@ -101,14 +122,15 @@ function snapshot(bytes: Uint8Array, path: string, _context: IndexContext, outpu
     currentTransactionFirstOffset,
     batches,
   } of entries) {
-    const first = currentTransactionFirstOffset < 0 ? 'OptionalLong.empty' : `OptionalLong[${currentTransactionFirstOffset}]`
-    const who = `producerId: ${producerId} producerEpoch: ${producerEpoch} coordinatorEpoch: ${coordinatorEpoch}`
-    output.addText(`${who} currentTxnFirstOffset: ${first} lastTimestamp: ${lastTimestampMs} `)
-    const last = batches.at(-1)
-    if (last !== undefined) {
-      const sequences = `firstSequence: ${last.lastSequence - last.offsetDelta} lastSequence: ${last.lastSequence}`
+    const transactionStart =
+      currentTransactionFirstOffset < 0 ? 'OptionalLong.empty' : `OptionalLong[${currentTransactionFirstOffset}]`
+    const producerText = `producerId: ${producerId} producerEpoch: ${producerEpoch} coordinatorEpoch: ${coordinatorEpoch}`
+    output.addText(`${producerText} currentTxnFirstOffset: ${transactionStart} lastTimestamp: ${lastTimestampMs} `)
+    const lastBatch = batches.at(-1)
+    if (lastBatch !== undefined) {
+      const sequences = `firstSequence: ${lastBatch.lastSequence - lastBatch.offsetDelta} lastSequence: ${lastBatch.lastSequence}`
       output.addText(
-        `${sequences} lastOffset: ${last.lastOffset} offsetDelta: ${last.offsetDelta} timestamp: ${last.timestampMs}`,
+        `${sequences} lastOffset: ${lastBatch.lastOffset} offsetDelta: ${lastBatch.offsetDelta} timestamp: ${lastBatch.timestampMs}`,
       )
     }
     output.addText('\n')

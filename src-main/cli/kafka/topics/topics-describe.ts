@@ -16,50 +16,52 @@ const filters = [
 ] as const
 
 interface DescribedPartition extends PartitionMetadata {
-  /** Null if the brokers do not report it. */
+  /** The eligible leader replicas (ELR). Null if the brokers do not report them. */
   readonly eligible: readonly number[] | null
   readonly lastKnownEligible: readonly number[] | null
+  /** The partition's ongoing reassignment. */
   readonly moving: Reassignment | undefined
 }
 
 /** `topics --describe`: prints a line for each topic and one for each partition. */
 export async function printTopics(context: TopicsContext): Promise<void> {
   const { given, io } = context
-  const requested = filters.filter(name => given[name])
-  if (requested.length > 1)
+  const requestedFilters = filters.filter(name => given[name])
+  if (requestedFilters.length > 1)
     throw new UsageFailure(`Only one of these may be used: ${filters.map(name => `--${name}`).join(', ')}`)
   const client = await context.connect({ topics: null })
-  const found = findTopics(client, context)
-  const configs = await fetchOverriddenConfigs(client, found)
+  const selectedTopics = findTopics(client, context)
+  const configs = await fetchOverriddenConfigs(client, selectedTopics)
   const reassignments = await listReassignments(client).catch(() => [])
-  const moves = new Map(reassignments.map(it => [`${it.topic}-${it.partition}`, it]))
-  const eligibles = await fetchEligibleReplicas(client, found)
-  const rows = found.map(topic => {
+  const reassignmentsByPartition = new Map(reassignments.map(it => [`${it.topic}-${it.partition}`, it]))
+  const eligibleByPartition = await fetchEligibleReplicas(client, selectedTopics)
+  const rows = selectedTopics.map(topic => {
     const partitions = topic.partitions.map(metadata => {
       const name = `${topic.name}-${metadata.partition}`
-      const eligible = eligibles.get(name) ?? { eligible: null, lastKnownEligible: null }
-      return { ...metadata, ...eligible, moving: moves.get(name) }
+      const eligible = eligibleByPartition.get(name) ?? { eligible: null, lastKnownEligible: null }
+      return { ...metadata, ...eligible, moving: reassignmentsByPartition.get(name) }
     })
     return { topic, configs: configs.get(topic.name) ?? [], partitions }
   })
   if (given.json) return io.write(`${JSON.stringify(rows.map(toJson), null, 2)}\n`)
-  const [filter] = requested
+  const [filter] = requestedFilters
   const lines = rows.flatMap(row => formatTopic(row, filter))
   await io.write(lines.map(line => `${line}\n`).join(''))
 }
 
 function findTopics(client: KafkaClient, context: TopicsContext): readonly TopicMetadata[] {
-  const all = [...client.cluster().topics.values()]
+  const allTopics = [...client.cluster().topics.values()]
   const id = context.given['topic-id']
   if (id === undefined) {
-    const found = selectTopics(all, context)
-    requireMatch(found, context)
-    return found
+    const matchingTopics = selectTopics(allTopics, context)
+    requireMatch(matchingTopics, context)
+    return matchingTopics
   }
   if (!/^[\w-]{22}$/.test(id)) throw new CommandFailure(`${id} is not a valid topic id: ids have 22 characters`)
-  const found = all.filter(it => it.topicId === id)
-  if (found.length === 0 && !context.given['if-exists']) throw new CommandFailure(`TopicId '${id}' does not exist as expected`)
-  return found
+  const matchingTopics = allTopics.filter(it => it.topicId === id)
+  if (matchingTopics.length === 0 && !context.given['if-exists'])
+    throw new CommandFailure(`TopicId '${id}' does not exist as expected`)
+  return matchingTopics
 }
 
 /** Only settings that differ from Kafka's defaults. */
@@ -76,6 +78,9 @@ async function fetchOverriddenConfigs(
   return new Map(responses.map(({ resource, configs }) => [resource.name, configs.filter(it => it.source !== 'default')]))
 }
 
+/** The all-zero UUID, which stands for a topic without an id. */
+const zeroTopicId = 'AAAAAAAAAAAAAAAAAAAAAA'
+
 interface Row {
   readonly topic: TopicMetadata
   readonly configs: readonly ConfigValue[]
@@ -84,10 +89,10 @@ interface Row {
 
 function formatTopic({ topic, configs, partitions }: Row, filter: (typeof filters)[number] | undefined): readonly string[] {
   const settings = configs.map(({ name, value }) => `${name}=${value ?? ''}`).join(',')
-  const id = topic.topicId === 'AAAAAAAAAAAAAAAAAAAAAA' ? '' : `\tTopicId: ${topic.topicId}`
+  const id = topic.topicId === zeroTopicId ? '' : `\tTopicId: ${topic.topicId}`
   const counts = `\tPartitionCount: ${partitions.length}\tReplicationFactor: ${partitions[0]?.replicas.length ?? 0}`
-  const head = `Topic: ${topic.name}${id}${counts}\tConfigs: ${settings}`
-  if (filter === 'topics-with-overrides') return settings === '' ? [] : [head]
+  const topicLine = `Topic: ${topic.name}${id}${counts}\tConfigs: ${settings}`
+  if (filter === 'topics-with-overrides') return settings === '' ? [] : [topicLine]
   const minIsr = Number(configs.find(it => it.name === 'min.insync.replicas')?.value ?? 1)
   const isSelected = (partition: DescribedPartition): boolean => {
     if (filter === 'under-replicated-partitions') return partition.isr.length < countSettledReplicas(partition)
@@ -97,23 +102,23 @@ function formatTopic({ topic, configs, partitions }: Row, filter: (typeof filter
     return true
   }
   const lines = partitions.filter(isSelected).map(it => partitionLine(topic.name, it))
-  return filter === undefined ? [head, ...lines] : lines
+  return filter === undefined ? [topicLine, ...lines] : lines
 }
 
 /** Replicas that are still being added do not count. */
-const countSettledReplicas = ({ replicas, moving }: DescribedPartition): number =>
-  replicas.length - (moving?.addingReplicas.length ?? 0)
+const countSettledReplicas = ({ replicas, moving: reassignment }: DescribedPartition): number =>
+  replicas.length - (reassignment?.addingReplicas.length ?? 0)
 
 function partitionLine(topic: string, described: DescribedPartition): string {
-  const { partition, leaderId, replicas, isr, moving, eligible, lastKnownEligible } = described
-  const ids = (some: readonly number[] | null) => some?.join(',') ?? 'N/A'
-  const move =
-    moving === undefined
+  const { partition, leaderId, replicas, isr, moving: reassignment, eligible, lastKnownEligible } = described
+  const formatIds = (brokerIds: readonly number[] | null) => brokerIds?.join(',') ?? 'N/A'
+  const reassignmentText =
+    reassignment === undefined
       ? ''
-      : `\tAdding Replicas: ${ids(moving.addingReplicas)}\tRemoving Replicas: ${ids(moving.removingReplicas)}`
+      : `\tAdding Replicas: ${formatIds(reassignment.addingReplicas)}\tRemoving Replicas: ${formatIds(reassignment.removingReplicas)}`
   const leader = leaderId < 0 ? 'none' : leaderId
-  const elr = `\tElr: ${ids(eligible)}\tLastKnownElr: ${ids(lastKnownEligible)}`
-  return `\tTopic: ${topic}\tPartition: ${partition}\tLeader: ${leader}\tReplicas: ${ids(replicas)}\tIsr: ${ids(isr)}${move}${elr}`
+  const elr = `\tElr: ${formatIds(eligible)}\tLastKnownElr: ${formatIds(lastKnownEligible)}`
+  return `\tTopic: ${topic}\tPartition: ${partition}\tLeader: ${leader}\tReplicas: ${formatIds(replicas)}\tIsr: ${formatIds(isr)}${reassignmentText}${elr}`
 }
 
 const toJson = ({ topic, configs, partitions }: Row) => ({
@@ -144,20 +149,23 @@ async function fetchEligibleReplicas(
   client: KafkaClient,
   topics: readonly TopicMetadata[],
 ): Promise<ReadonlyMap<string, Eligible>> {
-  const found = new Map<string, Eligible>()
-  const isKnown = (await client.versionsOf(describeTopicPartitions, { to: 'any' })) !== undefined
-  if (!isKnown) return found
-  for (let at = 0; at < topics.length; at += topicsPerRequest) {
-    const names = topics.slice(at, at + topicsPerRequest).map(({ name }) => ({ name }))
+  const replicasByPartition = new Map<string, Eligible>()
+  const isSupported = (await client.versionsOf(describeTopicPartitions, { to: 'any' })) !== undefined
+  if (!isSupported) return replicasByPartition
+  for (let start = 0; start < topics.length; start += topicsPerRequest) {
+    const names = topics.slice(start, start + topicsPerRequest).map(({ name }) => ({ name }))
     let cursor: Page['nextCursor'] = null
     do {
       const body = { ...describeTopicPartitions.request.zero, topics: names, cursor }
       const reply: Page = await client.send(describeTopicPartitions, body, { to: 'any' })
       for (const topic of reply.topics)
         for (const { partitionIndex, eligibleLeaderReplicas, lastKnownElr } of topic.partitions)
-          found.set(`${topic.name}-${partitionIndex}`, { eligible: eligibleLeaderReplicas, lastKnownEligible: lastKnownElr })
+          replicasByPartition.set(`${topic.name}-${partitionIndex}`, {
+            eligible: eligibleLeaderReplicas,
+            lastKnownEligible: lastKnownElr,
+          })
       cursor = reply.nextCursor
     } while (cursor !== null)
   }
-  return found
+  return replicasByPartition
 }

@@ -27,23 +27,28 @@ export async function fetchLagsOfGroups(
   client: KafkaClient,
   batch: readonly (GroupDescription | FailedGroup)[],
 ): Promise<readonly (GroupLags | FailedGroup)[]> {
+  // `offsets` lists the partitions with a commit or a member. The other partitions of the same topics are *unlisted*.
   const results = (await readGroupOffsets(client, batch, offsetOptions)).map(result =>
-    'error' in result ? result : { ...result, others: listOtherPartitions(client, result.offsets) },
+    'error' in result ? result : { ...result, unlistedPartitions: listUnlistedPartitions(client, result.offsets) },
   )
   const groups = results.flatMap(it => ('error' in it ? [] : it))
-  const others = groups.flatMap(it => it.others)
-  const ends = await lookUpOffsets(client, others, 'latest', offsetOptions)
+  const unlistedPartitions = groups.flatMap(it => it.unlistedPartitions)
+  const unlistedEndOffsets = await lookUpOffsets(client, unlistedPartitions, 'latest', offsetOptions)
   // The start offset cannot change a lag of zero.
-  const lagging = groups.flatMap(it => it.offsets.filter(({ end, lag }) => end !== null && lag !== 0))
-  const othersWithEnd = others.filter(it => ends.has(toPartitionName(it)))
-  const starts = await lookUpOffsets(client, [...lagging, ...othersWithEnd], 'earliest', offsetOptions)
-  const uncommitted = { member: null, committed: null, leaderEpoch: null, lag: null }
+  const laggingPartitions = groups.flatMap(it => it.offsets.filter(({ end, lag }) => end !== null && lag !== 0))
+  const unlistedWithEnd = unlistedPartitions.filter(it => unlistedEndOffsets.has(toPartitionName(it)))
+  const startOffsets = await lookUpOffsets(client, [...laggingPartitions, ...unlistedWithEnd], 'earliest', offsetOptions)
+  const withoutCommitOrMember = { member: null, committed: null, leaderEpoch: null, lag: null }
   return results.map(result => {
     if ('error' in result) return result
-    const unlisted = result.others.map(it => ({ ...it, ...uncommitted, end: ends.get(toPartitionName(it)) ?? null }))
-    const nonEmpty = unlisted.filter(it => it.end !== starts.get(toPartitionName(it)))
-    const offsets = [...result.offsets, ...nonEmpty]
-    return { groupId: result.group.groupId, lags: offsets.map(it => toPartitionLag(it, starts.get(toPartitionName(it)))) }
+    const unlistedOffsets = result.unlistedPartitions.map(it => ({
+      ...it,
+      ...withoutCommitOrMember,
+      end: unlistedEndOffsets.get(toPartitionName(it)) ?? null,
+    }))
+    const nonEmptyUnlisted = unlistedOffsets.filter(it => it.end !== startOffsets.get(toPartitionName(it)))
+    const offsets = [...result.offsets, ...nonEmptyUnlisted]
+    return { groupId: result.group.groupId, lags: offsets.map(it => toPartitionLag(it, startOffsets.get(toPartitionName(it)))) }
   })
 }
 
@@ -54,21 +59,22 @@ export async function fetchLags(client: KafkaClient, group: GroupDescription): P
 }
 
 /** Returns the remaining partitions of the listed topics. Looking up the end offsets has already loaded their metadata. */
-function listOtherPartitions(client: KafkaClient, listed: readonly TopicPartition[]): TopicPartition[] {
-  const names = new Set(listed.map(toPartitionName))
+function listUnlistedPartitions(client: KafkaClient, listedPartitions: readonly TopicPartition[]): TopicPartition[] {
+  const listedNames = new Set(listedPartitions.map(toPartitionName))
   const { topics } = client.cluster()
-  return [...new Set(listed.map(it => it.topic))]
+  return [...new Set(listedPartitions.map(it => it.topic))]
     .flatMap(topic => topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? [])
-    .filter(it => !names.has(toPartitionName(it)))
+    .filter(it => !listedNames.has(toPartitionName(it)))
 }
 
-function toPartitionLag(offset: GroupOffset, start: number | undefined): PrintedLag {
+function toPartitionLag(offset: GroupOffset, startOffset: number | undefined): PrintedLag {
   const { lag, committed, end } = offset
   if (lag === 0) return { ...offset, removed: 0, isUnknown: false }
-  if (lag === null || committed === null) return { ...offset, removed: 0, isUnknown: end !== start }
-  // Without the start offset, deleted records would count as lag.
-  if (lag < 0 || start === undefined) return { ...offset, lag: null, removed: 0, isUnknown: true }
-  const removed = Math.max(0, start - committed)
+  // Without a commit or an end offset, the lag is unknown, unless the partition is empty.
+  if (lag === null || committed === null) return { ...offset, removed: 0, isUnknown: end !== startOffset }
+  // A negative lag means a commit past the end. Without the start offset, deleted records would count as lag.
+  if (lag < 0 || startOffset === undefined) return { ...offset, lag: null, removed: 0, isUnknown: true }
+  const removed = Math.max(0, startOffset - committed)
   return { ...offset, lag: Math.max(0, lag - removed), removed, isUnknown: false }
 }
 

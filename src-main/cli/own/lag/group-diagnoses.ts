@@ -1,3 +1,5 @@
+// Explains for the `lag` command why a group is lagging. A *diagnosis* has a *verdict*, which is the sentence that the user sees. An
+// *obstacle* is a cause that lies in the log: an open transaction that holds back a partition, or lag that consists only of markers.
 import { setTimeout } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
@@ -31,22 +33,23 @@ export const formatVerdict = ({ main, rest }: Pick<Verdict, 'main' | 'rest'>): s
 export class GroupDiagnoses {
   readonly #client: KafkaClient
   readonly #running: RunningCluster | undefined
+  /** By group: the samples that this process has taken so far. */
   readonly #watched = new Map<string, { readonly progress: GroupProgress; readonly totals: WatchedTotals }>()
 
-  constructor(client: KafkaClient, running: RunningCluster | undefined) {
+  constructor(client: KafkaClient, runningApp: RunningCluster | undefined) {
     this.#client = client
-    this.#running = running
+    this.#running = runningApp
   }
 
-  /** A local cluster diagnoses its last sample. If that is older than the lag that the caller has `read`, waits for the next one. */
+  /** A local cluster diagnoses its last sample. If that is older than the lag that the caller displays, waits for the next one. */
   async diagnoseSince(
     group: string,
-    read: { readonly atMs: number; readonly lag: Lag },
+    displayedLag: { readonly atMs: number; readonly lag: Lag },
     signal: AbortSignal,
   ): Promise<GroupDiagnosis> {
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
       const diagnosis = await this.#diagnosis(group, signal)
-      if (diagnosis.asOfMs >= read.atMs || isDeepStrictEqual(diagnosis.lag, read.lag)) return diagnosis
+      if (diagnosis.asOfMs >= displayedLag.atMs || isDeepStrictEqual(diagnosis.lag, displayedLag.lag)) return diagnosis
       await setTimeout(retryAfterMs, undefined, { signal })
     }
     return await this.#fromOffsets(group, signal)
@@ -54,10 +57,11 @@ export class GroupDiagnoses {
 
   /** For a one-off diagnosis. If one sample does not show how fast the members consume, waits a few seconds for a commit. */
   async watchedVerdictOn(group: string, signal: AbortSignal): Promise<Verdict> {
-    for (let samples = 1; ; samples += 1) {
+    for (let sampleCount = 1; ; sampleCount += 1) {
       const { verdict, members, readPerSecond } = await this.#diagnosis(group, signal)
+      // The tone `info` is neither good nor bad, and the consume rate is unknown until a commit has been seen.
       const isUndecided = verdict.tone === 'info' && members.length > 0 && readPerSecond === null
-      if (!isUndecided || samples === samplesMax) return verdict
+      if (!isUndecided || sampleCount === samplesMax) return verdict
       await setTimeout(sampleIntervalMs, undefined, { signal })
     }
   }
@@ -69,8 +73,8 @@ export class GroupDiagnoses {
   }
 
   async #diagnosis(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {
-    const fromApp = await this.#running?.call('findings.group', { connection: 'local', group }).catch(() => null)
-    return fromApp ?? (await this.#fromOffsets(group, signal))
+    const appDiagnosis = await this.#running?.call('findings.group', { connection: 'local', group }).catch(() => null)
+    return appDiagnosis ?? (await this.#fromOffsets(group, signal))
   }
 
   async #fromOffsets(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {
@@ -81,15 +85,16 @@ export class GroupDiagnoses {
       nowMs: Date.now,
       signal,
     })
-    const known = this.#watched.get(group)
-    const watched = known ?? { progress: new GroupProgress(), totals: new WatchedTotals() }
-    const { progress, totals } = watched
-    this.#watched.set(group, watched)
+    const earlierHistory = this.#watched.get(group)
+    const history = earlierHistory ?? { progress: new GroupProgress(), totals: new WatchedTotals() }
+    const { progress, totals } = history
+    this.#watched.set(group, history)
     progress.add(toOffsetSample(detail))
     totals.add(detail)
     return diagnoseGroup({
       detail,
-      progress: known?.progress,
+      // A single sample shows no progress, so none is passed on the first call.
+      progress: earlierHistory?.progress,
       totals: totals.list(),
       ...(await this.#findObstacles(detail, progress, signal)),
     })
@@ -101,25 +106,28 @@ export class GroupDiagnoses {
   }
 
   /** Ignores failures, so that a user who may not describe transactions or read records still gets a diagnosis. */
-  async #findObstacles(detail: GroupDetail, { commits }: GroupProgress, stop: AbortSignal) {
+  async #findObstacles(detail: GroupDetail, { commits }: GroupProgress, cancelSignal: AbortSignal) {
     const client = this.#client
-    const committed = laggingPartitions(detail)
-    const lagging = new Map(committed.map(it => [toPartitionName(it), it]))
+    const partitionsWithLag = laggingPartitions(detail)
+    const laggingByName = new Map(partitionsWithLag.map(it => [toPartitionName(it), it]))
     const obstacles = new GroupObstacles({
       client,
       denials: createDenialCache(Date.now),
-      endOffset: (topic, partition) => lagging.get(partitionName(topic, partition))?.endOffset ?? undefined,
+      endOffset: (topic, partition) => laggingByName.get(partitionName(topic, partition))?.endOffset ?? undefined,
       nowMs: Date.now,
       fetchesMax: obstacleFetchesMax,
     })
-    const signal = AbortSignal.any([stop, AbortSignal.timeout(obstacleTimeoutMs)])
-    const sample = { cluster: client.cluster(), groups: [{ ...detail.summary, committed, error: null }] }
+    const signal = AbortSignal.any([cancelSignal, AbortSignal.timeout(obstacleTimeoutMs)])
+    const sample = { cluster: client.cluster(), groups: [{ ...detail.summary, committed: partitionsWithLag, error: null }] }
     // A group without consumers is not waiting for any transaction.
-    const blockable = detail.members.length > 0 || commits > 0 ? committed : []
-    await Promise.all([obstacles.checkRecords(committed, signal), obstacles.checkTransactions(sample, blockable, signal)])
-    const hasRecordsFrom = (at: TopicPartition) => {
-      const next = lagging.get(toPartitionName(at))
-      return next && obstacles.hasRecordsFrom(next)
+    const partitionsThatMayWait = detail.members.length > 0 || commits > 0 ? partitionsWithLag : []
+    await Promise.all([
+      obstacles.checkRecords(partitionsWithLag, signal),
+      obstacles.checkTransactions(sample, partitionsThatMayWait, signal),
+    ])
+    const hasRecordsFrom = (topicPartition: TopicPartition) => {
+      const laggingPartition = laggingByName.get(toPartitionName(topicPartition))
+      return laggingPartition && obstacles.hasRecordsFrom(laggingPartition)
     }
     return { held: obstacles.held, hasRecordsFrom }
   }
@@ -134,5 +142,6 @@ function listTroubledGroups({ about, groups, level }: Finding): readonly string[
 
 const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
 
+/** Returns the partitions with lag. Their `offset` is where the group would resume. */
 const laggingPartitions = ({ partitions }: GroupDetail) =>
   partitions.filter(it => (it.lag ?? 0) > 0).map(it => ({ ...it, offset: Math.max(it.committed ?? 0, it.startOffset ?? 0) }))

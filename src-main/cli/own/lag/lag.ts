@@ -37,23 +37,24 @@ export const lag = command({
     const { given, io } = context
     const client = await context.connect()
     /** The lags of the previous refresh, by group and topic. */
-    const before = new Map<string, Lag>()
-    const running = given.json ? undefined : await runningCluster(context, { client }).catch(() => undefined)
-    const diagnoses = new GroupDiagnoses(client, running)
+    const previousLags = new Map<string, Lag>()
+    const runningApp = given.json ? undefined : await runningCluster(context, { client }).catch(() => undefined)
+    const diagnoses = new GroupDiagnoses(client, runningApp)
+    // Groups that the user has named each get their own line.
     const similarMax = given.group.length > 0 ? diagnosesMax : similarReasonsMax
     do {
       const atMs = Date.now()
-      const isFirstRefresh = before.size === 0
-      const fetched = await fetchRows(client, given.group, io, isFirstRefresh)
+      const isFirstRefresh = previousLags.size === 0
+      const fetchedRows = await fetchRows(client, given.group, io, isFirstRefresh)
       const { rows, reasons } = given.json
-        ? { rows: fetched, reasons: [] }
-        : await explainLags(fetched, atMs, diagnoses, io.signal, similarMax)
+        ? { rows: fetchedRows, reasons: [] }
+        : await explainLags(fetchedRows, atMs, diagnoses, io.signal, similarMax)
       if (given.json) await io.write(formatJson(rows, given.watch))
-      else await io.write(`${given.watch && io.isTerminal ? clearScreen : ''}${formatTable(rows, before)}`)
+      else await io.write(`${given.watch && io.isTerminal ? clearScreen : ''}${formatTable(rows, previousLags)}`)
       if (isFirstRefresh && !given.json) reportRemovedRecords(rows, io)
       for (const reason of reasons) io.printError(reason)
-      for (const line of await describeFetchLags(running, given.group)) io.printError(line)
-      for (const it of rows) before.set(`${it.group} ${it.topic}`, it.lag)
+      for (const line of await describeFetchLags(runningApp, given.group)) io.printError(line)
+      for (const it of rows) previousLags.set(`${it.group} ${it.topic}`, it.lag)
       if (given.watch) await pause(given.every ?? defaultIntervalMs, io.signal)
     } while (given.watch && !io.signal.aborted)
   },
@@ -72,13 +73,13 @@ interface TopicLag {
 /** Fetches the lags of the named groups, or else of all groups. Says which of those it had to leave out. */
 async function fetchRows(
   client: KafkaClient,
-  named: readonly string[],
+  requestedGroups: readonly string[],
   io: CommandIo,
   isFirstRefresh: boolean,
 ): Promise<TopicLag[]> {
-  const listsAll = named.length === 0
-  const groups = listsAll ? await listConsumerGroups(client, ['streams']) : named
-  const denied: string[] = []
+  const listsAll = requestedGroups.length === 0
+  const groups = listsAll ? await listConsumerGroups(client, ['streams']) : requestedGroups
+  const deniedGroups: string[] = []
   const rows: (readonly TopicLag[])[] = []
   for await (const batch of describeGroupsInBatches(client, groups))
     for (const result of await fetchLagsOfGroups(client, batch)) {
@@ -89,13 +90,14 @@ async function fetchRows(
       if (!listsAll) throw result.error
       // A listed group may be forbidden, or may have been deleted in the meantime.
       const wasDeleted = result.error.code === 'GROUP_ID_NOT_FOUND'
-      if (isDenial(result.error)) denied.push(result.groupId)
+      if (isDenial(result.error)) deniedGroups.push(result.groupId)
       else if (!wasDeleted) throw result.error
     }
-  if (denied.length > 0 && isFirstRefresh)
-    io.printError(`not shown, because this user may not describe them: ${denied.sort().join(', ')}`)
-  const offline = listsAll ? findOfflineCoordinators(await client.refresh(null)) : []
-  for (const [brokerId, state] of offline) io.printError(`not shown: the groups of broker ${brokerId}, which ${state}`)
+  if (deniedGroups.length > 0 && isFirstRefresh)
+    io.printError(`not shown, because this user may not describe them: ${deniedGroups.sort().join(', ')}`)
+  const offlineCoordinators = listsAll ? findOfflineCoordinators(await client.refresh(null)) : []
+  for (const [brokerId, state] of offlineCoordinators)
+    io.printError(`not shown: the groups of broker ${brokerId}, which ${state}`)
   return rows.flat()
 }
 
@@ -105,14 +107,14 @@ function reportRemovedRecords(rows: readonly TopicLag[], io: CommandIo): void {
 }
 
 function sumByTopic(group: string, offsets: readonly PrintedLag[]): readonly TopicLag[] {
-  return groupByTopic(offsets).map(([topic, some]) => {
-    const removed = some.reduce((total, it) => total + it.removed, 0)
-    const unknownPartitions = some.filter(it => it.isUnknown).length
+  return groupByTopic(offsets).map(([topic, partitionLags]) => {
+    const removed = partitionLags.reduce((total, it) => total + it.removed, 0)
+    const unknownPartitions = partitionLags.filter(it => it.isUnknown).length
     return {
       group,
       topic,
-      lag: sumPartitionLags(some),
-      partitions: some.length,
+      lag: sumPartitionLags(partitionLags),
+      partitions: partitionLags.length,
       ...(unknownPartitions > 0 && { unknownPartitions }),
       ...(removed > 0 && { removed }),
     }
@@ -131,24 +133,27 @@ export async function explainLags(
   similarMax: number = similarReasonsMax,
 ): Promise<{ readonly rows: readonly TopicLag[]; readonly reasons: readonly string[] }> {
   diagnoses.keepOnly(new Set(rows.map(it => it.group)))
-  const troubled = await diagnoses.troubled()
-  const candidates = [...groupedBy(rows, it => it.group)]
-    .filter(([group, own]) => troubled.has(group) || own.some(it => !isCaughtUp(it.lag)))
-    .map(([group, own]) => ({ group, lag: sumLags(own.map(it => it.lag)) }))
-  const rank = ({ group, lag }: (typeof candidates)[number]) =>
-    troubled.has(group) ? Number.MAX_VALUE : (knownRecords(lag) ?? 0)
-  const skipped = new Set(candidates.toSorted((one, other) => rank(other) - rank(one)).slice(diagnosesMax))
-  const explained = candidates.filter(it => !skipped.has(it))
-  const results = await mapConcurrently(explained, concurrentDiagnosesMax, async ({ group, lag }) => {
+  const groupsWithFindings = await diagnoses.troubled()
+  const groupsToExplain = [...groupedBy(rows, it => it.group)]
+    .filter(([group, groupRows]) => groupsWithFindings.has(group) || groupRows.some(it => !isCaughtUp(it.lag)))
+    .map(([group, groupRows]) => ({ group, lag: sumLags(groupRows.map(it => it.lag)) }))
+  const getPriority = ({ group, lag }: (typeof groupsToExplain)[number]) =>
+    groupsWithFindings.has(group) ? Number.MAX_VALUE : (knownRecords(lag) ?? 0)
+  const skippedGroups = new Set(
+    groupsToExplain.toSorted((one, other) => getPriority(other) - getPriority(one)).slice(diagnosesMax),
+  )
+  const explainedGroups = groupsToExplain.filter(it => !skippedGroups.has(it))
+  const results = await mapConcurrently(explainedGroups, concurrentDiagnosesMax, async ({ group, lag }) => {
     const diagnosis = await diagnoses.diagnoseSince(group, { atMs, lag }, signal).catch(() => undefined)
     return diagnosis === undefined ? [] : [[group, diagnosis] as const]
   })
-  const byGroup = new Map(results.flat())
-  const lags = new Map([...byGroup].map(([group, diagnosis]) => [group, indexTopicLags(diagnosis)]))
-  const reasons = formatReasons(byGroup, similarMax)
-  if (skipped.size > 0) reasons.push(`not explained: ${plural(skipped.size, 'group')} with less lag; choose one with --group`)
+  const diagnosesByGroup = new Map(results.flat())
+  const diagnosedLags = new Map([...diagnosesByGroup].map(([group, diagnosis]) => [group, indexTopicLags(diagnosis)]))
+  const reasons = formatReasons(diagnosesByGroup, similarMax)
+  if (skippedGroups.size > 0)
+    reasons.push(`not explained: ${plural(skippedGroups.size, 'group')} with less lag; choose one with --group`)
   return {
-    rows: rows.map(it => ({ ...it, lag: lags.get(it.group)?.get(it.topic) ?? it.lag })),
+    rows: rows.map(it => ({ ...it, lag: diagnosedLags.get(it.group)?.get(it.topic) ?? it.lag })),
     reasons,
   }
 }
@@ -156,27 +161,36 @@ export async function explainLags(
 const indexTopicLags = ({ topicLags }: GroupDiagnosis): ReadonlyMap<string, Lag> =>
   new Map(topicLags?.map(it => [it.topic, it.lag]))
 
-/** Verdicts without a finding have no id, but those of one kind differ only in their numbers. */
+/**
+ * Returns the kind of an explanation: the id of its finding, or else its text without the numbers. Texts that differ only in a lag or a
+ * duration are thus of the same kind.
+ */
 const classifyVerdict = ({ finding, main }: Verdict): string => finding?.id ?? main.replaceAll(/\d[\d,.]*/g, '#')
 
-/** One line per group. Beyond `similarMax` of one kind, the groups with less lag share a line. */
+/**
+ * Returns one line per group. Of the groups with the same kind of explanation, only the `similarMax` with the highest lag get their own line.
+ * If several remain, they share one, such as "billing and 4 similar groups".
+ */
 function formatReasons(diagnoses: ReadonlyMap<string, GroupDiagnosis>, similarMax: number): string[] {
-  const all = [...diagnoses].map(([group, { verdict, lag }]) => ({ group, verdict, records: knownRecords(lag) ?? 0 }))
-  const surpluses = [...groupedBy(all, it => classifyVerdict(it.verdict)).values()]
+  const explanations = [...diagnoses].map(([group, { verdict, lag }]) => ({ group, verdict, records: knownRecords(lag) ?? 0 }))
+  const overflowsByKind = [...groupedBy(explanations, it => classifyVerdict(it.verdict)).values()]
     .map(similar => similar.toSorted((one, other) => other.records - one.records).slice(similarMax))
-    .filter(surplus => surplus.length > 1)
-  const omitted = new Set(surpluses.flat())
-  const summaries = surpluses.flatMap(([first, ...others]) =>
+    .filter(overflow => overflow.length > 1)
+  const summarizedExplanations = new Set(overflowsByKind.flat())
+  const summaries = overflowsByKind.flatMap(([first, ...similarGroups]) =>
     first === undefined
       ? []
-      : `${first.group} and ${plural(others.length, 'similar group')} (choose one with --group): ${first.verdict.main}`,
+      : `${first.group} and ${plural(similarGroups.length, 'similar group')} (choose one with --group): ${first.verdict.main}`,
   )
-  return [...all.filter(it => !omitted.has(it)).map(it => `${it.group}: ${formatVerdict(it.verdict)}`), ...summaries]
+  return [
+    ...explanations.filter(it => !summarizedExplanations.has(it)).map(it => `${it.group}: ${formatVerdict(it.verdict)}`),
+    ...summaries,
+  ]
 }
 
-/** Consumers that never commit have no rows. An app of an earlier release does not know the call. */
-async function describeFetchLags(running: RunningCluster | undefined, groups: readonly string[]): Promise<string[]> {
-  const consumers = (await running?.call('groups.fetchLags', { connection: 'local' }).catch(() => undefined)) ?? []
+/** Describes the lag of consumers that never commit, and therefore have no rows. An app of an earlier release does not know the call. */
+async function describeFetchLags(runningApp: RunningCluster | undefined, groups: readonly string[]): Promise<string[]> {
+  const consumers = (await runningApp?.call('groups.fetchLags', { connection: 'local' }).catch(() => undefined)) ?? []
   return consumers
     .filter(it => groups.length === 0 || groups.includes(it.name))
     .map(it => `${it.name}: By fetch position, its lag in ${it.topic} is ${formatLag(it.lag, 'sentence')}. It has not committed.`)
@@ -187,16 +201,16 @@ function formatJson(rows: readonly TopicLag[], isWatching: boolean): string {
   return `${JSON.stringify(isWatching ? { time: new Date().toISOString(), lag: lags } : lags)}\n`
 }
 
-function formatTable(rows: readonly TopicLag[], before: ReadonlyMap<string, Lag>): string {
+function formatTable(rows: readonly TopicLag[], previousLags: ReadonlyMap<string, Lag>): string {
   const widths = [widthOf(rows.map(it => it.group)), widthOf(rows.map(it => it.topic)), 10, 15]
   const formatChange = ({ group, topic, lag }: TopicLag) => {
-    const earlier = before.get(`${group} ${topic}`)
-    const difference = lag.kind === 'exact' && earlier?.kind === 'exact' ? lag.records - earlier.records : 0
+    const previousLag = previousLags.get(`${group} ${topic}`)
+    const difference = lag.kind === 'exact' && previousLag?.kind === 'exact' ? lag.records - previousLag.records : 0
     if (difference === 0) return ''
     return difference > 0 ? `+${difference}` : String(difference)
   }
   const cells = rows.map(it => [it.group, it.topic, it.partitions, formatLag(it.lag, 'plain'), formatChange(it)])
-  return [['GROUP', 'TOPIC', 'PARTITIONS', 'LAG', before.size === 0 ? '' : 'CHANGE'], ...cells]
+  return [['GROUP', 'TOPIC', 'PARTITIONS', 'LAG', previousLags.size === 0 ? '' : 'CHANGE'], ...cells]
     .map(it => `${row(it, widths).trimEnd()}\n`)
     .join('')
 }

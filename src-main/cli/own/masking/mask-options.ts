@@ -1,3 +1,6 @@
+// The masking options of `copy`, `slice` and `mask`. A *rule* replaces a field with pseudonyms: `--mask orders:value.email=email` masks
+// `value.email` in the topic `orders` with pseudonyms of the *kind* `email`. *Proposed* rules are those for fields that look private.
+// Rules come from the command line (`given`) and from a rules file.
 import type { z } from 'zod'
 import { describeLimit } from '../../../base/calls/parse-input.ts'
 import { keepRule, maskingRules, maskRule, type Masking, type MaskRule } from '../../../contract/masking.ts'
@@ -33,38 +36,41 @@ type MaskContext = Pick<CommandContext<typeof maskOptions>, 'given' | 'io'>
 
 /** Returns undefined if nothing is to be masked. If two rules name the same field, the command line takes precedence over the file. */
 export function readMaskingOptions({ given, io }: MaskContext): Masking | undefined {
-  const file = given['mask-file'] === undefined ? undefined : readRulesFile(given['mask-file'], io)
+  const rulesFile = given['mask-file'] === undefined ? undefined : readRulesFile(given['mask-file'], io)
   const rules = [
-    ...(file?.rules ?? []),
-    ...given.mask.map(written => parseRule(maskRule, '--mask', written)),
-    ...given['mask-optional'].map(written => ({ ...parseRule(maskRule, '--mask-optional', written), isOptional: true })),
+    ...(rulesFile?.rules ?? []),
+    ...given.mask.map(ruleText => parseRule(maskRule, '--mask', ruleText)),
+    ...given['mask-optional'].map(ruleText => ({ ...parseRule(maskRule, '--mask-optional', ruleText), isOptional: true })),
   ]
-  const keep = [...(file?.keep ?? []), ...given.keep.map(written => parseRule(keepRule, '--keep', written))]
-  const anonymize = given.anonymize || file?.anonymize === true
-  const proposed = given['mask-proposed'] || file?.proposed === true
-  const keepSafe = given['keep-safe'] || file?.keepSafe === true
+  const keepRules = [...(rulesFile?.keep ?? []), ...given.keep.map(ruleText => parseRule(keepRule, '--keep', ruleText))]
+  const anonymize = given.anonymize || rulesFile?.anonymize === true
+  const masksProposed = given['mask-proposed'] || rulesFile?.proposed === true
+  const keepSafe = given['keep-safe'] || rulesFile?.keepSafe === true
   if (keepSafe && !anonymize) throw new UsageFailure('--keep-safe needs --anonymize')
   const { unmaskable, times } = given
   if (times === 'shift' && !anonymize)
     throw new UsageFailure('--times shift needs --anonymize: any unmasked time would reveal the shift')
-  if (anonymize || proposed || rules.length > 0)
+  if (anonymize || masksProposed || rules.length > 0)
     return {
-      ...file,
+      ...rulesFile,
       ...(keepSafe && { keepSafe }),
       ...(anonymize && { anonymize }),
-      ...(proposed && { proposed }),
-      ...(keep.length > 0 && { keep }),
+      ...(masksProposed && { proposed: masksProposed }),
+      ...(keepRules.length > 0 && { keep: keepRules }),
       ...(unmaskable && { unmaskable }),
       ...(times && { times }),
       rules,
     }
-  if (keep.length > 0) throw new UsageFailure('--keep needs --anonymize: without it, nothing is masked')
+  if (keepRules.length > 0) throw new UsageFailure('--keep needs --anonymize: without it, nothing is masked')
   if (unmaskable !== undefined)
     throw new UsageFailure('--unmaskable needs --mask or --anonymize: without them, nothing is masked')
   return undefined
 }
 
-/** Called between the survey and the first write, so that the user can still stop the command. */
+/**
+ * Prints the values that `--keep-safe` leaves unmasked. Called after the records were examined and before the first write, so that the
+ * user can still stop the command.
+ */
 export function announceSafeValues(io: CommandIo, reports: readonly MaskReport[]): void {
   for (const { topic, safeValues = [] } of reports) {
     if (safeValues.length === 0) continue
@@ -95,18 +101,21 @@ const ruleWithTopic = /^(?:(?<topic>[\w.-]+):(?=key|value|headers?[.[]))?(?<rest
 const fieldWithKind = /^(?<field>.*)=(?<as>[^=]*)$/s
 
 /** Parses `[TOPIC:]FIELD[=KIND]`. A rule of `--keep` has no kind. */
-function parseRule<Rule>(schema: z.ZodType<Rule>, option: string, written: string): Rule {
-  const { topic, rest = '' } = ruleWithTopic.exec(written)?.groups ?? {}
-  const withKind = option === '--keep' ? null : fieldWithKind.exec(rest)
-  const { field = rest, as } = withKind?.groups ?? {}
+function parseRule<Rule>(schema: z.ZodType<Rule>, option: string, ruleText: string): Rule {
+  const { topic, rest = '' } = ruleWithTopic.exec(ruleText)?.groups ?? {}
+  const kindMatch = option === '--keep' ? null : fieldWithKind.exec(rest)
+  const { field = rest, as } = kindMatch?.groups ?? {}
   const { data, error } = schema.safeParse({ topic, field, ...(as !== undefined && { as }) }, { error: describeLimit })
   if (error === undefined) return data
-  throw new UsageFailure(`${option} ${written}: ${describeProblem(error)}`)
+  throw new UsageFailure(`${option} ${ruleText}: ${describeProblem(error)}`)
 }
 
 const newestVersion = 3
 
-/** Rules for a single topic need no shared pseudonyms, because each run finds the joins within that topic. */
+/**
+ * Whether the rules apply to more than one topic. Only then does it matter that version 1 shares pseudonyms between fields of the same kind:
+ * within a single topic, each run detects by itself which fields have the same values.
+ */
 const spansTopics = (rules: readonly MaskRule[]): boolean =>
   rules.some(({ topic }) => topic === null || topic !== rules[0]?.topic)
 
@@ -116,10 +125,10 @@ function readRulesFile(path: string, io: CommandIo): Masking {
     throw new CommandFailure(`${path}: this release reads the versions 1 to ${newestVersion}, but not ${JSON.stringify(version)}`)
   const { data, error } = maskingRules.safeParse(content, { error: describeLimit })
   if (data === undefined) throw new CommandFailure(`${path}: ${describeProblem(error)}`)
-  const needed = findRulesVersion(data)
-  if (version < needed)
+  const neededVersion = findRulesVersion(data)
+  if (version < neededVersion)
     throw new CommandFailure(
-      `${path}: ${needed === 2 ? 'anonymize, proposed, keep and domain' : 'keepSafe and names'} need "version": ${needed}`,
+      `${path}: ${neededVersion === 2 ? 'anonymize, proposed, keep and domain' : 'keepSafe and names'} need "version": ${neededVersion}`,
     )
   if (version !== 1 || !spansTopics(data.rules)) return data
   io.printError(`Note: ${path} has version 1, so its fields of the same kind share their pseudonyms. Version 2 separates them.`)
@@ -128,11 +137,11 @@ function readRulesFile(path: string, io: CommandIo): Masking {
 
 function describeProblem({ issues: [issue] }: z.ZodError): string {
   const { path = [], message = '' } = issue ?? {}
-  const entry = describeListEntry(path)
+  const entryPrefix = describeListEntry(path)
   const property = path.at(-1)
-  if (property === 'as') return `${entry}the kind must be one of ${pseudonymKinds.join(', ')}`
-  if (property === 'field') return `${entry}field ${message}`
-  return typeof property === 'string' ? `${entry}${property}: ${message}` : `${entry}${message}`
+  if (property === 'as') return `${entryPrefix}the kind must be one of ${pseudonymKinds.join(', ')}`
+  if (property === 'field') return `${entryPrefix}field ${message}`
+  return typeof property === 'string' ? `${entryPrefix}${property}: ${message}` : `${entryPrefix}${message}`
 }
 
 /** Returns a prefix such as `rule 2: ` for a problem in one of the file's lists, and otherwise an empty one. */

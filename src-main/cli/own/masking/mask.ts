@@ -1,3 +1,6 @@
+// The `mask` command. Without masking options, it *proposes* which fields of a topic to mask. With them, it *previews* sampled records
+// before and after. *Names* are the keys of JSON objects: `email` is a field name and is kept, but a key such as `alice@example.com` is data
+// and must be masked. A rules file can *confirm* the field names, after which any other name is replaced.
 import { writeFileSync } from 'node:fs'
 import { leftOutText } from '../../../shared/wording/copy-text.ts'
 import { FailureError } from '../../../contract/failure.ts'
@@ -27,14 +30,17 @@ const options = {
 
 type Context = CommandContext<typeof options>
 
+const previewedRecords = 3
+const cellCharactersMax = 40
+
 export const mask = command({
   summary: 'Lists the fields of a topic and which look private. With rules, shows records before and after. Changes no record.',
   options,
   examples: ['orders', 'orders --anonymize --keep-safe --out rules.json'],
   async run(context) {
     const { given, rest, io } = context
-    const [topic, ...others] = [...(given.topic === undefined ? [] : [given.topic]), ...rest]
-    if (topic === undefined || others.length > 0) throw new UsageFailure('name one topic')
+    const [topic, ...extraTopics] = [...(given.topic === undefined ? [] : [given.topic]), ...rest]
+    if (topic === undefined || extraTopics.length > 0) throw new UsageFailure('name one topic')
     const masking = readMaskingOptions(context)
     if (given['confirm-names'] && (masking === undefined || given.out === undefined))
       throw new UsageFailure('--confirm-names needs --out, and --anonymize or other masking options')
@@ -52,45 +58,47 @@ export const mask = command({
 async function propose(context: Context, source: MaskSource, topic: string): Promise<void> {
   const proposal = await proposeMasking(source, { name: topic })
   await print(context, proposal, proposalLines(proposal))
-  save(context, { rules: proposedRules(topic, proposal) })
+  saveRulesFile(context, { rules: proposedRules(topic, proposal) })
 }
 
 async function preview(context: Context, source: MaskSource, topic: string, masking: Masking): Promise<void> {
-  const shown = await previewMasking(source, { topic, masking, otherTopics: [], records: 3 }, () => readMaskingSecret(context.io))
-  await print(context, shown, previewLines(shown))
+  const maskPreview = await previewMasking(source, { topic, masking, otherTopics: [], records: previewedRecords }, () =>
+    readMaskingSecret(context.io),
+  )
+  await print(context, maskPreview, previewLines(maskPreview))
   const rules = [...masking.rules, ...(masking.keep ?? [])]
-  const missed = shown.unmatched.filter(field => rules.some(rule => rule.field === field && !rule.isOptional))
-  if (missed.length > 0) throw new CommandFailure(`no sampled record has the field ${missed.join(', ')}`)
+  const unmatchedFields = maskPreview.unmatched.filter(field => rules.some(rule => rule.field === field && !rule.isOptional))
+  if (unmatchedFields.length > 0) throw new CommandFailure(`no sampled record has the field ${unmatchedFields.join(', ')}`)
   const confirmsNames = context.given['confirm-names']
-  save(context, confirmsNames ? confirmNames(topic, masking, shown.names) : masking)
-  adviseOnNames(context, shown.names)
+  saveRulesFile(context, confirmsNames ? confirmNames(topic, masking, maskPreview.names) : masking)
+  adviseOnNames(context, maskPreview.names)
 }
 
-function adviseOnNames({ given, io }: Context, groups: readonly NameGroup[]): void {
+function adviseOnNames({ given, io }: Context, nameGroups: readonly NameGroup[]): void {
   if (given['confirm-names']) {
-    if (groups.some(it => it.kind === 'unconfirmed'))
+    if (nameGroups.some(it => it.kind === 'unconfirmed'))
       io.printError('The names that were not confirmed before are now confirmed in that file.')
     io.printError('Correct "names" in that file: remove data, and add any field name that looks like data.')
-  } else if (groups.some(it => it.kind !== 'data'))
+  } else if (nameGroups.some(it => it.kind !== 'data'))
     io.printError('To confirm the names, add --confirm-names --out FILE, and correct the list in that file.')
 }
 
 /** Adds the names that look like field names to those that are already confirmed. */
-function confirmNames(topic: string, masking: Masking, groups: readonly NameGroup[]): Masking {
+function confirmNames(topic: string, masking: Masking, nameGroups: readonly NameGroup[]): Masking {
   if (masking.version === 1) throw new CommandFailure('a rules file of version 1 cannot have names: give it "version": 2 first')
   const { names = [] } = masking
-  const added = new Set(groups.flatMap(it => (it.kind === 'data' ? [] : it.names)))
-  const earlier = names.flatMap(it => (it.topic === topic ? it.keep : []))
-  return { ...masking, names: [...names.filter(it => it.topic !== topic), { topic, keep: [...earlier, ...added] }] }
+  const newNames = new Set(nameGroups.flatMap(it => (it.kind === 'data' ? [] : it.names)))
+  const confirmedNames = names.flatMap(it => (it.topic === topic ? it.keep : []))
+  return { ...masking, names: [...names.filter(it => it.topic !== topic), { topic, keep: [...confirmedNames, ...newNames] }] }
 }
 
 const print = ({ given, io }: Context, result: unknown, lines: readonly string[]) =>
   io.write(`${given.json ? JSON.stringify(result) : lines.map(withoutControls).join('\n')}\n`)
 
-function save({ given: { out }, io }: Context, masking: Masking): void {
+function saveRulesFile({ given: { out }, io }: Context, masking: Masking): void {
   if (out === undefined) return
-  const rules = masking.rules.length + (masking.keep?.length ?? 0)
-  if (rules === 0 && !masking.anonymize && !masking.proposed)
+  const ruleCount = masking.rules.length + (masking.keep?.length ?? 0)
+  if (ruleCount === 0 && !masking.anonymize && !masking.proposed)
     throw new CommandFailure(`no field looks private, so ${out} was not written`)
   try {
     writeFileSync(out, formatRulesFile(masking), { flag: 'wx' })
@@ -98,9 +106,9 @@ function save({ given: { out }, io }: Context, masking: Masking): void {
     const { code } = error as NodeJS.ErrnoException
     throw new CommandFailure(code === 'EEXIST' ? `${out} already exists: choose another name` : `cannot write ${out}: ${code}`)
   }
-  const names = masking.names?.flatMap(it => it.keep).length
+  const nameCount = masking.names?.flatMap(it => it.keep).length
   io.printError(
-    `Wrote ${plural(rules, 'rule')}${names === undefined ? '' : ` and ${plural(names, 'confirmed name')}`} to ${out}.`,
+    `Wrote ${plural(ruleCount, 'rule')}${nameCount === undefined ? '' : ` and ${plural(nameCount, 'confirmed name')}`} to ${out}.`,
   )
 }
 
@@ -111,11 +119,12 @@ function table(rows: readonly (readonly string[])[]): string[] {
   return cells.map(it => row(it, widths).trimEnd())
 }
 
-const cut = (value: string): string => (value.length > 40 ? `${value.slice(0, 39)}…` : value)
+const truncateCell = (value: string): string =>
+  value.length > cellCharactersMax ? `${value.slice(0, cellCharactersMax - 1)}…` : value
 
-function nameLines(heading: string, groups: readonly NameGroup[]): string[] {
-  const lines = labelNameGroups(groups).flatMap(section => [`  ${section.label}:`, ...section.groups.map(formatNameGroup)])
-  return groups.length === 0 ? lines : [heading, ...lines]
+function nameLines(heading: string, nameGroups: readonly NameGroup[]): string[] {
+  const lines = labelNameGroups(nameGroups).flatMap(section => [`  ${section.label}:`, ...section.groups.map(formatNameGroup)])
+  return nameGroups.length === 0 ? lines : [heading, ...lines]
 }
 
 function formatNameGroup({ object, names, hasMore }: NameGroup): string {
@@ -133,7 +142,7 @@ function proposalLines({ records, fields, names, safeValues, unread }: MaskPropo
   const isDelimited = fields.some(it => it.field === 'value' && delimitedText.test(it.examples[0] ?? ''))
   const rows = fields.map(({ field, examples, as, privateBecause }) => [
     field,
-    cut(examples[0] ?? ''),
+    truncateCell(examples[0] ?? ''),
     ...(privateBecause === null ? ['', ''] : [as, privateBecause]),
   ])
   return [
@@ -148,11 +157,11 @@ function proposalLines({ records, fields, names, safeValues, unread }: MaskPropo
 
 function previewLines({ records, sampled, names, safeValues, leftOut, warnings, looksPrivate }: MaskPreview): string[] {
   const rows = records.flatMap(({ partition, offset, fields }) =>
-    fields.map(({ field, before, after }, at) => [
-      at === 0 ? `${partition}:${offset}` : '',
+    fields.map(({ field, before, after }, fieldIndex) => [
+      fieldIndex === 0 ? `${partition}:${offset}` : '',
       field,
-      cut(before),
-      after === null ? '(stays)' : cut(after),
+      truncateCell(before),
+      after === null ? '(stays)' : truncateCell(after),
     ]),
   )
   return [

@@ -1,3 +1,5 @@
+// Reads and formats records for `browse` and for MCP. A *selection* names a topic, its ranges and a filter. With `newest: N`, it takes only
+// the N newest matches. The *coverage* says which parts of the selection could not be searched, such as damaged batches.
 import { isUtf8 } from 'node:buffer'
 import type { FetchedChunk, ReadRange } from '../../../../broker-core/client/reading/read-ranges.ts'
 import type { LogRecord } from '../../../formats/log-record.ts'
@@ -34,8 +36,8 @@ export interface BrowseRequest extends SelectionSource {
   readonly selection: Omit<RecordSelection, 'isolation'> & Partial<Pick<RecordSelection, 'isolation'>>
   /** Fields that get a hint if no record has them. */
   readonly watched?: readonly RecordField[] | undefined
-  /** `offsets` is the size of the selected ranges. A search for the newest records may end long before that. */
-  readonly onProgress?: (scanned: number, offsets: number) => void
+  /** `offsetCount` is the size of the selected ranges. A search for the newest records may end long before that. */
+  readonly onProgress?: (scanned: number, offsetCount: number) => void
 }
 
 /** Records on which the filter fails don't match. */
@@ -51,50 +53,51 @@ export interface FilterOutcome {
 }
 
 /**
- * Passes the selected records to `take` in groups, until it returns false. With `newest`, they are all passed at the end, sorted by
+ * Passes the selected records to `onRecords` in groups, until it returns false. With `newest`, they are all passed at the end, sorted by
  * timestamp. By default, includes the records of aborted and open transactions. Throws if the filter fails on every record. If the
  * signal aborts, the matches so far are passed, and the coverage says that the result is partial.
  */
 export async function browseRecords(
   request: BrowseRequest,
-  take: (records: readonly BrowsedRecord[]) => Promise<boolean> | boolean,
+  onRecords: (records: readonly BrowsedRecord[]) => Promise<boolean> | boolean,
 ): Promise<FilterOutcome> {
   const selection = { isolation: 'read-uncommitted', ...request.selection } as const
   const { topic, start, newest = null, filter = null } = selection
   const search = createSearch(selection, request, keyAndValue, request.watched)
   assertExists(request)
-  // The newest records are kept while they are searched for, instead of being fetched a second time.
-  const resolved = await resolveSelection({ ...selection, newest: null }, request).catch((error: unknown) => {
+  // With `newest`, resolving would search for those records, and they would then be fetched again. So that search happens below instead.
+  const resolvedSelection = await resolveSelection({ ...selection, newest: null }, request).catch((error: unknown) => {
     throw request.signal.aborted ? new CommandFailure('interrupted before the first result') : error
   })
-  if (resolved.unreadable !== null) throw new CommandFailure(resolved.unreadable)
+  if (resolvedSelection.unreadable !== null) throw new CommandFailure(resolvedSelection.unreadable)
   const fromMs = start.kind === 'time' ? start.timestampMs : 0
   let hasRecordsBeforeStart = false
+  /** Passes records to the caller. For a query with `is:poison`, it adds why each one is poison. */
   const deliver = (records: readonly BrowsedRecord[]) => {
     hasRecordsBeforeStart ||= records.some(({ record }) => record.timestampMs >= 0 && record.timestampMs < fromMs)
     const { decoding } = request
-    if (decoding === undefined || !search.filter.hasPoisonTerm) return take(records)
-    return take(records.map(it => ({ ...it, poison: describePoison(it.record, decoding) })))
+    if (decoding === undefined || !search.filter.hasPoisonTerm) return onRecords(records)
+    return onRecords(records.map(it => ({ ...it, poison: describePoison(it.record, decoding) })))
   }
   // A damaged record isn't known to match a filter.
-  const isShown = (record: LogRecord) => record.damage === undefined || filter === null
-  const offsets = countOffsets(resolved.ranges)
-  const reportProgress = () => request.onProgress?.(search.scanned, offsets)
-  const read: ResolvedSelection['read'] = (ranges, onChunk) =>
-    resolved.read(ranges, async chunk => {
+  const shouldShow = (record: LogRecord) => record.damage === undefined || filter === null
+  const offsetCount = countOffsets(resolvedSelection.ranges)
+  const reportProgress = () => request.onProgress?.(search.scanned, offsetCount)
+  const readWithProgress: ResolvedSelection['read'] = (ranges, onChunk) =>
+    resolvedSelection.read(ranges, async chunk => {
       const shouldContinue = await onChunk(chunk)
       reportProgress()
       return shouldContinue
     })
   const deliverMatches = (chunk: FetchedChunk) => {
-    const found: BrowsedRecord[] = []
+    const unsentMatches: BrowsedRecord[] = []
     return search.read(chunk, {
       found(record) {
-        if (isShown(record)) found.push({ topic, partition: chunk.partition, record })
+        if (shouldShow(record)) unsentMatches.push({ topic, partition: chunk.partition, record })
       },
       async flush() {
-        if (found.length > 0) {
-          const wantsMore = await deliver(found.splice(0))
+        if (unsentMatches.length > 0) {
+          const wantsMore = await deliver(unsentMatches.splice(0))
           if (!wantsMore) return false
         }
         // With a slow filter, one chunk can take many seconds.
@@ -108,10 +111,11 @@ export async function browseRecords(
   const candidates: NewestMatch[] = []
   let isInterrupted = false
   try {
-    if (newest === null) await readUntilSettled(read, resolved.ranges.map(readRange), deliverMatches)
+    if (newest === null) await readUntilSettled(readWithProgress, resolvedSelection.ranges.map(readRange), deliverMatches)
     else {
-      const matches = await findNewestMatches({ ranges: resolved.ranges, read }, search, newest, (partition, record) => {
-        if (!isShown(record)) return undefined
+      const searchedRanges = { ranges: resolvedSelection.ranges, read: readWithProgress }
+      const matches = await findNewestMatches(searchedRanges, search, newest, (partition, record) => {
+        if (!shouldShow(record)) return undefined
         if (candidates.length > 2 * newest + spareCandidates) keepNewest(candidates, newest)
         const match = { topic, partition, record, offset: record.offset, timestampMs: record.timestampMs }
         candidates.push(match)
@@ -124,20 +128,24 @@ export async function browseRecords(
     isInterrupted = true
     if (newest !== null) await deliver(keepNewest(candidates, newest))
   }
-  return conclude(search, resolved, { isInterrupted, hasRecordsBeforeStart })
+  return summarizeSearch(search, resolvedSelection, { isInterrupted, hasRecordsBeforeStart })
 }
 
-function conclude(
+function summarizeSearch(
   search: RecordSearch,
-  resolved: ResolvedSelection,
+  resolvedSelection: ResolvedSelection,
   { isInterrupted, hasRecordsBeforeStart }: Record<'isInterrupted' | 'hasRecordsBeforeStart', boolean>,
 ): FilterOutcome {
   const failure = search.failure()
   if (failure !== null) throw new CommandFailure(failure)
   const detail = `partial result: the search was interrupted after ${plural(search.scanned, 'record')}`
-  const coverage = resolved.coverage(search.gaps(), isInterrupted ? [createGap('limit', { detail })] : [])
+  const coverage = resolvedSelection.coverage(search.gaps(), isInterrupted ? [createGap('limit', { detail })] : [])
   const { explanation } = search.explain(!isInterrupted)
-  const notes = [...listGaps(coverage), ...listHintMessages(explanation), ...(hasRecordsBeforeStart ? [earlierNote] : [])]
+  const notes = [
+    ...listGaps(coverage),
+    ...listHintMessages(explanation),
+    ...(hasRecordsBeforeStart ? [recordsBeforeStartNote] : []),
+  ]
   return {
     failed: search.filter.undecodable,
     firstProblem: search.filter.firstProblem ?? undefined,
@@ -180,13 +188,13 @@ function keepNewest(matches: NewestMatch[], count: number): readonly NewestMatch
   return matches
 }
 
-const earlierNote = 'some later records have times before the start; with an end time, they are left out'
+const recordsBeforeStartNote = 'some later records have times before the start; with an end time, they are left out'
 
 function assertExists({ client, selection: { topic, partitions } }: BrowseRequest): void {
   const metadata = client.cluster().topics.get(topic)
   if (metadata?.error !== 'NONE') throw new CommandFailure(`topic ${topic} does not exist`)
-  const missing = partitions?.find(partition => partition >= metadata.partitions.length)
-  if (missing !== undefined) throw new CommandFailure(`topic ${topic} has no partition ${missing}`)
+  const unknownPartition = partitions?.find(partition => partition >= metadata.partitions.length)
+  if (unknownPartition !== undefined) throw new CommandFailure(`topic ${topic} has no partition ${unknownPartition}`)
 }
 
 export interface BrowsedRecord {
@@ -202,14 +210,16 @@ type OnFailure = (problem: string) => void
 /** Counts the keys and values that are printed in hex because they could not be decoded. */
 export function decodeFailures(): { readonly add: OnFailure; readonly notes: () => string[] } {
   let count = 0
-  let first = ''
+  let firstProblem = ''
   return {
     add: (problem: string) => {
-      if (count === 0) first = withoutControls(problem)
+      if (count === 0) firstProblem = withoutControls(problem)
       count += 1
     },
     notes: (): string[] =>
-      count === 0 ? [] : [`${count} of the keys and values could not be decoded, and are shown in hex. The first: ${first}`],
+      count === 0
+        ? []
+        : [`${count} of the keys and values could not be decoded, and are shown in hex. The first: ${firstProblem}`],
   }
 }
 
@@ -241,19 +251,23 @@ export function formatRecord(browsed: BrowsedRecord, decoding: Decoding, isJson:
   const { offset, time, key, value, damage, poison } = view
   if (damage !== undefined) return `${partition}:${offset}  damaged: ${damage}`
   // A windowed key of Kafka Streams is printed as the UI's table shows it, which is easier to read than its JSON.
-  const row =
+  const keyPreview =
     record.key !== null && decoding.isBinary('key', record.key, record) ? decoding.preview('key', record.key, record) : null
-  const keyText = row?.streamsKey === undefined || row.truncated ? key : row.text
+  const isWholeStreamsKey = keyPreview?.streamsKey !== undefined && !keyPreview.truncated
+  const keyText = isWholeStreamsKey ? keyPreview.text : key
   const line = `${time ?? '-'}  ${partition}:${offset}  ${keyText ?? 'null'}  ${value ?? 'null'}`
   return withoutControls(poison === undefined ? line : `${line}  poison: ${poison}`)
 }
+
+/** A hex dump starts with the offset of its first line. */
+const hexDumpStart = '00000000  '
 
 /** The decoded value on one line, or `null` for a tombstone. Undefined for a damaged record, which the coverage reports. */
 export function formatValue({ record }: BrowsedRecord, decoding: Decoding, onFailure: OnFailure): string | undefined {
   if (record.damage !== undefined) return undefined
   const value = formatPart(record, 'value', decoding, onFailure) ?? 'null'
-  // A hex dump has several lines. Its first offset rules out most other values without decoding them again.
-  if (record.value !== null && value.startsWith('00000000  ') && decoding.whole('value', record.value, record).decoder === 'hex')
+  // A hex dump has several lines, so it is printed as plain hex. Checking its start first avoids decoding most other values again.
+  if (record.value !== null && value.startsWith(hexDumpStart) && decoding.whole('value', record.value, record).decoder === 'hex')
     return `0x${extractHex(value)}`
   // In valid JSON, these characters are only whitespace. Printing the parsed value instead would round large numbers.
   const isIndentedJson = /[\t\n\r]/.test(value) && tryParseJson(value) !== undefined

@@ -1,4 +1,6 @@
 // What `browse --view` needs beyond the plain command, which never loads this file.
+// A *view* is a search that was saved in the app: a topic, a query, a range, columns and an order. Flags on the command line (`given`)
+// override its settings, so `--view 'Large orders' --from -1d` runs the saved query on the last day.
 import { parseField, type RecordField } from '../../../shared/fields/record-field.ts'
 import { builtInColumnNames } from '../../../shared/fields/view-columns.ts'
 import { tmpdir } from 'node:os'
@@ -45,8 +47,9 @@ export async function openView(name: string, given: SelectionFlags, io: CommandI
   const settings = settingsFile.safeParse(tryReadJson(join(folder, 'settings.json'))).data
   const file = loadSavedFile(folder, settings?.window ?? {})
   const view = findView(name, file)
-  for (const { list, name: entry, message } of file.warnings)
-    if (list === 'views' && entry === view.name) io.printError(`Note: ${withoutControls(`${file.path}: ${message}`)}`)
+  for (const { list, name: entryName, message } of file.warnings)
+    if (list === 'views' && entryName === view.name) io.printError(`Note: ${withoutControls(`${file.path}: ${message}`)}`)
+  // `isChosen` means that the user has replaced the app's own file of views with another one, which may be shared.
   if (file.isChosen && given.query === undefined) assertHarmless(view)
   const schemaFolder = settings?.schemaFolder ?? undefined
   const schemas = schemaFolder === undefined ? undefined : await readSchemaFolder(schemaFolder)
@@ -59,37 +62,42 @@ const listFields = ({ columns, order }: SavedView): RecordField[] =>
     .map(parseField)
 
 const nearNamesMax = 10
+/** Computing the edit distance takes quadratic time. */
+const comparedCharactersMax = 100
 
 function findView(name: string, { views, path, problem }: SavedFileState): SavedView {
   if (problem !== null) throw new CommandFailure(withoutControls(problem))
-  const typed = name.trim().toLowerCase()
-  const alike = views.filter(view => view.name.toLowerCase() === typed)
-  const found = views.find(view => view.name === name) ?? (alike.length === 1 ? alike[0] : undefined)
-  if (found !== undefined) return found
+  const typedName = name.trim().toLowerCase()
+  const caseInsensitiveMatches = views.filter(view => view.name.toLowerCase() === typedName)
+  const matchingView =
+    views.find(view => view.name === name) ?? (caseInsensitiveMatches.length === 1 ? caseInsensitiveMatches[0] : undefined)
+  if (matchingView !== undefined) return matchingView
   const names = views.map(view => view.name)
-  throw new CommandFailure(withoutControls(`no view ${JSON.stringify(name)} in ${path}: ${suggestViews(typed, names)}`))
+  throw new CommandFailure(withoutControls(`no view ${JSON.stringify(name)} in ${path}: ${suggestViews(typedName, names)}`))
 }
 
 /** Suggests the names that resemble the typed one, which is in lower case. If there are none, lists the existing names. */
-function suggestViews(typed: string, names: readonly string[]): string {
+function suggestViews(typedName: string, names: readonly string[]): string {
   if (names.length === 0) return 'it has none'
-  const measureDistance = (name: string) => (name.includes(typed) ? 0 : editDistance(typed.slice(0, 100), name))
-  const ranked = names
+  const measureDistance = (name: string) =>
+    name.includes(typedName) ? 0 : editDistance(typedName.slice(0, comparedCharactersMax), name)
+  const namesByDistance = names
     .map(name => ({ name, distance: measureDistance(name.toLowerCase()) }))
     .sort((a, b) => a.distance - b.distance)
-  const quoteFirst = (candidates: typeof ranked) => candidates.slice(0, nearNamesMax).map(it => JSON.stringify(it.name))
-  const near = ranked.filter(({ distance }) => distance <= Math.max(1, typed.length / 3))
-  if (near.length > 0) return `did you mean ${quoteFirst(near).join(' or ')}?`
-  const more = ranked.length > nearNamesMax ? ` and ${ranked.length - nearNamesMax} more` : ''
-  return `it has ${quoteFirst(ranked).join(', ')}${more}`
+  const quoteFirst = (candidates: typeof namesByDistance) => candidates.slice(0, nearNamesMax).map(it => JSON.stringify(it.name))
+  // A name is similar if at most a third of the typed characters differ.
+  const similarNames = namesByDistance.filter(({ distance }) => distance <= Math.max(1, typedName.length / 3))
+  if (similarNames.length > 0) return `did you mean ${quoteFirst(similarNames).join(' or ')}?`
+  const moreText = namesByDistance.length > nearNamesMax ? ` and ${namesByDistance.length - nearNamesMax} more` : ''
+  return `it has ${quoteFirst(namesByDistance).join(', ')}${moreText}`
 }
 
 /** Anyone can change a shared file, so the user must have seen its code or regular expression, as in the UI. */
 function assertHarmless({ name, query }: SavedView): void {
   const { root, script } = parseQuery(query)
   if (script === null && !hasRegex(root)) return
-  const what = script === null ? 'a regular expression' : 'JavaScript'
-  const message = `the view ${JSON.stringify(name)} is from a shared file, and has ${what}. To run it, add --query ${shellText(query)}`
+  const riskyFeature = script === null ? 'a regular expression' : 'JavaScript'
+  const message = `the view ${JSON.stringify(name)} is from a shared file, and has ${riskyFeature}. To run it, add --query ${shellText(query)}`
   throw new CommandFailure(withoutControls(message))
 }
 
@@ -122,8 +130,11 @@ interface ViewTable {
 /** Formats the view's columns, separated by tabs. */
 export function createTable(columns: readonly string[], decoding: Decoding): ViewTable {
   const cells = createViewCells(columns, decoding, localTimeZone())
-  const join = (row: readonly (string | number | null)[]) => row.map(cell => withoutControls(String(cell ?? ''))).join('\t')
-  return { header: join(cells.titles), format: ({ partition, record }: BrowsedRecord) => join(cells.whole(partition, record)) }
+  const joinCells = (row: readonly (string | number | null)[]) => row.map(cell => withoutControls(String(cell ?? ''))).join('\t')
+  return {
+    header: joinCells(cells.titles),
+    format: ({ partition, record }: BrowsedRecord) => joinCells(cells.whole(partition, record)),
+  }
 }
 
 interface SortOptions {
@@ -149,9 +160,9 @@ export function createSortedOutput(
   const sorter = new RecordSorter({ ...options, openScratchFile: () => openScratchFile(tmpdir()), signal: io.signal })
   let lastAddition = Promise.resolve()
   const addToSorter = async (records: readonly BrowsedRecord[]) => {
-    for (const one of records) {
-      const line = format(one)
-      if (line !== undefined) sorter.add(one.partition, one.record, Buffer.from(`${line}\n`))
+    for (const browsed of records) {
+      const line = format(browsed)
+      if (line !== undefined) sorter.add(browsed.partition, browsed.record, Buffer.from(`${line}\n`))
     }
     await sorter.spillIfFull()
   }

@@ -40,31 +40,34 @@ export const browse = command({
   ],
   async run(context) {
     const { given, io } = context
-    const saved = await openRequestedView(context)
-    const { selection, isCapped } = selectRecords(context, saved)
+    const savedView = await openRequestedView(context)
+    const { selection, isCapped: usesDefaultLimit } = selectRecords(context, savedView)
     const { topic } = selection
     const registry = await findBrowseRegistry(context)
-    const decoders = commandDecoders(given, io, registry, saved?.schemas)
-    const decoding = selectDecoding(saved?.flags ?? given, decoders, { topic, client: () => client })
+    const decoders = commandDecoders(given, io, registry, savedView?.schemas)
+    // The decoders are checked before connecting. `client` is only used later, when records are decoded.
+    const decoding = selectDecoding(savedView?.flags ?? given, decoders, { topic, client: () => client })
     const failures = decodeFailures()
     const client = await context.connect({ topics: [topic] })
-    const format = (one: BrowsedRecord) =>
-      given.values ? formatValue(one, decoding, failures.add) : formatRecord(one, decoding, given.json, failures.add)
+    const format = (record: BrowsedRecord) =>
+      given.values ? formatValue(record, decoding, failures.add) : formatRecord(record, decoding, given.json, failures.add)
     const output =
-      saved === undefined ? openOutput(context, format) : await openViewOutput(context, { saved, selection, decoding }, format)
-    const uncommitted = new UncommittedRecords()
-    const printer = createProgressPrinter(context)
-    const onProgress = (scanned: number, offsets: number) =>
-      printer.report(() => `${plural(scanned, 'record')} searched, of at most ${formatCount(offsets)}`)
-    const request = { client, selection, decoding, signal: io.signal, onProgress, watched: saved?.fields }
-    let count = 0
+      savedView === undefined
+        ? openOutput(context, format)
+        : await openViewOutput(context, { saved: savedView, selection, decoding }, format)
+    const uncommittedRecords = new UncommittedRecords()
+    const progressPrinter = createProgressPrinter(context)
+    const onProgress = (scanned: number, offsetCount: number) =>
+      progressPrinter.report(() => `${plural(scanned, 'record')} searched, of at most ${formatCount(offsetCount)}`)
+    const request = { client, selection, decoding, signal: io.signal, onProgress, watched: savedView?.fields }
+    let recordCount = 0
     try {
       const { notes, coverage } = await browseRecords(request, async records => {
-        count += records.length
-        for (const { partition, record } of records) uncommitted.add(partition, record)
+        recordCount += records.length
+        for (const { partition, record } of records) uncommittedRecords.add(partition, record)
         await output.add(records)
         // A view prints nothing before the end, so its progress is still needed.
-        if (saved === undefined) printer.postpone()
+        if (savedView === undefined) progressPrinter.postpone()
         return true
       })
       await output.finish?.()
@@ -75,8 +78,8 @@ export const browse = command({
     } finally {
       await output.close?.()
     }
-    if (!given.json) for (const note of uncommitted.notes()) io.printError(`Note: ${note}; --json marks them`)
-    if (saved !== undefined && isCapped && count === newestDefault)
+    if (!given.json) for (const note of uncommittedRecords.notes()) io.printError(`Note: ${note}; --json marks them`)
+    if (savedView !== undefined && usesDefaultLimit && recordCount === newestDefault)
       io.printError(`Note: these are only the newest ${newestDefault} records of the view; add --newest COUNT or --from earliest`)
   },
 })
@@ -87,17 +90,22 @@ async function openRequestedView({ given, io }: Context): Promise<BrowsedView | 
   return await openView(given.view, given, io)
 }
 
-function selectRecords(context: Context, saved: BrowsedView | undefined) {
+function selectRecords(context: Context, savedView: BrowsedView | undefined) {
   const { given } = context
-  const viewTopic = parseTopics(context).length === 0 ? saved?.view.topic : undefined
+  const viewTopic = parseTopics(context).length === 0 ? savedView?.view.topic : undefined
   const topic = viewTopic ?? parseTopic(context)
   if (given.values && given.json) throw new UsageFailure('give --values or --json, not both')
-  const isCapped = (given.newest ?? given.from ?? given.offsets ?? saved?.range.start) === undefined
-  const parsed = parseSelection({ ...(saved?.flags ?? given), newest: isCapped ? newestDefault : given.newest }, { newestMin: 0 })
-  const ofView = saved === undefined ? {} : { ...saved.range, isolation: saved.view.isolation }
-  return { selection: { topic, ...parsed, ...ofView }, isCapped }
+  // Without a count or a start, only the newest records are printed.
+  const usesDefaultLimit = (given.newest ?? given.from ?? given.offsets ?? savedView?.range.start) === undefined
+  const parsedSelection = parseSelection(
+    { ...(savedView?.flags ?? given), newest: usesDefaultLimit ? newestDefault : given.newest },
+    { newestMin: 0 },
+  )
+  const viewSelection = savedView === undefined ? {} : { ...savedView.range, isolation: savedView.view.isolation }
+  return { selection: { topic, ...parsedSelection, ...viewSelection }, isCapped: usesDefaultLimit }
 }
 
+/** Where the records go. A saved view sorts them, and therefore prints them only in `finish`. */
 interface Output {
   add(records: readonly BrowsedRecord[]): Promise<void>
   finish?(): Promise<void>
@@ -110,8 +118,8 @@ function openOutput({ io }: Context, format: Format): Output {
   const buffer = new OutputBuffer(io)
   return {
     async add(records) {
-      for (const one of records) {
-        const line = format(one)
+      for (const record of records) {
+        const line = format(record)
         if (line !== undefined) buffer.addText(`${line}\n`)
       }
       await buffer.flush()
@@ -128,23 +136,23 @@ interface ViewSource {
 /** Prints in the view's order, and its columns unless a flag asks for another format. */
 async function openViewOutput(
   { given, io }: Context,
-  { saved, selection, decoding }: ViewSource,
+  { saved: savedView, selection, decoding }: ViewSource,
   format: Format,
 ): Promise<Output> {
   const { createSortedOutput, createTable } = await import('./browse-view.ts')
-  const { view } = saved
+  const { view } = savedView
   const table = view.columns === null || given.json || given.values ? undefined : createTable(view.columns, decoding)
-  const startsAtNewest = (given.from ?? given.offsets ?? saved.range.start) === undefined
+  const startsAtNewest = (given.from ?? given.offsets ?? savedView.range.start) === undefined
   const order = view.order ?? { by: 'timestamp', descending: startsAtNewest }
   const hasQuery = selection.filter !== null || selection.newest !== null
-  const sorted = createSortedOutput({ order, hasQuery, decoding, io }, one =>
-    table === undefined || one.record.damage !== undefined ? format(one) : table.format(one),
+  const sortedOutput = createSortedOutput({ order, hasQuery, decoding, io }, record =>
+    table === undefined || record.record.damage !== undefined ? format(record) : table.format(record),
   )
   return {
-    ...sorted,
+    ...sortedOutput,
     async finish() {
       if (table !== undefined) await io.write(`${table.header}\n`)
-      await sorted.finish()
+      await sortedOutput.finish()
     },
   }
 }

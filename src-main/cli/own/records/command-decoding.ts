@@ -1,3 +1,5 @@
+// Sets up the key and value decoders for CLI commands and MCP. A decoder *choice* is a name such as `auto`, `json`, `custom:NAME` (the user's
+// own file) or `schema:NAME` (a local schema), or a chain of steps such as `base64>gunzip>json`.
 import { join, resolve } from 'node:path'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { glue as glueSettings } from '../../../contract/calls/registry.ts'
@@ -28,7 +30,10 @@ export const schemaOptions = inGroup('decoding', {
 
 type SchemaChoice = { readonly [Name in keyof typeof schemaOptions]?: string | undefined }
 
-/** Matches the path of a JavaScript file or an Avro schema at the end of a decoder choice. */
+/**
+ * Matches the path of a JavaScript file or an Avro schema at the end of a decoder choice, such as `./order.avsc` in
+ * `base64>./order.avsc`.
+ */
 export const decoderFilePattern = /(?<=^|>)(?!custom:|schema:)[^>]+\.(?:[cm]?[jt]s|avsc)$/i
 
 /** How `browse` and MCP decode records. */
@@ -58,38 +63,52 @@ export function commandDecoders(
   given: SchemaChoice,
   io: Pick<CommandIo, 'environment' | 'readFile'>,
   registry: HttpAddress | null = null,
-  local?: ReadSchemas,
+  localSchemas?: ReadSchemas,
 ): CommandDecoders {
   const schemas = registry === null ? undefined : registrySchemas(registry)
   const glue = openGlueSchemas(given)
-  const decoderAt = customDecoders()
-  let named: readonly CustomDecoderFile[] = []
-  const files = () => [...named, ...readDecoderFilesOfUi(io)]
-  const customChoices = () => [...new Set(files().map(({ name }) => `custom:${name}`))]
-  const custom = (name: string) => createDecoderLookup(files(), decoderAt)(name)
+  const getDecoderAt = customDecoders()
+  let commandLineFiles: readonly CustomDecoderFile[] = []
+  const listFiles = () => [...commandLineFiles, ...readDecoderFilesOfUi(io)]
+  const customChoices = () => [...new Set(listFiles().map(({ name }) => `custom:${name}`))]
+  const findCustomDecoder = (name: string) => createDecoderLookup(listFiles(), getDecoderAt)(name)
   const checkChoice = (choice = 'auto'): ChosenDecoder => {
-    const known = ['auto', ...decodersInMenu, ...customChoices(), ...(local?.schemas.map(({ name }) => `schema:${name}`) ?? [])]
+    const validChoices = [
+      'auto',
+      ...decodersInMenu,
+      ...customChoices(),
+      ...(localSchemas?.schemas.map(({ name }) => `schema:${name}`) ?? []),
+    ]
     const lastStep = choice.split('>').at(-1) ?? ''
     const isInvalidChain = choice.includes('>') && !isValidChain(choice)
-    if (!known.includes(lastStep) || isInvalidChain)
+    if (!validChoices.includes(lastStep) || isInvalidChain)
       throw new CommandFailure(
-        `there is no decoder ${choice}: choose one of ${known.join(', ')}, or steps such as base64>gunzip>json`,
+        `there is no decoder ${choice}: choose one of ${validChoices.join(', ')}, or steps such as base64>gunzip>json`,
       )
     const name = customNameOf(choice)
-    if (name !== undefined) mustLoad(() => custom(name).load())
+    if (name !== undefined) loadOrFail(() => findCustomDecoder(name).load())
     return choice as ChosenDecoder
   }
   return {
     customChoices,
-    addFile(typed) {
-      const path = resolve(typed)
-      mustLoad(() => decoderAt(path).load())
-      named = withDecoderFile(named, path)
-      return `custom:${named.find(file => file.path === path)?.name}`
+    addFile(typedPath) {
+      const path = resolve(typedPath)
+      loadOrFail(() => getDecoderAt(path).load())
+      commandLineFiles = withDecoderFile(commandLineFiles, path)
+      return `custom:${commandLineFiles.find(file => file.path === path)?.name}`
     },
     decoding({ topic, client }, key, value) {
       const topicFormat = () => openTopicFormat(client, topic)
-      return newDecoding({ topic, key: checkChoice(key), value: checkChoice(value), schemas, glue, local, custom, topicFormat })
+      return newDecoding({
+        topic,
+        key: checkChoice(key),
+        value: checkChoice(value),
+        schemas,
+        glue,
+        local: localSchemas,
+        custom: findCustomDecoder,
+        topicFormat,
+      })
     },
   }
 }
@@ -101,7 +120,7 @@ function openGlueSchemas({ 'glue-region': region, 'glue-endpoint': endpoint }: S
   throw new UsageFailure(error.issues.map(({ path, message }) => `--glue-${path.join('')} ${message}`).join('; '))
 }
 
-function mustLoad(load: () => unknown): void {
+function loadOrFail(load: () => unknown): void {
   try {
     load()
   } catch (error) {

@@ -43,10 +43,11 @@ export const compare = command({
   usageStatus: exitStatuses.incomplete,
   async run(context) {
     const { given, io } = context
-    const [topic, toTopic, ...others] = parseTopics(context)
-    if (topic === undefined || toTopic === undefined || others.length > 0) throw new UsageFailure('name two topics')
+    const [topic, toTopic, ...extraTopics] = parseTopics(context)
+    if (topic === undefined || toTopic === undefined || extraTopics.length > 0) throw new UsageFailure('name two topics')
     const decoders = { keyDecoder: given['key-decoder'], valueDecoder: given['value-decoder'] }
     const hasSecondCluster = findTargetCluster(given) !== undefined
+    // The running app compares topics of its own cluster. In any other case, this process reads the topics and has its own decoders.
     const usesApp = usesRunningApp(given) && !hasSecondCluster && given['to-registry'] === undefined
     const appDecoders = usesApp ? (decoders as Pick<CompareInput, keyof typeof decoders>) : {}
     const input = {
@@ -62,8 +63,8 @@ export const compare = command({
     }
     const source = usesApp ? { app: await runningCluster(context) } : await openTopics(context, topic, toTopic)
     const printer = createProgressPrinter(context)
-    const result = await readComparison(input, source, io.signal, share =>
-      printer.report(() => `${formatProgressPercent(share)} compared`),
+    const result = await readComparison(input, source, io.signal, completedFraction =>
+      printer.report(() => `${formatProgressPercent(completedFraction)} compared`),
     )
     const lines = given.json ? [JSON.stringify(result)] : formatComparison(result, given.content)
     // A closed pipe would otherwise turn any result into the exit status 0.
@@ -77,11 +78,14 @@ export const compare = command({
 async function openTopics(context: CommandContext<typeof options>, topic: string, toTopic: string) {
   const { given, io } = context
   const registry = await commandRegistry(context, given.registry, given.connection)
-  async function open(name: string, cluster: object, address: typeof registry): Promise<TopicSource> {
-    const client = await context.connect({ ...cluster, topics: [name] })
+  async function open(name: string, clusterOptions: object, registryAddress: typeof registry): Promise<TopicSource> {
+    const client = await context.connect({ ...clusterOptions, topics: [name] })
     if (client.cluster().topics.get(name)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
       throw new CommandFailure(`topic ${name} does not exist`)
-    return { client, decoding: selectDecoding(given, commandDecoders(given, io, address), { topic: name, client: () => client }) }
+    return {
+      client,
+      decoding: selectDecoding(given, commandDecoders(given, io, registryAddress), { topic: name, client: () => client }),
+    }
   }
   return {
     first: await open(topic, {}, registry),
@@ -97,18 +101,18 @@ export async function readComparison(
   input: CompareInput,
   source: CompareSource,
   signal: AbortSignal,
-  onProgress: (share: number) => void = () => undefined,
+  onProgress: (completedFraction: number) => void = () => undefined,
 ): Promise<Comparison> {
   const request = parseInput(searchCalls['records.compare'].input, input)
   if (!('app' in source)) return await compareTopics({ ...source, request, signal, onProgress })
-  const last = await source.app.run('records.compare', request, {
+  const lastItem = await source.app.run('records.compare', request, {
     signal,
     onItem(item) {
       if (item.state === 'running') onProgress(item.progress)
     },
   })
-  if (last.state === 'running') throw new CommandFailure('the comparison was interrupted')
-  return last
+  if (lastItem.state === 'running') throw new CommandFailure('the comparison was interrupted')
+  return lastItem
 }
 
 function formatComparison(result: Comparison, comparesContent: boolean): string[] {
@@ -125,7 +129,7 @@ function formatAdvice(hint: ComparisonHint, comparesContent: boolean): string {
   return ` Try --link ${shellText(hint.link)}${toLink}${comparesContent ? ' instead of --content' : ''}`
 }
 
-/** The link comes last, so that no payload can imitate a column. */
+/** The link is the value of the field that identifies the record. It comes last, so that no payload can imitate a column. */
 function formatRecord(record: ComparedRecord): string {
   const occurrences = describeOccurrences(record)
   return `  partition ${record.partition}, offset ${record.offset}${occurrences && ` (${occurrences})`}  ${record.link ?? ''}`

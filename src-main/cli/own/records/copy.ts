@@ -1,3 +1,5 @@
+// The `copy` command. An interrupted copy can be continued from a *resume file*, which stores the position that it has reached, and its
+// *choice*: the options that select the records and their destination, such as `--topic orders --to-topic orders-again --from -15m`.
 import { randomUUID } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { tmpdir } from 'node:os'
@@ -77,19 +79,28 @@ export const copy = command({
     const startedMs = Date.now()
     const request = parseCopyRequest(context, startedMs)
     const choice = formatChoice(context, request)
-    const earlier = given.resume === undefined ? undefined : readCopyFile(given.resume, choice, io)
-    if (earlier?.position === null) return io.printError(`Nothing to do: ${given.resume} says that this copy is complete.`)
-    const nowMs = earlier?.nowMs ?? startedMs
-    const continued =
-      earlier === undefined
+    const resumeState = given.resume === undefined ? undefined : readCopyFile(given.resume, choice, io)
+    if (resumeState?.position === null) return io.printError(`Nothing to do: ${given.resume} says that this copy is complete.`)
+    // A resumed copy resolves relative times, such as `-15m`, as its first run did.
+    const nowMs = resumeState?.nowMs ?? startedMs
+    const effectiveRequest =
+      resumeState === undefined
         ? request
-        : { ...request, filter: parseSelection(given, { nowMs }).filter, ...earlier.times, continueFrom: earlier.position }
-    const copying = await createCopyContext(context, continued)
-    if (given['dry-run']) return await printPreview(context, await previewCopy(copying, true), request)
-    announceSafeValues(io, copying.masker?.summarize().reports ?? [])
+        : {
+            ...request,
+            filter: parseSelection(given, { nowMs }).filter,
+            ...resumeState.times,
+            continueFrom: resumeState.position,
+          }
+    const copyContext = await createCopyContext(context, effectiveRequest)
+    if (given['dry-run']) {
+      const readsAllRecords = true
+      return await printPreview(context, await previewCopy(copyContext, readsAllRecords), request)
+    }
+    announceSafeValues(io, copyContext.masker?.summarize().reports ?? [])
     const version = request.masking === undefined ? plainFileVersion : maskedFileVersion
-    const times = { start: continued.start, untilMs: continued.untilMs }
-    return await runCopy(context, copying, { version, choice, times, ...(given.query === undefined ? {} : { nowMs }) })
+    const times = { start: effectiveRequest.start, untilMs: effectiveRequest.untilMs }
+    return await runCopy(context, copyContext, { version, choice, times, ...(given.query === undefined ? {} : { nowMs }) })
   },
 })
 
@@ -123,8 +134,8 @@ const isEmptyList = (value: unknown): boolean => Array.isArray(value) && value.l
 function formatChoice({ given }: Context, { topic, to }: CopyRequest): string {
   const values = { ...given, topic, 'to-topic': to.topic }
   const names = Object.keys(choiceOptions) as (keyof typeof choiceOptions)[]
-  const chosen = names.filter(name => values[name] !== undefined && values[name] !== false && !isEmptyList(values[name]))
-  return chosen.map(name => (values[name] === true ? `--${name}` : `--${name} ${values[name]}`)).join(' ')
+  const givenNames = names.filter(name => values[name] !== undefined && values[name] !== false && !isEmptyList(values[name]))
+  return givenNames.map(name => (values[name] === true ? `--${name}` : `--${name} ${values[name]}`)).join(' ')
 }
 
 async function createCopyContext(context: Context, request: CopyRequest): Promise<CopyContext> {
@@ -138,32 +149,35 @@ async function createCopyContext(context: Context, request: CopyRequest): Promis
   const targetRegistry = await findTargetRegistry(context, registry)
   const decoders = commandDecoders(given, io, registry)
   const decoding = selectDecoding(given, decoders, { topic: request.topic, client: () => source })
+  // Each request to a broker adds a listener, which Node would report as a leak.
   setMaxListeners(0, io.signal)
-  const copying = {
+  const copyContext = {
     source: { client: source, registry },
     target: { client: target, registry: targetRegistry },
     request,
     decoding,
     signal: io.signal,
   }
-  if (request.masking === undefined) return copying
-  const { schemas } = await openMaskSource(copying.source, io.signal)
-  return await withMasking(copying, schemas, { secret: () => readMaskingSecret(io) }).catch((error: unknown) => {
+  if (request.masking === undefined) return copyContext
+  const { schemas } = await openMaskSource(copyContext.source, io.signal)
+  return await withMasking(copyContext, schemas, { secret: () => readMaskingSecret(io) }).catch((error: unknown) => {
     if (!(error instanceof FailureError)) throw error
     const { message, hint } = error.failure
     throw new CommandFailure(withoutControls(message), undefined, hint === undefined ? [] : [hint])
   })
 }
 
+const previewRowsMax = 5
+
 async function printPreview({ given, io }: Context, preview: CopyPreview, { topic, to }: CopyRequest): Promise<number> {
   const { records, target, warnings, schemas, rows, problem, masking } = preview
-  const where = `${target.exists ? '' : 'the new topic '}${to.topic} (${plural(target.partitionCount, 'partition')})`
+  const targetText = `${target.exists ? '' : 'the new topic '}${to.topic} (${plural(target.partitionCount, 'partition')})`
   const lines = [
-    `Would copy ${plural(records, 'record')} from ${topic} to ${where}, ${target.keepsPartitions ? 'to the same partitions' : 'by key'}.`,
+    `Would copy ${plural(records, 'record')} from ${topic} to ${targetText}, ${target.keepsPartitions ? 'to the same partitions' : 'by key'}.`,
     ...(masking === undefined ? [] : formatMasking(masking)),
     ...schemas,
     ...warnings.map(warning => `Note: ${warning}`),
-    ...rows.slice(0, 5).map(formatPreviewRow),
+    ...rows.slice(0, previewRowsMax).map(formatPreviewRow),
   ]
   await io.write(`${given.json ? JSON.stringify(preview) : lines.map(withoutControls).join('\n')}\n`)
   if (problem !== null)
@@ -185,26 +199,28 @@ const optionHintsFor = (reason: FailureReason | undefined): readonly string[] =>
 const terminalProgressIntervalMs = 2_000
 const logProgressIntervalMs = 10_000
 
-async function runCopy(context: Context, copying: CopyContext, file: Omit<CopyFile, 'position'>): Promise<number> {
+async function runCopy(context: Context, copyContext: CopyContext, resumeFields: Omit<CopyFile, 'position'>): Promise<number> {
   const { given, io } = context
-  const keep = (position: CopyPosition | null) => {
-    if (given.resume !== undefined) writeCopyFile(given.resume, { ...file, position })
+  const savePosition = (position: CopyPosition | null) => {
+    if (given.resume !== undefined) writeCopyFile(given.resume, { ...resumeFields, position })
   }
-  const reports = progressPrinter(context)
-  const failure = await copyRecords(copying, { emit: reports.emit, keep }).then(
+  const progressReporter = progressPrinter(context)
+  const failure = await copyRecords(copyContext, { emit: progressReporter.emit, keep: savePosition }).then(
     () => undefined,
     (error: unknown) => error,
   )
-  const last = reports.last()
-  if (last?.done === true) {
-    keep(null)
-    return await printResult(context, last, copying.request)
+  const lastProgress = progressReporter.last()
+  if (lastProgress?.done === true) {
+    savePosition(null)
+    return await printResult(context, lastProgress, copyContext.request)
   }
   const path = given.resume ?? join(tmpdir(), `brokerbench-copy-${randomUUID().slice(0, 8)}.json`)
-  if (last?.rest !== undefined) writeCopyFile(path, { ...file, position: last.rest })
-  const how = given.resume === undefined ? `with --resume ${path}` : 'again'
-  const resumeHint = last?.rest === undefined ? [] : [`To copy the rest, run the same command ${how}`]
-  if (io.signal.aborted) throw new CommandFailure(`Stopped after ${plural(last?.records ?? 0, 'record')}.`, undefined, resumeHint)
+  // `rest` is the position from which an unfinished copy can continue.
+  if (lastProgress?.rest !== undefined) writeCopyFile(path, { ...resumeFields, position: lastProgress.rest })
+  const resumeInstruction = given.resume === undefined ? `with --resume ${path}` : 'again'
+  const resumeHint = lastProgress?.rest === undefined ? [] : [`To copy the rest, run the same command ${resumeInstruction}`]
+  if (io.signal.aborted)
+    throw new CommandFailure(`Stopped after ${plural(lastProgress?.records ?? 0, 'record')}.`, undefined, resumeHint)
   if (!(failure instanceof FailureError)) throw failure
   const { message, hint = '', reason } = failure.failure
   throw new CommandFailure(message, undefined, [...(hint === '' ? [] : [hint]), ...optionHintsFor(reason), ...resumeHint])
@@ -213,13 +229,13 @@ async function runCopy(context: Context, copying: CopyContext, file: Omit<CopyFi
 /** Prints each note once, and the progress of a long copy. */
 function progressPrinter({ io }: Context) {
   const printedNotes = new Set<string>()
-  let last: CopyProgress | undefined
+  let lastProgress: CopyProgress | undefined
   let printedAtMs = 0
   return {
-    last: () => last,
+    last: () => lastProgress,
     emit(progress: CopyProgress) {
       const { notes = [], records, scanned, recordsTotal, tookMs, done, rest } = progress
-      last = progress
+      lastProgress = progress
       for (const note of notes) {
         if (!printedNotes.has(note)) io.printError(`Note: ${withoutControls(note)}`)
         printedNotes.add(note)
@@ -234,13 +250,13 @@ function progressPrinter({ io }: Context) {
 }
 
 /** Returns the exit code, which is 1 if records expired or were damaged. */
-async function printResult({ given, io }: Context, last: CopyProgress, request: CopyRequest): Promise<number> {
+async function printResult({ given, io }: Context, lastProgress: CopyProgress, request: CopyRequest): Promise<number> {
   const { topic, to } = request
-  const { records, leftOut, expired, tookMs, masking, coverage } = last
+  const { records, leftOut, expired, tookMs, masking, coverage } = lastProgress
   const lines = [
     `Copied ${plural(records, 'record')} from ${topic} to ${to.topic} in ${formatDuration(tookMs)}.`,
     ...(masking === undefined ? [] : formatMasking(masking)),
-    ...describeMissingRecords(last),
+    ...describeMissingRecords(lastProgress),
     ...suggestKeepSafe(request.masking),
   ]
   await io.write(

@@ -37,8 +37,8 @@ export const explain = command({
     const request = { topic, record, keyDecoder: given['key-decoder'], valueDecoder: given['value-decoder'] }
     const source = await openSource(context, topic)
     const history = await readHistory(request, source, io.signal)
-    const follows = given.downstream || given.link !== undefined
-    const downstream = follows ? await readDownstream(history, given.link, source, io.signal) : undefined
+    const followsDownstream = given.downstream || given.link !== undefined
+    const downstream = followsDownstream ? await readDownstream(history, given.link, source, io.signal) : undefined
     const lines = given.json
       ? [JSON.stringify({ ...history, downstream })]
       : [...formatHistory(history), ...(downstream ? formatDownstream(downstream) : [])]
@@ -64,8 +64,8 @@ function formatHistory(history: RecordHistory): string[] {
   const timeWidth = widthOf([...events, ...consumers.flatMap(it => it.events)].map(formatTime))
   const formatEvent = (event: HistoryEvent) =>
     `  ${formatTime(event).padEnd(timeWidth)}  ${event.text}${event.memberId === null ? '' : ` Member: ${event.memberId}`}`
-  const name = position === null ? topic : `${topic}-${position.partition} @ ${position.offset}`
-  const title = row?.key ? `${name}, key ${row.key.text}` : name
+  const recordName = position === null ? topic : `${topic}-${position.partition} @ ${position.offset}`
+  const title = row?.key ? `${recordName}, key ${row.key.text}` : recordName
   const isRecordKnown = position !== null || events.length > 0
   const paragraphs = [
     formatHeadline(headline),
@@ -100,6 +100,6 @@ function formatDownstream({ summary, hops }: Downstream): string[] {
 
 function formatTime({ time }: HistoryEvent): string {
   if (time === null) return 'time unknown'
-  const from = new Date(time.fromMs).toISOString()
-  return time.toMs === time.fromMs ? from : `${from} +${formatDuration(time.toMs - time.fromMs)}`
+  const fromText = new Date(time.fromMs).toISOString()
+  return time.toMs === time.fromMs ? fromText : `${fromText} +${formatDuration(time.toMs - time.fromMs)}`
 }

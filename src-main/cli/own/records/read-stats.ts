@@ -44,15 +44,15 @@ export async function readStats(
       ...(onProgress && { onItem: onProgress }),
     })
     // An earlier release ignores options that it doesn't know.
-    const ignoredBy = request.by !== undefined && stats.grouping === undefined
-    const ignoredLatest = request.latest === true && stats.latest === undefined
-    if (ignoredBy || ignoredLatest)
+    const wasGroupingIgnored = request.by !== undefined && stats.grouping === undefined
+    const wasLatestIgnored = request.latest === true && stats.latest === undefined
+    if (wasGroupingIgnored || wasLatestIgnored)
       throw new CommandFailure('the running app is too old for groups and latest values: restart it, or give its address with -b')
     return stats
   }
   const input = { ...request, connection: 'local', keyDecoder: undefined, valueDecoder: undefined }
-  const data = parseInput(searchCalls['records.stats'].input, input)
-  return await computeStats({ ...source, request: data, signal, ...(onProgress && { onProgress }) })
+  const parsedRequest = parseInput(searchCalls['records.stats'].input, input)
+  return await computeStats({ ...source, request: parsedRequest, signal, ...(onProgress && { onProgress }) })
 }
 
 /** Like `readStats`, but if the signal aborts, returns the figures so far as `incomplete`. */
@@ -62,18 +62,18 @@ export async function readStatsUntilInterrupted(
   signal: AbortSignal,
   onProgress: (stats: FieldStats) => void,
 ): Promise<FieldStats> {
-  let last: FieldStats | undefined
+  let latestStats: FieldStats | undefined
   try {
     return await readStats(request, source, signal, stats => {
-      last = stats
+      latestStats = stats
       onProgress(stats)
     })
   } catch (error) {
     if (!signal.aborted) throw error
-    if (last === undefined) throw new CommandFailure('interrupted before the first result')
-    const problem = `the scan was interrupted after ${plural(last.recordsRead, 'record')}`
+    if (latestStats === undefined) throw new CommandFailure('interrupted before the first result')
+    const problem = `the scan was interrupted after ${plural(latestStats.recordsRead, 'record')}`
     const gap = createGap('limit', { detail: `partial result: ${problem}` })
-    const coverage = toCoverage(last.coverage.gaps, [gap])
-    return { ...last, state: 'incomplete', problem, coverage, notes: [gap.message, ...last.notes] }
+    const coverage = toCoverage(latestStats.coverage.gaps, [gap])
+    return { ...latestStats, state: 'incomplete', problem, coverage, notes: [gap.message, ...latestStats.notes] }
   }
 }
