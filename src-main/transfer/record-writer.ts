@@ -14,6 +14,8 @@ import type { WriteCheck } from '../records/produce/write-check/write-check.ts'
 const drainTimeoutMs = 2_000
 const batchBytes = 262_144
 const bufferBytes = 33_554_432
+/** Kafka's default for `max.request.size`. */
+const defaultRequestBytes = 1_048_576
 /** After a pause, a rate-limited writer catches up by at most this much. */
 const catchUpMs = 100
 
@@ -22,7 +24,7 @@ export interface WriterOptions {
   readonly topic: string
   /** Every record must pass this check before it is sent. */
   readonly check: WriteCheck
-  /** See `rulesOfTopic`. */
+  /** How records are assigned to partitions; see `rulesOfTopic`. */
   readonly rules: PartitionerRules
   /** If false, records are timestamped when they are sent. */
   readonly keepTimestamp: boolean
@@ -33,7 +35,7 @@ export interface WriterOptions {
   /** The topic's `max.message.bytes`. Default: Kafka's default for producers. */
   readonly batchBytesMax?: number
   readonly compression?: CompressionName
-  /** What earlier writers of the same records have written; see `countWrittenRecords`. */
+  /** When an interrupted transfer is resumed, how many records the earlier attempts wrote to each partition. */
   readonly earlier?: ImportPosition['partitions']
   /** Stops the writer. */
   readonly signal: AbortSignal
@@ -53,14 +55,14 @@ export interface WriteOptions<Item> {
   readonly onAcknowledged?: (item: Item, where: RecordMetadata) => void
 }
 
-export async function openWriter(config: WriterOptions): Promise<RecordWriter> {
-  const { client, batchBytesMax = 1_048_576, compression = 'none' } = config
+export async function openWriter(options: WriterOptions): Promise<RecordWriter> {
+  const { client, batchBytesMax = defaultRequestBytes, compression = 'none' } = options
   const properties = {
     'linger.ms': 20,
     'batch.size': Math.min(batchBytes, batchBytesMax),
     'compression.type': compression,
     // The producer checks a record's size before compression.
-    'max.request.size': Math.max(batchBytesMax, compression === 'none' ? 1_048_576 : bufferBytes),
+    'max.request.size': Math.max(batchBytesMax, compression === 'none' ? defaultRequestBytes : bufferBytes),
     'buffer.memory': Math.max(batchBytesMax, bufferBytes),
     // With one request in flight, the acknowledged records of a partition are always a prefix of those sent.
     'max.in.flight.requests.per.connection': 1,
@@ -68,7 +70,7 @@ export async function openWriter(config: WriterOptions): Promise<RecordWriter> {
   const producer = new KafkaProducer(properties, client, {}, { stopsAtFailure: true })
   // The producer id is needed later to find out which records the brokers received.
   const { producerId } = await producer.ready()
-  return new RecordWriter(config, producer, producerId)
+  return new RecordWriter(options, producer, producerId)
 }
 
 /**
@@ -76,21 +78,22 @@ export async function openWriter(config: WriterOptions): Promise<RecordWriter> {
  * assigned to it: in order, exactly once and without gaps. `position` and `countWrittenRecords` report its length.
  */
 export class RecordWriter {
-  readonly #config: WriterOptions
+  readonly #options: WriterOptions
   readonly #producer: KafkaProducer
   readonly #producerId: number
   readonly #written: WrittenRecords
-  readonly #partitionOf: (record: ImportedRecord) => number
-  readonly #flow = createInFlightLimiter()
+  readonly #choosePartition: (record: ImportedRecord) => number
+  readonly #inFlight = createInFlightLimiter()
+  /** When the next record may be sent under the rate limit. It is 0 before the first record. */
   #dueAtMs = 0
   #hasEnded = false
 
-  constructor(config: WriterOptions, producer: KafkaProducer, producerId: number) {
-    this.#config = config
+  constructor(options: WriterOptions, producer: KafkaProducer, producerId: number) {
+    this.#options = options
     this.#producer = producer
     this.#producerId = producerId
-    this.#written = new WrittenRecords(config.client.env.crc32c, config.earlier ?? [], config.rules.partitionCount)
-    this.#partitionOf = newPartitioner(config.rules)
+    this.#written = new WrittenRecords(options.client.env.crc32c, options.earlier ?? [], options.rules.partitionCount)
+    this.#choosePartition = newPartitioner(options.rules)
   }
 
   /** Acknowledged records, including those of earlier writers. */
@@ -104,10 +107,10 @@ export class RecordWriter {
   }
 
   position(): ImportPosition {
-    const { keyless, partitionCount } = this.#config.rules
+    const { keyless, partitionCount } = this.#options.rules
     const partitions = this.#written.partitions(this.#hasEnded)
     return {
-      clusterId: this.#config.client.cluster().clusterId,
+      clusterId: this.#options.client.cluster().clusterId,
       keyless,
       partitionCount,
       producerId: this.#producerId,
@@ -123,15 +126,15 @@ export class RecordWriter {
     items: AsyncIterable<Item> | Iterable<Item>,
     options: WriteOptions<Item> = {},
   ): Promise<void> {
-    const { signal } = this.#config
-    const stop = () => this.#flow.fail(signal.reason)
+    const { signal } = this.#options
+    const stop = () => this.#inFlight.fail(signal.reason)
     signal.addEventListener('abort', stop, { once: true })
     try {
       signal.throwIfAborted()
       await this.#sendAll(items, options)
-      // Send the last batches without lingering. Failures are reported through the flow.
+      // Send the last batches without lingering. Failures are reported by `drain`.
       void this.#producer.flush()
-      await this.#flow.drain()
+      await this.#inFlight.drain()
     } catch (error) {
       await Promise.race([this.close(), setTimeout(drainTimeoutMs, undefined, { ref: false })])
       throw error
@@ -149,44 +152,49 @@ export class RecordWriter {
     items: AsyncIterable<Item> | Iterable<Item>,
     options: WriteOptions<Item>,
   ): Promise<void> {
-    const { check, earlier = [], ratePerSecond = null, bytesPerSecond = null } = this.#config
-    const toSkip = new Map(options.beginsAgain === true ? earlier.map(({ partition, records }) => [partition, records]) : [])
+    const { check, earlier = [], ratePerSecond = null, bytesPerSecond = null } = this.#options
+    const skipCountByPartition = new Map(
+      options.beginsAgain === true ? earlier.map(({ partition, records }) => [partition, records]) : [],
+    )
     let scanned = 0
     for await (const item of items) {
-      const partition = this.#partitionOf(item.record)
+      const partition = this.#choosePartition(item.record)
       scanned += 1
-      const leftToSkip = toSkip.get(partition) ?? 0
+      const leftToSkip = skipCountByPartition.get(partition) ?? 0
       if (leftToSkip > 0) {
-        toSkip.set(partition, leftToSkip - 1)
+        skipCountByPartition.set(partition, leftToSkip - 1)
         this.#written.skip(item.line)
         continue
       }
       if (check.mayReject) await check.admit(item.record)
       if (ratePerSecond !== null) await this.#throttle(ratePerSecond)
       if (bytesPerSecond !== null) await this.#throttle(bytesPerSecond / Math.max(1, payloadBytes(item.record)))
-      await this.#flow.waitForRoom()
+      await this.#inFlight.waitForRoom()
       this.#send(partition, item, options)
       options.onSent?.(item, scanned)
     }
   }
 
+  /** Waits until the current record is due, and schedules the next one. */
   async #throttle(ratePerSecond: number): Promise<void> {
     const nowMs = performance.now()
     const atMs = this.#dueAtMs === 0 ? nowMs : Math.max(this.#dueAtMs, nowMs - catchUpMs)
     this.#dueAtMs = atMs + 1_000 / ratePerSecond
-    await waitUntilDue(ratePerSecond, 0, atMs, this.#config.signal)
+    // The schedule restarts at `atMs` for every record, so no records have been sent since its start.
+    const sentSinceStart = 0
+    await waitUntilDue(ratePerSecond, sentSinceStart, atMs, this.#options.signal)
   }
 
   #send<Item extends TransferredRecord>(partition: number, item: Item, { onAcknowledged }: WriteOptions<Item>): void {
-    const { topic, keepTimestamp } = this.#config
+    const { topic, keepTimestamp } = this.#options
     const { key, value, headers, timestampMs } = item.record
-    const time = keepTimestamp && timestampMs !== undefined ? { timestamp: timestampMs } : {}
-    const acknowledged = this.#written.send(partition, item.record, item.line)
-    const sending = this.#producer.send({ topic, partition, key, value, headers, ...time }).then(where => {
-      acknowledged({ offset: where.offset, producerId: this.#producerId })
-      onAcknowledged?.(item, where)
+    const timestampField = keepTimestamp && timestampMs !== undefined ? { timestamp: timestampMs } : {}
+    const markAcknowledged = this.#written.send(partition, item.record, item.line)
+    const sending = this.#producer.send({ topic, partition, key, value, headers, ...timestampField }).then(metadata => {
+      markAcknowledged({ offset: metadata.offset, producerId: this.#producerId })
+      onAcknowledged?.(item, metadata)
     })
-    this.#flow.add(sending, payloadBytes(item.record))
+    this.#inFlight.add(sending, payloadBytes(item.record))
   }
 }
 

@@ -107,7 +107,7 @@ export function App() {
         </StableHeight>
         {isReady && <GettingStarted />}
         {isReady && <EntryTabs />}
-        {isReady ? <TabContent /> : <Waiting />}
+        {isReady ? <TabContent /> : <ConnectingState />}
         <FaultBand />
       </main>
       <StatusBar />
@@ -122,9 +122,11 @@ export function App() {
   )
 }
 
+/** Notices from before the window was opened are not shown. */
 const openedAtMs = Date.now()
 
-function Waiting() {
+/** Shown until the tabs are restored. It is empty unless the main process cannot be reached. */
+function ConnectingState() {
   const { needsToken, problem } = useLink()
   if (needsToken) return <EmptyState title={texts.noToken}>{texts.noTokenDetail}</EmptyState>
   return problem === null ? null : <EmptyState title={texts.unreachable}>{problem}</EmptyState>
@@ -186,17 +188,17 @@ function FindButton() {
 }
 
 /** How many recently used tabs stay mounted, so that they need not reload. Restored tabs load only when they are first opened. */
-const keptAlive = 6
+const mountedTabsMax = 6
 
 function TabContent() {
   const { tabs, activeId } = useTabs()
-  const [seen, setSeen] = useState<ReadonlySet<string>>(new Set())
-  if (activeId !== null && !seen.has(activeId)) setSeen(new Set([...seen, activeId]))
+  const [openedIds, setOpenedIds] = useState<ReadonlySet<string>>(new Set())
+  if (activeId !== null && !openedIds.has(activeId)) setOpenedIds(new Set([...openedIds, activeId]))
   if (tabs.length === 0) return <EmptyState title={texts.noTab}>{texts.noTabDetail}</EmptyState>
   const recentFirst = tabs.toSorted((a, b) => b.usedAt - a.usedAt)
-  const alive = new Set(recentFirst.slice(0, keptAlive).map(tab => tab.id))
+  const recentIds = new Set(recentFirst.slice(0, mountedTabsMax).map(tab => tab.id))
   return tabs
-    .filter(tab => tab.id === activeId || (alive.has(tab.id) && seen.has(tab.id)))
+    .filter(tab => tab.id === activeId || (recentIds.has(tab.id) && openedIds.has(tab.id)))
     .map(tab => (
       <div key={tab.id} className={styles.panel} hidden={tab.id !== activeId} role="tabpanel" tabIndex={-1}>
         <ErrorBoundary>
@@ -237,7 +239,7 @@ class ErrorBoundary extends Component<{ readonly children: ReactNode }, ErrorBou
 }
 
 /** The component of each page in `navigation/pages.ts`. It receives the route's fields as props. */
-const components: { readonly [Kind in PageKind]: FunctionComponent<RouteOf<Kind>> } = {
+const pageComponents: { readonly [Kind in PageKind]: FunctionComponent<RouteOf<Kind>> } = {
   overview: OverviewPage,
   lag: LagPage,
   applications: ApplicationsPage,
@@ -270,7 +272,7 @@ const components: { readonly [Kind in PageKind]: FunctionComponent<RouteOf<Kind>
 
 /** Memoized, so that switching tabs does not render the other hidden pages. */
 const PageContent = memo(function PageContent({ route }: { readonly route: Route }): ReactElement {
-  const Component = components[route.kind] as FunctionComponent<Route>
+  const Component = pageComponents[route.kind] as FunctionComponent<Route>
   return <Component {...route} />
 })
 
@@ -279,25 +281,26 @@ const noPages: string[] = []
 /** Records the visited pages for the palette's list of recent pages. */
 function useRecentPages(isReady: boolean): void {
   const route = useActiveRoute()
-  const [recent, remember] = useRemembered(recentKey, noPages, isRecentList)
+  const [recentRoutes, remember] = useRemembered(recentKey, noPages, isRecentList)
   useEffect(() => {
     if (!isReady || route === undefined) return
-    const next = withRecent(recent, route)
-    if (next.join(' ') !== recent.join(' ')) remember(next)
-  }, [isReady, route, recent, remember])
+    const updatedRoutes = withRecent(recentRoutes, route)
+    const hasChanged = updatedRoutes.join(' ') !== recentRoutes.join(' ')
+    if (hasChanged) remember(updatedRoutes)
+  }, [isReady, route, recentRoutes, remember])
 }
 
-const minPx = 160
-const maxPx = 480
-const defaultPx = 224
+const sideMinPx = 160
+const sideMaxPx = 480
+const sideDefaultPx = 224
 const keyStepPx = 16
 
 function useSideWidth(): readonly [number, (widthPx: number) => void] {
-  const [widthPx, save] = useRemembered('side.width', defaultPx, isNumber)
+  const [widthPx, save] = useRemembered('side.width', sideDefaultPx, isNumber)
   return [clamp(widthPx), next => save(clamp(next))]
 }
 
-const clamp = (widthPx: number): number => Math.max(minPx, Math.min(maxPx, Math.round(widthPx)))
+const clamp = (widthPx: number): number => Math.max(sideMinPx, Math.min(sideMaxPx, Math.round(widthPx)))
 
 /** The handle for resizing the sidebar. */
 function Resizer({ widthPx, onResize }: { readonly widthPx: number; readonly onResize: (widthPx: number) => void }) {
@@ -307,8 +310,8 @@ function Resizer({ widthPx, onResize }: { readonly widthPx: number; readonly onR
       aria-orientation="vertical"
       aria-label={texts.treeWidth}
       aria-valuenow={widthPx}
-      aria-valuemin={minPx}
-      aria-valuemax={maxPx}
+      aria-valuemin={sideMinPx}
+      aria-valuemax={sideMaxPx}
       tabIndex={0}
       className={styles.resizer}
       onPointerDown={event => followDrag(event, ({ x }) => onResize(widthPx + x))}

@@ -17,6 +17,7 @@ interface Link {
 /** The connection to the main process. */
 export const useLink = create<Link>(() => ({ isUp: false, generation: 0, problem: null, needsToken: false }))
 
+/** For each Kafka connection, how often it has been reloaded. */
 const useReloads = create<Readonly<Record<string, number>>>(() => ({}))
 
 /** Repeats the calls and reopens the streams of one connection, after the main process has replaced its client. */

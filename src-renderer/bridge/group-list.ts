@@ -18,54 +18,61 @@ export interface WatchedGroups extends Pick<GroupListPart, 'asOfMs' | 'lag' | 'm
 export class GroupListBuilder {
   #groups: readonly WatchedGroup[] = []
   #names: readonly GroupName[] = []
-  #indexes: ReadonlyMap<string, number> = new Map()
+  #indexByName: ReadonlyMap<string, number> = new Map()
   /** The changes since `current` was last called. Null for a removed group. */
-  readonly #pending = new Map<string, WatchedGroup | null>()
-  #last: Pick<GroupListPart, 'asOfMs' | 'lag' | 'missing' | 'isWhole'> = {
+  readonly #pendingChanges = new Map<string, WatchedGroup | null>()
+  #latestStatus: Pick<GroupListPart, 'asOfMs' | 'lag' | 'missing' | 'isWhole'> = {
     asOfMs: 0,
     lag: unknownLag,
     missing: [],
     isWhole: false,
   }
 
-  add({ changed, removed, isWhole, ...last }: GroupListPart): void {
+  add({ changed, removed, isWhole, ...status }: GroupListPart): void {
     for (const change of changed) {
       // A change omits the topics if they are the same as before.
-      const previous = this.#pending.get(change.group) ?? this.#find(change.group)
+      const previous = this.#pendingChanges.get(change.group) ?? this.#find(change.group)
       const topics = change.topics ?? previous?.topics ?? []
-      this.#pending.set(change.group, { ...change, topics })
+      this.#pendingChanges.set(change.group, { ...change, topics })
     }
-    for (const name of removed) this.#pending.set(name, null)
-    this.#last = { ...last, isWhole: isWhole || this.#last.isWhole }
+    for (const name of removed) this.#pendingChanges.set(name, null)
+    // Once a complete list has arrived, it remains complete.
+    this.#latestStatus = { ...status, isWhole: isWhole || this.#latestStatus.isWhole }
   }
 
   current(): WatchedGroups {
-    if (this.#pending.size > 0) this.#applyPending()
+    if (this.#pendingChanges.size > 0) this.#applyPending()
     const groups = this.#groups
-    const indexes = this.#indexes
-    return { ...this.#last, groups, names: this.#names, find: name => groups[indexes.get(name) ?? -1], failure: undefined }
+    const indexes = this.#indexByName
+    return {
+      ...this.#latestStatus,
+      groups,
+      names: this.#names,
+      find: name => groups[indexes.get(name) ?? -1],
+      failure: undefined,
+    }
   }
 
   #find(name: string): WatchedGroup | undefined {
-    return this.#groups[this.#indexes.get(name) ?? -1]
+    return this.#groups[this.#indexByName.get(name) ?? -1]
   }
 
   #applyPending(): void {
     const groups: (WatchedGroup | null)[] = [...this.#groups]
     let areNamesChanged = false
-    for (const [name, group] of this.#pending) {
+    for (const [name, group] of this.#pendingChanges) {
       // An added or removed group also counts, because its type is undefined on one side.
       if (group?.type !== this.#find(name)?.type) areNamesChanged = true
-      const index = this.#indexes.get(name)
+      const index = this.#indexByName.get(name)
       if (index !== undefined) groups[index] = group
       else if (group !== null) groups.push(group)
     }
-    this.#pending.clear()
-    const kept = groups.filter(group => group !== null)
-    this.#groups = kept
+    this.#pendingChanges.clear()
+    const remainingGroups = groups.filter(group => group !== null)
+    this.#groups = remainingGroups
     if (!areNamesChanged) return
-    kept.sort((a, b) => (a.group < b.group ? -1 : 1))
-    this.#names = kept.map(({ group, type }) => ({ group, type }))
-    this.#indexes = new Map(kept.map(({ group }, at) => [group, at]))
+    remainingGroups.sort((a, b) => (a.group < b.group ? -1 : 1))
+    this.#names = remainingGroups.map(({ group, type }) => ({ group, type }))
+    this.#indexByName = new Map(remainingGroups.map(({ group }, at) => [group, at]))
   }
 }

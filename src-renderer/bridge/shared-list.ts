@@ -13,6 +13,7 @@ interface ListState {
   readonly isWhole: boolean
 }
 
+/** Assembles a list from the messages of its stream. Each message is a part, with changed and removed items. */
 interface ListBuilder<Part, List> {
   add(part: Part): void
   current(): List
@@ -23,10 +24,11 @@ interface ListSource<Part, List> {
   readonly createBuilder: () => ListBuilder<Part, List>
 }
 
+/** The stream of one connection, and the components that are listening to it. */
 interface Watch<List> {
   latest: List | undefined
   readonly listeners: Set<() => void>
-  abort: AbortController
+  abortController: AbortController
 }
 
 /** A list that a stream of changes keeps up to date. All components share one stream per connection. */
@@ -52,7 +54,7 @@ export class SharedList<Part, List extends ListState> {
       setTimeout(() => {
         if (watch.listeners.size > 0 || this.#watches.get(connection) !== watch) return
         this.#watches.delete(connection)
-        watch.abort.abort()
+        watch.abortController.abort()
       })
     }
   }
@@ -61,13 +63,13 @@ export class SharedList<Part, List extends ListState> {
   retry(connection: string): void {
     const watch = this.#watches.get(connection)
     if (watch === undefined) return
-    watch.abort.abort()
-    watch.abort = new AbortController()
+    watch.abortController.abort()
+    watch.abortController = new AbortController()
     void this.#follow(connection, watch)
   }
 
   #start(connection: string): Watch<List> {
-    const watch: Watch<List> = { latest: undefined, listeners: new Set(), abort: new AbortController() }
+    const watch: Watch<List> = { latest: undefined, listeners: new Set(), abortController: new AbortController() }
     this.#watches.set(connection, watch)
     void this.#follow(connection, watch)
     return watch
@@ -75,7 +77,7 @@ export class SharedList<Part, List extends ListState> {
 
   /** Streams the list until no component needs it. After a failure, the last known list stays on screen. */
   async #follow(connection: string, watch: Watch<List>): Promise<void> {
-    const { signal } = watch.abort
+    const { signal } = watch.abortController
     let failingSinceMs: number | undefined
     while (!signal.aborted) {
       try {
@@ -86,10 +88,11 @@ export class SharedList<Part, List extends ListState> {
         if (signal.aborted) return
         const failure = failureOf(error)
         failingSinceMs ??= performance.now()
+        // A transient failure is shown only if it persists.
         const isLasting = !isTransient(failure) || performance.now() - failingSinceMs >= retryForMs
         if (isLasting) {
-          const lastKnown = watch.latest ?? this.#source.createBuilder().current()
-          publish(watch, { ...lastKnown, failure })
+          const lastKnownList = watch.latest ?? this.#source.createBuilder().current()
+          publish(watch, { ...lastKnownList, failure })
         }
         if (failure.code === 'NOT_FOUND') return
       }
@@ -98,18 +101,18 @@ export class SharedList<Part, List extends ListState> {
   }
 
   async #readAll(connection: string, watch: Watch<List>): Promise<void> {
-    const list = this.#source.createBuilder()
+    const builder = this.#source.createBuilder()
     let timer: ReturnType<typeof setTimeout> | undefined
     const flush = () => {
       timer = undefined
-      const assembled = list.current()
+      const assembledList = builder.current()
       // After a reconnection, the old list stays until the new one is complete.
-      if (assembled.isWhole || watch.latest?.isWhole !== true) publish(watch, assembled)
+      if (assembledList.isWhole || watch.latest?.isWhole !== true) publish(watch, assembledList)
     }
     try {
-      for await (const part of this.#source.open(connection, watch.abort.signal)) {
+      for await (const part of this.#source.open(connection, watch.abortController.signal)) {
         const isFirst = watch.latest === undefined
-        list.add(part)
+        builder.add(part)
         if (isFirst) flush()
         else timer ??= setTimeout(flush, renderIntervalMs)
       }
@@ -138,10 +141,10 @@ export function useSharedList<Part, List extends ListState, T>(
 
 /** Creates a function that returns the current list, or the last one that it returned while paused or without a list. */
 function createReader<Part, List extends ListState>(list: SharedList<Part, List>, connection: string | null) {
-  let last: List | undefined
+  let lastList: List | undefined
   return (isPaused: boolean): List | undefined => {
-    if (connection !== null && !isPaused) last = list.get(connection) ?? last
-    return last
+    if (connection !== null && !isPaused) lastList = list.get(connection) ?? lastList
+    return lastList
   }
 }
 
@@ -152,12 +155,12 @@ function publish<List>(watch: Watch<List>, list: List): void {
 
 function waitUntilConnected(signal: AbortSignal): Promise<void> {
   return new Promise(resolve => {
-    const settle = () => {
+    const resolveIfDone = () => {
       if (!useLink.getState().isUp && !signal.aborted) return
-      stop()
+      unsubscribe()
       resolve()
     }
-    const stop = useLink.subscribe(settle)
-    settle()
+    const unsubscribe = useLink.subscribe(resolveIfDone)
+    resolveIfDone()
   })
 }

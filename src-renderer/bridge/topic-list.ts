@@ -20,46 +20,52 @@ export interface TopicListBuilder {
 /** Assembles the topic list from the incremental messages of `topics.watch`. */
 export function topicListBuilder(): TopicListBuilder {
   /** The changes since `current` was last called. Null for a removed topic. */
-  const pending = new Map<string, TopicSummary | null>()
-  let sorted: readonly TopicSummary[] = []
+  const pendingChanges = new Map<string, TopicSummary | null>()
+  let sortedTopics: readonly TopicSummary[] = []
   let isWhole = false
-  let last: Pick<TopicListPart, 'asOfMs' | 'missing' | 'failure'> = { asOfMs: 0, missing: [], failure: null }
+  let latestPart: Pick<TopicListPart, 'asOfMs' | 'missing' | 'failure'> = { asOfMs: 0, missing: [], failure: null }
   return {
     add(part) {
-      for (const topic of part.changed) pending.set(topic.name, topic)
-      for (const name of part.removed) pending.set(name, null)
+      for (const topic of part.changed) pendingChanges.set(topic.name, topic)
+      for (const name of part.removed) pendingChanges.set(name, null)
       isWhole ||= part.isWhole
-      last = part
+      latestPart = part
     },
     current() {
-      if (pending.size > 0) sorted = applyChanges(sorted, pending)
-      pending.clear()
-      return { topics: sorted, asOfMs: last.asOfMs, missing: last.missing, failure: last.failure ?? undefined, isWhole }
+      if (pendingChanges.size > 0) sortedTopics = applyChanges(sortedTopics, pendingChanges)
+      pendingChanges.clear()
+      return {
+        topics: sortedTopics,
+        asOfMs: latestPart.asOfMs,
+        missing: latestPart.missing,
+        failure: latestPart.failure ?? undefined,
+        isWhole,
+      }
     },
   }
 }
 
 /** Sorts only when a topic is added, since most changes are to figures. */
-function applyChanges(sorted: readonly TopicSummary[], changes: ReadonlyMap<string, TopicSummary | null>): TopicSummary[] {
-  const topics: (TopicSummary | null)[] = [...sorted]
+function applyChanges(sortedTopics: readonly TopicSummary[], changes: ReadonlyMap<string, TopicSummary | null>): TopicSummary[] {
+  const topics: (TopicSummary | null)[] = [...sortedTopics]
   for (const [name, topic] of changes) {
-    const index = findTopicIndex(sorted, name)
+    const index = findTopicIndex(sortedTopics, name)
     if (index === undefined) topics.push(topic)
     else topics[index] = topic
   }
-  const kept = topics.filter(topic => topic !== null)
-  const hasNewTopics = topics.length > sorted.length
-  return hasNewTopics ? kept.sort((a, b) => (a.name < b.name ? -1 : 1)) : kept
+  const remainingTopics = topics.filter(topic => topic !== null)
+  const hasNewTopics = topics.length > sortedTopics.length
+  return hasNewTopics ? remainingTopics.sort((a, b) => (a.name < b.name ? -1 : 1)) : remainingTopics
 }
 
 /** A binary search in topics that are sorted by name. */
-function findTopicIndex(sorted: readonly TopicSummary[], name: string): number | undefined {
+function findTopicIndex(sortedTopics: readonly TopicSummary[], name: string): number | undefined {
   let low = 0
-  let high = sorted.length
+  let high = sortedTopics.length
   while (low < high) {
     const middle = (low + high) >>> 1
-    if ((sorted[middle]?.name ?? name) < name) low = middle + 1
+    if ((sortedTopics[middle]?.name ?? name) < name) low = middle + 1
     else high = middle
   }
-  return sorted[low]?.name === name ? low : undefined
+  return sortedTopics[low]?.name === name ? low : undefined
 }

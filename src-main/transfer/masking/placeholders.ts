@@ -1,40 +1,50 @@
+// Creates placeholders. A placeholder replaces a key or value that cannot be decoded, and makes a consumer fail in the same way.
+// It has the length of its original, and keeps the prefix that names a schema. The rest is filler: bytes made from the constants
+// in this file. The original only decides which filler is used.
+// Example: the truncated JSON `{"age":42,"name":"Ad` becomes `{"xxx":11,"xxxx":"xx`.
 import { isUtf8 } from 'node:buffer'
 import { DecodeError, type Decoder } from '../../formats/decoders/decoder.ts'
 
-/*
- * A placeholder replaces a key or value that cannot be decoded, and makes a consumer fail in the same way. It has the length of its
- * original. Its bytes come from the constants here, and the original decides only which ones are used.
- */
-
-/** Invalid in UTF-8, and as the first byte of every framing. */
+/** This byte is invalid in UTF-8, and no schema registry's wire format starts with it. */
 const invalidByte = 0xff
-/** A header, and the start of an uncompressed block of 64 KiB. */
+/** A gzip header, followed by the start of an uncompressed block of 64 KiB. */
 const truncatedGzip = Buffer.from('1f8b080000000000000001ffff0000', 'hex')
-/** In Avro and Protobuf, a length of about a million bytes. */
+const gzipSignature = truncatedGzip.subarray(0, 3)
+/** Avro and Protobuf decoders read this varint as a length of a million bytes or more. */
 const excessiveLength = Buffer.of(0xfe, 0xff, 0x7f)
 
-/** Replaces all but the first `start` bytes, which name a schema. With a decoder, it picks a filler on which that fails in the same way. */
-export function createPlaceholder(bytes: Buffer, start: number, decoder?: Decoder): Buffer {
-  const body = bytes.subarray(start)
-  const withPrefix = (filler: Buffer) => Buffer.concat([bytes.subarray(0, start), filler], bytes.length)
+/**
+ * Replaces all but the first `prefixBytes` bytes, which name a schema. Given a decoder, it tries fillers until the decoder fails
+ * in the same way as on the original. If none does, it uses the first filler on which the decoder fails at all.
+ */
+export function createPlaceholder(bytes: Buffer, prefixBytes: number, decoder?: Decoder): Buffer {
+  const body = bytes.subarray(prefixBytes)
+  const withPrefix = (filler: Buffer) => Buffer.concat([bytes.subarray(0, prefixBytes), filler], bytes.length)
   if (decoder === undefined) return withPrefix(fillWithoutSchema(body))
   const originalFailure = describeFailure(decoder, bytes)
-  let firstFailing: Buffer | undefined
+  let firstFailingCandidate: Buffer | undefined
   for (const filler of listFillers(body.length)) {
     const candidate = withPrefix(filler)
     const failure = describeFailure(decoder, candidate)
     if (failure === originalFailure) return candidate
-    if (failure !== undefined) firstFailing ??= candidate
+    if (failure !== undefined) firstFailingCandidate ??= candidate
   }
-  return firstFailing ?? withPrefix(Buffer.alloc(body.length, invalidByte))
+  return firstFailingCandidate ?? withPrefix(Buffer.alloc(body.length, invalidByte))
 }
 
-/** Avro's 0 and 1, and the tag of a Protobuf field that is probably unknown. A decoder may need them to reach a field with a length. */
+/**
+ * Bytes that a decoder probably accepts, so that it reads on until it reaches a field with a length: Avro's numbers 0 and 1, and
+ * the tag of Protobuf's field 15, which a schema probably doesn't have.
+ */
 const harmlessBytes = [0x00, 0x02, 0x7a]
 
+/** `excessiveLength` is tried at this many positions. */
+const lengthPositionsMax = 16
+
+/** Yields fillers that repeat one byte, and then fillers that have `excessiveLength` at each of their first positions. */
 function* listFillers(length: number): Generator<Buffer> {
   for (const byte of [...harmlessBytes, invalidByte]) yield Buffer.alloc(length, byte)
-  for (let at = 0; at < Math.min(length, 16); at += 1)
+  for (let at = 0; at < Math.min(length, lengthPositionsMax); at += 1)
     for (const byte of harmlessBytes) {
       const filler = Buffer.alloc(length, byte)
       excessiveLength.copy(filler, at)
@@ -49,16 +59,17 @@ function describeFailure(decoder: Decoder, bytes: Buffer): string | undefined {
     return undefined
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error
-    return error.message.replace(/^.*: |-?\d+/gs, '')
+    const fieldOrNumber = /^.*: |-?\d+/gs
+    return error.message.replace(fieldOrNumber, '')
   }
 }
 
-/** A bracket, and then only printable ASCII up to the first string or the first byte beyond ASCII. */
+/** Matches an opening bracket, followed by only printable ASCII up to the first string or the first non-ASCII byte. */
 const jsonStartPattern = /^[ \t\r\n]*[{[][\t\r\n -~]*(?:$|[\x80-\xff"])/
-/** None of the bytes 0 to 8, which only binary data has. */
+/** Matches text without the bytes 0 to 8, which only binary data has. */
 const plainTextPattern = /^[^\0-\b]*$/
 
-/** The filler still looks like JSON, XML, text, gzip or binary data. */
+/** Returns filler that looks like the same format as the original: JSON, XML, text, gzip or other binary data. */
 function fillWithoutSchema(bytes: Buffer): Buffer {
   const text = bytes.toString('latin1')
   const isValidUtf8 = isUtf8(bytes)
@@ -68,14 +79,14 @@ function fillWithoutSchema(bytes: Buffer): Buffer {
     return Buffer.from(xmlStart.padEnd(bytes.length, 'x'))
   }
   const filler = Buffer.alloc(bytes.length, invalidByte)
-  const isGzip = bytes.subarray(0, 3).equals(truncatedGzip.subarray(0, 3))
+  const isGzip = bytes.subarray(0, gzipSignature.length).equals(gzipSignature)
   if (isGzip) truncatedGzip.copy(filler)
   return filler
 }
 
 /** A string, which may lack its closing quote. */
 const stringToken = /"(?<content>[^"\\]*(?:\\.?[^"\\]*)*)(?<closingQuote>"?)/
-/** Anything else between JSON's punctuation, without the whitespace around it. */
+/** Any other text between JSON's punctuation, such as `42` or `true`, without the whitespace around it. */
 const bareToken = /[^{}[\]:," \t\r\n](?:[^{}[\]:,"]*[^{}[\]:," \t\r\n])?/
 const tokenPattern = new RegExp(`${stringToken.source}|${bareToken.source}`, 'gs')
 const literalPattern = /^(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)$/
@@ -90,18 +101,23 @@ function blankJson(text: string, isValidUtf8: boolean): string {
 }
 
 const validEscapePattern = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/g
-const escapeOrControl = /\\.|[^ -\xff]/s
-const escapeControlOrNonAscii = /\\.|[^ -\x7f]/s
+/** Matches an escape or a control character. Once the valid escapes are removed, either one makes a JSON string invalid. */
+const faultPattern = /\\.|[^ -\xff]/s
+const faultOrNonAsciiPattern = /\\.|[^ -\x7f]/s
 
-/** Fills a string with `x`. Only its first invalid escape, control character or byte is imitated. */
+/**
+ * Fills a JSON string with `x`, except for its first fault: an invalid escape, a control character, or a non-ASCII byte if the
+ * value is not valid UTF-8. For example, `ab\qcd` becomes `xx\xxx`.
+ */
 function blankString(content: string, isValidUtf8: boolean): string {
   const withoutValidEscapes = content.replace(validEscapePattern, escape => 'x'.repeat(escape.length))
-  const faultAt = withoutValidEscapes.search(isValidUtf8 ? escapeOrControl : escapeControlOrNonAscii)
+  const faultAt = withoutValidEscapes.search(isValidUtf8 ? faultPattern : faultOrNonAsciiPattern)
   if (faultAt < 0) return 'x'.repeat(content.length)
   const fault = imitateFault(withoutValidEscapes.charAt(faultAt))
   return ('x'.repeat(faultAt) + fault).padEnd(content.length, 'x')
 }
 
+/** Returns a fixed character that is invalid for the same reason as this one. */
 function imitateFault(character: string): string {
   if (character === '\\') return '\\'
   const isControl = character < ' '

@@ -1,3 +1,6 @@
+// Shows users what masking would do, from a sample of a topic. A proposal lists the topic's fields, and says which look private
+// and which look safe to keep. A preview masks the sample with the user's rules, and lists each value before and after. Both
+// start with a survey, which is a first pass over the records that builds the tree of their fields.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { MaskPreview, MaskProposal, SampledField } from '../../contract/views/masking.ts'
 import { areUsuallyEqual } from './field-joins.ts'
@@ -20,7 +23,7 @@ import { Unmaskable } from './unmaskable.ts'
 /** Further fields of a record or a topic are not listed. */
 const fieldsMax = 2_000
 
-/** Lists the fields of a survey that ran with `proposed`, including those that only its schemas have. */
+/** Finishes a survey that ran with the option `proposed`, and lists its fields, including those that only occur in schemas. */
 export function proposeFields(survey: TopicSurvey): MaskProposal {
   survey.finish()
   const nodes = survey.tree.listNodes().filter(({ stats }) => stats.isDeclared || stats.values + stats.choices > 0)
@@ -40,16 +43,17 @@ export function proposeFields(survey: TopicSurvey): MaskProposal {
   }
 }
 
+/** The sort order of a field: the fields of the key come first, then those of the value, then the headers. */
 const findPartIndex = ({ field }: SampledField): number => ['key', 'value', 'header'].findIndex(part => field.startsWith(part))
 
 function describeField(survey: TopicSurvey, node: FieldNode, privateBecause: string | null): SampledField {
   const { path, stats } = node
-  const sign = findSignInName(path) ?? stats.findValueSign()
+  const privacySign = findSignInName(path) ?? stats.findValueSign()
   return {
     field: path,
     examples: stats.examples,
     records: stats.records,
-    as: sign?.kind ?? choosePseudonymKind(path),
+    as: privacySign?.kind ?? choosePseudonymKind(path),
     privateBecause,
     safeBecause: privateBecause === null ? (survey.safe?.explain(node) ?? null) : null,
   }
@@ -59,26 +63,27 @@ function describeField(survey: TopicSurvey, node: FieldNode, privateBecause: str
 function explainPrivateFields({ equalCounts }: TopicSurvey, nodes: readonly FieldNode[]): Map<FieldNode, string | null> {
   const reasons = new Map(nodes.map(node => [node, explainPrivate(node)]))
   // A key often repeats a private field, and would give it away.
-  for (const [node, counts] of equalCounts)
-    for (const [other, equalRecords] of counts) {
-      if (!areUsuallyEqual(node, other, equalRecords)) continue
-      if (reasons.get(other) === null && reasons.get(node)) reasons.set(other, `it repeats ${node.path}`)
-      else if (reasons.get(node) === null && reasons.get(other)) reasons.set(node, `it repeats ${other.path}`)
+  for (const [node, equalRecordsByNode] of equalCounts)
+    for (const [otherNode, equalRecords] of equalRecordsByNode) {
+      if (!areUsuallyEqual(node, otherNode, equalRecords)) continue
+      if (reasons.get(otherNode) === null && reasons.get(node)) reasons.set(otherNode, `it repeats ${node.path}`)
+      else if (reasons.get(node) === null && reasons.get(otherNode)) reasons.set(node, `it repeats ${otherNode.path}`)
     }
   return reasons
 }
 
+/** Judges a field by its name, and then by its values. The name of a boolean, such as `hasEmail`, doesn't make it private. */
 function explainPrivate({ path, stats }: FieldNode): string | null {
   const nameSign = findSignInName(path)
-  const hasOnlyChoices = stats.values === 0 && stats.choices > 0
-  const isBoolean = hasOnlyChoices && stats.examples.every(example => example === 'true' || example === 'false')
+  const hasOnlyBooleansOrEnums = stats.values === 0 && stats.choices > 0
+  const isBoolean = hasOnlyBooleansOrEnums && stats.examples.every(example => example === 'true' || example === 'false')
   if (nameSign !== undefined && !isBoolean) return `its name suggests ${nameSign.what}`
   const valueSign = stats.findValueSign()
   return valueSign === undefined ? null : `it holds ${valueSign.what}`
 }
 
 export async function proposeMasking(source: MaskSource, topic: ChosenTopic): Promise<MaskProposal> {
-  const scan: TopicScan = async (_, see) => await see(await sampleTopic(source, topic))
+  const scan: TopicScan = async (_, onRecords) => await onRecords(await sampleTopic(source, topic))
   return proposeFields(await surveyTopic(source, topic.name, { masking: { rules: [], proposed: true }, scan }))
 }
 
@@ -91,7 +96,8 @@ export async function previewMasking(
 ): Promise<MaskPreview> {
   const { topic, masking } = request
   const sample = await sampleTopic(source, { name: topic })
-  const scan: TopicScan = (name, see) => (name === topic ? see(sample) : scanNewest(source)(name, see))
+  const scan: TopicScan = (name, onRecords) => (name === topic ? onRecords(sample) : scanNewest(source)(name, onRecords))
+  // Without masking options, the preview shows the original values, and needs neither the secret nor the other topics.
   const maskRequest = masking === null ? { masking: { rules: [] }, secret: '' } : { masking, secret: getSecret() }
   const topics = masking === null ? [topic] : [...new Set([topic, ...request.otherTopics])]
   const masker = await createMasker(source, maskRequest, topics, scan)
@@ -106,14 +112,14 @@ export async function previewMasking(
     records.push({ partition, offset, fields: topicMasker.lastFields().slice(0, fieldsMax) })
   }
   const report = masking === null ? undefined : masker.summarize().reports.find(it => it.topic === topic)
-  const unmatched = masker.findUnmatched().filter(rule => appliesTo(rule, topic))
+  const unmatchedRules = masker.findUnmatched().filter(rule => appliesTo(rule, topic))
   return {
     sampled: sample.length,
     records,
     names: listNames(topicMasker.survey.tree.listNodes().filter(node => node.isMasked)),
     safeValues: topicMasker.listSafeValues(),
     leftOut: report?.dropped ?? [],
-    unmatched: [...new Set(unmatched.map(it => it.field))],
+    unmatched: [...new Set(unmatchedRules.map(it => it.field))],
     warnings: report?.warnings ?? [],
     looksPrivate: report?.looksPrivate ?? [],
   }

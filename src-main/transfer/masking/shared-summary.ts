@@ -1,3 +1,7 @@
+// Redacts the summary of a masking run before it goes into a bundle that other people will read.
+// In JSON without a schema, a property name may itself be data, such as a user name that is the key of a map. A name is
+// unreviewed if the user has neither confirmed it nor written it in a rule, and the summary must not reveal such names.
+// Example: if `ada` is unreviewed, the path `value.visits.ada.count` is reported as `value.visits.*`.
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { FieldNode, FieldTree } from './survey/field-node.ts'
@@ -9,15 +13,16 @@ export interface MaskSummary {
 }
 
 /**
- * Removes the names in plain JSON that nobody has reviewed, because they may be data. Their paths end in `*` instead, and sentences that
- * mention them lose their list of fields, or are left out. Replaced names are in no path anyway.
+ * Cuts off each path at its first unreviewed name. A warning that mentions such a path loses its list of fields, or is left out.
+ * Names that masking has replaced need no redaction, because they are not in any path.
  */
 export function withoutUnreviewedNames({ masked, reports }: MaskSummary, trees: readonly FieldTree[]): MaskSummary {
-  const unreviewed = findUnreviewedPaths(trees)
-  const redactedReports = reports.map(report => redactReport(report, unreviewed))
-  const kept = new Set(redactedReports.flatMap(report => report.kept.map(path => `${report.topic}:${path}`)))
-  const redactedMasked = new Set(masked.map(field => unreviewed.replacements.get(field) ?? field))
-  return { masked: [...redactedMasked].filter(field => !kept.has(field)), reports: redactedReports }
+  const unreviewedPaths = findUnreviewedPaths(trees)
+  const redactedReports = reports.map(report => redactReport(report, unreviewedPaths))
+  const keptFields = new Set(redactedReports.flatMap(report => report.kept.map(path => `${report.topic}:${path}`)))
+  const redactedMasked = new Set(masked.map(field => unreviewedPaths.replacements.get(field) ?? field))
+  // A redacted path may now stand for both masked and kept fields. It then no longer counts as masked.
+  return { masked: [...redactedMasked].filter(field => !keptFields.has(field)), reports: redactedReports }
 }
 
 interface UnreviewedPaths {
@@ -50,18 +55,18 @@ function redactReport(report: MaskReport, { outermost, replacements }: Unreviewe
   const redactPath = (path: string) => replacements.get(prefix + path)?.slice(prefix.length) ?? path
   const redactPaths = (paths: readonly string[]) => [...new Set(paths.map(redactPath))]
   const redactReason = (reason: string) => (outermost.some(path => reason.includes(path)) ? 'it repeats a masked field' : reason)
-  const kept = redactPaths(report.kept)
-  const replaced = redactPaths([...report.masked, ...report.partlyMasked])
+  const keptPaths = redactPaths(report.kept)
+  const replacedPaths = redactPaths([...report.masked, ...report.partlyMasked])
   const reasonByField = new Map(report.looksPrivate.map(({ field, reason }) => [redactPath(field), reason]))
   return {
     topic: report.topic,
     records: report.records,
-    masked: replaced.filter(path => !kept.includes(path)),
-    partlyMasked: replaced.filter(path => kept.includes(path)),
-    kept,
+    masked: replacedPaths.filter(path => !keptPaths.includes(path)),
+    partlyMasked: replacedPaths.filter(path => keptPaths.includes(path)),
+    kept: keptPaths,
     unreviewedNames: report.unreviewedNames,
     namesReplacedIn: redactPaths(report.namesReplacedIn ?? []),
-    dottedNames: report.dottedNames?.filter(name => [...kept, ...replaced].some(path => path.includes(name))),
+    dottedNames: report.dottedNames?.filter(name => [...keptPaths, ...replacedPaths].some(path => path.includes(name))),
     unmaskable: report.unmaskable,
     times: report.times,
     dropped: report.dropped,
@@ -71,16 +76,18 @@ function redactReport(report: MaskReport, { outermost, replacements }: Unreviewe
 }
 
 function redactWarnings(warnings: readonly string[], unreviewedPaths: readonly string[]): string[] {
-  const redacted = warnings.flatMap(warning => redactWarning(warning, unreviewedPaths) ?? [])
-  const omitted = warnings.length - redacted.length
-  return omitted === 0 ? redacted : [...redacted, `The bundle omits ${plural(omitted, 'warning')} with unreviewed names.`]
+  const redactedWarnings = warnings.flatMap(warning => redactWarning(warning, unreviewedPaths) ?? [])
+  const omittedCount = warnings.length - redactedWarnings.length
+  return omittedCount === 0
+    ? redactedWarnings
+    : [...redactedWarnings, `The bundle omits ${plural(omittedCount, 'warning')} with unreviewed names.`]
 }
 
 /** Cuts off the list of fields after the colon if it has an unreviewed path. Returns undefined if the sentence itself has one. */
 function redactWarning(warning: string, unreviewedPaths: readonly string[]): string | undefined {
-  const mentioned = unreviewedPaths.filter(path => warning.includes(path))
-  if (mentioned.length === 0) return warning
+  const mentionedPaths = unreviewedPaths.filter(path => warning.includes(path))
+  if (mentionedPaths.length === 0) return warning
   const listAt = warning.indexOf(': ')
-  const isOnlyInList = listAt > 0 && mentioned.every(path => warning.indexOf(path) > listAt)
+  const isOnlyInList = listAt > 0 && mentionedPaths.every(path => warning.indexOf(path) > listAt)
   return isOnlyInList ? `${warning.slice(0, listAt)}.` : undefined
 }

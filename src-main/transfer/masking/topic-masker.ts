@@ -1,3 +1,10 @@
+// Masks the records of one topic, after the survey (the first pass) has decided which fields are masked. Terms:
+// - An outcome says what happened to one value of the current record: it was replaced or kept.
+// - A copy is a masked value that the same record repeats in a kept field. If `name` is masked in `{"name": "Ada", "error": "No
+// account for Ada"}`, the record is walked a second time to replace `Ada` in `error` too.
+// - A placeholder is filler that replaces a whole key, value or header that cannot be decoded.
+// - A choice is a boolean or an enum. A safe value is one that `--keep-safe` keeps, such as `status: "PAID"`.
+// - A field that has a `rule` but is not masked is one that the user has explicitly asked to keep.
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import type { PreviewedField, SafeValues } from '../../contract/views/masking.ts'
 import { withoutWindow } from '../../formats/decoders/streams/streams-key.ts'
@@ -27,7 +34,12 @@ import type { RecordParts } from './topic-parts.ts'
 import { createTopicReport, TopicTally, type MaskingTreatment } from './topic-report.ts'
 import { orUnmaskable, Unmaskable } from './unmaskable.ts'
 
+/** How often a value is generated from a JSON Schema before giving up, and how many random bytes each attempt gets. */
 const generatedTriesMax = 50
+const randomBytesPerTry = 256
+const noTimestamp = -1
+/** A header has no schema id that its placeholder would keep. */
+const headerPrefixBytes = 0
 const previewChars = 200
 /** A number in another field with fewer digits may equal a masked one by chance. */
 const copiedDigitsMin = 6
@@ -45,7 +57,7 @@ export class TopicMasker implements FieldVisitor {
   readonly #treatment: MaskingTreatment
   /** Zero unless times are shifted. */
   readonly #shiftDays: number
-  readonly #safe: TopicSurvey['safe']
+  readonly #safeFields: TopicSurvey['safe']
   readonly #domains: Domains
   readonly #pseudonyms: Pseudonyms
   readonly #hashes: readonly KeyHash[]
@@ -54,12 +66,14 @@ export class TopicMasker implements FieldVisitor {
   /** What has happened to each value of the current record. */
   #outcomes: MaskingOutcome[] = []
   /** Set while a record is walked a second time, because its kept fields contain these masked values. */
-  #copies: readonly MaskedValue[] = []
+  #copiedValues: readonly MaskedValue[] = []
   #removedFields = 0
   #hasPlainText = false
-  #timestampMs = -1
-  /** Why parts of the current record are placeholders. Undefined if all of it can be masked. */
-  #failures: Unmaskable[] | undefined
+  #timestampMs = noTimestamp
+  /**
+   * Why parts of the current record became placeholders. It is undefined unless a first attempt to mask the record has failed.
+   */
+  #placeholderReasons: Unmaskable[] | undefined
   #tally = new TopicTally()
 
   constructor(survey: TopicSurvey, { domains, pseudonyms, hashes, treatment }: TopicMaskerOptions) {
@@ -69,7 +83,7 @@ export class TopicMasker implements FieldVisitor {
     this.#hashes = hashes
     this.#treatment = treatment
     this.#shiftDays = treatment.times === 'shift' ? pseudonyms.shiftDays : 0
-    this.#safe = survey.tree.masks === 'everything' ? survey.safe : undefined
+    this.#safeFields = survey.tree.masks === 'everything' ? survey.safe : undefined
   }
 
   /** Moves the timestamp of a record along with the event times in it. */
@@ -77,16 +91,16 @@ export class TopicMasker implements FieldVisitor {
 
   /** Returns the masked record, or the reason why it is skipped. Await `survey.parts.decoding.prepare` first. */
   mask(record: RecordParts, partition: number): RecordParts | Unmaskable {
-    this.#timestampMs = record.timestampMs ?? -1
-    this.#failures = undefined
+    this.#timestampMs = record.timestampMs ?? noTimestamp
+    this.#placeholderReasons = undefined
     let masked = this.#maskWithCopies(record)
     if (masked instanceof Unmaskable) {
       if (this.#treatment.unmaskable === 'skip') {
         this.#countSkipped(record, masked)
         return masked
       }
-      // With `#failures` set, the parts that fail become placeholders.
-      this.#failures = []
+      // Try again. With `#placeholderReasons` set, the parts that fail become placeholders, so this attempt cannot fail.
+      this.#placeholderReasons = []
       masked = this.#maskWithCopies(record) as RecordParts
     }
     this.#countRecord()
@@ -116,11 +130,11 @@ export class TopicMasker implements FieldVisitor {
 
   /** The values that `keepSafe` keeps. They are known before any record is masked. */
   listSafeValues(): SafeValues[] {
-    return this.#safe?.listValues(this.survey.tree.root) ?? []
+    return this.#safeFields?.listValues(this.survey.tree.root) ?? []
   }
 
   report(): MaskReport {
-    const safeValues = this.#safe === undefined ? undefined : this.listSafeValues()
+    const safeValues = this.#safeFields === undefined ? undefined : this.listSafeValues()
     return createTopicReport(this.survey.tree, this.#tally, this.#treatment, safeValues)
   }
 
@@ -133,15 +147,18 @@ export class TopicMasker implements FieldVisitor {
   }
 
   visitChoice(node: FieldNode, before: string, first: string): boolean {
-    const isMasked = node.isMasked && (node.rule !== undefined || this.#safe?.keepsChoice(node) !== true)
+    const isMasked = node.isMasked && (node.rule !== undefined || this.#safeFields?.keepsChoice(node) !== true)
     this.#outcomes.push({ node, before, after: isMasked ? first : undefined, type: 'choice' })
     return isMasked
   }
 
-  /** Handles a masked value whose pseudonym is cached, and a kept value that needs no check. */
+  /**
+   * The fast path, which doesn't decode the value. It handles a masked value whose pseudonym is cached, and a kept value that
+   * needs no check. Returns false if the value needs `visitValue` instead.
+   */
   visitAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean {
     const { tally } = node
-    if (tally === undefined || this.describesFields || this.#failures !== undefined) return false
+    if (tally === undefined || this.describesFields || this.#placeholderReasons !== undefined) return false
     if (node.isMasked) {
       const caches = tally.pseudonyms?.caches
       const cache = type === 'text' ? caches?.text : caches?.number
@@ -150,17 +167,18 @@ export class TopicMasker implements FieldVisitor {
       if (pseudonymAt === notCached) return false
       splices.putRange(from, to, cache.bytes, pseudonymAt, cache.findEnd(pseudonymAt))
     } else {
-      if (this.#copies.length > 0 || mayHoldPrivate(bytes, from, to)) return false
+      if (this.#copiedValues.length > 0 || mayHoldPrivate(bytes, from, to)) return false
       if (type === 'text' && mayBeEncoded(bytes, from, to)) return false
     }
     this.#outcomes.push({ node, before: undefined, type, bytes, from, to })
     return true
   }
 
+  /** Handles bytes that would be written unchanged. Throws Unmaskable if they may reveal something that was masked. */
   visitOpaque(node: FieldNode, bytes: Uint8Array, isSchemaId = false): void {
-    if (this.#failures && !isSchemaId) throw new Unmaskable('is binary, and may repeat a part that cannot be decoded')
+    if (this.#placeholderReasons && !isSchemaId) throw new Unmaskable('is binary, and may repeat a part that cannot be decoded')
     const before = isSchemaId ? '' : Buffer.from(bytes).toString()
-    checkBinaryHasNoCopy(before, this.#copies)
+    checkBinaryHasNoCopy(before, this.#copiedValues)
     this.#outcomes.push({ node, before, after: undefined, type: isSchemaId ? 'schema id' : 'opaque' })
   }
 
@@ -174,28 +192,30 @@ export class TopicMasker implements FieldVisitor {
 
   #mustMask(node: FieldNode, text: string, type: LeafType): boolean {
     if (node.isMasked) {
-      const looksSafe = node.rule === undefined && this.#safe?.keeps(node, text) === true
+      const looksSafe = node.rule === undefined && this.#safeFields?.keeps(node, text) === true
       return !looksSafe || this.#containsPrivateCopy(text)
     }
-    if (this.#failures === undefined) return false
-    // Part of this record is a placeholder. Nobody can search for copies of what that replaced, and an exception often quotes it.
+    if (this.#placeholderReasons === undefined) return false
+    // Part of this record could not be decoded, so its values cannot be searched for in the kept fields. But those often quote it,
+    // as the exception in a dead-letter header does. So only harmless-looking values that a rule keeps are left unmasked.
     const isKeptByRule = node.rule !== undefined
-    return !isKeptByRule || type === 'hex' || mayBeQuotation.test(text) || findSignInValue(text) !== undefined
+    return !isKeptByRule || type === 'hex' || quotationPattern.test(text) || findSignInValue(text) !== undefined
   }
 
+  /** Whether a text contains a masked value from a field with a private name, such as `email`. */
   #containsPrivateCopy(text: string): boolean {
-    return this.#copies.some(
+    return this.#copiedValues.some(
       ({ node, original }) => findSignInName(node.path) && text.toLowerCase().includes(original.toLowerCase()),
     )
   }
 
   /** Masks the record, and does so a second time if its kept fields turn out to contain masked values. */
   #maskWithCopies(record: RecordParts): RecordParts | Unmaskable {
-    this.#copies = []
+    this.#copiedValues = []
     const masked = this.#walk(record)
     if (masked instanceof Unmaskable) return masked
-    this.#copies = findCopies(this.#outcomes, this.#getPseudonym)
-    return this.#copies.length > 0 ? this.#walk(record) : masked
+    this.#copiedValues = findCopies(this.#outcomes, this.#getPseudonym)
+    return this.#copiedValues.length > 0 ? this.#walk(record) : masked
   }
 
   #walk(record: RecordParts): RecordParts | Unmaskable {
@@ -203,13 +223,13 @@ export class TopicMasker implements FieldVisitor {
     this.#removedFields = 0
     this.#hasPlainText = false
     const { tree, parts } = this.survey
-    if (this.#failures) return tree.visit(this, root => this.#walkWithPlaceholders(record, root))
+    if (this.#placeholderReasons) return tree.visit(this, root => this.#walkWithPlaceholders(record, root))
     return orUnmaskable(() => tree.visit(this, root => parts.walk(record, root, this.#shiftDays)))
   }
 
   #walkWithPlaceholders(record: RecordParts, root: FieldNode): RecordParts {
     const { parts } = this.survey
-    this.#failures = []
+    this.#placeholderReasons = []
     const key = this.#maskOrReplace(
       () => parts.walkKey(record, root, this.#shiftDays),
       () => parts.createPlaceholder('key', record) ?? this.#createRandomKey(Buffer.from(record.key ?? [])),
@@ -221,7 +241,7 @@ export class TopicMasker implements FieldVisitor {
     const headers = record.headers.flatMap(header =>
       this.#maskOrReplace(
         () => parts.walkHeaders({ ...record, headers: [header] }, root),
-        () => [{ name: header.name, value: createPlaceholder(Buffer.from(header.value ?? []), 0) }],
+        () => [{ name: header.name, value: createPlaceholder(Buffer.from(header.value ?? []), headerPrefixBytes) }],
       ),
     )
     return { key, value, headers }
@@ -233,7 +253,7 @@ export class TopicMasker implements FieldVisitor {
     if (!(masked instanceof Unmaskable)) return masked
     // The values that were visited before the failure are not written.
     this.#outcomes.length = outcomesBefore
-    this.#failures?.push(masked)
+    this.#placeholderReasons?.push(masked)
     return createReplacement()
   }
 
@@ -253,7 +273,7 @@ export class TopicMasker implements FieldVisitor {
   #generateFromSchema(node: FieldNode, text: string, constraint: Constraint): string | undefined {
     let isOriginalAllowed = false
     for (let attempt = 0; attempt < generatedTriesMax; attempt += 1) {
-      const random = this.#pseudonyms.random(`${attempt} ${text}`, this.#domains.get(node), 256)
+      const random = this.#pseudonyms.random(`${attempt} ${text}`, this.#domains.get(node), randomBytesPerTry)
       const generated = constraint.generate(random)
       if (generated === text) isOriginalAllowed = true
       else if (generated !== undefined && constraint.accepts(generated)) return generated
@@ -268,19 +288,21 @@ export class TopicMasker implements FieldVisitor {
 
   /** Replaces the record's masked values inside of a kept one. Returns undefined if there are none. */
   #replaceCopies(node: FieldNode, text: string, type: LeafType): string | undefined {
-    if (this.#copies.length === 0 || node.isMasked) return undefined
+    if (this.#copiedValues.length === 0 || node.isMasked) return undefined
     const isKeptByRule = node.rule !== undefined
-    const copies = isKeptByRule ? this.#copies.filter(copy => isPrivateCopy(copy, text)) : this.#copies
-    if (type === 'hex') checkBinaryHasNoCopy(Buffer.from(text, 'hex').toString(), copies)
+    // In a field that a rule keeps, only copies that look private are replaced.
+    const copiesToReplace = isKeptByRule ? this.#copiedValues.filter(copy => isPrivateCopy(copy, text)) : this.#copiedValues
+    if (type === 'hex') checkBinaryHasNoCopy(Buffer.from(text, 'hex').toString(), copiesToReplace)
 
     const mayBeEqualByChance = type !== 'text' && text.length < copiedDigitsMin
-    const repeated = mayBeEqualByChance ? undefined : this.#copies.find(copy => copy.original === text)
-    if (isKeptByRule && repeated !== undefined) node.stats.warning ??= `it repeats ${repeated.node.path}`
+    const exactCopy = mayBeEqualByChance ? undefined : this.#copiedValues.find(copy => copy.original === text)
+    if (isKeptByRule && exactCopy !== undefined) node.stats.warning ??= `it repeats ${exactCopy.node.path}`
 
-    if (type === 'text') return replaceCopies(text, copies)
-    if (type !== 'number' || isKeptByRule || repeated === undefined) return undefined
-    const isNumeric = /^-?[\d.]+$/.test(repeated.pseudonym)
-    return isNumeric ? repeated.pseudonym : undefined
+    if (type === 'text') return replaceCopies(text, copiesToReplace)
+    // A number is replaced only as a whole, and only by another number.
+    if (type !== 'number' || isKeptByRule || exactCopy === undefined) return undefined
+    const isNumeric = /^-?[\d.]+$/.test(exactCopy.pseudonym)
+    return isNumeric ? exactCopy.pseudonym : undefined
   }
 
   #countSkipped(record: RecordParts, reason: Unmaskable): void {
@@ -294,7 +316,7 @@ export class TopicMasker implements FieldVisitor {
     tally.records += 1
     tally.removedFields += this.#removedFields
     if (this.#hasPlainText) tally.plainTexts += 1
-    if (this.#failures) for (const failure of this.#failures) tally.placeholders.add(failure)
+    if (this.#placeholderReasons) for (const failure of this.#placeholderReasons) tally.placeholders.add(failure)
     for (const outcome of this.#outcomes) {
       const { node } = outcome
       const fieldTally = node.tally ?? this.#addFieldTally(node)
@@ -304,7 +326,8 @@ export class TopicMasker implements FieldVisitor {
   }
 
   #addFieldTally(node: FieldNode): FieldTally {
-    const isAlwaysMasked = node.isMasked && node.path !== 'value' && this.#safe?.mayKeep(node) !== true
+    // `visitAscii` uses cached pseudonyms only for a field with `pseudonyms`, and never for a record's whole value.
+    const isAlwaysMasked = node.isMasked && node.path !== 'value' && this.#safeFields?.mayKeep(node) !== true
     const pseudonyms = isAlwaysMasked ? this.#pseudonyms.forDomain(this.#domains.get(node)) : undefined
     node.tally = { masked: 0, kept: 0, stats: new SurveyedFieldStats(), pseudonyms }
     this.#tally.fields.set(node, node.tally)
@@ -325,6 +348,7 @@ export class TopicMasker implements FieldVisitor {
   }
 }
 
+/** Counts a value that took the fast path. A kept one has been checked there, and doesn't look private. */
 function countAscii({ isMasked }: FieldNode, tally: FieldTally): void {
   if (isMasked) {
     tally.masked += 1
@@ -334,6 +358,7 @@ function countAscii({ isMasked }: FieldNode, tally: FieldTally): void {
   }
 }
 
+/** Matches the pseudonym of an email address, which must not make a kept value look private. */
 const emailPseudonymPattern = /[a-z]{15}@example\.invalid/g
 
 /** A kept value in which a copy was replaced counts as both masked and kept. */
@@ -351,7 +376,7 @@ function countDecoded({ node, before, after, type }: DecodedOutcome, tally: Fiel
 const isPunctuation = (text: string): boolean => !/[\p{L}\d]/u.test(text)
 
 /** A text that is long, or has whitespace, quotes or assignments, may quote a record. */
-const mayBeQuotation = /[\s"=]|^.{100}/
+const quotationPattern = /[\s"=]|^.{100}/
 
 const keyPlaceholderDomain: Domain = { name: 'placeholders of keys', kind: 'id', isDistinct: true }
 

@@ -1,3 +1,8 @@
+// A part is the key, the value or a header of a record. Walking a part means decoding it, passing each of its values to the
+// current visitor of the field tree, and returning the part with the visitor's replacements.
+// Both passes of masking use the same code: the survey's visitor replaces nothing, so the `mask…` functions then only read.
+// A part that cannot be decoded throws `Unmaskable`. It can then be replaced by a placeholder, which is filler of the same
+// length.
 import { findEnvelopePart } from '../../contract/envelope.ts'
 import { detectDecoder } from '../../formats/decoders/decode.ts'
 import { DecodeError, type Decoder, type ValueLayout } from '../../formats/decoders/decoder.ts'
@@ -31,56 +36,66 @@ export interface SurveyedRecord extends RecordParts {
 const unknownSchemaIdsMax = 8
 /** Formats are guessed from this many keys or values. */
 const guessedFromMax = 200
+const longBytes = 8
+/** The sizes in bytes that Kafka's serializers write: for int and long, and for short, float and double. */
+const integerSizes = [4, 8] as const
+const shortOrFloatSizes = [2, 4, 8] as const
+/** The key, value or header itself is not nested in anything. */
+const topLevelDepth = 0
 
 /** Decodes the keys, values and headers of one topic, and walks their fields with the visitor of a tree. */
 export class TopicParts {
   readonly decoding: Pick<Decoding, 'needsSchemas' | 'prepare'>
-  readonly #choice: DecodingChoice
+  readonly #decodingChoice: DecodingChoice
   /** The schemas whose fields are in the tree, with the node at which each was found. */
-  readonly #declared = new WeakMap<object, FieldNode>()
+  readonly #declaredSchemas = new WeakMap<object, FieldNode>()
   /** Keys of this size are integers, even if they look like text by chance. */
   #integerKeyBytes: number | undefined
   /** Recognizes the values that are floats or shorts. Null if the topic has none, and undefined until that is known. */
-  #numberDecoder: Decoder | null | undefined
+  #shortOrFloatDecoder: Decoder | null | undefined
   /** The prefixes of values that look like schema ids, but for which no schema was found. */
   readonly #unknownSchemaIds = new Set<string>()
   readonly #isOuterJoinStore: boolean
 
   constructor(topic: string, schemas: SchemaSources) {
-    this.#choice = { ...schemas, topic, key: 'auto', value: 'auto' }
+    this.#decodingChoice = { ...schemas, topic, key: 'auto', value: 'auto' }
     this.#isOuterJoinStore = isOuterJoinStore(topic)
     // This decoding only loads schemas. With `hex`, it needs no sample of the topic.
-    this.decoding = newDecoding({ ...this.#choice, key: 'hex', value: 'hex' })
+    this.decoding = newDecoding({ ...this.#decodingChoice, key: 'hex', value: 'hex' })
   }
 
-  /** Detects keys that are integers as Kafka's serializers write them, including all that browsing shows as integers. */
+  /**
+   * Detects whether the keys are integers as Kafka's serializers write them. This includes all keys that the app shows as
+   * integers.
+   */
   learnKeys(records: readonly RecordParts[]): void {
     const keys = records.flatMap(({ key }) => (key === null ? [] : [toBuffer(withoutWindow(key))]))
-    this.#integerKeyBytes ??= ([4, 8] as const).find(size => this.#areMostlyIntegers(keys, size))
+    this.#integerKeyBytes ??= integerSizes.find(size => this.#areMostlyIntegers(keys, size))
   }
 
   #areMostlyIntegers(keys: readonly Buffer[], size: 4 | 8): boolean {
-    const hasNoSchema = (key: Buffer) => extraDecoders(this.#choice, 'key', key, undefined).every(it => it.layout === undefined)
+    const hasNoSchema = (key: Buffer) =>
+      extraDecoders(this.#decodingChoice, 'key', key, undefined).every(it => it.layout === undefined)
     const candidates = keys.filter(key => key.length === size && hasNoSchema(key))
     if (candidates.length <= keys.length / 2) return false
-    const binary = candidates.filter(key => decodeReadableText(key) === undefined)
-    if (binary.length > keys.length / 2) return true
+    const binaryKeys = candidates.filter(key => decodeReadableText(key) === undefined)
+    if (binaryKeys.length > keys.length / 2) return true
     return guessFormat(size, candidates, 'key')?.name.startsWith('int') === true
   }
 
-  /** Detects values that are numbers, in the same way as browsing does. */
+  /** Detects whether the values are shorts or floats, in the same way as the app does when it shows records. */
   learnValues(records: readonly RecordParts[]): void {
-    if (this.#numberDecoder !== undefined) return
+    if (this.#shortOrFloatDecoder !== undefined) return
     const values = records.flatMap(({ value }) => (value === null ? [] : [toBuffer(value)])).slice(0, guessedFromMax)
     if (values.length === 0) return
     const isUsualSize = (size: number) => values.filter(value => value.length === size).length > values.length / 2
-    const usualSize = ([2, 4, 8] as const).find(isUsualSize)
+    const usualSize = shortOrFloatSizes.find(isUsualSize)
     const decoder = usualSize && guessFormat(usualSize, values, 'value')
     const isShortOrFloat = decoder !== undefined && (decoder.name === 'int16' || decoder.name.startsWith('float'))
-    this.#numberDecoder = isShortOrFloat ? decoder : null
+    this.#shortOrFloatDecoder = isShortOrFloat ? decoder : null
   }
 
-  /** Throws Unmaskable, whose message completes "left out because …". */
+  /** Walks all parts of a record. Throws Unmaskable, whose message completes "left out because …". */
   walk(record: RecordParts, root: FieldNode, shiftDays: number): RecordParts {
     return {
       key: this.walkKey(record, root, shiftDays),
@@ -89,21 +104,24 @@ export class TopicParts {
     }
   }
 
-  /** Kafka Streams appends the times of a window to a key, or prepends a time in an outer-join store. These times are only shifted. */
+  /**
+   * Kafka Streams appends the times of a window to a key, or prepends a time in an outer-join store. Only the inner key is
+   * masked. The times are shifted by `shiftDays`, like the record's timestamp.
+   */
   walkKey(record: RecordParts, root: FieldNode, shiftDays = 0): Uint8Array | null {
     const { key } = record
     if (key === null) return null
     const node = root.member('key')
     const outerJoin = this.#isOuterJoinStore ? splitRecentKey(key, 'outer-join') : undefined
-    const inner = outerJoin?.inner ?? withoutWindow(key)
+    const innerKey = outerJoin?.inner ?? withoutWindow(key)
     // The end of a key with a schema may look like a window by chance, so the whole key is tried first.
-    const isWindowed = inner !== key && !this.#fitsSchema(key, record)
-    const masked = walkPart('the key', isWindowed ? inner : key, node, bytes =>
+    const isWindowed = innerKey !== key && !this.#fitsSchema(key, record)
+    const masked = walkPart('the key', isWindowed ? innerKey : key, node, bytes =>
       bytes.length === this.#integerKeyBytes ? maskBinary(bytes, node) : this.#maskPart('key', bytes, record, node),
     )
     if (!isWindowed) return masked
-    if (outerJoin !== undefined) return Buffer.concat([shiftWindow(key.subarray(0, -inner.length), shiftDays), masked])
-    return Buffer.concat([masked, shiftWindow(key.subarray(inner.length), shiftDays)])
+    if (outerJoin !== undefined) return Buffer.concat([shiftWindow(key.subarray(0, -innerKey.length), shiftDays), masked])
+    return Buffer.concat([masked, shiftWindow(key.subarray(innerKey.length), shiftDays)])
   }
 
   walkValue(record: RecordParts, root: FieldNode): Uint8Array | null {
@@ -121,7 +139,7 @@ export class TopicParts {
       const namesSchema = findEnvelopePart(name) !== undefined || isSpringSchemaHeader(header)
       if (!namesSchema) return { name, value: walkPart('a header', value, node, bytes => maskHeader(bytes, node)) }
       // Nobody could read the record without the headers that name its schema.
-      node.tree.visitor.visitOpaque(node, value, true)
+      node.tree.visitor.visitOpaque(node, value, namesSchema)
       return header
     })
   }
@@ -129,7 +147,7 @@ export class TopicParts {
   /** Creates the replacement of a key or value that cannot be masked. Undefined for a key that names no schema. */
   createPlaceholder(part: 'key' | 'value', record: RecordParts): Uint8Array | undefined {
     const bytes = toBuffer(record[part] as Uint8Array)
-    for (const decoder of extraDecoders(this.#choice, part, bytes, record))
+    for (const decoder of extraDecoders(this.#decodingChoice, part, bytes, record))
       try {
         const layout = decoder.layout?.(bytes)
         if (layout !== undefined) return createPlaceholder(bytes, layout.start, layout.format === 'json' ? undefined : decoder)
@@ -138,16 +156,18 @@ export class TopicParts {
       }
     if (part === 'key') return undefined
     const mayHaveSchemaId = this.#unknownSchemaIds.size <= unknownSchemaIdsMax
-    return createPlaceholder(bytes, mayHaveSchemaId ? this.#measurePrefix(bytes) : 0)
+    const prefixBytes = mayHaveSchemaId ? this.#measurePrefix(bytes) : 0
+    return createPlaceholder(bytes, prefixBytes)
   }
 
+  /** Returns the size of what looks like a schema registry's prefix (a magic byte and an id), or 0 if there is none. */
   #measurePrefix(bytes: Uint8Array): number {
-    return measurePrefix(bytes, this.#choice.schemas?.hasGlobalIds === true)
+    return measurePrefix(bytes, this.#decodingChoice.schemas?.hasGlobalIds === true)
   }
 
   #fitsSchema(key: Uint8Array, record: RecordParts): boolean {
     try {
-      const decoder = extraDecoders(this.#choice, 'key', key, record).find(it => it.layout?.(key) !== undefined)
+      const decoder = extraDecoders(this.#decodingChoice, 'key', key, record).find(it => it.layout?.(key) !== undefined)
       return decoder?.decode(key) !== undefined
     } catch (error) {
       if (error instanceof DecodeError) return false
@@ -155,8 +175,9 @@ export class TopicParts {
     }
   }
 
+  /** Masks a key or value with its schema if one is found, and otherwise by what its bytes look like. */
   #maskPart(part: 'key' | 'value', bytes: Buffer, record: RecordParts, node: FieldNode): Uint8Array {
-    for (const decoder of extraDecoders(this.#choice, part, bytes, record)) {
+    for (const decoder of extraDecoders(this.#decodingChoice, part, bytes, record)) {
       const layout = decoder.layout?.(bytes)
       if (layout === undefined) continue
       this.#declareFields(layout, node)
@@ -165,27 +186,30 @@ export class TopicParts {
     // Without its schema, Avro may look like text.
     if (this.#hasSchemaInHeaders(part, bytes, record)) throw new Unmaskable(missingSchemaReason)
     if (part === 'key') return maskWithoutSchema(bytes, node)
-    if (this.#numberDecoder?.recognise(bytes, true) !== undefined) return maskShortOrFloat(bytes, node)
+    const isWholeValue = true
+    if (this.#shortOrFloatDecoder?.recognise(bytes, isWholeValue) !== undefined) return maskShortOrFloat(bytes, node)
     this.#noteUnknownSchemaId(bytes)
     return maskWithoutSchema(bytes, node)
   }
 
   /** Adds the fields of an Avro or Protobuf schema to the tree, once. */
   #declareFields(layout: ValueLayout, node: FieldNode): void {
-    if (!('type' in layout) || this.#declared.get(layout.type) === node) return
-    this.#declared.set(layout.type, node)
+    if (!('type' in layout) || this.#declaredSchemas.get(layout.type) === node) return
+    this.#declaredSchemas.set(layout.type, node)
     if (layout.format === 'avro') declareAvro(layout.type, node)
     else declareProtobuf(layout.type, node)
   }
 
   #hasSchemaInHeaders(part: 'key' | 'value', bytes: Buffer, { headers }: RecordParts): boolean {
     if (!hasEnvelopeHeader(part, headers) || beginsLikeJson(bytes)) return false
-    return readHeaderFraming(part, headers, this.#choice.topic, true) !== undefined
+    // Any kind of schema id counts here, including Apicurio's global ids.
+    const hasGlobalIds = true
+    return readHeaderFraming(part, headers, this.#decodingChoice.topic, hasGlobalIds) !== undefined
   }
 
   #noteUnknownSchemaId(value: Buffer): void {
     // A small long begins with zeros, like a schema id.
-    if (value.length === 8) return
+    if (value.length === longBytes) return
     const prefixBytes = this.#measurePrefix(value)
     if (prefixBytes > 0 && this.#unknownSchemaIds.size <= unknownSchemaIdsMax)
       this.#unknownSchemaIds.add(value.toString('hex', 0, prefixBytes))
@@ -193,17 +217,22 @@ export class TopicParts {
 }
 
 /** Guesses the format of the keys or values that have this size. */
-function guessFormat(size: 2 | 4 | 8, all: readonly Buffer[], part: 'key' | 'value'): Decoder | undefined {
-  const sized = all.filter(bytes => bytes.length === size).slice(0, guessedFromMax)
-  const distinct = new Map(sized.map(bytes => [bytes.toString('hex'), bytes]))
-  const sample = Array.from(distinct.values(), bytes => ({ bytes, format: detectDecoder(bytes), isEncodedText: false, count: 1 }))
+function guessFormat(size: 2 | 4 | 8, payloads: readonly Buffer[], part: 'key' | 'value'): Decoder | undefined {
+  const payloadsOfSize = payloads.filter(bytes => bytes.length === size).slice(0, guessedFromMax)
+  const distinctPayloads = new Map(payloadsOfSize.map(bytes => [bytes.toString('hex'), bytes]))
+  const sample = Array.from(distinctPayloads.values(), bytes => ({
+    bytes,
+    format: detectDecoder(bytes),
+    isEncodedText: false,
+    count: 1,
+  }))
   return guessFixedSize(size, sample, [], part).decoder
 }
 
 /** Returns a copy of a window in which each 64-bit timestamp is shifted. */
 function shiftWindow(window: Uint8Array, shiftDays: number): Buffer {
   const shifted = Buffer.from(window)
-  for (let at = 0; at + 8 <= shifted.length; at += 8) {
+  for (let at = 0; at + longBytes <= shifted.length; at += longBytes) {
     const timestampMs = Number(shifted.readBigInt64BE(at))
     shifted.writeBigInt64BE(BigInt(shiftTimestamp(timestampMs, shiftDays)), at)
   }
@@ -232,11 +261,11 @@ function maskWithSchema(bytes: Buffer, layout: ValueLayout, node: FieldNode, dec
   if (layout.format === 'avro') return maskAvro(layout.type, bytes, layout.start, node)
   if (layout.format === 'protobuf') return maskProtobuf(layout.type, bytes, layout.start, node)
   if (layout.format === 'bytes') {
-    const masked = maskBytes(bytes.subarray(layout.start), node, 0)
+    const masked = maskBytes(bytes.subarray(layout.start), node, topLevelDepth)
     return masked === undefined ? bytes : Buffer.concat([bytes.subarray(0, layout.start), masked])
   }
   const schema = layout.schema()
-  const masked = maskJson(bytes, layout.start, node, 0, schema && getJsonSchemaType(schema))
+  const masked = maskJson(bytes, layout.start, node, topLevelDepth, schema && getJsonSchemaType(schema))
   // Conditions that span several fields can only be checked on the result.
   if (masked !== bytes && violatesSchema(decoder, masked) && !violatesSchema(decoder, bytes))
     throw new Unmaskable('would violate its JSON schema when masked')

@@ -1,4 +1,6 @@
 // Counts what masking did to one topic, and turns the counts into its report.
+// The report also covers property names in plain JSON, which may be data, such as `ada` in `{"visits": {"ada": 3}}`. Such a name
+// is either replaced or kept. A kept name is unreviewed if the user has neither confirmed it nor written it in a rule.
 import type { Masking } from '../../contract/masking.ts'
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import type { SafeValues } from '../../contract/views/masking.ts'
@@ -8,7 +10,10 @@ import type { FieldNode, FieldTally, FieldTree } from './survey/field-node.ts'
 import { findSignInName, hasBirthName, hasTimeName } from './survey/private-fields.ts'
 import { ReasonCounts } from './unmaskable.ts'
 
-/** The options in which a slice and a copy differ by default. */
+/** A warning lists at most this many fields. */
+const listedPathsMax = 5
+
+/** What happens to records that cannot be masked, and to times. A slice and a copy have different defaults for these options. */
 export type MaskingTreatment = { readonly [Name in 'unmaskable' | 'times']: NonNullable<Masking[Name]> }
 
 /** The counts of the records that were masked so far. */
@@ -34,28 +39,28 @@ export function createTopicReport(
   treatment: MaskingTreatment,
   safeValues: SafeValues[] | undefined,
 ): MaskReport {
-  const kept = listPaths(tally, field => field.kept > 0)
-  const replaced = listPaths(tally, field => field.masked > 0)
+  const keptPaths = listPaths(tally, field => field.kept > 0)
+  const replacedPaths = listPaths(tally, field => field.masked > 0)
   const maskedObjects = tree.listNodes().filter(node => node.isMasked)
   const { unreviewedNames, sharedNames } = findKeptNames(maskedObjects)
-  const withReplacedNames = maskedObjects.filter(hasReplacedNames)
+  const objectsWithReplacedNames = maskedObjects.filter(hasReplacedNames)
   return {
     topic: tree.topic,
     records: tally.records,
-    masked: replaced.filter(path => !kept.includes(path)),
-    partlyMasked: replaced.filter(path => kept.includes(path)),
-    kept,
+    masked: replacedPaths.filter(path => !keptPaths.includes(path)),
+    partlyMasked: replacedPaths.filter(path => keptPaths.includes(path)),
+    kept: keptPaths,
     unreviewedNames: unreviewedNames.size,
     ...(sharedNames.size > 0 && { sharedNames: [...sharedNames] }),
-    namesReplacedIn: [...new Set(withReplacedNames.map(node => node.path))],
+    namesReplacedIn: [...new Set(objectsWithReplacedNames.map(node => node.path))],
     ...(safeValues && { safeValues }),
     ...treatment,
     dropped: tally.dropped.all(),
     looksPrivate: listPrivateKeptFields(tally),
     warnings: [
       ...warnAboutUnmaskable(tree.topic, tally),
-      ...warnAboutNames(tree, withReplacedNames),
-      ...warnAboutTimes(tree, replaced, treatment),
+      ...warnAboutNames(tree, objectsWithReplacedNames),
+      ...warnAboutTimes(tree, replacedPaths, treatment),
       ...warnAboutSideEffects(tree.topic, tally),
     ],
   }
@@ -70,12 +75,12 @@ function listPaths({ fields }: TopicTally, matches: (field: FieldTally) => boole
 /** Finds the names that were written although nobody has reviewed them, and those that stay only because most records share them. */
 function findKeptNames(objects: readonly FieldNode[]): { unreviewedNames: Set<string>; sharedNames: Set<string> } {
   const members = objects.flatMap(node => [...node.members.values()])
-  const unreviewed = members.filter(member => !member.isReviewed && member.stats.occurrences > 0)
-  const shared = unreviewed.filter(member => member.staysAsShared)
+  const unreviewedMembers = members.filter(member => !member.isReviewed && member.stats.occurrences > 0)
+  const sharedMembers = unreviewedMembers.filter(member => member.staysAsShared)
   const mapKeys = objects.flatMap(node => [...node.sharedMapKeys])
   return {
-    unreviewedNames: new Set([...unreviewed.map(member => member.name), ...mapKeys]),
-    sharedNames: new Set([...shared.map(member => member.name), ...mapKeys]),
+    unreviewedNames: new Set([...unreviewedMembers.map(member => member.name), ...mapKeys]),
+    sharedNames: new Set([...sharedMembers.map(member => member.name), ...mapKeys]),
   }
 }
 
@@ -94,13 +99,13 @@ function listPrivateKeptFields({ fields }: TopicTally): { field: string; reason:
 }
 
 /** Completes "looks private because …". Undefined if the kept values don't look private. */
-function explainRisk(node: FieldNode, { kept, stats: keptStats }: FieldTally): string | undefined {
+function explainRisk(node: FieldNode, { kept: keptCount, stats: keptStats }: FieldTally): string | undefined {
   if (keptStats.warning !== undefined) return keptStats.warning
   const valueSign = keptStats.findValueSign()
   if (valueSign !== undefined) return `it holds ${valueSign.what}`
   if (node.stats.warning !== undefined) return node.stats.warning
-  const keptOnlyChoices = keptStats.choices === kept
-  const nameSign = keptOnlyChoices ? undefined : findSignInName(node.path)
+  const keptOnlyBooleansOrEnums = keptStats.choices === keptCount
+  const nameSign = keptOnlyBooleansOrEnums ? undefined : findSignInName(node.path)
   return nameSign && `its name suggests ${nameSign.what}`
 }
 
@@ -113,21 +118,21 @@ function* warnAboutUnmaskable(topic: string, { placeholders, droppedKeys, plainT
     yield `Masked ${plural(plainTexts, 'value')} of ${topic} as plain text, because the structure is unknown. Parsing the result may fail.`
 }
 
-function* warnAboutNames(tree: FieldTree, withReplacedNames: readonly FieldNode[]): Generator<string> {
+function* warnAboutNames(tree: FieldTree, objectsWithReplacedNames: readonly FieldNode[]): Generator<string> {
   const { topic, recurringNames, confirmedNames } = tree
   const hasUnconfirmedNames = (node: FieldNode) => [...node.replacedNames.values()].includes('unconfirmed')
-  const paths = withReplacedNames.filter(hasUnconfirmedNames).map(node => node.path)
+  const paths = objectsWithReplacedNames.filter(hasUnconfirmedNames).map(node => node.path)
   if (paths.length > 0)
-    yield `Names that are not confirmed were replaced, which includes any new fields: ${formatList(paths, 5)}.`
+    yield `Names that are not confirmed were replaced, which includes any new fields: ${formatList(paths, listedPathsMax)}.`
   if (recurringNames.size > 0 && confirmedNames === undefined)
     yield `Replaced ${plural(recurringNames.size, 'name')} that many records of ${topic} have. If any is a field, review the names.`
 }
 
 function* warnAboutTimes(tree: FieldTree, replacedPaths: readonly string[], { times }: MaskingTreatment): Generator<string> {
   if (times === 'shift' || tree.masks !== 'everything') return
-  const scrambled = replacedPaths.filter(path => hasTimeName(path) && !hasBirthName(path))
-  if (scrambled.length > 0)
-    yield `Times lose their order unless you shift them or keep their fields: ${formatList(scrambled, 5)}.`
+  const scrambledPaths = replacedPaths.filter(path => hasTimeName(path) && !hasBirthName(path))
+  if (scrambledPaths.length > 0)
+    yield `Times lose their order unless you shift them or keep their fields: ${formatList(scrambledPaths, listedPathsMax)}.`
 }
 
 function* warnAboutSideEffects(topic: string, { repartitionedKeys, removedFields }: TopicTally): Generator<string> {

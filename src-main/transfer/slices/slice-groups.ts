@@ -9,18 +9,24 @@ import { openDirectoryFiles } from '../../log-files/opened-directory.ts'
 import { storedShareStarts } from '../../log-files/stored-coordinators.ts'
 import type { SliceContext } from './slice-source.ts'
 
-/** Reads the offsets that groups have committed in these topics. Null selects all groups that have any; a named group must have some. */
+/**
+ * Reads the offsets that groups have committed in these topics. If `names` is null, it returns all groups that have any.
+ * Otherwise it returns the named groups, and fails if one of them has none.
+ */
 export async function readGroups(
   context: SliceContext,
   topics: readonly string[],
   names: readonly string[] | null,
 ): Promise<SlicedGroup[]> {
-  const wanted = new Set(topics)
-  const inTopics = (group: SlicedGroup) => ({ ...group, positions: group.positions.filter(it => wanted.has(it.topic)) })
-  if (names === null) return (await readAllGroups(context)).map(inTopics).filter(it => it.positions.length > 0)
+  const selectedTopics = new Set(topics)
+  const limitToTopics = (group: SlicedGroup) => ({
+    ...group,
+    positions: group.positions.filter(it => selectedTopics.has(it.topic)),
+  })
+  if (names === null) return (await readAllGroups(context)).map(limitToTopics).filter(it => it.positions.length > 0)
   const groups: SlicedGroup[] = []
   for (const name of new Set(names)) {
-    const group = inTopics(await readNamedGroup(context, name))
+    const group = limitToTopics(await readNamedGroup(context, name))
     if (group.positions.length === 0)
       throw notFound(
         `${context.name} has no group ${name} with a position in ${topics.length === 1 ? topics[0] : 'these topics'}`,
@@ -30,14 +36,17 @@ export async function readGroups(
   return groups
 }
 
-/** Avoids ListGroups, which the user may not be authorized to call. */
+/**
+ * Tries the name as a consumer group, and then as a share group. This avoids ListGroups, which the user may not be authorized to
+ * call.
+ */
 async function readNamedGroup(context: SliceContext, name: string): Promise<SlicedGroup> {
   const ignoreOtherGroupType = (error: unknown) => {
     if (error instanceof KafkaClientError && ['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION'].includes(error.code)) return undefined
     throw error
   }
-  const consumers = await readConsumerGroup(context, name).catch(ignoreOtherGroupType)
-  if (consumers !== undefined && consumers.positions.length > 0) return consumers
+  const consumerGroup = await readConsumerGroup(context, name).catch(ignoreOtherGroupType)
+  if (consumerGroup !== undefined && consumerGroup.positions.length > 0) return consumerGroup
   return (await readShareGroup(context, name).catch(ignoreOtherGroupType)) ?? { name, kind: 'consumer', positions: [] }
 }
 
@@ -52,6 +61,7 @@ const toConsumerGroup = (name: string, offsets: readonly CommittedOffset[]): Sli
     .map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata })),
 })
 
+/** Reads the start offsets of a share group: from the log directory if that is the source, and otherwise from the cluster. */
 async function readShareGroup({ client, directory, signal }: SliceContext, name: string): Promise<SlicedGroup> {
   const readStoredStarts = async (path: string) => {
     const { compression, clock } = client.env
@@ -59,36 +69,43 @@ async function readShareGroup({ client, directory, signal }: SliceContext, name:
     return starts.filter(it => it.groupId === name)
   }
   const starts = directory === null ? await shareOffsets(client, name, { signal }) : await readStoredStarts(directory)
-  const known = starts.filter(it => it.startOffset >= 0)
-  const positions = known.map(({ topic, partition, startOffset }) => ({ topic, partition, offset: startOffset, metadata: '' }))
+  const initializedStarts = starts.filter(it => it.startOffset >= 0)
+  const positions = initializedStarts.map(({ topic, partition, startOffset }) => ({
+    topic,
+    partition,
+    offset: startOffset,
+    metadata: '',
+  }))
   return { name, kind: 'share', positions }
 }
 
+/** Groups that cannot be read are left out, with a note for the user. */
 async function readAllGroups(context: SliceContext): Promise<SlicedGroup[]> {
   const { client, signal, note } = context
-  const noteFailure = (what: string) => (error: unknown) => {
+  const createFailureHandler = (what: string) => (error: unknown) => {
     if (signal.aborted || !(error instanceof KafkaClientError)) throw error
     note(`${what} cannot be read: ${reasonOf(error)}.`)
     return undefined
   }
-  const listed = await listGroups(client, { signal }).catch(noteFailure('The list of groups'))
-  const { groups, silentBrokers } = listed ?? { groups: [], silentBrokers: [] }
-  for (const { brokerId, error } of silentBrokers) noteFailure(`The groups of broker ${brokerId}`)(error)
-  const named = groups.filter(it => it.groupId !== '')
+  const listing = await listGroups(client, { signal }).catch(createFailureHandler('The list of groups'))
+  const { groups, silentBrokers } = listing ?? { groups: [], silentBrokers: [] }
+  for (const { brokerId, error } of silentBrokers) createFailureHandler(`The groups of broker ${brokerId}`)(error)
+  const namedGroups = groups.filter(it => it.groupId !== '')
   const offsets = await readOffsetsOfGroups(
     client,
-    named.filter(it => it.type !== 'share'),
+    namedGroups.filter(it => it.type !== 'share'),
     { signal },
   )
-  const found: SlicedGroup[] = []
-  for (const { groupId } of named) {
+  const slicedGroups: SlicedGroup[] = []
+  for (const { groupId } of namedGroups) {
     const result = offsets.get(groupId)
-    const onFailure = noteFailure(`The positions of ${groupId}`)
+    const onFailure = createFailureHandler(`The positions of ${groupId}`)
     if (result instanceof KafkaClientError) onFailure(result)
     else {
+      // Only share groups have no result, because they were left out of the request above.
       const group = result ? toConsumerGroup(groupId, result) : await readShareGroup(context, groupId).catch(onFailure)
-      if (group !== undefined) found.push(group)
+      if (group !== undefined) slicedGroups.push(group)
     }
   }
-  return found
+  return slicedGroups
 }

@@ -20,16 +20,20 @@ import { hasSchemasTopic, readStoredRegistry } from './stored-schemas.ts'
 /** Reads the slice once to survey it. Rejects rules that match nothing before any record is written. */
 export async function createSliceMask(source: MaskSource, request: MaskRequest, { topics, read }: SliceScan): Promise<SliceMask> {
   const codecs = source.client.env
-  const masker = await openMasker(source, request, topics, (topic, see) =>
-    read(topic, async ({ partition, batches }) => await see(batches.flatMap(batch => readRecords(batch, partition, codecs)))),
+  const masker = await openMasker(source, request, topics, (topic, onRecords) =>
+    read(
+      topic,
+      async ({ partition, batches }) => await onRecords(batches.flatMap(batch => readRecords(batch, partition, codecs))),
+    ),
   )
-  const [first] = masker.topics.values()
+  // All topics shift their timestamps by the same amount, so any of their maskers will do for `moveTimestamp`.
+  const [firstTopicMasker] = masker.topics.values()
   return {
     batch: (topic, partition, batch) => maskBatch(batch, partition, masker.topics.get(topic) as TopicMasker, codecs),
     summarize: () => masker.summarize(),
     summarizeForSharing: () => masker.summarizeForSharing(),
     masksEverything: request.masking.anonymize === true,
-    moveTimestamp: timestampMs => first?.moveTimestamp(timestampMs) ?? timestampMs,
+    moveTimestamp: timestampMs => firstTopicMasker?.moveTimestamp(timestampMs) ?? timestampMs,
   }
 }
 
@@ -42,6 +46,7 @@ async function maskBatch(batch: Uint8Array, partition: number, masker: TopicMask
     // Keys and values are then Buffers too, which saves converting each.
     toBuffer(batch),
     record => {
+      // The callback returns the parts of the record that change.
       if (!hasRecords) return {}
       const masked = masker.mask(record, partition)
       if (masked instanceof Unmaskable) return 'dropped'
@@ -73,11 +78,15 @@ function readRecords(batch: Uint8Array, partition: number, codecs: BatchCodecs):
 export async function openMaskSource(
   source: Pick<SliceSource, 'client' | 'registry'>,
   signal: AbortSignal,
-  given: SchemaSources = { schemas: source.registry === null ? undefined : registrySchemas(source.registry) },
+  schemaSources: SchemaSources = { schemas: source.registry === null ? undefined : registrySchemas(source.registry) },
 ): Promise<MaskSource> {
   const context = { name: 'the source', directory: null, ...source, signal, note: () => undefined }
-  const isStored = source.registry === null && (await hasSchemasTopic(context))
-  return { client: source.client, signal, schemas: isStored ? { ...given, schemas: storedSchemas(context) } : given }
+  const usesSchemasTopic = source.registry === null && (await hasSchemasTopic(context))
+  return {
+    client: source.client,
+    signal,
+    schemas: usesSchemasTopic ? { ...schemaSources, schemas: storedSchemas(context) } : schemaSources,
+  }
 }
 
 /** Reads the `_schemas` topic lazily, when a record first references a schema. */
@@ -87,9 +96,10 @@ function storedSchemas(context: SliceContext): Schemas {
     async key => {
       registry ??= readStoredRegistry(context)
       const { schemas } = (await registry).named([key])
-      const own = schemas.at(-1)
-      if (own === undefined) throw new HttpError('missing', 'it is not there')
-      return await buildSchema(own, schemas)
+      // The schemas that it references come first in the list.
+      const requestedSchema = schemas.at(-1)
+      if (requestedSchema === undefined) throw new HttpError('missing', 'it is not there')
+      return await buildSchema(requestedSchema, schemas)
     },
     () => context.client.env.clock.monotonicMs(),
   )

@@ -1,3 +1,7 @@
+// Takes a slice: the selected records of some topics, with their configs, their schemas and the offsets of their groups.
+// `readSlice` plans the offset ranges, lets masking survey the records if they are to be masked, and then reads each topic into a
+// writer. The writer creates either a bundle, which is a single file, or a staging folder.
+// Notes are warnings for the user, such as "No record of orders was taken." They don't make the slice fail.
 import { listHintMessages, noExplanation, withoutValues } from '../../shared/query/explanation.ts'
 import { existsSync, statSync } from 'node:fs'
 import { pause } from '../../../broker-core/client/cancel.ts'
@@ -43,7 +47,7 @@ export interface SliceMask {
 /** Lets masking read the selected records before any are written. */
 export interface SliceScan {
   readonly topics: readonly string[]
-  read(topic: string, see: (taken: TakenBatches) => Promise<void>): Promise<void>
+  read(topic: string, onBatches: (taken: TakenBatches) => Promise<void>): Promise<void>
 }
 
 export interface TakeOptions extends MeterOptions {
@@ -71,14 +75,14 @@ export async function takeSlice(
   const notes = createNotes()
   const secrets = new SecretFinder(source.client.env.compression)
   try {
-    const { contents, stored } = await readSlice(
+    const { contents, storedContents } = await readSlice(
       request,
       { ...source, signal, decodingOf, note: notes.add },
       { writer, secrets },
       options,
     )
     signal.throwIfAborted()
-    await writer.finish(stored)
+    await writer.finish(storedContents)
     return { contents, notes: notes.all() }
   } catch (error) {
     await writer.abandon()
@@ -88,58 +92,64 @@ export async function takeSlice(
   }
 }
 
+const defaultTimeoutMs = 30_000
+
+/** Returns two tables of contents: one for the user, and one to store, which reveals less about what was masked. */
 async function readSlice(
   request: SliceRequest,
   context: SliceContext,
   { writer, secrets }: Pick<SinkOptions, 'writer' | 'secrets'>,
   options: TakeOptions,
-): Promise<{ contents: SliceContents; stored: SliceContents }> {
+): Promise<{ contents: SliceContents; storedContents: SliceContents }> {
   const { clock } = context.client.env
   const meter = new SliceMeter(context.client.env, options)
   const takenAtMs = clock.nowMs()
   const { start, untilMs, untilOffset, newest, filter = null } = request
-  const isPartial = start.kind !== 'oldest' || (untilMs ?? untilOffset ?? newest ?? filter) !== null
-  const resolved = await resolveTopics(context, request.topics)
-  const names = request.topics === null ? await withoutConnectConfigs(context, resolved) : resolved
+  const hasLimitOrFilter = (untilMs ?? untilOffset ?? newest ?? filter) !== null
+  const isPartial = start.kind !== 'oldest' || hasLimitOrFilter
+  const takesAllTopics = request.topics === null
+  const resolvedNames = await resolveTopics(context, request.topics)
+  const topicNames = takesAllTopics ? await withoutConnectConfigs(context, resolvedNames) : resolvedNames
   // Read committed offsets before end offsets, so that none is beyond the end of its partition.
-  const groups = await readGroups(context, names, request.groups)
-  const settings = await readTopicSettings(context, names)
-  const planned = await planTopics(context, names, request)
-  const reader = { context, request, meter, timeoutMs: options.timeoutMs ?? 30_000 }
-  const mask = await options.maskFor?.(createScan(reader, planned))
-  const schemas = await createSchemaCollector(context, request.topics === null)
-  meter.beginReading(offsetsIn(planned.flatMap(it => it.ranges)), filter === null)
-  const keep = createBatchSink({ ...reader, writer, mask, schemas, secrets })
+  const groups = await readGroups(context, topicNames, request.groups)
+  const settings = await readTopicSettings(context, topicNames)
+  const plannedTopics = await planTopics(context, topicNames, request)
+  const reader = { context, request, meter, timeoutMs: options.timeoutMs ?? defaultTimeoutMs }
+  const mask = await options.maskFor?.(createScan(reader, plannedTopics))
+  const schemas = await createSchemaCollector(context, takesAllTopics)
+  const isUnfiltered = filter === null
+  meter.beginReading(offsetsIn(plannedTopics.flatMap(it => it.ranges)), isUnfiltered)
+  const writeBatches = createBatchSink({ ...reader, writer, mask, schemas, secrets })
   const topics: SlicedTopic[] = []
-  let damaged = 0
-  for (const topic of planned) {
-    const read = await readSelected(reader, topic, keep)
-    topics.push({ name: topic.name, settings: settings.get(topic.name) ?? {}, partitions: read.partitions })
-    damaged += read.damaged
-    const explanation = mask === undefined ? read.explanation : withoutValues(read.explanation)
+  let damagedRecords = 0
+  for (const topic of plannedTopics) {
+    const topicResult = await readSelected(reader, topic, writeBatches)
+    topics.push({ name: topic.name, settings: settings.get(topic.name) ?? {}, partitions: topicResult.partitions })
+    damagedRecords += topicResult.damaged
+    const explanation = mask === undefined ? topicResult.explanation : withoutValues(topicResult.explanation)
     for (const hint of listHintMessages(explanation)) context.note(`${topic.name}: ${hint}`)
-    if (isPartial && read.partitions.every(it => it.records === 0)) context.note(`No record of ${topic.name} was taken.`)
+    if (isPartial && topicResult.partitions.every(it => it.records === 0)) context.note(`No record of ${topic.name} was taken.`)
   }
   meter.beginDescribing()
-  const lost = damaged === 0 ? [] : [{ reason: 'they are damaged at the source', records: damaged }]
+  const damagedEntries = damagedRecords === 0 ? [] : [{ reason: 'they are damaged at the source', records: damagedRecords }]
   const usedSchemas = await schemas.fetch()
   if (mask === undefined) for (const sentence of await secrets.describe(usedSchemas)) context.note(sentence)
-  const describe = ({ masked = [], reports }: Partial<MaskSummary> = {}): SliceContents => ({
+  const buildContents = ({ masked = [], reports }: Partial<MaskSummary> = {}): SliceContents => ({
     takenAtMs,
     source: context.name,
     topics,
     schemas: usedSchemas,
     groups: mask?.masksEverything === true ? groups.map(withoutMetadata) : groups,
     masked,
-    leftOut: [...lost, ...(reports ?? []).flatMap(it => it.dropped)],
+    leftOut: [...damagedEntries, ...(reports ?? []).flatMap(it => it.dropped)],
     ...(reports && { masking: reports }),
   })
   // The real time of the slice, compared with its newest shifted timestamp, would reveal the shift.
-  const stored = { ...describe(mask?.summarizeForSharing()), takenAtMs: mask?.moveTimestamp(takenAtMs) ?? takenAtMs }
-  return { contents: describe(mask?.summarize()), stored }
+  const storedContents = { ...buildContents(mask?.summarizeForSharing()), takenAtMs: mask?.moveTimestamp(takenAtMs) ?? takenAtMs }
+  return { contents: buildContents(mask?.summarize()), storedContents }
 }
 
-/** Applications may store anything with a committed offset. */
+/** Applications may store anything in the metadata of a committed offset, including private data. */
 const withoutMetadata = (group: SlicedGroup): SlicedGroup => ({
   ...group,
   positions: group.positions.map(position => ({ ...position, metadata: '' })),
@@ -152,39 +162,43 @@ interface SliceReader {
   readonly timeoutMs: number
 }
 
+/** Reads the selected records of a topic at the requested rate. `onBatches` returns the number of records that it has written. */
 async function readSelected(
   { context, request, meter, timeoutMs }: SliceReader,
   topic: PlannedTopic,
-  keep: TopicReadOptions['keep'],
+  onBatches: TopicReadOptions['keep'],
 ) {
   // A slice keeps aborted records too, because consumers with read_uncommitted see them at the source.
   const selection = { ...selectionIn(topic.name, request), isolation: 'read-uncommitted' } as const
   const search = request.filter
     ? createSearch(selection, { ...context, decoding: context.decodingOf?.(topic.name) }, [])
     : undefined
-  const throttled = async (taken: TakenBatches) => {
+  const onBatchesThrottled = async (taken: TakenBatches) => {
     // The next fetch is sent only after this returns, so waiting here throttles the source.
     const earlyMs = meter.aheadOfRateMs(request.bytesPerSecond, request.recordsPerSecond ?? null)
     if (earlyMs > 0) await pause(context.client.env.timers, earlyMs, context.signal)
     context.signal.throwIfAborted()
-    return await keep(taken)
+    return await onBatches(taken)
   }
-  const read = await readTopic(context, topic, { search, keep: throttled, timeoutMs })
+  const topicResult = await readTopic(context, topic, { search, keep: onBatchesThrottled, timeoutMs })
   const failure = search?.failure() ?? null
   if (failure !== null) throw badInput(failure)
   for (const { message } of search?.gaps() ?? []) context.note(`In ${topic.name}, ${message}.`)
-  return { ...read, explanation: search?.explain().explanation ?? noExplanation }
+  return { ...topicResult, explanation: search?.explain().explanation ?? noExplanation }
 }
 
-function createScan(reader: SliceReader, planned: readonly PlannedTopic[]): SliceScan {
-  reader.meter.beginSurvey(offsetsIn(planned.flatMap(it => it.ranges)))
+/** Starts the survey phase of the progress meter, and returns the scan through which masking reads the planned ranges. */
+function createScan(reader: SliceReader, plannedTopics: readonly PlannedTopic[]): SliceScan {
+  reader.meter.beginSurvey(offsetsIn(plannedTopics.flatMap(it => it.ranges)))
   return {
-    topics: planned.map(it => it.name),
-    async read(name, see) {
-      await readSelected(reader, planned.find(it => it.name === name) as PlannedTopic, async taken => {
-        await see(taken)
-        await reader.meter.add({ ...taken, batches: [] }, 0, undefined)
-        return 0
+    topics: plannedTopics.map(it => it.name),
+    async read(name, onBatches) {
+      await readSelected(reader, plannedTopics.find(it => it.name === name) as PlannedTopic, async taken => {
+        await onBatches(taken)
+        // The survey advances the progress, but writes nothing.
+        const writtenRecords = 0
+        await reader.meter.add({ ...taken, batches: [] }, writtenRecords, undefined)
+        return writtenRecords
       })
     },
   }
@@ -197,6 +211,7 @@ interface SinkOptions extends SliceReader {
   readonly secrets: SecretFinder
 }
 
+/** Creates the function that masks and writes fetched batches. It returns the number of records that it has written. */
 const createBatchSink =
   ({ writer, mask, schemas, secrets, meter }: SinkOptions) =>
   async (taken: TakenBatches): Promise<number> => {
@@ -206,7 +221,8 @@ const createBatchSink =
     if (mask === undefined) await secrets.see(taken)
     if (batches.length > 0) await writer.write(topic, partition, batches)
     const records = batches.reduce((sum, batch) => sum + countDataRecords(batch), 0)
-    await meter.add(taken, records, mask && batches)
+    const maskedBatches = mask === undefined ? undefined : batches
+    await meter.add(taken, records, maskedBatches)
     return records
   }
 
@@ -216,14 +232,18 @@ async function maskBatches({ topic, partition, batches }: TakenBatches, mask: Sl
   return masked
 }
 
-const goneCodes: ReadonlySet<string> = new Set(['INCONSISTENT_TOPIC_ID', 'UNKNOWN_TOPIC_ID', 'UNKNOWN_TOPIC_OR_PARTITION'])
+const topicDeletedCodes: ReadonlySet<string> = new Set([
+  'INCONSISTENT_TOPIC_ID',
+  'UNKNOWN_TOPIC_ID',
+  'UNKNOWN_TOPIC_OR_PARTITION',
+])
 
 /** Replaces the default hints, which promise retries that a slice doesn't make. */
 function toSourceFailure(error: unknown, source: string): unknown {
   if (!(error instanceof KafkaClientError)) return error
   const failure = toFailure(error)
   const { topic, partition } = error.context
-  if (goneCodes.has(error.code) && topic !== undefined)
+  if (topicDeletedCodes.has(error.code) && topic !== undefined)
     return new FailureError({ code: 'NOT_FOUND', message: `${topic} was deleted at the source while it was read` })
   if (failure.clusterChange !== undefined) return new FailureError(failure)
   if (failure.code !== 'UNREACHABLE' && !error.retriable) return new FailureError(failure)
@@ -253,13 +273,13 @@ async function readTopicSettings(context: SliceContext, topics: readonly string[
   const { client, directory, signal, note } = context
   if (directory !== null) return readStoredSettings(context, directory, topics)
   const resources = topics.map(name => ({ type: 'topic', name }) as const)
-  const described = await describeConfigs(client, resources, { signal }).catch((error: unknown) => {
+  const results = await describeConfigs(client, resources, { signal }).catch((error: unknown) => {
     if (signal.aborted || !(error instanceof KafkaClientError)) throw error
     note(`The settings of the topics are not in the slice: ${reasonOf(error)}.`)
     return []
   })
   return new Map(
-    described.map(({ resource, error, configs }) => {
+    results.map(({ resource, error, configs }) => {
       if (error !== 'NONE') note(`The settings of ${resource.name} are not in the slice: ${plainReason(error)}.`)
       const entries = configs.filter(isIncluded).flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const]))
       return [resource.name, Object.fromEntries(entries)]
@@ -270,8 +290,8 @@ async function readTopicSettings(context: SliceContext, topics: readonly string[
 function readStoredSettings({ note }: SliceContext, directory: string, topics: readonly string[]): ReadonlyMap<string, Settings> {
   const metadataLog = findMetadataLog(directory)
   if (metadataLog === undefined) note('The settings of the topics are not in the slice: the directory has no metadata log.')
-  const settingsOf = storedTopicSettings(metadataLog)
-  return new Map(topics.map(topic => [topic, settingsOf(topic)]))
+  const findSettings = storedTopicSettings(metadataLog)
+  return new Map(topics.map(topic => [topic, findSettings(topic)]))
 }
 
 type SliceFiles = { readonly path: string; readonly overwrite: boolean } | { readonly stagingFolder: string }
@@ -285,14 +305,14 @@ export async function writeSlice(
 ): Promise<SliceProgress> {
   if ('path' in files) assertWritable(files.path, files.overwrite)
   const writer = 'path' in files ? await createBundleWriter(files.path) : createStagingWriter(files.stagingFolder)
-  let last = noProgress
+  let lastProgress = noProgress
   const onProgress = (progress: SliceProgress) => {
-    last = progress
+    lastProgress = progress
     options.onProgress?.(progress)
   }
   const { contents, notes } = await takeSlice(request, source, writer, { ...options, onProgress })
   const bundle = 'path' in files ? { path: files.path, sizeBytes: statSync(files.path).size } : null
-  return { ...last, phase: 'done', fraction: 1, report: { ...summarizeSlice(contents), bundle, notes } }
+  return { ...lastProgress, phase: 'done', fraction: 1, report: { ...summarizeSlice(contents), bundle, notes } }
 }
 
 /** Fails before the source is read, because the bundle is only renamed into place at the very end. */

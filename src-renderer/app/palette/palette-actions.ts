@@ -1,3 +1,7 @@
+// Builds the entries of the command palette. An action has a label, a hint and a `run` function. There are three usual kinds:
+// - `navigateAction` opens a page.
+// - `pageAction` opens a page and triggers something on it, such as the dialog for `delete-topic`.
+// - `callAction` opens a page and calls the main process, for example to pause a connector.
 import type { SavedFileState } from '../../../src-main/contract/calls/saved.ts'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import type { ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
@@ -14,7 +18,7 @@ import { topicViews } from '../../navigation/topic-address.ts'
 import { setPreferences } from '../../preferences/preferences.ts'
 import { openManual } from '../../widgets/display/manual-link.tsx'
 import { toast } from '../../widgets/dialogs/toasts.ts'
-import { actionTexts as words, type ActionName } from './action-texts.ts'
+import { actionTexts, type ActionName } from './action-texts.ts'
 import { openShortcutHelp } from '../overlays.ts'
 import type { LinkedPage } from '../pages/page-links.ts'
 import { texts } from '../texts.ts'
@@ -38,6 +42,7 @@ export const pageAction = (name: ActionName, route: Route, action: PageAction, s
   ...name,
   run: () => openWithAction(route, action, subject),
 })
+/** Returns the actions if the condition holds, and otherwise none. Spread the result into a list. */
 export const onlyIf = (isOffered: boolean, ...actions: Action[]): Action[] => (isOffered ? actions : [])
 
 /** An action that opens the page that shows its result, and then makes a call. */
@@ -56,6 +61,7 @@ function copyActiveLink(): void {
   else copyLink(route)
 }
 
+/** The action for a link that was pasted into the palette. */
 export const linkAction = ({ route, connectionName = '', isElsewhere }: LinkedPage): Action =>
   navigateAction(
     {
@@ -69,47 +75,49 @@ export const pageLinks = (connection: Pick<ConnectionView, 'id' | 'kind'> | unde
   pageNames(connection?.kind).map(({ page, ...name }) => navigateAction(name, plainRoute(page, connection?.id ?? '')))
 
 export const appActions: readonly Action[] = [
-  { ...words.copyLink, run: copyActiveLink },
-  { ...words.addConnection, run: addConnection },
+  { ...actionTexts.copyLink, run: copyActiveLink },
+  { ...actionTexts.addConnection, run: addConnection },
   { label: texts.tools.lightTheme, hint: '', run: () => setPreferences({ theme: 'light' }) },
   { label: texts.tools.darkTheme, hint: '', run: () => setPreferences({ theme: 'dark' }) },
   { label: texts.tools.systemTheme, hint: '', run: () => setPreferences({ theme: 'system' }) },
   { label: texts.keys.title, hint: '?', run: openShortcutHelp },
-  { ...words.manual, run: openManual },
+  { ...actionTexts.manual, run: openManual },
 ]
 
 /** Listed only once the user has started typing. */
 export const rareAppActions: readonly Action[] = [
-  pageAction(words.pasteSettings, { kind: 'connections' }, 'paste-connection'),
-  { ...navigateAction(words.schemaFolder, { kind: 'settings' }), region: 'Schemas' },
-  { ...navigateAction(words.addDecoder, { kind: 'settings' }), region: 'Custom decoders' },
-  { ...navigateAction(words.savedFile, { kind: 'settings' }), region: 'Saved records and views' },
-  pageAction(words.notices, { kind: 'settings' }, 'show-notices'),
-  navigateAction(words.producerLab, { kind: 'labs', lab: 'producer' }),
-  navigateAction(words.consumerLab, { kind: 'labs', lab: 'consumer' }),
+  pageAction(actionTexts.pasteSettings, { kind: 'connections' }, 'paste-connection'),
+  { ...navigateAction(actionTexts.schemaFolder, { kind: 'settings' }), region: 'Schemas' },
+  { ...navigateAction(actionTexts.addDecoder, { kind: 'settings' }), region: 'Custom decoders' },
+  { ...navigateAction(actionTexts.savedFile, { kind: 'settings' }), region: 'Saved records and views' },
+  pageAction(actionTexts.notices, { kind: 'settings' }, 'show-notices'),
+  navigateAction(actionTexts.producerLab, { kind: 'labs', lab: 'producer' }),
+  navigateAction(actionTexts.consumerLab, { kind: 'labs', lab: 'consumer' }),
 ]
 
 export function topicPaletteActions({ connection, isWritable }: Target, topic: string, isFavourite: boolean): Action[] {
   const route = { kind: 'topic', connection, topic, view: 'messages' } as const
-  const partitions = { ...route, view: 'partitions' } as const
+  const partitionsRoute = { ...route, view: 'partitions' } as const
   return [
-    ...onlyIf(isWritable, navigateAction(words.produceTo(topic), { kind: 'produce', connection, topic })),
+    ...onlyIf(isWritable, navigateAction(actionTexts.produceTo(topic), { kind: 'produce', connection, topic })),
     ...topicViews
       .filter(view => view !== 'messages' && view !== 'dead-letters')
-      .map(view => navigateAction(words.viewOf(texts.topic.views[view], topic, words.viewHints[view]), { ...route, view })),
-    { ...words.favourite(topic, isFavourite), run: () => setFavourite(connection, topic, !isFavourite) },
-    pageAction(words.noteOn(topic), route, 'edit-note'),
-    pageAction(words.exportOf(topic), route, 'export-topic'),
-    pageAction(words.compare(topic), route, 'compare-topic'),
-    pageAction(words.sliceOf(topic), { kind: 'slices', connection }, 'take-slice', topic),
+      .map(view =>
+        navigateAction(actionTexts.viewOf(texts.topic.views[view], topic, actionTexts.viewHints[view]), { ...route, view }),
+      ),
+    { ...actionTexts.favourite(topic, isFavourite), run: () => setFavourite(connection, topic, !isFavourite) },
+    pageAction(actionTexts.noteOn(topic), route, 'edit-note'),
+    pageAction(actionTexts.exportOf(topic), route, 'export-topic'),
+    pageAction(actionTexts.compare(topic), route, 'compare-topic'),
+    pageAction(actionTexts.sliceOf(topic), { kind: 'slices', connection }, 'take-slice', topic),
     ...onlyIf(
       isWritable,
-      pageAction(words.importInto(topic), route, 'import-records'),
-      pageAction(words.addPartitions(topic), partitions, 'add-partitions'),
-      pageAction(words.reassign(topic), partitions, 'reassign'),
-      pageAction(words.clone(topic), route, 'clone-topic'),
-      pageAction(words.empty(topic), route, 'empty-topic'),
-      pageAction(words.deleteTopic(topic), route, 'delete-topic'),
+      pageAction(actionTexts.importInto(topic), route, 'import-records'),
+      pageAction(actionTexts.addPartitions(topic), partitionsRoute, 'add-partitions'),
+      pageAction(actionTexts.reassign(topic), partitionsRoute, 'reassign'),
+      pageAction(actionTexts.clone(topic), route, 'clone-topic'),
+      pageAction(actionTexts.empty(topic), route, 'empty-topic'),
+      pageAction(actionTexts.deleteTopic(topic), route, 'delete-topic'),
     ),
   ]
 }
@@ -119,25 +127,26 @@ export function savedViewActions(
   saved: SavedFileState | undefined,
   connection: string,
   topics: readonly string[],
-  active: Route | undefined,
+  activeRoute: Route | undefined,
 ): Action[] {
-  const known = new Set(saved?.views.length ? topics : [])
+  // The set is only filled if it is needed, because a cluster may have tens of thousands of topics.
+  const existingTopics = new Set(saved?.views.length ? topics : [])
   return (saved?.views ?? []).flatMap(view => {
     const name = { label: view.name, hint: texts.palette.view(summarizeView(view)) }
-    if (view.topic === null) return active?.kind === 'topic' ? [navigateAction(name, toViewRoute(view, active))] : []
-    return onlyIf(known.has(view.topic), navigateAction(name, toViewRoute(view, { connection, topic: view.topic })))
+    if (view.topic === null) return activeRoute?.kind === 'topic' ? [navigateAction(name, toViewRoute(view, activeRoute))] : []
+    return onlyIf(existingTopics.has(view.topic), navigateAction(name, toViewRoute(view, { connection, topic: view.topic })))
   })
 }
 
 export function groupActions({ connection, isWritable }: Target, group: string): Action[] {
   const route = { kind: 'group', connection, group } as const
   return [
-    navigateAction(words.lagOf(group), route),
-    pageAction(words.resetOf(group), route, 'reset-offsets'),
+    navigateAction(actionTexts.lagOf(group), route),
+    pageAction(actionTexts.resetOf(group), route, 'reset-offsets'),
     ...onlyIf(
       isWritable,
-      pageAction(words.deleteOffsetsOf(group), route, 'delete-offsets'),
-      pageAction(words.deleteGroup(group), route, 'delete-group'),
+      pageAction(actionTexts.deleteOffsetsOf(group), route, 'delete-offsets'),
+      pageAction(actionTexts.deleteGroup(group), route, 'delete-group'),
     ),
   ]
 }
@@ -145,33 +154,37 @@ export function groupActions({ connection, isWritable }: Target, group: string):
 export function subjectActions({ connection, isWritable }: Target, subject: string): Action[] {
   const route = { kind: 'subject', connection, subject } as const
   return [
-    pageAction(words.changeSchema(subject), route, 'change-schema'),
-    ...onlyIf(isWritable, pageAction(words.deleteSubject(subject), route, 'delete-subject')),
+    pageAction(actionTexts.changeSchema(subject), route, 'change-schema'),
+    ...onlyIf(isWritable, pageAction(actionTexts.deleteSubject(subject), route, 'delete-subject')),
   ]
 }
 
 export function connectorActions({ connection, isWritable }: Target, { name: connector, state }: ConnectorSummary): Action[] {
   const route = { kind: 'connector', connection, connector, view: 'tasks' } as const
   const control = (action: 'pause' | 'resume' | 'restart') =>
-    callAction(words.control(action, connector), route, () => bridge.call('connect.control', { connection, connector, action }))
+    callAction(actionTexts.control(action, connector), route, () =>
+      bridge.call('connect.control', { connection, connector, action }),
+    )
   return [
-    navigateAction(words.offsetsOf(connector), { ...route, view: 'offsets' }),
+    navigateAction(actionTexts.offsetsOf(connector), { ...route, view: 'offsets' }),
     ...onlyIf(
       isWritable,
-      pageAction(words.control('edit', connector, words.editHint), route, 'edit-connector'),
+      pageAction(actionTexts.control('edit', connector, actionTexts.editHint), route, 'edit-connector'),
       ...(state === 'PAUSED' || state === 'STOPPED' ? [control('resume')] : [control('pause'), control('restart')]),
-      pageAction(words.control('stop', connector), route, 'stop-connector'),
-      pageAction(words.control('delete', connector), route, 'delete-connector'),
+      pageAction(actionTexts.control('stop', connector), route, 'stop-connector'),
+      pageAction(actionTexts.control('delete', connector), route, 'delete-connector'),
     ),
   ]
 }
 
 /** Collects the open page's buttons and tabs from the DOM by their accessible names, so that pages need not register them. */
 export function pageButtons(): Action[] {
-  const all = document.querySelectorAll<HTMLButtonElement>('main button:enabled:not([role=combobox], [role=row] *)')
-  const labelled = [...all].filter(button => button.checkVisibility()).map(button => [readLabel(button), button] as const)
+  const buttons = document.querySelectorAll<HTMLButtonElement>('main button:enabled:not([role=combobox], [role=row] *)')
+  const labelledButtons = [...buttons]
+    .filter(button => button.checkVisibility())
+    .map(button => [readLabel(button), button] as const)
   // A map keeps the last value of a key, so reversing makes the first button with each label win.
-  const byLabel = new Map(labelled.toReversed())
+  const byLabel = new Map(labelledButtons.toReversed())
   return [...byLabel]
     .toReversed()
     .flatMap(([label, button]) => onlyIf(label !== '', { label, hint: '', run: () => press(button) }))

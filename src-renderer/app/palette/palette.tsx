@@ -40,22 +40,23 @@ import { bestFirst, narrowNames, preferOpen } from './word-match.ts'
 import styles from './palette.module.css'
 import { focusMainControl, returnFocus } from '../../widgets/input/focus.ts'
 
-const words = texts.palette
+const paletteTexts = texts.palette
 
-/** Names shown per group. Typing narrows them down. */
-const shownMax = 40
+/** How many items are shown under each heading. Typing narrows them down. */
+const itemsPerGroupMax = 40
 
 /** Opens pages and runs actions by name. */
 export function Palette() {
   const isOpen = useOverlays(state => state.isPaletteOpen)
   const opener = useRef<Element | null>(null)
   // The action that was run, if it opened a page. That page then gets the focus instead of the opener.
-  const opened = useRef<Action | null>(null)
+  const navigatedAction = useRef<Action | null>(null)
   const run = (action: Action) => {
-    const before = useTabs.getState()
+    const tabsBefore = useTabs.getState()
     setPaletteOpen(false)
     action.run()
-    opened.current = useTabs.getState() === before ? null : action
+    const hasOpenedPage = useTabs.getState() !== tabsBefore
+    navigatedAction.current = hasOpenedPage ? action : null
   }
   return (
     <Radix.Root open={isOpen} onOpenChange={setPaletteOpen}>
@@ -65,14 +66,14 @@ export function Palette() {
           aria-describedby={undefined}
           onOpenAutoFocus={() => {
             opener.current = document.activeElement
-            opened.current = null
+            navigatedAction.current = null
             prepareWorker()
           }}
           onCloseAutoFocus={() =>
-            opened.current === null ? returnFocus(opener.current) : focusMainControl(opened.current.region)
+            navigatedAction.current === null ? returnFocus(opener.current) : focusMainControl(navigatedAction.current.region)
           }
         >
-          <Radix.Title className="visually-hidden">{words.label}</Radix.Title>
+          <Radix.Title className="visually-hidden">{paletteTexts.label}</Radix.Title>
           <PaletteList onRun={run} />
         </Radix.Content>
       </Radix.Portal>
@@ -92,30 +93,37 @@ function findFirstValue(groups: readonly ActionGroup[]): string {
 }
 
 /** Keeps the best match selected until the user selects another, even if a better match loads after the last keystroke. */
-function useSelection(best: string) {
-  const [other, setOther] = useState<string>()
-  return { value: other ?? best, onValueChange: (value: string) => setOther(value === best || value === '' ? undefined : value) }
+function useSelection(bestValue: string) {
+  const [userValue, setUserValue] = useState<string>()
+  return {
+    value: userValue ?? bestValue,
+    onValueChange: (value: string) => setUserValue(value === bestValue || value === '' ? undefined : value),
+  }
 }
 
 function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
   const [text, setText] = useState('')
-  const recent = useRecentActions()
+  const recentActions = useRecentActions()
   const groups = usePaletteGroups(text)
   const connections = useConnections(state => state.connections)
   const link = linkedPage(text, connections, useCurrentConnection())
   // Recent pages are hidden during a search, because the other groups list them too.
-  const all: readonly ActionGroup[] = text === '' ? [[words.recent, recent], ...groups] : bestFirst(groups, text)
-  const shown: readonly ActionGroup[] = link === undefined ? all : [[words.link, [linkAction(link)]]]
-  const selection = useSelection(findFirstValue(shown))
+  const matchingGroups: readonly ActionGroup[] =
+    text === '' ? [[paletteTexts.recent, recentActions], ...groups] : bestFirst(groups, text)
+  const shownGroups: readonly ActionGroup[] = link === undefined ? matchingGroups : [[paletteTexts.link, [linkAction(link)]]]
+  const selection = useSelection(findFirstValue(shownGroups))
   return (
-    <Command shouldFilter={false} label={words.label} {...selection}>
+    <Command shouldFilter={false} label={paletteTexts.label} {...selection}>
       <Command.Input value={text} onValueChange={setText} placeholder={texts.tools.palette} />
       <Command.List>
-        <Command.Empty>{words.nothing}</Command.Empty>
-        {shown.map(([heading, found]) =>
-          found.length === 0 ? null : (
-            <Command.Group key={heading} heading={found.length > shownMax ? words.capped(heading, shownMax) : heading}>
-              {found.slice(0, shownMax).map(action => (
+        <Command.Empty>{paletteTexts.nothing}</Command.Empty>
+        {shownGroups.map(([heading, actions]) =>
+          actions.length === 0 ? null : (
+            <Command.Group
+              key={heading}
+              heading={actions.length > itemsPerGroupMax ? paletteTexts.capped(heading, itemsPerGroupMax) : heading}
+            >
+              {actions.slice(0, itemsPerGroupMax).map(action => (
                 <Command.Item
                   key={`${action.label} ${action.hint}`}
                   value={toItemValue(heading, action)}
@@ -137,19 +145,20 @@ function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
 
 /** The recent pages without the active one. */
 function useRecentActions(): readonly Action[] {
-  const [recent] = useRemembered(recentKey, noneYet, isRecentList)
+  const [recent] = useRemembered(recentKey, noRecentPages, isRecentList)
   const activeId = useTabs(state => state.activeId)
   const connections = useConnections(state => state.connections)
   return recentPages(recent).flatMap(route => {
     const connection = 'connection' in route ? connections.find(({ id }) => id === route.connection) : undefined
     const isConnectionGone = 'connection' in route && connection === undefined
     if (routeId(route) === activeId || isConnectionGone) return []
-    const hints = [isNamed(route) ? words[route.kind] : undefined, connection?.name]
+    const hints = [isEntityPage(route) ? paletteTexts[route.kind] : undefined, connection?.name]
     return [{ label: pageTitle(route), hint: hints.filter(Boolean).join(' · '), run: () => openPage(route) }]
   })
 }
-const noneYet: string[] = []
-const isNamed = (route: Route): route is Extract<Route, { kind: 'topic' | 'group' | 'subject' | 'connector' }> =>
+const noRecentPages: string[] = []
+/** Whether a page is titled with a name from the cluster, so that the hint has to say what kind of page it is. */
+const isEntityPage = (route: Route): route is Extract<Route, { kind: 'topic' | 'group' | 'subject' | 'connector' }> =>
   ['topic', 'group', 'subject', 'connector'].includes(route.kind)
 
 /** Everything that the palette can open or run. Actions for individual topics, groups and connectors are listed only during a search. */
@@ -158,48 +167,64 @@ function usePaletteGroups(text: string): readonly ActionGroup[] {
   const route = useTabs(({ tabs, activeId }) => tabs.find(tab => tab.id === activeId)?.route)
   const connection = useCurrentConnection()
   const connections = useConnections(state => state.connections)
-  const view = connections.find(({ id }) => id === connection)
+  const connectionView = connections.find(({ id }) => id === connection)
   const marks = useTopicMarks(connection)
-  const { topics, groups, subjects } = useNamedPages(connection, marks)
-  const connectors = useCall('connect.list', view?.connect ? { connection: view.id } : null).data?.connectors ?? []
+  const { topics, groups: consumerGroups, subjects } = useNamedPages(connection, marks)
+  const connectors =
+    useCall('connect.list', connectionView?.connect ? { connection: connectionView.id } : null).data?.connectors ?? []
   const saved = useLatest('saved.watch', undefined).data
   const [buttons] = useState(pageButtons)
-  const target = useClusterContext(connection)
-  if (connection === null || view === undefined || target === undefined)
+  const clusterContext = useClusterContext(connection)
+  if (connection === null || connectionView === undefined || clusterContext === undefined)
     return [
-      [words.goTo, pageLinks(undefined)],
-      [words.actions, [...appActions, ...rareAppActions]],
+      [paletteTexts.goTo, pageLinks(undefined)],
+      [paletteTexts.actions, [...appActions, ...rareAppActions]],
     ]
-  const clusters = connections
-    .filter(one => one !== view)
-    .map(one => navigateAction({ label: one.name, hint: one.bootstrap.join(', ') }, { kind: 'overview', connection: one.id }))
-  const actions = [...commonActions(target), ...appActions, ...(isTyping ? [...otherActions(target), ...rareAppActions] : [])]
+  const otherClusterLinks = connections
+    .filter(other => other !== connectionView)
+    .map(other =>
+      navigateAction({ label: other.name, hint: other.bootstrap.join(', ') }, { kind: 'overview', connection: other.id }),
+    )
+  const actions = [
+    ...commonActions(clusterContext),
+    ...appActions,
+    ...(isTyping ? [...otherActions(clusterContext), ...rareAppActions] : []),
+  ]
   const destinations: readonly ActionGroup[] = [
-    [words.topics, topics.links],
-    [words.views, savedViewActions(saved, connection, topics.names, route)],
-    [words.groups, groups.links],
-    [words.subjects, subjects.links],
+    [paletteTexts.topics, topics.links],
+    [paletteTexts.views, savedViewActions(saved, connection, topics.names, route)],
+    [paletteTexts.groups, consumerGroups.links],
+    [paletteTexts.subjects, subjects.links],
     [
-      words.connectors,
+      paletteTexts.connectors,
       connectors.map(({ name }) =>
-        navigateAction({ label: name, hint: words.connector }, { kind: 'connector', connection, connector: name, view: 'tasks' }),
+        navigateAction(
+          { label: name, hint: paletteTexts.connector },
+          { kind: 'connector', connection, connector: name, view: 'tasks' },
+        ),
       ),
     ],
-    [words.goTo, [...pageLinks(view), ...clusters]],
-    [words.actions, actions],
+    [paletteTexts.goTo, [...pageLinks(connectionView), ...otherClusterLinks]],
+    [paletteTexts.actions, actions],
   ]
   if (!isTyping) return destinations
-  const ordered = preferOpen(topics.names, route?.kind === 'topic' ? route.topic : undefined, text)
-  const listActions = (names: readonly string[], build: (name: string) => Action[]) =>
-    narrowNames(names, build(''), text, shownMax + 1).flatMap(build)
+  const orderedTopicNames = preferOpen(topics.names, route?.kind === 'topic' ? route.topic : undefined, text)
+  // Builds the actions only for the names that match best. One extra name makes the heading show that the list is cut off.
+  const listActions = (names: readonly string[], buildActions: (name: string) => Action[]) => {
+    const actionsWithoutName = buildActions('')
+    return narrowNames(names, actionsWithoutName, text, itemsPerGroupMax + 1).flatMap(buildActions)
+  }
   return [
     ...destinations,
-    [words.actionsOfTopics, listActions(ordered, name => topicPaletteActions(target, name, marks.favourites.has(name)))],
-    [words.actionsOfGroups, listActions(groups.names, group => groupActions(target, group))],
-    [words.actionsOfSubjects, listActions(subjects.names, subject => subjectActions(target, subject))],
-    [words.actionsOfConnectors, connectors.flatMap(connector => connectorActions(target, connector))],
-    [texts.savedRecords.title, savedRecordActions(saved, view)],
-    [words.onThisPage, buttons.filter(button => !actions.some(({ label }) => label === button.label))],
+    [
+      paletteTexts.actionsOfTopics,
+      listActions(orderedTopicNames, name => topicPaletteActions(clusterContext, name, marks.favourites.has(name))),
+    ],
+    [paletteTexts.actionsOfGroups, listActions(consumerGroups.names, group => groupActions(clusterContext, group))],
+    [paletteTexts.actionsOfSubjects, listActions(subjects.names, subject => subjectActions(clusterContext, subject))],
+    [paletteTexts.actionsOfConnectors, connectors.flatMap(connector => connectorActions(clusterContext, connector))],
+    [texts.savedRecords.title, savedRecordActions(saved, connectionView)],
+    [paletteTexts.onThisPage, buttons.filter(button => !actions.some(({ label }) => label === button.label))],
   ]
 }
 
@@ -209,20 +234,23 @@ interface NamedPages {
 }
 
 /** The cluster's topics, groups and subjects. There may be tens of thousands, so they are not rebuilt at every keystroke. */
-function useNamedPages(current: string | null, marks: Marks): Record<'topics' | 'groups' | 'subjects', NamedPages> {
-  const connection = current ?? ''
-  const topics = useTopicSummaries(current)
-  const topicNames = useTopicNames(current)
-  const groups = useGroupNames(current)
-  const subjects = useCall('registry.subjects', current === null ? null : { connection }).data
+function useNamedPages(currentConnection: string | null, marks: Marks): Record<'topics' | 'groups' | 'subjects', NamedPages> {
+  const connection = currentConnection ?? ''
+  const topics = useTopicSummaries(currentConnection)
+  const topicNames = useTopicNames(currentConnection)
+  const groups = useGroupNames(currentConnection)
+  const subjects = useCall('registry.subjects', currentConnection === null ? null : { connection }).data
   return {
     topics: useMemo(
       () => ({ names: topicNames, links: topicLinks(connection, topics ?? [], marks) }),
       [connection, topics, topicNames, marks],
     ),
-    groups: useMemo(() => linkNames(groups, words.group, group => ({ kind: 'group', connection, group })), [connection, groups]),
+    groups: useMemo(
+      () => linkNames(groups, paletteTexts.group, group => ({ kind: 'group', connection, group })),
+      [connection, groups],
+    ),
     subjects: useMemo(
-      () => linkNames(subjects ?? [], words.subject, subject => ({ kind: 'subject', connection, subject })),
+      () => linkNames(subjects ?? [], paletteTexts.subject, subject => ({ kind: 'subject', connection, subject })),
       [connection, subjects],
     ),
   }
@@ -233,19 +261,20 @@ const linkNames = (names: readonly string[], hint: string, toRoute: (name: strin
   links: names.map(label => ({ label, hint, run: () => openPage(toRoute(label)) })),
 })
 
+/** Loads what decides which actions the cluster offers. Undefined if there is no such connection. */
 function useClusterContext(connection: string | null): ClusterContext | undefined {
-  const view = useConnection(connection ?? '')
+  const connectionView = useConnection(connection ?? '')
   const local = useLocalOf(connection ?? '')
-  const security = useCall('local.security', view?.kind === 'local' ? {} : null)
+  const security = useCall('local.security', connectionView?.kind === 'local' ? {} : null)
   const isSecurityKnown = security.data !== undefined || security.failure !== undefined
   const isSecured = isSecurityKnown ? Boolean(security.data) : undefined
-  const isWritable = view?.readOnly === false
-  const shop = useLatest('sampleShop.watch', isWritable ? { connection: view.id } : null).data
-  const snapshots = useLatest('snapshots.watch', view?.kind === 'local' ? undefined : null).data ?? []
-  if (view === undefined) return undefined
-  const hasConnect = Boolean(view.connect)
-  const hasRegistry = Boolean(view.registry)
-  return { connection: view.id, isWritable, local, isSecured, hasConnect, hasRegistry, shop, snapshots }
+  const isWritable = connectionView?.readOnly === false
+  const shop = useLatest('sampleShop.watch', isWritable ? { connection: connectionView.id } : null).data
+  const snapshots = useLatest('snapshots.watch', connectionView?.kind === 'local' ? undefined : null).data ?? []
+  if (connectionView === undefined) return undefined
+  const hasConnect = Boolean(connectionView.connect)
+  const hasRegistry = Boolean(connectionView.registry)
+  return { connection: connectionView.id, isWritable, local, isSecured, hasConnect, hasRegistry, shop, snapshots }
 }
 
 /** Lists favourites first and internal topics last. A topic's note is its hint, which makes the note searchable. */
@@ -258,7 +287,7 @@ function topicLinks(connection: string, topics: readonly TopicSummary[], { favou
     .toSorted((a, b) => rank(a) - rank(b))
     .map(({ name }) => ({
       label: name,
-      hint: notes.get(name) ?? words.topic,
+      hint: notes.get(name) ?? paletteTexts.topic,
       run: () => openPage({ kind: 'topic', connection, topic: name, view: 'messages' }),
       isFavourite: favourites.has(name),
     }))

@@ -9,69 +9,87 @@ import { toast } from '../../widgets/dialogs/toasts.ts'
 import { type Action, navigateAction } from './palette-actions.ts'
 import { texts } from '../texts.ts'
 
-const words = texts.savedRecords
+const savedRecordTexts = texts.savedRecords
 
-interface Send {
+interface SendRequest {
   readonly record: SavedRecord
-  readonly to: ConnectionView
+  readonly target: ConnectionView
   readonly warnings: readonly string[]
 }
 
-const useUnconfirmed = create<{ readonly send: Send | null }>(() => ({ send: null }))
+/** The request that is waiting for the user's confirmation. */
+const usePendingSend = create<{ readonly send: SendRequest | null }>(() => ({ send: null }))
 
-/** The palette's actions that send saved records to a connection. A read-only one has none. */
-export function savedRecordActions(saved: SavedFileState | undefined, to: ConnectionView): Action[] {
-  if (saved === undefined || to.readOnly) return []
-  if (saved.problem !== null) return [navigateAction({ label: words.unreadable, hint: saved.problem }, { kind: 'settings' })]
+/** The palette's actions that send saved records to a connection. A read-only connection has none. */
+export function savedRecordActions(saved: SavedFileState | undefined, target: ConnectionView): Action[] {
+  if (saved === undefined || target.readOnly) return []
+  if (saved.problem !== null)
+    return [navigateAction({ label: savedRecordTexts.unreadable, hint: saved.problem }, { kind: 'settings' })]
   return saved.records.map(record => ({
-    label: words.send(record.name),
-    hint: words.destination(record.topic, to.name),
+    label: savedRecordTexts.send(record.name),
+    hint: savedRecordTexts.destination(record.topic, target.name),
     run() {
-      const own = saved.warnings.filter(({ list, name }) => list === 'records' && name === record.name)
-      sendOrConfirm({ record, to, warnings: own.map(({ message }) => `${saved.path}: ${message}`) }).catch((error: unknown) =>
-        toast({ level: 'error', title: words.failed(record.name, record.topic, to.name), detail: failureOf(error).message }),
+      const recordWarnings = saved.warnings.filter(({ list, name }) => list === 'records' && name === record.name)
+      sendOrConfirm({ record, target, warnings: recordWarnings.map(({ message }) => `${saved.path}: ${message}`) }).catch(
+        (error: unknown) =>
+          toast({
+            level: 'error',
+            title: savedRecordTexts.failed(record.name, record.topic, target.name),
+            detail: failureOf(error).message,
+          }),
       )
     },
   }))
 }
 
-function toInput({ record: { name: _name, ...record }, to }: Send) {
+function toProduceInput({ record: { name: _name, ...record }, target }: SendRequest) {
   const parts = [record.key, record.value, ...record.headers.map(header => header.value)]
   const fillPlaceholders = record.fillPlaceholders && parts.some(part => hasPlaceholder(part?.text ?? ''))
-  return { ...record, fillPlaceholders, connection: to.id }
+  return { ...record, fillPlaceholders, connection: target.id }
 }
 
-/** A hasty Enter in the palette must not write to another cluster, delete a key, or send something that does not fit the topic. */
-async function sendOrConfirm(send: Send): Promise<void> {
-  const verdict = await bridge.call('records.checkWrite', toInput(send)).catch(() => undefined)
+/**
+ * Sends the record, or asks first. A hasty Enter in the palette must not write to a cluster other than the local one, delete a
+ * key, or send a record that does not fit the topic.
+ */
+async function sendOrConfirm(send: SendRequest): Promise<void> {
+  const verdict = await bridge.call('records.checkWrite', toProduceInput(send)).catch(() => undefined)
   const warnings = [...send.warnings, ...(verdict?.warnings.map(it => it.text) ?? [])]
-  if (send.to.kind === 'local' && send.record.value !== null && warnings.length === 0) return await sendRecord(send)
-  useUnconfirmed.setState({ send: { ...send, warnings } })
+  const isTombstone = send.record.value === null
+  const needsConfirmation = send.target.kind !== 'local' || isTombstone || warnings.length > 0
+  if (!needsConfirmation) return await sendRecord(send)
+  usePendingSend.setState({ send: { ...send, warnings } })
 }
 
-async function sendRecord(send: Send): Promise<void> {
-  const { to } = send
+async function sendRecord(send: SendRequest): Promise<void> {
+  const { target } = send
   const { name } = send.record
-  const { topic, partition, offset } = await bridge.call('records.produce', toInput(send))
+  const { topic, partition, offset } = await bridge.call('records.produce', toProduceInput(send))
   const show = () =>
-    openPage({ kind: 'topic', connection: to.id, topic, view: 'messages', at: { kind: 'record', partition, offset } })
-  const action = offset < 0 ? {} : { action: { label: words.show, run: show } }
-  toast({ level: 'info', title: words.sent(name, topic, to.name), detail: words.position(partition, offset), ...action })
+    openPage({ kind: 'topic', connection: target.id, topic, view: 'messages', at: { kind: 'record', partition, offset } })
+  const isOffsetUnknown = offset < 0
+  const action = isOffsetUnknown ? {} : { action: { label: savedRecordTexts.show, run: show } }
+  toast({
+    level: 'info',
+    title: savedRecordTexts.sent(name, topic, target.name),
+    detail: savedRecordTexts.position(partition, offset),
+    ...action,
+  })
 }
 
 export function ConfirmSend() {
-  const send = useUnconfirmed(state => state.send)
+  const send = usePendingSend(state => state.send)
   if (send === null) return null
-  const { record, to } = send
+  const { record, target } = send
   return (
     <ConfirmDialog
-      title={words.send(record.name)}
-      action={words.sendTo(to.name)}
+      title={savedRecordTexts.send(record.name)}
+      action={savedRecordTexts.sendTo(target.name)}
       isOpen
-      onClose={() => useUnconfirmed.setState({ send: null })}
+      onClose={() => usePendingSend.setState({ send: null })}
       run={() => sendRecord(send)}
     >
-      {[words.confirm(record.value === null, record.topic, to.name), ...send.warnings].join(' ')}
+      {[savedRecordTexts.confirm(record.value === null, record.topic, target.name), ...send.warnings].join(' ')}
     </ConfirmDialog>
   )
 }

@@ -1,24 +1,30 @@
+// Ranks the palette's entries against the typed text. A lower rank is a better match, and undefined or Infinity means no match.
+// Example: for the text `orders`, the name `orders` has rank 0, `orders-eu` 1, `eu-orders` 2 and `reorders` 4. A name that only
+// has the letters in this order, such as `order-events`, has rank 50.
 import type { ActionName } from './action-texts.ts'
 
-/** Ranks the palette's entries against the typed text. A lower rank is a better match. */
-
+const exactRank = 0
+/** Any other match starts with this rank, and each word adds one of `wordRanks`. */
+const inexactBaseRank = 1
+const aliasPenalty = 0.5
 const skippedLettersRank = 50
 const wordRanks = { startOfName: 0, startOfWord: 1, insideWord: 3, inDescription: 5 }
 
 /**
- * Ranks how well a name matches the lower-case words of a search (lower is better), or returns undefined if it does not match. Every word must occur in the
- * name or its description, in any order. A single word may also skip letters, such as `ordrs`.
+ * Ranks how well a name matches the lower-case words of a search, or returns undefined if it does not match. Every word must
+ * occur in the name or its description, in any order. A single word may also skip letters, such as `ordrs`.
  */
-export function matchRank(name: string, words: readonly string[], about = ''): number | undefined {
-  const title = name.toLowerCase()
-  if (words.length === 0) return 0
+export function matchRank(name: string, words: readonly string[], description = ''): number | undefined {
+  const lowerCaseName = name.toLowerCase()
+  if (words.length === 0) return exactRank
   const typedName = words.length === 1 ? words[0] : words.join(' ')
-  if (title === typedName) return 0
-  let rank = 1
+  if (lowerCaseName === typedName) return exactRank
+  let rank = inexactBaseRank
   for (const word of words) {
-    const next = rankWord(title, about, word)
-    if (next === undefined) return words.length === 1 && hasLettersInOrder(title, word) ? skippedLettersRank : undefined
-    rank += next
+    const wordRank = rankWord(lowerCaseName, word, description)
+    if (wordRank === undefined)
+      return words.length === 1 && hasLettersInOrder(lowerCaseName, word) ? skippedLettersRank : undefined
+    rank += wordRank
   }
   return rank
 }
@@ -32,25 +38,27 @@ export function bestFirst<Item extends ActionName>(groups: readonly Group<Item>[
     const rank = matchRank(label, words, hint) ?? Infinity
     return aliases?.reduce((best, alias) => Math.min(best, rankAlias(alias, words) ?? Infinity), rank) ?? rank
   }
-  const ranked = (items: readonly Item[]) =>
+  const rankItems = (items: readonly Item[]) =>
     items
       .map(item => ({ item, rank: rankItem(item) }))
       .filter(({ rank }) => rank < Infinity)
       .sort((a, b) => a.rank - b.rank)
   return groups
-    .map(([heading, items]) => ({ heading, found: ranked(items) }))
-    .filter(({ found }) => found.length > 0)
-    .toSorted((a, b) => (a.found[0]?.rank ?? 0) - (b.found[0]?.rank ?? 0))
-    .map(({ heading, found }) => [heading, found.map(({ item }) => item)])
+    .map(([heading, items]) => ({ heading, matches: rankItems(items) }))
+    .filter(({ matches }) => matches.length > 0)
+    .toSorted((a, b) => (a.matches[0]?.rank ?? 0) - (b.matches[0]?.rank ?? 0))
+    .map(({ heading, matches }) => [heading, matches.map(({ item }) => item)])
 }
 
 /** The rank of a word that occurs only in an action's text, such as `delete`. It is worse than any match in the name. */
 const notInNameRank = 10
+/** The rank of a word that is the whole name. It is better than any of `wordRanks`. */
 const wholeNameRank = -1
 
 /**
  * Preselects about `count` topic or group names, in their original order, because building the actions of every name is too slow.
- * `actions` are the actions of an empty name. A word that does not occur in them must occur in the name.
+ * `actions` are the actions built for an empty name. A word that does not occur in them must occur in the name: in `delete ord`,
+ * `delete` occurs in an action's label, so only `ord` has to be in the name.
  */
 export function narrowNames(
   names: readonly string[],
@@ -61,41 +69,41 @@ export function narrowNames(
   if (names.length <= count) return names
   const actionText = actions.map(({ label, hint }) => `${label} ${hint}`.toLowerCase()).join(' ')
   const words = splitWords(text).map(word => ({ word, fallback: actionText.includes(word) ? notInNameRank : Infinity }))
-  const rankName = (title: string) =>
+  const rankName = (lowerCaseName: string) =>
     words.reduce((sum, { word, fallback }) => {
-      if (title === word) return sum + wholeNameRank
-      return sum + (rankWord(title, '', word) ?? fallback)
+      if (lowerCaseName === word) return sum + wholeNameRank
+      return sum + (rankWord(lowerCaseName, word) ?? fallback)
     }, 0)
-  const ranked = names
+  const rankedNames = names
     .map((name, index) => ({ name, index, rank: rankName(name.toLowerCase()) }))
     .filter(({ rank }) => rank < Infinity)
-  // The first name may be the open item, which wins among equal matches.
-  const first = ranked.slice(0, 1)
-  const lowestRanked = ranked.sort((a, b) => a.rank - b.rank).slice(0, count)
-  const best = new Set([...first, ...lowestRanked])
-  return [...best].sort((a, b) => a.index - b.index).map(({ name }) => name)
+  // The first match is always selected, because it may be the open item; see `preferOpen`.
+  const firstMatch = rankedNames.slice(0, 1)
+  const bestMatches = rankedNames.sort((a, b) => a.rank - b.rank).slice(0, count)
+  const selectedNames = new Set([...firstMatch, ...bestMatches])
+  return [...selectedNames].sort((a, b) => a.index - b.index).map(({ name }) => name)
 }
 
-/** Moves the open item to the front, where it wins among equal matches, unless the text names an item. */
-export function preferOpen(names: readonly string[], open: string | undefined, text: string): readonly string[] {
+/** Moves the name of the open page to the front, where it wins among equal matches, unless a typed word is one of the names. */
+export function preferOpen(names: readonly string[], openName: string | undefined, text: string): readonly string[] {
   const words = splitWords(text)
-  if (open === undefined || !names.includes(open) || names.some(name => words.includes(name.toLowerCase()))) return names
-  return [open, ...names.filter(name => name !== open)]
+  if (openName === undefined || !names.includes(openName) || names.some(name => words.includes(name.toLowerCase()))) return names
+  return [openName, ...names.filter(name => name !== openName)]
 }
 
 /** An alias ranks just below an equally good label. It is not shown, so a match that skips letters would only be confusing. */
 function rankAlias(alias: string, words: readonly string[]): number | undefined {
   const rank = matchRank(alias, words)
-  return rank === undefined || rank === skippedLettersRank ? undefined : rank + 0.5
+  return rank === undefined || rank === skippedLettersRank ? undefined : rank + aliasPenalty
 }
 
 const splitWords = (text: string): string[] => text.toLowerCase().split(/\s+/).filter(Boolean)
 
-function rankWord(title: string, about: string, word: string): number | undefined {
-  const at = title.indexOf(word)
+function rankWord(lowerCaseName: string, word: string, description = ''): number | undefined {
+  const at = lowerCaseName.indexOf(word)
   if (at === 0) return wordRanks.startOfName
-  if (at < 0) return about.toLowerCase().includes(word) ? wordRanks.inDescription : undefined
-  const followsLetterOrDigit = /[\p{L}\p{N}]/u.test(title[at - 1] ?? '')
+  if (at < 0) return description.toLowerCase().includes(word) ? wordRanks.inDescription : undefined
+  const followsLetterOrDigit = /[\p{L}\p{N}]/u.test(lowerCaseName[at - 1] ?? '')
   return followsLetterOrDigit ? wordRanks.insideWord : wordRanks.startOfWord
 }
 

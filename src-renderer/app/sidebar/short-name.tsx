@@ -12,15 +12,16 @@ interface ShortNameProps {
 
 /** Fills the rest of its row with as much of a name as fits. */
 export function ShortName({ label, name }: ShortNameProps) {
-  const [box, widthPx] = useObservedWidth()
-  const shown = useMemo(() => shortenToFit(name, text => widthPx === 0 || measureText(text) < widthPx), [name, widthPx])
+  const [boxRef, widthPx] = useObservedWidth()
+  // While the width is unknown (0), any text counts as fitting.
+  const shortenedName = useMemo(() => shortenToFit(name, text => widthPx === 0 || measureText(text) < widthPx), [name, widthPx])
   return (
-    <div ref={box} className={classes('cut', styles.name)}>
-      {shown === label ? (
+    <div ref={boxRef} className={classes('cut', styles.name)}>
+      {shortenedName === label ? (
         label
       ) : (
         <>
-          <span aria-hidden>{shown}</span>
+          <span aria-hidden>{shortenedName}</span>
           <span className="visually-hidden">{label}</span>
         </>
       )}
@@ -31,13 +32,13 @@ export function ShortName({ label, name }: ShortNameProps) {
 /** Unlike `useWidth`, forces no layout, so the browser can skip the rows that are out of view. Their width is 0 until they come near. */
 function useObservedWidth() {
   const [widthPx, setWidthPx] = useState(0)
-  const box = useCallback((element: HTMLDivElement) => {
+  const boxRef = useCallback((element: HTMLDivElement) => {
     // Synchronous, so that the name is shortened before it is painted.
     const observer = new ResizeObserver(([entry]) => flushSync(() => setWidthPx(Math.floor(entry?.contentRect.width ?? 0))))
     observer.observe(element)
     return () => observer.disconnect()
   }, [])
-  return [box, widthPx] as const
+  return [boxRef, widthPx] as const
 }
 
 const characterWidths = new Map<string, number>()
@@ -49,15 +50,15 @@ function measureText(text: string): number {
   return widthPx
 }
 
-let context: CanvasRenderingContext2D | null = null
+let canvasContext: CanvasRenderingContext2D | null = null
 
 function measureCharacter(character: string): number {
-  context ??= document.createElement('canvas').getContext('2d')
-  if (context === null) return 0
+  canvasContext ??= document.createElement('canvas').getContext('2d')
+  if (canvasContext === null) return 0
   const { fontSize, fontFamily } = getComputedStyle(document.body)
-  context.font = `${fontSize} ${fontFamily}`
-  const { width } = context.measureText(character)
+  canvasContext.font = `${fontSize} ${fontFamily}`
+  const { width } = canvasContext.measureText(character)
   // Until the font has loaded, the width is that of a fallback font.
-  if (document.fonts.check(context.font, character)) characterWidths.set(character, width)
+  if (document.fonts.check(canvasContext.font, character)) characterWidths.set(character, width)
   return width
 }

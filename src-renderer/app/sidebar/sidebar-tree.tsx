@@ -29,7 +29,10 @@ export function SideTree() {
   return connection === null ? null : <Tree connection={connection} />
 }
 
-/** Deferred, so that React renders hundreds of new rows in slices. Never returns the names of an earlier connection. */
+/**
+ * Returns the topics and groups, deferred so that React can interrupt rendering hundreds of new rows. It never returns those of
+ * an earlier connection.
+ */
 function useDeferredNames(connection: string) {
   const topics = useTopicOutlines(connection)
   const groups = useGroupNamesAndTypes(connection)
@@ -41,21 +44,48 @@ function useDeferredNames(connection: string) {
 function Tree({ connection }: { readonly connection: string }) {
   const { topics, groups } = useDeferredNames(connection)
   const { favourites, notes } = useTopicMarks(connection)
-  const [closed, setClosed] = useRemembered('tree.closed', noNames, isStringList)
+  const [collapsedSections, setCollapsedSections] = useRemembered('tree.closed', noNames, isStringList)
   const [showInternal, setShowInternal] = useState(false)
-  const [expanded, setExpanded] = useState<ReadonlySet<string>>(new Set())
+  const [expandedApplications, setExpandedApplications] = useState<ReadonlySet<string>>(new Set())
   const connectionKind = useConnection(connection)?.kind ?? 'foreign'
   const route = useActiveRoute()
   const currentKey = route && findItemKey(route)
   const items = useMemo(
     () =>
-      treeItems({ connection, topics, groups, favourites, notes, showInternal, closed, expanded, connectionKind, currentKey }),
-    [connection, topics, groups, favourites, notes, showInternal, closed, expanded, connectionKind, currentKey],
+      treeItems({
+        connection,
+        topics,
+        groups,
+        favourites,
+        notes,
+        showInternal,
+        closed: collapsedSections,
+        expanded: expandedApplications,
+        connectionKind,
+        currentKey,
+      }),
+    [
+      connection,
+      topics,
+      groups,
+      favourites,
+      notes,
+      showInternal,
+      collapsedSections,
+      expandedApplications,
+      connectionKind,
+      currentKey,
+    ],
   )
-  const fold = (part: string) => setClosed(closed.includes(part) ? closed.filter(one => one !== part) : [...closed, part])
-  const run = (item: TreeItem) => {
+  const toggleSection = (sectionKey: string) =>
+    setCollapsedSections(
+      collapsedSections.includes(sectionKey)
+        ? collapsedSections.filter(other => other !== sectionKey)
+        : [...collapsedSections, sectionKey],
+    )
+  const activateItem = (item: TreeItem) => {
     if (item.kind === 'internal') setShowInternal(!showInternal)
-    else if (item.kind === 'application') setExpanded(toggledMark(expanded, item.key))
+    else if (item.kind === 'application') setExpandedApplications(toggledMark(expandedApplications, item.key))
     else previewPage(item.route)
   }
   return (
@@ -63,8 +93,8 @@ function Tree({ connection }: { readonly connection: string }) {
       connection={connection}
       items={items}
       currentKey={currentKey}
-      run={run}
-      onFold={fold}
+      onActivate={activateItem}
+      onFold={toggleSection}
       onFavourite={topic => setFavourite(connection, topic, !favourites.has(topic))}
     />
   )
@@ -76,14 +106,16 @@ interface TreeListProps {
   readonly connection: string
   readonly items: readonly TreeItem[]
   readonly currentKey: string | undefined
-  readonly run: (item: TreeItem) => void
-  readonly onFold: (part: string) => void
+  /** Called for a click, Enter or Space. */
+  readonly onActivate: (item: TreeItem) => void
+  readonly onFold: (sectionKey: string) => void
   readonly onFavourite: (topic: string) => void
 }
 
-function TreeList({ connection, items, currentKey, run, onFold, onFavourite }: TreeListProps) {
+function TreeList({ connection, items, currentKey, onActivate, onFold, onFavourite }: TreeListProps) {
   const tree = useRef<HTMLDivElement>(null)
   useVisibleItems(connection, tree, items)
+  // Long names are shortened so that what tells them apart stays visible. Each kind of row is compared only with its own kind.
   const topicNames = useNameParts(items.filter(item => item.kind !== 'group' && item.application === undefined))
   const nestedNames = useNameParts(items.filter(item => item.application !== undefined))
   const groupNames = useNameParts(items.filter(item => item.kind === 'group'))
@@ -98,19 +130,19 @@ function TreeList({ connection, items, currentKey, run, onFold, onFavourite }: T
     const item = items[focusedIndex]
     if (event.key === 'ArrowDown' || event.key === 'ArrowUp') {
       const step = event.key === 'ArrowDown' ? 1 : -1
-      const next = Math.max(0, Math.min(items.length - 1, focusedIndex + step))
-      setFocusedKey(items[next]?.key ?? null)
-      event.currentTarget.querySelectorAll('[role=treeitem]')[next]?.scrollIntoView({ block: 'nearest' })
-    } else if (item !== undefined && (event.key === 'Enter' || event.key === ' ')) run(item)
+      const nextIndex = Math.max(0, Math.min(items.length - 1, focusedIndex + step))
+      setFocusedKey(items[nextIndex]?.key ?? null)
+      event.currentTarget.querySelectorAll('[role=treeitem]')[nextIndex]?.scrollIntoView({ block: 'nearest' })
+    } else if (item !== undefined && (event.key === 'Enter' || event.key === ' ')) onActivate(item)
     else if (item?.kind === 'heading' && isFoldKey(event, item)) onFold(item.key)
-    else if (item?.kind === 'application' && isFoldKey(event, item)) run(item)
+    else if (item?.kind === 'application' && isFoldKey(event, item)) onActivate(item)
     else return
     event.preventDefault()
   }
-  const actions = {
+  const rowCallbacks = {
     onRun: useStableCallback((item: TreeItem) => {
       setFocusedKey(item.key)
-      run(item)
+      onActivate(item)
     }),
     onFold: useStableCallback(onFold),
     onFavourite: useStableCallback(onFavourite),
@@ -128,11 +160,11 @@ function TreeList({ connection, items, currentKey, run, onFold, onFavourite }: T
       name={findNameParts(item)}
       isSelected={item.key === currentKey}
       isFocused={item.key === items[focusedIndex]?.key}
-      {...actions}
+      {...rowCallbacks}
     />
   )
   // Start a worker as soon as the user is likely to open a topic.
-  const onApproach = items.some(item => item.kind === 'topic') ? prepareWorker : undefined
+  const warmUpWorker = items.some(item => item.kind === 'topic') ? prepareWorker : undefined
   return (
     <div
       ref={tree}
@@ -141,8 +173,8 @@ function TreeList({ connection, items, currentKey, run, onFold, onFavourite }: T
       tabIndex={0}
       className={styles.tree}
       onKeyDown={onKeyDown}
-      onPointerEnter={onApproach}
-      onFocus={onApproach}
+      onPointerEnter={warmUpWorker}
+      onFocus={warmUpWorker}
     >
       <div className={styles.entries}>{items.filter(item => item.kind === 'entry').map(toRow)}</div>
       {items.filter(item => item.kind !== 'entry').map(toRow)}
@@ -155,6 +187,7 @@ function useStableCallback<T>(callback: (value: T) => void): (value: T) => void 
   return useCallback(value => latest.current(value), [latest])
 }
 
+/** Whether the key collapses an open item, or expands a closed one. */
 const isFoldKey = ({ key }: KeyboardEvent, { isOpen }: { readonly isOpen: boolean }): boolean =>
   key === (isOpen ? 'ArrowLeft' : 'ArrowRight')
 
@@ -164,12 +197,18 @@ function formatName({ kind, label, application }: TreeItem): string | undefined 
   return application === undefined ? label : label.slice(application.length + 1)
 }
 
-/** Keeps its result while the names stay the same, so that a refresh shortens none of them again. */
+/**
+ * Splits each name into the parts that it shares with the others and the part that differs. The result keeps its identity while
+ * the names stay the same, so that a refresh doesn't shorten them again.
+ */
 function useNameParts(items: readonly TreeItem[]): ReadonlyMap<string, NameParts> {
   const names = JSON.stringify(items.flatMap(item => formatName(item) ?? []))
   return useMemo(() => compareNames(JSON.parse(names) as string[]), [names])
 }
 
+/**
+ * The `aria-level`: 1 for headings and fixed entries, 2 for the rows of a section, and 3 for the topics of a Streams application.
+ */
 function findLevel(item: TreeItem): number {
   if (item.kind === 'heading' || item.kind === 'entry') return 1
   return item.application === undefined ? 2 : 3
@@ -182,7 +221,7 @@ interface TreeRowProps {
   readonly isSelected: boolean
   readonly isFocused: boolean
   readonly onRun: (item: TreeItem) => void
-  readonly onFold: (part: string) => void
+  readonly onFold: (sectionKey: string) => void
   readonly onFavourite: (topic: string) => void
 }
 
@@ -221,7 +260,7 @@ const TreeRow = memo(function TreeRow({
       )}
       {note !== undefined && <StickyNote size={11} aria-hidden className={styles.icon} />}
       {isHeading && <HeadingTools item={item} onFold={onFold} />}
-      {item.kind === 'topic' && <Favourite topic={item.label} isOn={item.isFavourite} onFavourite={onFavourite} />}
+      {item.kind === 'topic' && <FavouriteButton topic={item.label} isOn={item.isFavourite} onFavourite={onFavourite} />}
       {item.kind === 'group' && <GroupMark connection={connection} group={item.label} />}
     </div>
   )
@@ -229,12 +268,12 @@ const TreeRow = memo(function TreeRow({
 
 type Heading = Extract<TreeItem, { kind: 'heading' }>
 
-const HeadingTools = ({ item, onFold }: { readonly item: Heading; readonly onFold: (part: string) => void }) => (
+const HeadingTools = ({ item, onFold }: { readonly item: Heading; readonly onFold: (sectionKey: string) => void }) => (
   <>
     <span className={styles.showAll} aria-hidden>
       {texts.tree.showAll}
     </span>
-    <Fold item={item} onFold={onFold} />
+    <FoldButton item={item} onFold={onFold} />
     {item.route.kind === 'topics' && <SearchTopics connection={item.route.connection} />}
     {item.route.kind === 'topics' && <CreateTopic route={item.route} />}
   </>
@@ -257,7 +296,8 @@ const SearchTopics = ({ connection }: { readonly connection: string }) => (
 )
 
 function CreateTopic({ route }: { readonly route: RouteOf<'topics'> }) {
-  if (useConnection(route.connection)?.readOnly !== false) return null
+  const isWritable = useConnection(route.connection)?.readOnly === false
+  if (!isWritable) return null
   return (
     <button
       type="button"
@@ -274,7 +314,7 @@ function CreateTopic({ route }: { readonly route: RouteOf<'topics'> }) {
   )
 }
 
-function Fold({ item, onFold }: { readonly item: Heading; readonly onFold: (part: string) => void }) {
+function FoldButton({ item, onFold }: { readonly item: Heading; readonly onFold: (sectionKey: string) => void }) {
   const Icon = item.isOpen ? ChevronDown : ChevronRight
   return (
     <button
@@ -299,7 +339,7 @@ interface FavouriteProps {
   readonly onFavourite: (topic: string) => void
 }
 
-const Favourite = ({ topic, isOn, onFavourite }: FavouriteProps) => (
+const FavouriteButton = ({ topic, isOn, onFavourite }: FavouriteProps) => (
   <button
     type="button"
     tabIndex={-1}
@@ -315,12 +355,13 @@ const Favourite = ({ topic, isOn, onFavourite }: FavouriteProps) => (
   </button>
 )
 
+/** Shows a badge with the group's lag if the group has a finding that calls for one. */
 function GroupMark({ connection, group }: { readonly connection: string; readonly group: string }) {
-  const listed = useGroup(connection, group)
+  const watchedGroup = useGroup(connection, group)
   return (
-    listed?.finding?.hasBadge === true && (
-      <span className={styles.lag} data-tone={levelTones[listed.finding.level]} title={listed.finding.sentence}>
-        {formatBadge(listed.lag)}
+    watchedGroup?.finding?.hasBadge === true && (
+      <span className={styles.lag} data-tone={levelTones[watchedGroup.finding.level]} title={watchedGroup.finding.sentence}>
+        {formatBadge(watchedGroup.lag)}
       </span>
     )
   )

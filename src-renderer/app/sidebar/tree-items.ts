@@ -1,3 +1,10 @@
+// Builds the rows of the sidebar as a flat list. From top to bottom, with the kind of each item:
+// - Fixed links such as Overview (`entry`).
+// - The Topics `heading`, then the topics (`topic`). The changelog and repartition topics of a Streams application are nested
+// under one row (`application`). Then come a count of the topics beyond the limit (`more`), and a switch for internal topics
+// (`internal`).
+// - The Groups `heading`, then the groups (`group`), and again `more`.
+// Each item has a unique key, such as `topic orders` or `group billing`.
 import { type LucideIcon, ChevronDown, ChevronRight, Ellipsis, Eye, EyeOff, Sheet, Split } from 'lucide-react'
 import { findStreamsApplication } from '../../../src-main/shared/streams-topics.ts'
 import { isShareGroup } from '../../../src-main/shared/wording/member-name.ts'
@@ -8,7 +15,7 @@ import { type ConnectionKind, pageOf, type Route } from '../../navigation/pages.
 import { formatLag, knownRecords, type Lag } from '../../../src-main/contract/lag.ts'
 import { texts } from '../texts.ts'
 
-const words = texts.tree
+const treeTexts = texts.tree
 
 /** How many topics, and how many groups, are listed. A final row says how many more there are. */
 export const namesMax = 200
@@ -62,6 +69,7 @@ export function findItemKey(route: Route): string | undefined {
   return entryOf(route.kind)?.title
 }
 
+/** Returns `orders` for the key `topic orders`. Undefined if the key is of another kind. */
 const parseItemName = (kind: 'topic' | 'group', key: string | undefined): string | undefined =>
   key?.startsWith(`${kind} `) === true ? key.slice(kind.length + 1) : undefined
 
@@ -79,30 +87,30 @@ export function treeItems(input: TreeInput): TreeItem[] {
 }
 
 const entryItems = ({ connection, connectionKind }: TreeInput): TreeItem[] =>
-  entriesFor(connectionKind).map(({ title, icon, tabs: [first = 'overview'] }) => ({
+  entriesFor(connectionKind).map(({ title, icon, tabs: [firstPage = 'overview'] }) => ({
     kind: 'entry',
     key: title,
     label: title,
     icon,
-    route: plainRoute(first, connection),
+    route: plainRoute(firstPage, connection),
   }))
 
 function topicItems(input: TreeInput): TreeItem[] {
   const { connection, topics = [], favourites, showInternal, currentKey } = input
   const userTopics = topics.filter(topic => !topic.internal)
-  const internal = topics.filter(topic => topic.internal)
+  const internalTopics = topics.filter(topic => topic.internal)
   const favouriteTopics = userTopics.filter(topic => favourites.has(topic.name))
   const otherTopics = userTopics.filter(topic => !favourites.has(topic.name))
   const rows = [...favouriteTopics, ...foldApplications(otherTopics, input.groups ?? [])]
-  const listTopics = (row: TopicOutline | Application) => ('topics' in row ? row.topics : [row])
+  const listTopics = (row: TopicOutline | Application) => (isApplication(row) ? row.topics : [row])
   const currentTopic = parseItemName('topic', currentKey)
   const isCurrent = ({ name }: TopicOutline) => name === currentTopic
-  const listed = rows.filter((row, at) => at < namesMax || listTopics(row).some(isCurrent))
+  const listedRows = rows.filter((row, at) => at < namesMax || listTopics(row).some(isCurrent))
   return [
-    ...listed.flatMap(row => ('topics' in row ? applicationItems(row, input) : [topicItem(row, input)])),
-    ...createMoreItems(userTopics.length - listed.flatMap(listTopics).length, { kind: 'topics', connection }),
-    ...(internal.length === 0 ? [] : [internalSwitch(internal.length, showInternal)]),
-    ...internal.filter(topic => showInternal || isCurrent(topic)).map(topic => topicItem(topic, input)),
+    ...listedRows.flatMap(row => (isApplication(row) ? applicationItems(row, input) : [topicItem(row, input)])),
+    ...createMoreItems(userTopics.length - listedRows.flatMap(listTopics).length, { kind: 'topics', connection }),
+    ...(internalTopics.length === 0 ? [] : [internalSwitch(internalTopics.length, showInternal)]),
+    ...internalTopics.filter(topic => showInternal || isCurrent(topic)).map(topic => topicItem(topic, input)),
   ]
 }
 
@@ -122,42 +130,46 @@ interface Application {
   readonly topics: readonly TopicOutline[]
 }
 
+const isApplication = (row: TopicOutline | Application): row is Application => 'topics' in row
+
 /** Replaces each Streams application's internal topics with one row, at the position of the first. A single topic stays as it is. */
 function foldApplications(topics: readonly TopicOutline[], groups: readonly GroupName[]): (TopicOutline | Application)[] {
-  const ids = findApplicationIds(groups)
+  const applicationIds = findApplicationIds(groups)
   const topicsById = new Map<string, TopicOutline[]>()
   const rows: (TopicOutline | Application)[] = []
   for (const topic of topics) {
-    const id = findStreamsApplication(topic.name, ids)
+    const id = findStreamsApplication(topic.name, applicationIds)
     if (id === undefined) rows.push(topic)
     else if (topicsById.has(id)) topicsById.get(id)?.push(topic)
     else {
-      const own = [topic]
-      topicsById.set(id, own)
-      rows.push({ id, topics: own })
+      const applicationTopics = [topic]
+      topicsById.set(id, applicationTopics)
+      rows.push({ id, topics: applicationTopics })
     }
   }
-  return rows.map(row => ('topics' in row && row.topics.length === 1 ? (row.topics[0] ?? row) : row))
+  return rows.map(row => (isApplication(row) && row.topics.length === 1 ? (row.topics[0] ?? row) : row))
 }
 
-const cachedIds = new WeakMap<readonly GroupName[], ReadonlySet<string>>()
+const applicationIdsByGroupList = new WeakMap<readonly GroupName[], ReadonlySet<string>>()
 
 /** The groups that may be Streams applications, which use neither share groups nor the consumer protocol of KIP-848. */
 function findApplicationIds(groups: readonly GroupName[]): ReadonlySet<string> {
-  const cached = cachedIds.get(groups)
+  const cached = applicationIdsByGroupList.get(groups)
   if (cached !== undefined) return cached
   const ids = new Set(groups.filter(({ type }) => type !== 'share' && type !== 'consumer').map(({ group }) => group))
-  cachedIds.set(groups, ids)
+  applicationIdsByGroupList.set(groups, ids)
   return ids
 }
 
 function applicationItems({ id, topics }: Application, input: TreeInput): TreeItem[] {
   const key = `application ${id}`
   const isOpen = input.expanded.has(key)
-  const listed = topics.filter(({ name }, at) => (isOpen && at < namesMax) || `topic ${name}` === input.currentKey)
+  const listedTopics = topics.filter(({ name }, at) => (isOpen && at < namesMax) || `topic ${name}` === input.currentKey)
   const children = [
-    ...listed.map(topic => topicItem(topic, input)),
-    ...(isOpen ? createMoreItems(topics.length - listed.length, { kind: 'topics', connection: input.connection }, key) : []),
+    ...listedTopics.map(topic => topicItem(topic, input)),
+    ...(isOpen
+      ? createMoreItems(topics.length - listedTopics.length, { kind: 'topics', connection: input.connection }, key)
+      : []),
   ]
   return [
     { kind: 'application', key, label: id, icon: isOpen ? ChevronDown : ChevronRight, isOpen, count: topics.length },
@@ -167,8 +179,8 @@ function applicationItems({ id, topics }: Application, input: TreeInput): TreeIt
 
 function groupItems({ connection, groups = [], currentKey }: TreeInput): TreeItem[] {
   const currentGroup = parseItemName('group', currentKey)
-  const listed = groups.filter(({ group }, at) => at < namesMax || group === currentGroup)
-  const items = listed.map(
+  const listedGroups = groups.filter(({ group }, at) => at < namesMax || group === currentGroup)
+  const items = listedGroups.map(
     (group): TreeItem => ({
       kind: 'group',
       key: `group ${group.group}`,
@@ -177,7 +189,7 @@ function groupItems({ connection, groups = [], currentKey }: TreeInput): TreeIte
       route: { kind: 'group', connection, group: group.group },
     }),
   )
-  return [...items, ...createMoreItems(groups.length - listed.length, { kind: 'groups', connection })]
+  return [...items, ...createMoreItems(groups.length - listedGroups.length, { kind: 'groups', connection })]
 }
 
 /** The badge of a group that has a finding. */
@@ -187,9 +199,9 @@ const internalSwitch = (count: number, isShown: boolean): TreeItem => ({
   kind: 'internal',
   key: 'internal',
   icon: isShown ? EyeOff : Eye,
-  label: isShown ? words.hideInternal(count) : words.showInternal(count),
+  label: isShown ? treeTexts.hideInternal(count) : treeTexts.showInternal(count),
 })
 
 /** Returns the row that counts the names beyond the limit, or no row if there are none. */
 const createMoreItems = (count: number, route: Route, parentKey: string = route.kind): TreeItem[] =>
-  count === 0 ? [] : [{ kind: 'more', key: `more ${parentKey}`, label: words.more(count), icon: Ellipsis, route }]
+  count === 0 ? [] : [{ kind: 'more', key: `more ${parentKey}`, label: treeTexts.more(count), icon: Ellipsis, route }]

@@ -4,25 +4,29 @@ import { useOnScreen } from '../../common/monitoring/use-on-screen.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import type { TreeItem } from './tree-items.ts'
 
-/** Reports the topics and groups that are scrolled into view in the sidebar. `tree` has one `treeitem` for each item. */
+/**
+ * Reports the topics and groups that are scrolled into view in the sidebar. A cluster that is too large to be read in each poll
+ * is sampled in turns, and the visible names then come first. `tree` has one `treeitem` element for each item.
+ */
 export function useVisibleItems(connection: string, tree: RefObject<HTMLElement | null>, items: readonly TreeItem[]): void {
-  const report = useOnScreen(connection)
+  const reportVisibleNames = useOnScreen(connection)
   const isSampledInTurns = useIsSampledInTurns(connection)
-  const latest = useLatestValue(items)
-  const keys = items.map(item => item.key).join('\n')
+  const latestItems = useLatestValue(items)
+  // The rows are observed anew only when their keys change.
+  const itemKeys = items.map(item => item.key).join('\n')
   useEffect(() => {
     if (!isSampledInTurns) return undefined
     const rows = [...(tree.current?.querySelectorAll('[role=treeitem]') ?? [])]
-    const visible = new Set<Element>()
+    const visibleRows = new Set<Element>()
     const observer = new IntersectionObserver(entries => {
       for (const { target, isIntersecting } of entries)
-        if (isIntersecting) visible.add(target)
-        else visible.delete(target)
-      const shown = latest.current.filter((_, at) => visible.has(rows[at] as Element))
-      const listNames = (kind: TreeItem['kind']) => shown.filter(item => item.kind === kind).map(item => item.label)
-      report({ groups: listNames('group'), topics: listNames('topic') })
+        if (isIntersecting) visibleRows.add(target)
+        else visibleRows.delete(target)
+      const visibleItems = latestItems.current.filter((_, at) => visibleRows.has(rows[at] as Element))
+      const listNames = (kind: TreeItem['kind']) => visibleItems.filter(item => item.kind === kind).map(item => item.label)
+      reportVisibleNames({ groups: listNames('group'), topics: listNames('topic') })
     })
     for (const row of rows) observer.observe(row)
     return () => observer.disconnect()
-  }, [isSampledInTurns, keys, tree, latest, report])
+  }, [isSampledInTurns, itemKeys, tree, latestItems, reportVisibleNames])
 }

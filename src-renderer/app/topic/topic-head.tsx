@@ -21,11 +21,11 @@ import { texts } from '../texts.ts'
 import styles from './topic-page.module.css'
 import type { TopicDetail } from '../../../src-main/contract/views/topics.ts'
 
-const words = texts.topic
+const topicTexts = texts.topic
 
 const views: readonly { readonly value: TopicView; readonly label: string }[] = topicViews.map(value => ({
   value,
-  label: words.views[value],
+  label: topicTexts.views[value],
 }))
 
 interface TopicHeadProps {
@@ -46,18 +46,18 @@ export function TopicHead({ route, detail, groupsBadge }: TopicHeadProps) {
     <div className={styles.head} data-crowded={hasDeadLetters}>
       <Title>{topic}</Title>
       <FavouriteStar connection={connection} topic={topic} isOn={favourites.has(topic)} />
-      <SubTabs label={words.viewsLabel} tabs={tabs} value={view} onChange={next => openPage({ ...route, view: next })} />
+      <SubTabs label={topicTexts.viewsLabel} tabs={tabs} value={view} onChange={next => openPage({ ...route, view: next })} />
       <Grow />
       <TopicFacts connection={connection} detail={detail} />
       <TopicSubjects connection={connection} topic={topic} />
       <Button
         tone="primary"
-        aria-label={words.produce}
+        aria-label={topicTexts.produce}
         disabledReason={useReadOnlyReason(connection)}
         onClick={() => openPage({ kind: 'produce', connection, topic })}
       >
         <Send aria-hidden />
-        <span className={styles.wide}>{words.produce}</span>
+        <span className={styles.wide}>{topicTexts.produce}</span>
       </Button>
       <TopicMenu connection={connection} topic={topic} isFavourite={favourites.has(topic)} />
     </div>
@@ -80,18 +80,18 @@ interface TopicFactsProps {
 }
 
 function TopicFacts({ connection, detail }: TopicFactsProps) {
-  const amounts = useTopicSummary(connection, detail?.name ?? '')
+  const summary = useTopicSummary(connection, detail?.name ?? '')
   if (detail === undefined) return null
-  const rate = amounts?.recordsInPerSecond ?? 0
-  const facts = amounts && [
-    recordsText(amounts),
-    ...(amounts.sizeBytes === null ? [] : [formatBytes(amounts.sizeBytes)]),
-    ...(rate >= 1 ? [words.newPerSecond(rate)] : []),
+  const rate = summary?.recordsInPerSecond ?? 0
+  const facts = summary && [
+    recordsText(summary),
+    ...(summary.sizeBytes === null ? [] : [formatBytes(summary.sizeBytes)]),
+    ...(rate >= 1 ? [topicTexts.newPerSecond(rate)] : []),
   ]
-  const tooltipFacts = [words.partitions(detail.partitionCount), words.replication(detail.replicationFactor)]
+  const tooltipFacts = [topicTexts.partitions(detail.partitionCount), topicTexts.replication(detail.replicationFactor)]
   return (
     <>
-      {detail.internal && <Chip>{words.internal}</Chip>}
+      {detail.internal && <Chip>{topicTexts.internal}</Chip>}
       <span className="muted cut" title={[...(facts ?? []), ...tooltipFacts].join(', ')}>
         {facts?.join(', ')}
       </span>
@@ -100,33 +100,36 @@ function TopicFacts({ connection, detail }: TopicFactsProps) {
 }
 
 /** A topic with many record types has a subject for each. Beyond this many, a link leads to the full list. */
-const shownMax = 2
+const shownSubjectsMax = 2
 
 /** The schema subjects that belong to a topic, judging by their names. */
 function TopicSubjects({ connection, topic }: { readonly connection: string; readonly topic: string }) {
   const hasRegistry = (useConnection(connection)?.registry ?? null) !== null
   const subjects = useCall('registry.subjects', hasRegistry ? { connection } : null).data
-  const own = (subjects ?? []).filter(subject => topicOfSubject(subject, name => name === topic) !== undefined)
-  if (!subjects || (own.length === 0 && topic.startsWith('_'))) return null
-  if (own.length === 0)
+  const topicSubjects = (subjects ?? []).filter(subject => topicOfSubject(subject, name => name === topic) !== undefined)
+  const looksInternal = topic.startsWith('_')
+  if (!subjects || (topicSubjects.length === 0 && looksInternal)) return null
+  if (topicSubjects.length === 0)
     return (
-      <PageLink route={{ kind: 'subject', connection, subject: `${topic}-value` }} title={words.addSchemaHint}>
-        {words.addSchema}
+      <PageLink route={{ kind: 'subject', connection, subject: `${topic}-value` }} title={topicTexts.addSchemaHint}>
+        {topicTexts.addSchema}
       </PageLink>
     )
   return (
     <span className="cut">
-      <span className="muted">{words.schemas} </span>
-      {own.slice(0, shownMax).map((subject, index) => (
+      <span className="muted">{topicTexts.schemas} </span>
+      {topicSubjects.slice(0, shownSubjectsMax).map((subject, index) => (
         <span key={subject}>
           {index > 0 && ', '}
           <PageLink route={{ kind: 'subject', connection, subject }}>{subject}</PageLink>
         </span>
       ))}
-      {own.length > shownMax && (
+      {topicSubjects.length > shownSubjectsMax && (
         <>
           {', '}
-          <PageLink route={{ kind: 'schemas', connection }}>{words.moreSchemas(own.length - shownMax)}</PageLink>
+          <PageLink route={{ kind: 'schemas', connection }}>
+            {topicTexts.moreSchemas(topicSubjects.length - shownSubjectsMax)}
+          </PageLink>
         </>
       )}
     </span>

@@ -35,7 +35,6 @@ import { usePageAction } from '../../navigation/page-actions.ts'
 
 type TopicRoute = Extract<Route, { kind: 'topic' }>
 
-const words = texts.topic
 /** The title bar of a topic and one of its views. */
 export function TopicPage({ route }: { readonly route: TopicRoute }) {
   const { connection, topic, view } = route
@@ -79,7 +78,7 @@ interface TopicHeaderProps {
   readonly isGone: boolean
 }
 
-/** Polls the diagnosis apart from the page, so that a response does not render the views again. */
+/** Polls the diagnosis in a component of its own, so that a response does not re-render the views of the page. */
 function TopicHeader({ route, detail, isGone }: TopicHeaderProps) {
   const { connection, topic, view } = route
   const diagnosis = useCall('findings.topic', { connection, topic }, { refreshMs: 2_000 }).data
@@ -97,8 +96,8 @@ function TopicHeader({ route, detail, isGone }: TopicHeaderProps) {
 }
 
 /**
- * Keeps what searches, statistics and Keys have fetched, until the user leaves the page. It precedes those views, so that its stream opens
- * before a search that they start when they mount.
+ * While this stream is open, the main process caches the records that searches, statistics and the Keys view have fetched. It is
+ * rendered before those views, so that the stream opens before any search that they start when they mount.
  */
 function ScanCache({ connection, topic }: Pick<TopicRoute, 'connection' | 'topic'>) {
   useStream('records.cacheScans', { connection, topic }, () => undefined)
@@ -107,8 +106,8 @@ function ScanCache({ connection, topic }: Pick<TopicRoute, 'connection' | 'topic
 
 /** Shown if the topic does not exist: it was deleted, or the link is out of date. */
 const TopicGone = ({ route }: { readonly route: TopicRoute }) => (
-  <Banner tone="bad" actions={<Button onClick={() => closeTab(routeId(route))}>{words.closeTab}</Button>}>
-    {words.gone(route.topic)}
+  <Banner tone="bad" actions={<Button onClick={() => closeTab(routeId(route))}>{texts.topic.closeTab}</Button>}>
+    {texts.topic.gone(route.topic)}
   </Banner>
 )
 
@@ -119,64 +118,66 @@ interface MessagesProps {
 
 /** Stays mounted while another view is shown, so that scroll position and selection are still there on return. */
 function KeepMounted({ isShown, children }: { readonly isShown: boolean; readonly children: ReactNode }) {
-  const isInFront = useIsActiveTab()
+  const isActiveTab = useIsActiveTab()
   const [wasShown, setShown] = useState(isShown)
   if (isShown && !wasShown) setShown(true)
   if (!wasShown) return null
   return (
     <div hidden={!isShown} className={styles.keptView}>
-      <ActiveTab value={isInFront && isShown}>{children}</ActiveTab>
+      <ActiveTab value={isActiveTab && isShown}>{children}</ActiveTab>
     </div>
   )
 }
 
-type Shown = NonNullable<TopicRoute['shown']>
+/** What the message list shows, such as its query. It is stored in the URL, as the route's `shown`. */
+type ListState = NonNullable<TopicRoute['shown']>
 
-/** The view states that the message list itself wrote to the URL, as opposed to those that came from links. */
-const writtenByList = new WeakSet<Shown>()
+/** The states that the message list itself wrote to the URL, as opposed to those that came from links. */
+const statesWrittenByList = new WeakSet<ListState>()
 
 /** Keeps the message list and the URL in sync: remounts the list when a link specifies another state, and writes changes to the URL. */
-function useUrlState(route: TopicRoute): readonly [mountCount: number, writeToUrl: (shown: Shown | undefined) => void] {
+function useUrlState(route: TopicRoute): readonly [mountCount: number, writeToUrl: (shown: ListState | undefined) => void] {
   const { shown, view } = route
-  const [known, setKnown] = useState({ shown, mountCount: 0 })
-  if (view === 'messages' && shown !== undefined && shown !== known.shown) {
-    const isSame = writtenByList.has(shown) || JSON.stringify(shown) === JSON.stringify(known.shown)
-    setKnown({ shown, mountCount: known.mountCount + (isSame ? 0 : 1) })
+  // The state that was last seen in the URL. `mountCount` is part of the list's key, so increasing it remounts the list.
+  const [synced, setSynced] = useState({ shown, mountCount: 0 })
+  if (view === 'messages' && shown !== undefined && shown !== synced.shown) {
+    const isAlreadyShown = statesWrittenByList.has(shown) || JSON.stringify(shown) === JSON.stringify(synced.shown)
+    setSynced({ shown, mountCount: synced.mountCount + (isAlreadyShown ? 0 : 1) })
   }
   // Restore the state in the URL after returning from another view, whose URL does not include it.
   useEffect(() => {
-    if (view === 'messages' && shown === undefined && known.shown !== undefined) changeTopicPage(route, { shown: known.shown })
-  }, [view, shown, known.shown, route])
-  const writeToUrl = (next: Shown = {}) => {
-    writtenByList.add(next)
-    changeTopicPage(route, { shown: next })
+    if (view === 'messages' && shown === undefined && synced.shown !== undefined) changeTopicPage(route, { shown: synced.shown })
+  }, [view, shown, synced.shown, route])
+  const writeToUrl = (nextState: ListState = {}) => {
+    statesWrittenByList.add(nextState)
+    changeTopicPage(route, { shown: nextState })
   }
-  return [known.mountCount, writeToUrl]
+  return [synced.mountCount, writeToUrl]
 }
 
 function Messages({ route, isRecreated }: MessagesProps) {
   const { connection, topic, at } = route
   const [mountCount, onShown] = useUrlState(route)
-  const [record, setRecord] = useState<{ partition: number; offset: number } | null>(() => {
-    const saved = findTabState({ connection, topic, at, isRecreated })
-    return saved?.isInspecting === true ? saved.selected : null
+  const [inspectedRecord, setInspectedRecord] = useState<{ partition: number; offset: number } | null>(() => {
+    const tabState = findTabState({ connection, topic, at, isRecreated })
+    return tabState?.isInspecting === true ? tabState.selected : null
   })
   const stepper = useRef<StepRow>(null)
   const withInspector = (list: ReactNode, { highlight, panel, onStats }: SidePane) => (
     <InspectorSplit
       list={list}
       inspector={
-        record === null ? (
+        inspectedRecord === null ? (
           panel
         ) : (
           <Inspector
             connection={connection}
             topic={topic}
-            record={record}
+            record={inspectedRecord}
             highlight={highlight}
             onStep={step => stepper.current?.(step)}
             onStats={onStats}
-            onClose={() => setRecord(null)}
+            onClose={() => setInspectedRecord(null)}
           />
         )
       }
@@ -192,8 +193,8 @@ function Messages({ route, isRecreated }: MessagesProps) {
         isRecreated={isRecreated}
         shown={route.shown}
         onShown={onShown}
-        onInspect={setRecord}
-        isInspecting={record !== null}
+        onInspect={setInspectedRecord}
+        isInspecting={inspectedRecord !== null}
         withInspector={withInspector}
       />
     </RowStepper>
@@ -202,12 +203,12 @@ function Messages({ route, isRecreated }: MessagesProps) {
 
 /** Counts how often the topic was recreated while its tab was open, so that the old topic's records are not shown for the new one. */
 function useTimesRecreated(connection: string, topic: string, detail: TopicDetail | undefined): number {
-  const [seen, setSeen] = useState({ detail, times: 0 })
-  if (detail !== undefined && detail !== seen.detail) {
-    const isNewTopic = seen.detail !== undefined && isRecreated(seen.detail, detail)
-    setSeen({ detail, times: isNewTopic ? seen.times + 1 : seen.times })
+  const [lastCheck, setLastCheck] = useState({ detail, times: 0 })
+  if (detail !== undefined && detail !== lastCheck.detail) {
+    const isNewTopic = lastCheck.detail !== undefined && wasRecreated(lastCheck.detail, detail)
+    setLastCheck({ detail, times: isNewTopic ? lastCheck.times + 1 : lastCheck.times })
   }
-  const { times } = seen
+  const { times } = lastCheck
   useEffect(() => {
     if (times > 0) clearScan(scanKey(connection, topic))
   }, [times, connection, topic])
@@ -215,12 +216,12 @@ function useTimesRecreated(connection: string, topic: string, detail: TopicDetai
 }
 
 /** Compares topic ids. On clusters without them, checks for a lower partition count or end offset, which never happens within one topic. */
-function isRecreated(before: TopicDetail, now: TopicDetail): boolean {
+function wasRecreated(before: TopicDetail, now: TopicDetail): boolean {
   if (before.topicId !== null && now.topicId !== null) return before.topicId !== now.topicId
-  const ends = new Map(before.partitions.map(({ partition, endOffset }) => [partition, endOffset ?? 0]))
+  const previousEndOffsets = new Map(before.partitions.map(({ partition, endOffset }) => [partition, endOffset ?? 0]))
   return (
     now.partitionCount < before.partitionCount ||
-    now.partitions.some(({ partition, endOffset }) => endOffset !== null && endOffset < (ends.get(partition) ?? 0))
+    now.partitions.some(({ partition, endOffset }) => endOffset !== null && endOffset < (previousEndOffsets.get(partition) ?? 0))
   )
 }
 

@@ -10,21 +10,21 @@ import { useLocalOf } from './local-cluster.ts'
 import { overallState } from './overall-state.ts'
 import { texts } from '../texts.ts'
 
-const words = texts.cluster
+const clusterTexts = texts.cluster
 
 const useStatuses = create<{ readonly byConnection: Readonly<Record<string, ClusterStatus>> }>(() => ({ byConnection: {} }))
 
 /** Subscribes to the cluster's status. Call it once, in the shell; other components use `useClusterStatus`. */
 export function useStatusSubscription(connection: string | null): void {
-  const isForeign = useConnection(connection ?? '')?.kind === 'foreign'
+  const isExternalCluster = useConnection(connection ?? '')?.kind === 'foreign'
   const { isEnded, failure } = useStream('cluster.status', connection === null ? null : { connection }, status =>
     useStatuses.setState(({ byConnection }) => ({ byConnection: { ...byConnection, [status.connection]: status } })),
   )
   // The stream ends without a failure when the connection was edited, or a new cluster was accepted, here or in the CLI.
-  const isRenewed = isForeign && isEnded && failure === undefined
+  const needsReload = isExternalCluster && isEnded && failure === undefined
   useEffect(() => {
-    if (isRenewed && connection !== null) reloadConnection(connection)
-  }, [isRenewed, connection])
+    if (needsReload && connection !== null) reloadConnection(connection)
+  }, [needsReload, connection])
   useEffect(() => () => useStatuses.setState({ byConnection: {} }), [connection])
 }
 
@@ -45,20 +45,20 @@ export interface StatusLabel {
 /** The state of a local cluster that is not running. It is known without a diagnosis. */
 export function notRunningState(local: LocalClusterView | undefined): StatusLabel | undefined {
   if (local === undefined || local.state === 'running' || overallState(local) === 'running') return undefined
-  if (local.state !== 'failed') return { tone: 'faint', text: words.states[local.state] }
+  if (local.state !== 'failed') return { tone: 'faint', text: clusterTexts.states[local.state] }
   const wasRunning = local.brokers.some(broker => broker.restart !== undefined)
-  return { tone: 'bad', text: wasRunning ? words.stoppedAfterFailure : words.states.failed }
+  return { tone: 'bad', text: wasRunning ? clusterTexts.stoppedAfterFailure : clusterTexts.states.failed }
 }
 
-const unknown: StatusLabel = { tone: 'faint', text: '' }
+const unknownState: StatusLabel = { tone: 'faint', text: '' }
 
 /** The label and colour of a cluster's state, shared so that every part of the UI shows the same. */
 export function useClusterState(connection: string | null): StatusLabel {
   const isDirectory = useConnection(connection ?? '')?.kind === 'directory'
-  const notRunning = notRunningState(useLocalOf(connection))
+  const notRunningLabel = notRunningState(useLocalOf(connection))
   const tone = useDiagnosisSelector(connection, it => it?.brief?.tone)
   const text = useDiagnosisSelector(connection, it => it?.brief?.text ?? '')
-  if (isDirectory) return unknown
-  if (notRunning !== undefined) return notRunning
-  return tone === undefined ? unknown : { tone, text }
+  if (isDirectory) return unknownState
+  if (notRunningLabel !== undefined) return notRunningLabel
+  return tone === undefined ? unknownState : { tone, text }
 }

@@ -1,9 +1,12 @@
+// Converts between what a user types for a config property and the value that Kafka expects. The end of the property's name
+// decides the unit: `7 days` for `retention.ms` becomes `604800000`.
+// Input is ambiguous if a separator could mark either thousands or decimals, as in `1.500`. It is then reported as a problem.
 import { parseDurationMs, parseSizeBytes } from '../../../src-main/shared/text/amounts.ts'
 import { parseBigInteger, parseDecimal, type ParsedNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { texts } from '../texts.ts'
 import { readableValue } from './config-value-text.ts'
 
-const words = texts.typed
+const problemTexts = texts.typed
 
 export type TypedSetting = { readonly value: string } | { readonly problem: string; readonly isAmbiguous?: true }
 
@@ -14,16 +17,17 @@ const longMax = '9223372036854775807'
  * inverse of `readableValue`.
  */
 export function typedSetting(name: string, text: string): TypedSetting {
-  const typed = text.trim().toLowerCase().replace(/\s+/g, ' ')
-  if (name.endsWith('.ratio')) return parseRatio(typed)
-  if (typed === 'forever' || typed === 'no limit') {
+  const input = text.trim().toLowerCase().replace(/\s+/g, ' ')
+  if (name.endsWith('.ratio')) return parseRatio(input)
+  if (input === 'forever' || input === 'no limit') {
     const isRetention = /(^|\.)retention\./.test(name)
     return { value: isRetention ? '-1' : longMax }
   }
-  const plain = parseBigInteger(typed)
-  if (plain.value !== undefined || plain.ambiguity !== undefined) return toSetting(plain, words.duration)
+  const plainNumber = parseBigInteger(input)
+  const isPlainNumber = plainNumber.value !== undefined || plainNumber.ambiguity !== undefined
+  if (isPlainNumber) return toSetting(plainNumber, problemTexts.duration)
   const isSize = name.endsWith('.bytes')
-  return isSize ? toSetting(parseSizeBytes(typed), words.size) : toSetting(parseDurationMs(typed), words.duration)
+  return isSize ? toSetting(parseSizeBytes(input), problemTexts.size) : toSetting(parseDurationMs(input), problemTexts.duration)
 }
 
 function toSetting({ value, ambiguity }: ParsedNumber<number | bigint>, problem: string): TypedSetting {
@@ -31,12 +35,15 @@ function toSetting({ value, ambiguity }: ParsedNumber<number | bigint>, problem:
   return ambiguity === undefined ? { problem } : { problem: ambiguity, isAmbiguous: true }
 }
 
-/** The text for an input field: the readable form, unless that is rounded, so that editing a part of it changes nothing else. */
+/**
+ * Returns the text for an input field. That is the readable form, such as `7 days`, if it converts back to exactly the same
+ * value. Otherwise it is the raw value, so that saving the field doesn't round it.
+ */
 export function editableValue(name: string, value: string | null): string {
   const readable = readableValue(name, value)
   if (value === null) return readable
-  const read = typedSetting(name, readable)
-  return 'value' in read && read.value === value ? readable : value
+  const parsedSetting = typedSetting(name, readable)
+  return 'value' in parsedSetting && parsedSetting.value === value ? readable : value
 }
 
 const nameWithUnit = /\.(ms|bytes|ratio)$/
@@ -50,27 +57,30 @@ function parseSetting(name: string, text: string): TypedSetting {
 
 /** Like `typedSetting`, but for any property. Unparsable input, and values that are not amounts, are only trimmed. */
 export function plainSetting(name: string, text: string): string {
-  const read = parseSetting(name, text)
-  return 'value' in read ? read.value : text.trim()
+  const parsedSetting = parseSetting(name, text)
+  return 'value' in parsedSetting ? parsedSetting.value : text.trim()
 }
 
 /** Returns a message with both readings if the value has an ambiguous separator. */
 export function findAmbiguity(name: string, text: string): string | undefined {
-  const read = parseSetting(name, text)
-  return 'problem' in read && read.isAmbiguous === true ? read.problem : undefined
+  const parsedSetting = parseSetting(name, text)
+  return 'problem' in parsedSetting && parsedSetting.isAmbiguous === true ? parsedSetting.problem : undefined
 }
 
 /** No ratio is in the thousands, so a point is always decimal. */
-function parseRatio(typed: string): TypedSetting {
-  const ratio = parseDecimal(typed.replace(/%$/, ''), 'decimal')
-  if (ratio.value === undefined || !typed.endsWith('%')) return toSetting(ratio, words.ratio)
+function parseRatio(input: string): TypedSetting {
+  const ratio = parseDecimal(input.replace(/%$/, ''), 'decimal')
+  if (ratio.value === undefined || !input.endsWith('%')) return toSetting(ratio, problemTexts.ratio)
   // Rounding removes the floating-point error of the division.
   return { value: String(Number((ratio.value / 100).toPrecision(12))) }
 }
 
 const throttleBytesMin = 1_024
 
-/** Parses `500 kB/s`, or a plain number of megabytes, into bytes per second. The value is null for no limit. */
+/**
+ * Parses `500 kB/s`, or a plain number of megabytes, into bytes per second. The value is null for empty input, which means no
+ * limit. It is undefined for invalid input, which includes a rate below `throttleBytesMin`.
+ */
 export function parseThrottle(text: string): ParsedNumber<number | null> {
   if (text.trim() === '') return { value: null }
   const amount = text.trim().replace(/\/s$/, '')

@@ -12,20 +12,26 @@ import { anonymizeTexts, shortField, type Treatment } from './anonymize.ts'
 import { NameReview, type NameChoice } from './name-review.tsx'
 import styles from './masking.module.css'
 
+const exampleCharsMax = 40
+const reportLinesMax = 200
+
 interface KeptFieldsProps {
   /** The records to sample. Null while the selection is invalid. */
   readonly sample: InputOf<'masking.propose'> | null
+  /** The paths of the fields that stay unmasked. */
   readonly kept: readonly string[]
   readonly onChange: (kept: readonly string[]) => void
+  /** Whether all values that look safe, such as enums, stay unmasked. */
   readonly keepSafe: boolean
   readonly onKeepSafe: (keepSafe: boolean) => void
+  /** The user's review of the property names in plain JSON, which may themselves be private data. */
   readonly names: NameChoice
-  /** Set if the dialog has no report that lists the values that `keepSafe` keeps. */
+  /** Whether to list the values that `keepSafe` keeps. A dialog sets it if it has no report that lists them. */
   readonly listsSafeValues?: boolean
 }
 
 /** Turns typed text into an option, for fields that are not in the sample. */
-function typedField(text: string) {
+function toTypedOption(text: string) {
   const hasRoot = /^(?:key|value|header)(?:$|[.[])/.test(text)
   const field = hasRoot ? text : `value.${text}`
   return { value: field, label: field, hint: 'not in the sample' }
@@ -34,21 +40,29 @@ function typedField(text: string) {
 const toOption = ({ field, privateBecause, examples }: SampledField) => ({
   value: field,
   label: shortField(field),
-  hint: privateBecause === null ? (examples[0] ?? '').slice(0, 40) : `Looks private because ${privateBecause}`,
+  hint: privateBecause === null ? (examples[0] ?? '').slice(0, exampleCharsMax) : `Looks private because ${privateBecause}`,
 })
 
 /** Selects the fields of a topic that stay unmasked. Fields that look safe are offered, but never ticked by default. */
-export function KeptFields({ sample, kept, onChange, keepSafe, onKeepSafe, names, listsSafeValues }: KeptFieldsProps) {
+export function KeptFields({
+  sample,
+  kept: keptFields,
+  onChange,
+  keepSafe,
+  onKeepSafe,
+  names: nameChoice,
+  listsSafeValues,
+}: KeptFieldsProps) {
   const { data, failure, reload } = useCall('masking.propose', sample)
   const proposal = useLast(data)
   const fields = proposal?.fields
   const nameGroups = proposal?.names ?? []
   const safeValues = proposal?.safeValues ?? []
-  const suggested = fields?.filter(it => it.safeBecause !== null) ?? []
-  const shown = [...new Set([...suggested.map(it => it.field), ...kept])]
-  const describe = (field: string) => {
-    const known = suggested.find(it => it.field === field)
-    return known && `Looks safe to keep because ${known.safeBecause}: ${known.examples.join(', ')}`
+  const suggestedFields = fields?.filter(it => it.safeBecause !== null) ?? []
+  const checkboxFields = [...new Set([...suggestedFields.map(it => it.field), ...keptFields])]
+  const explainSuggestion = (field: string) => {
+    const suggestedField = suggestedFields.find(it => it.field === field)
+    return suggestedField && `Looks safe to keep because ${suggestedField.safeBecause}: ${suggestedField.examples.join(', ')}`
   }
   return (
     <div className={styles.kept}>
@@ -57,13 +71,13 @@ export function KeptFields({ sample, kept, onChange, keepSafe, onKeepSafe, names
         checked={keepSafe}
         onChange={onKeepSafe}
       />
-      {shown.map(field => (
+      {checkboxFields.map(field => (
         <Checkbox
           key={field}
-          label={<span title={describe(field)}>{shortField(field)}</span>}
-          checked={kept.includes(field) || keepSafe}
-          disabled={!kept.includes(field) && keepSafe}
-          onChange={isKept => onChange(isKept ? [...kept, field] : kept.filter(it => it !== field))}
+          label={<span title={explainSuggestion(field)}>{shortField(field)}</span>}
+          checked={keptFields.includes(field) || keepSafe}
+          disabled={!keptFields.includes(field) && keepSafe}
+          onChange={isKept => onChange(isKept ? [...keptFields, field] : keptFields.filter(it => it !== field))}
         />
       ))}
       <SearchSelect
@@ -73,9 +87,9 @@ export function KeptFields({ sample, kept, onChange, keepSafe, onKeepSafe, names
         isPlain
         isWide
         className={styles.add}
-        options={() => fields?.filter(it => !shown.includes(it.field)).map(toOption) ?? []}
-        typedOption={typedField}
-        onChange={field => onChange([...new Set([...kept, field])])}
+        options={() => fields?.filter(it => !checkboxFields.includes(it.field)).map(toOption) ?? []}
+        typedOption={toTypedOption}
+        onChange={field => onChange([...new Set([...keptFields, field])])}
         placeholder="Search"
         nothing="No other fields"
       />
@@ -83,7 +97,7 @@ export function KeptFields({ sample, kept, onChange, keepSafe, onKeepSafe, names
       {failure !== undefined && <FailureText failure={failure} />}
       {failure !== undefined && <Button onClick={() => void reload()}>Try again</Button>}
       {keepSafe && listsSafeValues === true && safeValues.length > 0 && <SafeValueList safeValues={safeValues} />}
-      {nameGroups.length > 0 && <NameReview groups={nameGroups} {...names} />}
+      {nameGroups.length > 0 && <NameReview groups={nameGroups} {...nameChoice} />}
     </div>
   )
 }
@@ -97,6 +111,7 @@ const SafeValueList = ({ safeValues }: { readonly safeValues: readonly SafeValue
   </section>
 )
 
+/** The checkboxes for how masking treats times, and records that it cannot decode. */
 export const TreatmentFields = ({
   value,
   onChange,
@@ -122,7 +137,7 @@ export const TreatmentFields = ({
 export const MaskReportView = ({ report }: { readonly report: MaskReport }) => (
   <ul className={styles.report} aria-label={`Masking of ${report.topic}`}>
     {describeMasking(report, anonymizeTexts)
-      .slice(0, 200)
+      .slice(0, reportLinesMax)
       .map(({ label, text, tree, isWarning }) => (
         <li key={`${label} ${text}`} className={isWarning ? 'warn' : undefined}>
           <span className={isWarning ? undefined : 'muted'}>{label}:</span> {text}

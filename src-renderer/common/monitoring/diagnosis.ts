@@ -1,3 +1,5 @@
+// Hooks for the diagnosis of a cluster: its current findings, such as a stuck group or an offline partition, and a verdict on its
+// health. The shell subscribes once and fills a store, from which the other hooks read.
 import { useEffect, useRef, useState } from 'react'
 import { create } from 'zustand'
 import type { Diagnosis, DiagnosisUpdate, Finding } from '../../../src-main/contract/views/findings.ts'
@@ -10,44 +12,61 @@ type ShownDiagnosis = Omit<DiagnosisUpdate, 'keys'>
 
 const useDiagnosisStore = create<{ readonly connection?: string | null; readonly diagnosis?: ShownDiagnosis }>(() => ({}))
 
-/** Reads the diagnosis with at most `max` findings about groups. Findings and their list keep their identity while unchanged. */
+function clearDiagnosis(): void {
+  const replacesState = true
+  useDiagnosisStore.setState({}, replacesState)
+}
+
+/** Reads the diagnosis with a limited number of findings about groups. Findings and their list keep their identity while unchanged. */
 export function useDiagnosisStream(
   connection: string | null,
-  max: number,
+  maxGroupFindings: number,
   onDiagnosis: (diagnosis: ShownDiagnosis) => void,
 ): void {
   const findings = useRef<readonly Finding[]>([])
-  useStream('findings.watch', connection === null ? null : { connection, groupFindingsMax: max }, ({ keys, ...update }) => {
-    findings.current = keys === undefined ? update.findings : mergeFindings(findings.current, update.findings, keys)
-    onDiagnosis({ ...update, findings: findings.current })
-  })
+  useStream(
+    'findings.watch',
+    connection === null ? null : { connection, groupFindingsMax: maxGroupFindings },
+    ({ keys, ...update }) => {
+      findings.current = keys === undefined ? update.findings : mergeFindings(findings.current, update.findings, keys)
+      onDiagnosis({ ...update, findings: findings.current })
+    },
+  )
 }
 
-/** Applies an update, in which `keys` lists all current findings in order. Returns `before` itself if nothing has changed. */
-function mergeFindings(before: readonly Finding[], changed: readonly Finding[], keys: readonly string[]): readonly Finding[] {
-  const hasSameKeys = before.length === keys.length && before.every((finding, index) => finding.key === keys[index])
-  if (changed.length === 0 && hasSameKeys) return before
-  const byKey = new Map([...before, ...changed].map(it => [it.key, it]))
+/** Applies an update, in which `keys` lists all current findings in order. Returns the previous array if nothing has changed. */
+function mergeFindings(
+  previousFindings: readonly Finding[],
+  changedFindings: readonly Finding[],
+  keys: readonly string[],
+): readonly Finding[] {
+  const hasSameKeys =
+    previousFindings.length === keys.length && previousFindings.every((finding, index) => finding.key === keys[index])
+  if (changedFindings.length === 0 && hasSameKeys) return previousFindings
+  const byKey = new Map([...previousFindings, ...changedFindings].map(it => [it.key, it]))
   return keys.flatMap(key => byKey.get(key) ?? [])
 }
 
 /** Subscribes to the diagnosis. Call it once, in the shell, so that the whole UI shows the same findings at the same time. */
 export function useDiagnosisSubscription(connection: string | null): void {
   useDiagnosisStream(connection, groupFindingsMax, diagnosis => useDiagnosisStore.setState({ connection, diagnosis }))
-  useEffect(() => () => useDiagnosisStore.setState({}, true), [connection])
+  useEffect(() => clearDiagnosis, [connection])
 }
 
 /** The diagnosis, updated every second. Undefined until loaded, and while the active page belongs to another cluster. */
 export const useDiagnosis = (connection: string | null): ShownDiagnosis | undefined =>
   useDiagnosisStore(state => (state.connection === connection ? state.diagnosis : undefined))
 
-/** For pages that show the findings of any group. Undefined until loaded. */
+/**
+ * For pages that show the findings of any group. It opens a stream of its own if the shared diagnosis omits some findings.
+ * Undefined until loaded.
+ */
 export function useAllFindings(connection: string): readonly Finding[] | undefined {
-  const shared = useDiagnosis(connection)
-  const [all, setAll] = useState<readonly Finding[]>()
-  const isLimited = shared?.omitted !== undefined
-  useDiagnosisStream(isLimited ? connection : null, Number.MAX_SAFE_INTEGER, ({ findings }) => setAll(findings))
-  return isLimited ? all : shared?.findings
+  const sharedDiagnosis = useDiagnosis(connection)
+  const [allFindings, setAllFindings] = useState<readonly Finding[]>()
+  const isLimited = sharedDiagnosis?.omitted !== undefined
+  useDiagnosisStream(isLimited ? connection : null, Number.MAX_SAFE_INTEGER, ({ findings }) => setAllFindings(findings))
+  return isLimited ? allFindings : sharedDiagnosis?.findings
 }
 
 /** The most severe matching finding. Causes no re-render while nothing matches. */

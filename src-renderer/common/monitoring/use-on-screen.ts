@@ -15,23 +15,23 @@ interface VisibleNames {
 }
 
 /**
- * Tells the sampler which rows of a list are visible, so that it samples them first in a large cluster. Call the returned function
- * whenever the visible rows change; it causes no render.
+ * Tells the main process which rows of a list are visible. A cluster that is too large to be read in each poll is sampled in
+ * turns, and the visible rows then come first. Call the returned function whenever the visible rows change; it causes no render.
  */
 export function useOnScreen(connection: string): (names: VisibleNames) => void {
-  const visible = useRef<VisibleNames>({})
+  const visibleNames = useRef<VisibleNames>({})
   const isSampledInTurns = useIsSampledInTurns(connection)
   const isActive = useIsActiveTab()
   useEffect(() => {
     if (!isSampledInTurns || !isActive) return undefined
-    let sent = { key: '', atMs: 0 }
+    let lastReport = { key: '', atMs: 0 }
     const report = () => {
-      const groups = visible.current.groups?.slice(0, shownNamesMax) ?? []
-      const topics = visible.current.topics?.slice(0, shownNamesMax) ?? []
+      const groups = visibleNames.current.groups?.slice(0, shownNamesMax) ?? []
+      const topics = visibleNames.current.topics?.slice(0, shownNamesMax) ?? []
       const key = JSON.stringify([groups.toSorted(), topics.toSorted()])
-      const isDue = key !== sent.key || performance.now() - sent.atMs >= repeatAfterMs
+      const isDue = key !== lastReport.key || performance.now() - lastReport.atMs >= repeatAfterMs
       if (!isDue || groups.length + topics.length === 0 || document.hidden) return
-      sent = { key, atMs: performance.now() }
+      lastReport = { key, atMs: performance.now() }
       // After a failure, the rows show the age of their figures until the next report.
       bridge.call('cluster.show', { connection, groups, topics }).catch(() => undefined)
     }
@@ -40,6 +40,6 @@ export function useOnScreen(connection: string): (names: VisibleNames) => void {
     return () => clearInterval(timer)
   }, [connection, isSampledInTurns, isActive])
   return useCallback(names => {
-    visible.current = names
+    visibleNames.current = names
   }, [])
 }

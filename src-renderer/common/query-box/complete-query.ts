@@ -1,3 +1,8 @@
+// Suggests completions in the query box, from the fields and values of the records that are loaded. With `|` as the caret:
+// - `cus|` suggests a field: `customer.city:`.
+// - `customer.city:L|` suggests a value: `Lyon`.
+// - `js: value.to|` suggests a path in a script: `value.total`.
+// The poison term, `is:poison`, finds records that break the topic's format. It is suggested although it is not a field.
 import { type ParsedQuery, parseQuery } from '../../../src-main/shared/query/parse-query.ts'
 import { poisonTerm } from '../../../src-main/shared/query/query-node.ts'
 import { formatOperand, normalizeField } from '../../../src-main/shared/query/query-text.ts'
@@ -15,6 +20,8 @@ export interface Suggestion {
 }
 
 const suggestionsMax = 50
+/** A path is searched for in this many characters at the end of a script. */
+const scriptPathCharsMax = 200
 const poisonLabel = poisonTerm.slice('is:'.length)
 
 type Token = ParsedQuery['tokens'][number]
@@ -24,106 +31,109 @@ interface Completion {
   readonly before: string
   readonly after: string
   readonly caret: number
-  readonly known: KnownFields
+  readonly knownFields: KnownFields
+  /** Whether to suggest fields even if nothing is typed yet, as for Ctrl+Space. */
   readonly listsAll: boolean
 }
 
 /** Suggests what may replace the field or value that ends at the caret. Between terms, it suggests fields only if `listsAll` is set. */
-export function completeQuery(text: string, caret: number, known: KnownFields, listsAll = false): Suggestion[] {
+export function completeQuery(text: string, caret: number, knownFields: KnownFields, listsAll = false): Suggestion[] {
   const before = text.slice(0, caret)
   const after = text.slice(caret)
   const isInsideTerm = /^[^\s)]/.test(after)
   if (isInsideTerm) return []
-  const completion = { before, after, caret, known, listsAll }
+  const completion = { before, after, caret, knownFields, listsAll }
   const { tokens, error } = parseQuery(before)
-  const last = tokens.at(-1)
-  if (last === undefined) return completeField(completion, caret)
-  if (last.kind === 'script') return completeScript(completion, last)
-  const isAtToken = last.to === caret
-  const isAtValue = isAtToken && (last.kind === 'operator' || last.kind === 'value')
-  const isInOpenQuotes = last.kind === 'operator' && before[last.to] === '"' && error?.to === caret
+  const lastToken = tokens.at(-1)
+  if (lastToken === undefined) return completeField(completion, caret)
+  if (lastToken.kind === 'script') return completeScript(completion, lastToken)
+  const isAtToken = lastToken.to === caret
+  const isAtValue = isAtToken && (lastToken.kind === 'operator' || lastToken.kind === 'value')
+  const isInOpenQuotes = lastToken.kind === 'operator' && before[lastToken.to] === '"' && error?.to === caret
   if (isAtValue || isInOpenQuotes) {
     const fieldToken = tokens.findLast(token => token.kind === 'field')
-    return completeValue(completion, fieldToken, findValueStart(before, last))
+    return completeValue(completion, fieldToken, findValueStart(before, lastToken))
   }
-  const isAtWord = isAtToken && last.kind === 'word'
-  return completeField(completion, isAtWord ? last.from : caret)
+  const isAtWord = isAtToken && lastToken.kind === 'word'
+  return completeField(completion, isAtWord ? lastToken.from : caret)
 }
 
 function completeScript(completion: Completion, script: Token): Suggestion[] {
-  const { before, caret, known, listsAll } = completion
-  const scriptEnd = before.slice(script.from).slice(-200)
+  const { before, caret, knownFields, listsAll } = completion
+  const scriptEnd = before.slice(script.from).slice(-scriptPathCharsMax)
   const typedPath = /[\w$.[\]]*$/.exec(scriptEnd)?.[0] ?? ''
   if (typedPath === '' && !listsAll) return []
-  return findScriptNames(typedPath, known).map(name => replaceTyped(completion, caret - typedPath.length, name, ''))
+  return findScriptNames(typedPath, knownFields).map(name => replaceTyped(completion, caret - typedPath.length, name))
 }
 
 /** Returns where the value at the caret begins. In a list such as `partition:0,3`, that is after the last comma. */
-function findValueStart(before: string, last: Token): number {
-  if (last.kind === 'operator') return last.to
-  const earlierValues = /^[^"']*,/.exec(before.slice(last.from))?.[0] ?? ''
-  return last.from + earlierValues.length
+function findValueStart(before: string, lastToken: Token): number {
+  if (lastToken.kind === 'operator') return lastToken.to
+  const earlierValues = /^[^"']*,/.exec(before.slice(lastToken.from))?.[0] ?? ''
+  return lastToken.from + earlierValues.length
 }
 
 function completeValue(completion: Completion, fieldToken: Token | undefined, from: number): Suggestion[] {
-  const { before, known } = completion
-  const field = known.get(normalizeField(before.slice(fieldToken?.from, fieldToken?.to)))
-  const typed = before.slice(from)
-  const operands = findValues(typed.replace(/^"/, ''), field).map(formatOperand)
+  const { before, knownFields } = completion
+  const field = knownFields.get(normalizeField(before.slice(fieldToken?.from, fieldToken?.to)))
+  const typedText = before.slice(from)
+  const operands = findValues(field, typedText.replace(/^"/, '')).map(formatOperand)
   const mayBePoisonTerm = fieldToken !== undefined && poisonTerm.startsWith(before.slice(fieldToken.from).toLowerCase())
   if (mayBePoisonTerm) operands.push(poisonLabel)
-  return [...new Set(operands)].filter(operand => operand !== typed).map(operand => replaceTyped(completion, from, operand, ' '))
+  return [...new Set(operands)]
+    .filter(operand => operand !== typedText)
+    .map(operand => replaceTyped(completion, from, operand, { suffix: ' ' }))
 }
 
 function completeField(completion: Completion, from: number): Suggestion[] {
-  const { before, caret, known, listsAll } = completion
+  const { before, caret, knownFields, listsAll } = completion
   if (from === caret && !listsAll) return []
-  const typed = before.slice(from)
-  const fields = findFields(typed, known).map(name => ({
-    ...replaceTyped(completion, from, name, ':'),
-    example: findValues('', known.get(name))[0],
+  const typedText = before.slice(from)
+  const fields = findFields(typedText, knownFields).map(name => ({
+    ...replaceTyped(completion, from, name, { suffix: ':' }),
+    example: findValues(knownFields.get(name))[0],
   }))
-  const mayBePoisonTerm = [poisonTerm, poisonLabel].some(term => term.startsWith(typed.toLowerCase()))
-  return mayBePoisonTerm ? [...fields, replaceTyped(completion, from, poisonTerm, ' ')] : fields
+  const mayBePoisonTerm = [poisonTerm, poisonLabel].some(term => term.startsWith(typedText.toLowerCase()))
+  return mayBePoisonTerm ? [...fields, replaceTyped(completion, from, poisonTerm, { suffix: ' ' })] : fields
 }
 
 /** Builds the suggestion that replaces the text between `from` and the caret. A space is appended only at the end of the query. */
-function replaceTyped({ before, after }: Completion, from: number, label: string, suffix: string): Suggestion {
+function replaceTyped({ before, after }: Completion, from: number, label: string, { suffix = '' } = {}): Suggestion {
   const omitsSuffix = suffix === ' ' && after !== ''
   const head = before.slice(0, from) + label + (omitsSuffix ? '' : suffix)
   return { label, text: head + after, caret: head.length }
 }
 
 /** Lists the fields that match the typed text. Fields with values come before their parents. */
-function findFields(typed: string, known: KnownFields): string[] {
-  const wanted = typed.toLowerCase().replace(/^headers\./, 'header.')
-  const found = [...known].filter(([name, { field }]) => matchesField(wanted, name.toLowerCase(), field))
+function findFields(typedText: string, knownFields: KnownFields): string[] {
+  const searchText = typedText.toLowerCase().replace(/^headers\./, 'header.')
+  const matchingFields = [...knownFields].filter(([name, { field }]) => matchesField(searchText, name.toLowerCase(), field))
   const rank = ({ counts }: KnownField) => (counts.size > 0 ? 0 : 1)
-  return found
+  return matchingFields
     .toSorted(([, a], [, b]) => rank(a) - rank(b))
     .slice(0, suggestionsMax)
     .map(([name]) => name)
 }
 
 /** Matches the start of any step of a path, so that `city` finds `customer.city`. The prefix `value.` is optional. */
-function matchesField(wanted: string, name: string, field: RecordField): boolean {
+function matchesField(searchText: string, name: string, field: RecordField): boolean {
   const dottedPath = `.${name.replaceAll('["', '.')}`
-  if (dottedPath.includes(`.${wanted}`) || name.startsWith(wanted)) return true
-  return field.root === 'value' && wanted.startsWith('value.') && `value.${name}`.startsWith(wanted)
+  if (dottedPath.includes(`.${searchText}`) || name.startsWith(searchText)) return true
+  return field.root === 'value' && searchText.startsWith('value.') && `value.${name}`.startsWith(searchText)
 }
 
-/** The most frequent values come first. */
-function findValues(typed: string, field: KnownField | undefined): string[] {
+/** Lists the field's values that start with the prefix, the most frequent first. */
+function findValues(field: KnownField | undefined, prefix = ''): string[] {
   return [...(field?.counts ?? [])]
-    .filter(([value]) => value.toLowerCase().startsWith(typed.toLowerCase()))
-    .toSorted((a, b) => b[1] - a[1])
+    .filter(([value]) => value.toLowerCase().startsWith(prefix.toLowerCase()))
+    .toSorted(([, countA], [, countB]) => countB - countA)
     .slice(0, suggestionsMax)
     .map(([value]) => value)
 }
 
-function findScriptNames(typed: string, known: KnownFields): string[] {
-  const names = [...known.values()].flatMap(({ field }) => formatScriptName(field) ?? [])
-  return names.filter(name => name.startsWith(typed) && name !== typed).slice(0, suggestionsMax)
+function findScriptNames(typedText: string, knownFields: KnownFields): string[] {
+  const names = [...knownFields.values()].flatMap(({ field }) => formatScriptName(field) ?? [])
+  return names.filter(name => name.startsWith(typedText) && name !== typedText).slice(0, suggestionsMax)
 }
 
 /** Returns the JavaScript for a field, if an expression can read it. */

@@ -10,11 +10,17 @@ import { draftToFilter, emptyDraft, type ScanFilter } from './query-draft.ts'
 import { texts } from './texts.ts'
 import styles from './narrowing-query.module.css'
 
-/** The query of a list that is expensive to load. Typing narrows what is loaded, and Enter loads the list again with the query. */
+/**
+ * The query of a list that is expensive to load. Typing only narrows the rows that are loaded, and Enter loads the list again
+ * with the query. If the user submits `status:PAID` and then types ` lyon`, `submitted` is `status:PAID` and `narrowing` is
+ * `lyon`.
+ */
 export interface NarrowingQuery {
+  /** What the box contains. */
   readonly draft: QueryDraft
   /** The query that the list was loaded with. */
   readonly submitted: QueryDraft
+  /** The compiled form of `submitted`. Null if the list is loaded without a query. */
   readonly filter: ScanFilter | null
   /** What was typed after the submitted query. It is plain text, so that `user:42` finds such a key. */
   readonly narrowing: QueryDraft
@@ -29,22 +35,28 @@ export function useNarrowingQuery(): NarrowingQuery {
   const timeZone = useTimeZone()
   const [draft, setDraft] = useState(emptyDraft)
   const [{ submitted, filter }, setSubmitted] = useState(nothingSubmitted)
-  const submit = (next: QueryDraft) => {
-    const compiled = draftToFilter(next, { timeZone, nowMs: Date.now() })
-    setDraft(next)
-    setSubmitted(compiled === null ? nothingSubmitted : { submitted: { ...next, text: next.text.trim() }, filter: compiled })
+  const submit = (nextDraft: QueryDraft) => {
+    const compiledFilter = draftToFilter(nextDraft, { timeZone, nowMs: Date.now() })
+    setDraft(nextDraft)
+    setSubmitted(
+      compiledFilter === null
+        ? nothingSubmitted
+        : { submitted: { ...nextDraft, text: nextDraft.text.trim() }, filter: compiledFilter },
+    )
   }
-  const edit = (next: QueryDraft) => {
-    if (filter !== null && next.caseSensitive !== submitted.caseSensitive) return submit(next)
-    setDraft(next)
+  const edit = (nextDraft: QueryDraft) => {
+    const togglesCaseOfSubmitted = filter !== null && nextDraft.caseSensitive !== submitted.caseSensitive
+    if (togglesCaseOfSubmitted) return submit(nextDraft)
+    setDraft(nextDraft)
     // A query that is no longer in the box must not keep hiding rows.
-    const startsWithSubmitted = `${next.text.trim()} `.startsWith(`${submitted.text} `)
+    const startsWithSubmitted = `${nextDraft.text.trim()} `.startsWith(`${submitted.text} `)
     if (!startsWithSubmitted) setSubmitted(nothingSubmitted)
   }
-  const typed = draft.text.trim().slice(submitted.text.length).trim()
-  const debounced = useDebounced(typed, debounceMs)
-  const settled = useLast(debounced ?? undefined) ?? ''
-  const narrowing = { text: typed === '' ? '' : settled, caseSensitive: draft.caseSensitive }
+  const addedText = draft.text.trim().slice(submitted.text.length).trim()
+  const debouncedText = useDebounced(addedText, debounceMs)
+  // While the user is typing, the previous text stays in effect. Deleting all added text takes effect immediately.
+  const settledText = useLast(debouncedText ?? undefined) ?? ''
+  const narrowing = { text: addedText === '' ? '' : settledText, caseSensitive: draft.caseSensitive }
   return { draft, submitted, filter, narrowing, edit, submit }
 }
 
@@ -52,19 +64,20 @@ interface NarrowingQueryBoxProps extends Pick<QueryBoxProps, 'label' | 'placehol
   readonly query: NarrowingQuery
 }
 
-export function NarrowingQueryBox({ query: { draft, narrowing, edit, submit }, ...box }: NarrowingQueryBoxProps) {
+export function NarrowingQueryBox({ query: { draft, narrowing, edit, submit }, ...boxProps }: NarrowingQueryBoxProps) {
   const input = useRef<HTMLTextAreaElement>(null)
-  useScreenKeys([{ key: '/', label: box.label, run: () => input.current?.select() }])
+  useScreenKeys([{ key: '/', label: boxProps.label, run: () => input.current?.select() }])
+  const canSubmit = narrowing.text !== '' && draftToFilter(draft) !== null
   return (
     <QueryBox
-      {...box}
+      {...boxProps}
       value={draft}
       onChange={edit}
       onSubmit={() => submit(draft)}
       onClear={() => submit({ ...draft, text: '' })}
       inputRef={input}
     >
-      {narrowing.text !== '' && draftToFilter(draft) !== null && (
+      {canSubmit && (
         <Button className={styles.search} onMouseDown={event => event.preventDefault()} onClick={() => submit(draft)}>
           {texts.search} <CornerDownLeft aria-hidden />
         </Button>

@@ -44,15 +44,17 @@ export function QueryBox(props: QueryBoxProps) {
   const input = props.inputRef ?? ownRef
   const [focus, setFocus] = useState<'never' | 'inside' | 'left'>('never')
   // Finding the schema reads records, so wait until the box first gets the focus.
-  const list = useSuggestions(rows, focus === 'never' ? undefined : props.source)
+  const suggestions = useSuggestions(rows, focus === 'never' ? undefined : props.source)
   const parsed = useMemo(() => parseQuery(value.text), [value.text])
   const problem = parsed.error ? capitalizeError(parsed.error.message) : undefined
-  const isListOpen = list.options.length > 0
+  const isListOpen = suggestions.options.length > 0
   const accept = ({ text, caret }: Suggestion) => {
     flushSync(() => onChange({ ...value, text }))
     input.current?.setSelectionRange(caret, caret)
-    if (text[caret - 1] === ':') list.open(text, caret)
-    else list.close()
+    // After a field has been accepted, its values are suggested next.
+    const hasAcceptedField = text[caret - 1] === ':'
+    if (hasAcceptedField) suggestions.open(text, caret)
+    else suggestions.close()
   }
   return (
     <Popover.Root open={focus === 'inside' && (isListOpen || problem !== undefined)}>
@@ -67,7 +69,7 @@ export function QueryBox(props: QueryBoxProps) {
               aria-autocomplete="list"
               aria-expanded={isListOpen}
               aria-controls={isListOpen ? id : undefined}
-              aria-activedescendant={list.activeIndex < 0 ? undefined : `${id}-${list.activeIndex}`}
+              aria-activedescendant={suggestions.activeIndex < 0 ? undefined : `${id}-${suggestions.activeIndex}`}
               aria-invalid={problem !== undefined}
               title={problem}
               placeholder={props.placeholder}
@@ -75,21 +77,21 @@ export function QueryBox(props: QueryBoxProps) {
               parsed={parsed}
               onChange={(text, caret) => {
                 onChange({ ...value, text })
-                list.open(text, caret)
+                suggestions.open(text, caret)
               }}
-              onKeyDown={event => handleKey(event, props, { list, accept, isValid: problem === undefined })}
-              onPointerDown={list.close}
+              onKeyDown={event => handleKey(event, props, { suggestions, accept, isValid: problem === undefined })}
+              onPointerDown={suggestions.close}
               onFocus={() => setFocus('inside')}
               onBlur={() => {
                 setFocus('left')
-                list.close()
+                suggestions.close()
               }}
             />
           </div>
           <BoxTools {...props} input={input} />
         </div>
       </Popover.Anchor>
-      <Dropdown id={id} list={list} problem={problem} onAccept={accept} />
+      <Dropdown id={id} suggestions={suggestions} problem={problem} onAccept={accept} />
     </Popover.Root>
   )
 }
@@ -98,7 +100,7 @@ export function QueryBox(props: QueryBoxProps) {
 const capitalizeError = (message: string): string => message.replace(/^(?!js:|\w+ is )./, first => first.toUpperCase())
 
 interface KeyContext {
-  readonly list: Suggestions
+  readonly suggestions: Suggestions
   readonly accept: (suggestion: Suggestion) => void
   readonly isValid: boolean
 }
@@ -113,18 +115,24 @@ function handleKey(event: KeyboardEvent<HTMLTextAreaElement>, props: QueryBoxPro
 }
 
 /** Returns what a key does, or undefined to leave it to the browser. Keys that move the caret also close the suggestions. */
-function findKeyAction(event: KeyboardEvent<HTMLTextAreaElement>, props: QueryBoxProps, { list, accept, isValid }: KeyContext) {
+function findKeyAction(
+  event: KeyboardEvent<HTMLTextAreaElement>,
+  props: QueryBoxProps,
+  { suggestions, accept, isValid }: KeyContext,
+) {
   const { key, currentTarget: input } = event
-  if (key === ' ' && event.ctrlKey) return () => list.open(input.value, input.selectionStart, true)
-  const chosen = list.options[Math.max(0, list.activeIndex)]
-  if (chosen !== undefined) {
-    if (key === 'ArrowDown' || key === 'ArrowUp') return () => list.move(key === 'ArrowDown' ? 1 : -1)
-    if (key === 'Tab' && !event.shiftKey) return () => accept(chosen)
-    if (key === 'Enter' && list.activeIndex >= 0) return () => accept(chosen)
-    if (key === 'Escape') return list.close
-    if (['Enter', 'ArrowLeft', 'ArrowRight', 'Home', 'End'].includes(key)) list.close()
+  const listsAllFields = key === ' ' && event.ctrlKey
+  if (listsAllFields) return () => suggestions.open(input.value, input.selectionStart, listsAllFields)
+  // `activeIndex` is negative until an arrow key selects a suggestion. Tab then accepts the first one, but Enter submits the query.
+  const suggestion = suggestions.options[Math.max(0, suggestions.activeIndex)]
+  if (suggestion !== undefined) {
+    if (key === 'ArrowDown' || key === 'ArrowUp') return () => suggestions.move(key === 'ArrowDown' ? 1 : -1)
+    if (key === 'Tab' && !event.shiftKey) return () => accept(suggestion)
+    if (key === 'Enter' && suggestions.activeIndex >= 0) return () => accept(suggestion)
+    if (key === 'Escape') return suggestions.close
+    if (['Enter', 'ArrowLeft', 'ArrowRight', 'Home', 'End'].includes(key)) suggestions.close()
   }
-  if (key === 'Enter' && !isValid) return list.close
+  if (key === 'Enter' && !isValid) return suggestions.close
   if (key === 'Enter') return props.onSubmit ?? (() => submitForm(input))
   if (key === 'Escape' && props.value.text !== '') return props.onClear
   return key === 'ArrowDown' && !canMoveDown(input) ? props.onArrowDown : undefined
@@ -143,13 +151,13 @@ const scrollIntoView = (element: HTMLElement | null): void => void element?.scro
 
 interface DropdownProps {
   readonly id: string
-  readonly list: Suggestions
+  readonly suggestions: Suggestions
   readonly problem: string | undefined
   readonly onAccept: (suggestion: Suggestion) => void
 }
 
 /** Shows the suggestions, or else the error. The focus stays in the input. */
-const Dropdown = ({ id, list: { options, activeIndex }, problem, onAccept }: DropdownProps) => (
+const Dropdown = ({ id, suggestions: { options, activeIndex }, problem, onAccept }: DropdownProps) => (
   <Popover.Portal>
     <Popover.Content
       key={options.length > 0 ? 'list' : 'problem'}
@@ -184,7 +192,10 @@ const Dropdown = ({ id, list: { options, activeIndex }, problem, onAccept }: Dro
   </Popover.Portal>
 )
 
-/** The count and the buttons. A click beside them continues the query, since that space looks like a part of the input. */
+/**
+ * The count and the buttons. A click beside them puts the caret at the end of the query, since that space looks like part of the
+ * input.
+ */
 function BoxTools({
   value,
   onChange,

@@ -15,9 +15,11 @@ interface QueryHintsProps {
   readonly explanation: QueryExplanation | undefined
   /** True while the explanation is still that of the previous query. */
   readonly isOutdated?: boolean
-  /** True if the query was only applied to the loaded rows, so that a term without matches is no surprise. */
+  /**
+   * True if the query was only applied to the loaded rows. Routine hints, such as that a term has no matches, are then hidden.
+   */
   readonly isOfLoadedRows?: boolean
-  /** What the shares are of, if that is not obvious. */
+  /** Says which records the percentages of matches refer to, if that is not obvious. */
   readonly scope?: string | undefined
   readonly query: QueryDraft
   /** Called with the corrected query. */
@@ -42,11 +44,11 @@ export function QueryHints({
     <div className={classes(styles.explanation, isOutdated && styles.outdated)}>
       {terms.length > 0 && <Terms terms={terms} scope={isOfLoadedRows ? texts.ofLoaded : scope} />}
       {hints.map(({ kind, subject, message, fix, widensRange }) => {
-        const text = fix === null ? undefined : applyFix(query.text, fix)
+        const correctedText = fix === null ? undefined : applyFix(query.text, fix)
         const actions = (
           <>
-            {fix !== null && text !== undefined && (
-              <Button title={text} onClick={() => onFix({ ...query, text })}>
+            {fix !== null && correctedText !== undefined && (
+              <Button title={correctedText} onClick={() => onFix({ ...query, text: correctedText })}>
                 {fix.label.length > labelCharsMax ? texts.correct : texts.use(fix.label)}
               </Button>
             )}
@@ -64,11 +66,12 @@ export function QueryHints({
 }
 
 /** Corrects the explained query and keeps what follows it in the box, such as a script. Undefined if the box has another query by now. */
-function applyFix(typed: string, { query, corrected }: QueryFix): string | undefined {
-  const text = typed.trimStart()
+function applyFix(boxText: string, { query, corrected }: QueryFix): string | undefined {
+  const text = boxText.trimStart()
   return text.startsWith(query) ? corrected + text.slice(query.length) : undefined
 }
 
+/** Lists the terms of the query, each with the percentage of records that it matches. */
 const Terms = ({ terms, scope }: { readonly terms: readonly TermShare[]; readonly scope: string | undefined }) => (
   <div className={styles.terms} role="group" aria-label={texts.understood}>
     {terms.map((term, index) => (

@@ -10,7 +10,7 @@ interface QueryInputProps extends Omit<ComponentProps<'textarea'>, 'onChange'> {
 }
 
 /** A native text area, whose transparent text lies over a highlighted copy. The query is one line, which wraps. */
-export function QueryInput({ value, parsed, onChange, ...rest }: QueryInputProps) {
+export function QueryInput({ value, parsed, onChange, ...textareaProps }: QueryInputProps) {
   const [isComposing, setComposing] = useState(false)
   // A saved script may have several lines. Its characters keep their positions, to which the tokens refer.
   const text = value.replaceAll(/[\r\n]/g, ' ')
@@ -24,7 +24,7 @@ export function QueryInput({ value, parsed, onChange, ...rest }: QueryInputProps
         {highlightSyntax(text, parsed)}
       </div>
       <textarea
-        {...rest}
+        {...textareaProps}
         rows={1}
         value={text}
         maxLength={queryCharsMax}

@@ -11,12 +11,12 @@ interface EncodeChoiceProps {
 /** Offers to encode the text of many records like the records of their target topic. */
 export function EncodeChoice({ encodeAs, checked, onChange }: EncodeChoiceProps) {
   // Once the box is checked, the preview no longer offers the format, so its name must be remembered.
-  const [accepted, setAccepted] = useState(encodeAs)
-  const name = encodeAs ?? (checked ? accepted : undefined)
-  if (name === undefined) return null
+  const [acceptedFormat, setAcceptedFormat] = useState(encodeAs)
+  const formatName = encodeAs ?? (checked ? acceptedFormat : undefined)
+  if (formatName === undefined) return null
   const change = (isChecked: boolean) => {
-    setAccepted(name)
+    setAcceptedFormat(formatName)
     onChange(isChecked)
   }
-  return <Checkbox label={`Encode as ${name}`} checked={checked} onChange={change} />
+  return <Checkbox label={`Encode as ${formatName}`} checked={checked} onChange={change} />
 }

@@ -1,3 +1,6 @@
+// Builds the draft with which the Produce page sends an existing record again. A key or value always has its exact bytes in the
+// draft. If its decoded text can be encoded again, as with Avro shown as JSON, the draft also has that text, as `edited`.
+// An envelope describes how a value refers to its schema, for example by a schema id in its first bytes.
 import type { Envelope } from '../../../src-main/contract/envelope.ts'
 import { hasGlueHeader } from '../../../src-main/contract/decoders.ts'
 import { otherEncodings } from '../../../src-main/shared/text/decode-text.ts'
@@ -18,12 +21,13 @@ export interface ReadPart {
 
 /** Loads all bytes of a record and builds a draft for resending it. */
 export async function loadDraft(record: RecordId, detail: RecordDetail, choices: DecoderChoices): Promise<ProduceDraft> {
+  // `connect` is the decoder that unwraps Kafka Connect's records.
   if (choices.key === 'connect' || choices.value === 'connect') {
     // What `connect` shows cannot be encoded again, so the record is edited in its underlying format.
     const key = withoutConnect(choices.key)
     const value = withoutConnect(choices.value)
-    const plain = await bridge.call('records.detail', { ...record, keyDecoder: key, valueDecoder: value })
-    return await loadDraft(record, plain, { key, value })
+    const underlyingDetail = await bridge.call('records.detail', { ...record, keyDecoder: key, valueDecoder: value })
+    return await loadDraft(record, underlyingDetail, { key, value })
   }
   return recordDraft(await readRecordBytes(record, detail), detail, choices)
 }
@@ -48,13 +52,14 @@ export function recordDraft(
 /** A draft for changing a record and sending it again: the exact bytes, and a form that is easier to edit. */
 export function resendDraft(bytes: Uint8Array | null, { part, choice }: ReadPart): DraftText | null {
   if (bytes === null) return null
-  const exact = draftText(bytes)
-  const edited = part === null ? undefined : findEditedText(bytes, part, choice)
-  if (typeof edited === 'object') return { ...exact, edited }
-  const needsReason = edited !== undefined && exact.encoding === 'base64'
-  return needsReason ? { ...exact, whyBytes: edited } : exact
+  const exactDraft = draftText(bytes)
+  const textOrReason = part === null ? undefined : findEditedText(bytes, part, choice)
+  if (typeof textOrReason === 'object') return { ...exactDraft, edited: textOrReason }
+  const needsReason = textOrReason !== undefined && exactDraft.encoding === 'base64'
+  return needsReason ? { ...exactDraft, whyBytes: textOrReason } : exactDraft
 }
 
+/** Whether the bytes start with UTF-16's byte order mark, in either byte order. */
 const hasByteOrderMark = ([first, second]: Uint8Array): boolean =>
   (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff)
 
@@ -68,7 +73,9 @@ function findEditedText(bytes: Uint8Array, part: DecodedPart, choice: DecoderCho
   const { decoder, text, envelope, encoder } = part
   if (text === null) return 'it could not be decoded'
   if (part.truncated) return 'its text is too long'
-  if (choice.includes('>')) return 'the steps of its decoder cannot be reversed'
+  // A chain of decoders is written with `>` between its steps.
+  const isDecoderChain = choice.includes('>')
+  if (isDecoderChain) return 'the steps of its decoder cannot be reversed'
   if (choice.startsWith('custom:')) {
     if (encoder === undefined) return 'its decoder cannot encode it'
     // `encode` takes JSON, so a string that `decode` returned gets quotes.

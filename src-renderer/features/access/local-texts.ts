@@ -2,7 +2,7 @@ import type { ClientView } from '../../../src-main/contract/views/local-cluster.
 import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 import { principalName, texts } from './texts.ts'
 
-const { operation, resource: resourceNoun } = texts
+const { operation: formatOperation, resource: resourceNoun } = texts
 
 function describeResource(type: string, name: string): string {
   if (type === 'TOPIC') return name
@@ -11,6 +11,7 @@ function describeResource(type: string, name: string): string {
 
 /** UI text for the features that only the local cluster has. */
 export const localTexts = {
+  /** The connection details of a cluster with TLS or SASL. `main` is the headline, and `rest` the sentence after it. */
   secured: {
     title: 'Connect with TLS and SASL',
     unencryptedTitle: 'Connect with SASL',
@@ -67,10 +68,11 @@ export const localTexts = {
     },
   },
 
+  /** The list of requests that ACLs have denied, with buttons that add the missing ACLs. */
   refusals: {
     label: 'Denied requests',
-    title: (principal: string, name: string, type: string, resource: string) =>
-      `${principalName(principal)} may not ${operation(name)} ${describeResource(type, resource)}`.trim(),
+    title: (principal: string, operation: string, resourceType: string, resourceName: string) =>
+      `${principalName(principal)} may not ${formatOperation(operation)} ${describeResource(resourceType, resourceName)}`.trim(),
     detail: (count: number, since: string, client: string) => `Denied ${plural(count, 'time')} since ${since}: ${client}.`,
     client: (id: string, host: string) => (id === '' ? `a client at ${host}` : `client ${id} at ${host}`),
     proposal: (offer: string) => `“${offer}” adds`,
@@ -89,6 +91,7 @@ export const localTexts = {
     more: (count: number) => `and ${plural(count, 'more denied request')}`,
   },
 
+  /** The table of applications that have tried to authenticate. */
   signIns: {
     hint: 'Test how they handle an expired certificate, a changed password or a revoked permission.',
     addFault: 'Add a fault…',
@@ -101,6 +104,7 @@ export const localTexts = {
     unnamed: 'Unidentified attempts',
   },
 
+  /** Learning mode, which records what an application does and derives the ACLs that it needs. */
   learn: {
     question: 'New application?',
     hint: 'Give it full access for a while, and get the minimal set of ACLs that it needs.',

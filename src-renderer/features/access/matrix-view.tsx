@@ -19,12 +19,15 @@ import { texts } from './texts.ts'
 import { useVerdicts } from './use-access.ts'
 import { UserDialog } from './user-dialog.tsx'
 
-const words = texts.matrix
+const matrixTexts = texts.matrix
+const rowsPerPage = { min: 5, max: 30 }
+const cellsPerPageMax = 80_000
 /** Every user on a page is evaluated for every topic, so a large cluster gets shorter pages. */
-const countRowsPerPage = (topicCount: number): number => Math.max(5, Math.min(30, Math.floor(80_000 / topicCount)))
+const countRowsPerPage = (topicCount: number): number =>
+  Math.max(rowsPerPage.min, Math.min(rowsPerPage.max, Math.floor(cellsPerPageMax / topicCount)))
 /** The search field appears only when there are more users or topics than this. */
-const fewUsers = 10
-const fewTopics = 6
+const usersWithoutSearchMax = 10
+const topicsWithoutSearchMax = 6
 
 interface MatrixProps {
   readonly acls: readonly AccessRuleView[]
@@ -32,11 +35,14 @@ interface MatrixProps {
   readonly topics: readonly string[]
   /** The super user, if known. */
   readonly administrator: string | undefined
-  /** Only available for the local cluster. */
+  /** The connected clients, and which permissions they have used. Only available for the local cluster. */
   readonly activity: LocalPermissions | undefined
 }
 
-/** The permission matrix, with users as rows and topics as columns. */
+/**
+ * The permission matrix, with users as rows. A column stands for one or more topics, and two more columns cover groups and all
+ * other resources. A cell lists grants: the operations, such as Read, that the ACLs allow or deny to the user there.
+ */
 export function MatrixView({ administrator, acls, activity, topics, users }: MatrixProps) {
   const [search, setSearch] = useState('')
   const [pageCount, setPageCount] = useState(1)
@@ -45,27 +51,27 @@ export function MatrixView({ administrator, acls, activity, topics, users }: Mat
   const allPrincipals = useMemo(() => listPrincipals(acls, users), [acls, users])
   const principals = useMemo(() => filterOrKeepAll(allPrincipals, search), [allPrincipals, search])
   const columns = useMemo(() => buildTopicColumns(filterOrKeepAll(topics, search)), [topics, search])
-  const shown = useMemo(() => principals.slice(0, rowsMax), [principals, rowsMax])
+  const shownPrincipals = useMemo(() => principals.slice(0, rowsMax), [principals, rowsMax])
   const resources = useMemo(() => topics.map(name => ({ type: 'TOPIC', name })), [topics])
-  const { byUser, failure } = useVerdicts(acls, shown, resources)
+  const { byUser, failure } = useVerdicts(acls, shownPrincipals, resources)
   const rows = useMemo(
     () =>
-      shown.flatMap(principal => {
+      shownPrincipals.flatMap(principal => {
         const verdicts = byUser?.get(principal)
         return verdicts === undefined ? [] : [buildMatrixRow(principal, verdicts, columns, acls, activity)]
       }),
-    [shown, byUser, columns, acls, activity],
+    [shownPrincipals, byUser, columns, acls, activity],
   )
-  if (allPrincipals.length === 0) return <EmptyState title={words.noAcls}>{words.noAclsHint}</EmptyState>
+  if (allPrincipals.length === 0) return <EmptyState title={matrixTexts.noAcls}>{matrixTexts.noAclsHint}</EmptyState>
   const superUser = `User:${administrator}`
   return (
     <div className={styles.part}>
-      {(allPrincipals.length > fewUsers || topics.length > fewTopics) && (
+      {(allPrincipals.length > usersWithoutSearchMax || topics.length > topicsWithoutSearchMax) && (
         <div className={styles.search}>
           <TextField
-            label={words.search}
+            label={matrixTexts.search}
             hideLabel
-            placeholder={words.search}
+            placeholder={matrixTexts.search}
             type="search"
             value={search}
             onChange={setSearch}
@@ -80,7 +86,7 @@ export function MatrixView({ administrator, acls, activity, topics, users }: Mat
               key={row.principal}
               row={row}
               activity={activity}
-              sizes={columns.map(it => it.topics.length)}
+              topicCounts={columns.map(it => it.topics.length)}
               isSuperUser={row.principal === superUser}
               onSelect={setSelectedUser}
             />
@@ -89,10 +95,10 @@ export function MatrixView({ administrator, acls, activity, topics, users }: Mat
       </table>
       <div className={styles.buttons}>
         {principals.length > rowsMax && (
-          <Button onClick={() => setPageCount(pageCount + 1)}>{words.more(principals.length - rowsMax)}</Button>
+          <Button onClick={() => setPageCount(pageCount + 1)}>{matrixTexts.more(principals.length - rowsMax)}</Button>
         )}
         {activity !== undefined && <Legend />}
-        {administrator === undefined && <p className="muted">{words.superUsersUnknown}</p>}
+        {administrator === undefined && <p className="muted">{matrixTexts.superUsersUnknown}</p>}
         {failure !== undefined && <FailureText failure={failure} />}
       </div>
       {selectedUser !== null && (
@@ -112,17 +118,17 @@ function MatrixHead({ columns }: { readonly columns: readonly TopicColumn[] }) {
   return (
     <thead>
       <tr>
-        <th scope="col">{words.user}</th>
+        <th scope="col">{matrixTexts.user}</th>
         {columns.map(({ title, topics: names }) => (
           <th key={names[0]} scope="col" className={styles.topic}>
             <code>{title}</code>
-            {names.length > 1 && <div>{words.topics(names.length)}</div>}
+            {names.length > 1 && <div>{matrixTexts.topics(names.length)}</div>}
           </th>
         ))}
         <th scope="col" className={styles.apart}>
-          {words.groups}
+          {matrixTexts.groups}
         </th>
-        <th scope="col">{words.others}</th>
+        <th scope="col">{matrixTexts.others}</th>
       </tr>
     </thead>
   )
@@ -130,41 +136,43 @@ function MatrixHead({ columns }: { readonly columns: readonly TopicColumn[] }) {
 
 /** One search text filters both users and topics, so a list without any match is left unfiltered. */
 function filterOrKeepAll(names: readonly string[], search: string): readonly string[] {
-  const wanted = search.trim().toLowerCase()
-  const found = names.filter(name => {
+  const searchText = search.trim().toLowerCase()
+  const matchingNames = names.filter(name => {
     const shownName = name.replace(/^User:/, '')
-    return shownName.toLowerCase().includes(wanted)
+    return shownName.toLowerCase().includes(searchText)
   })
-  return found.length === 0 ? names : found
+  return matchingNames.length === 0 ? names : matchingNames
 }
 
 interface RowProps {
   readonly row: MatrixRow
   /** The number of topics in each column. */
-  readonly sizes: readonly number[]
+  readonly topicCounts: readonly number[]
   readonly activity: LocalPermissions | undefined
   readonly isSuperUser: boolean
   readonly onSelect: (principal: string) => void
 }
 
-function UserRow({ isSuperUser, onSelect, row, activity, sizes }: RowProps) {
+function UserRow({ isSuperUser, onSelect, row, activity, topicCounts }: RowProps) {
   const { groups, others, principal, topics } = row
   const clients = activity?.clients.filter(({ user }) => `User:${user}` === principal) ?? []
   const connections = clients.reduce((sum, client) => sum + client.connections, 0)
-  const renderCell = (cell: MatrixCell, size?: number) =>
-    isSuperUser ? <span className="muted">{words.all}</span> : <Grants cell={cell} size={size} />
+  const renderCell = (cell: MatrixCell, topicCount?: number) =>
+    isSuperUser ? <span className="muted">{matrixTexts.all}</span> : <Grants cell={cell} topicCount={topicCount} />
   return (
     <tr>
       <th scope="row">
         <button type="button" className={styles.name} title={texts.user.title(principal)} onClick={() => onSelect(principal)}>
           {texts.nameOf(principal)}
         </button>
-        {(isSuperUser || connections > 0) && <div>{connections > 0 ? words.connections(connections) : words.superUser}</div>}
+        {(isSuperUser || connections > 0) && (
+          <div>{connections > 0 ? matrixTexts.connections(connections) : matrixTexts.superUser}</div>
+        )}
       </th>
       {topics.map((cell, index) => (
         // oxlint-disable-next-line react/no-array-index-key -- cells have no state
         <td key={index} className={styles.topic}>
-          {renderCell(cell, sizes[index])}
+          {renderCell(cell, topicCounts[index])}
         </td>
       ))}
       <td className={styles.apart}>{renderCell(groups)}</td>
@@ -173,46 +181,46 @@ function UserRow({ isSuperUser, onSelect, row, activity, sizes }: RowProps) {
   )
 }
 
-/** `size` is the number of topics in the column; undefined for a column of other resources. */
-const Grants = ({ cell, size }: { readonly cell: MatrixCell; readonly size: number | undefined }) => (
+/** `topicCount` is the number of topics in the column; undefined for a column of other resources. */
+const Grants = ({ cell, topicCount }: { readonly cell: MatrixCell; readonly topicCount: number | undefined }) => (
   <div className={styles.grants}>
     {cell.grants.map(grant => (
-      <GrantMark key={`${grant.isDenied} ${grant.operation}`} grant={grant} size={size} />
+      <GrantMark key={`${grant.isDenied} ${grant.operation}`} grant={grant} topicCount={topicCount} />
     ))}
-    {cell.refusals > 0 && <span className={classes(styles.grant, styles.refused)}>{words.refused(cell.refusals)}</span>}
+    {cell.refusals > 0 && <span className={classes(styles.grant, styles.refused)}>{matrixTexts.refused(cell.refusals)}</span>}
   </div>
 )
 
-const namesShown = 3
-const namesInTooltip = 20
+const namesInCellMax = 3
+const namesInTooltipMax = 20
 
-function GrantMark({ grant, size }: { readonly grant: Grant; readonly size: number | undefined }) {
+function GrantMark({ grant, topicCount }: { readonly grant: Grant; readonly topicCount: number | undefined }) {
   const { isDenied, operation, resources, usedCount } = grant
-  const name = isDenied ? words.deny(texts.operation(operation)) : texts.operation(operation)
+  const operationLabel = isDenied ? matrixTexts.deny(texts.operation(operation)) : texts.operation(operation)
   const isUnused = usedCount === 0 && !isDenied
-  const list = `${resources.slice(0, namesInTooltip).join(', ')}${resources.length > namesInTooltip ? ', …' : ''}`
+  const resourceList = `${resources.slice(0, namesInTooltipMax).join(', ')}${resources.length > namesInTooltipMax ? ', …' : ''}`
   return (
     <span
       className={classes(styles.grant, isDenied && styles.denied, isUnused && styles.unused)}
-      title={words.tooltip(name, list, isDenied ? undefined : usedCount)}
+      title={matrixTexts.tooltip(operationLabel, resourceList, isDenied ? undefined : usedCount)}
     >
-      {formatGrant(name, resources, size)}
-      {isUnused && <span className="visually-hidden"> ({words.unused})</span>}
+      {formatGrant(operationLabel, resources, topicCount)}
+      {isUnused && <span className="visually-hidden"> ({matrixTexts.unused})</span>}
     </span>
   )
 }
 
 /** A topic column names its topics in its header. A column of other resources does not, so the grant names them. */
 function formatGrant(name: string, resources: readonly string[], topicCount: number | undefined): string {
-  if (topicCount !== undefined) return topicCount > 1 ? words.share(name, resources.length, topicCount) : name
-  return resources.length > namesShown ? words.count(name, resources.length) : `${name} ${resources.join(', ')}`
+  if (topicCount !== undefined) return topicCount > 1 ? matrixTexts.share(name, resources.length, topicCount) : name
+  return resources.length > namesInCellMax ? matrixTexts.count(name, resources.length) : `${name} ${resources.join(', ')}`
 }
 
 const Legend = () => (
   <p className={classes(styles.buttons, 'muted')}>
     <span className={styles.grant}>{texts.operation('READ')}</span>
-    {words.used}
+    {matrixTexts.used}
     <span className={classes(styles.grant, styles.unused)}>{texts.operation('READ')}</span>
-    {words.unusedSince}
+    {matrixTexts.unusedSince}
   </p>
 )

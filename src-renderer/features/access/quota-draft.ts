@@ -11,7 +11,7 @@ export const limitNames = [
 ] as const
 export type LimitName = (typeof limitNames)[number]
 
-/** The kind of entity that a quota applies to. */
+/** The kind of entity that a quota applies to. `both` is a user together with a client id. */
 export type QuotaScope = 'user' | 'client-id' | 'both' | 'ip'
 type EntityType = QuotaView['entity'][number]['type']
 
@@ -36,15 +36,18 @@ export const createQuotaDraft = (quota: QuotaView | undefined): QuotaDraft => ({
 
 export const isInBytes = (name: LimitName): boolean => name.endsWith('byte_rate')
 
-/** The value is null for an empty field, which means no limit. */
-export function parseLimit(name: LimitName, typed = ''): ParsedNumber<number | null> {
-  if (typed.trim() === '') return { value: null }
-  const limit = parseAmount(name, typed.trim().replace(/\/s$/, ''))
+/**
+ * Parses a limit such as `10 MB/s`. The value is null for an empty field, which means no limit, and undefined for invalid input.
+ */
+export function parseLimit(name: LimitName, text = ''): ParsedNumber<number | null> {
+  if (text.trim() === '') return { value: null }
+  const limit = parseAmount(name, text.trim().replace(/\/s$/, ''))
   return limit.value !== undefined && limit.value <= 0 ? {} : limit
 }
 
 function parseAmount(name: LimitName, text: string): ParsedNumber {
-  if (isInBytes(name)) return /\d$/.test(text) ? parseWholeNumber(text) : parseSizeBytes(text)
+  const hasNoUnit = /\d$/.test(text)
+  if (isInBytes(name)) return hasNoUnit ? parseWholeNumber(text) : parseSizeBytes(text)
   // The form is filled with Kafka's values, which have a decimal point.
   return name === 'connection_creation_rate' ? parseWholeNumber(text) : parseDecimal(text, 'decimal')
 }
@@ -57,16 +60,16 @@ interface QuotaDiff {
   readonly isReady: boolean
 }
 
-/** Returns the quota's entity and the limits that differ from `before`. */
-export function diffQuota({ limits, names, scope }: QuotaDraft, before: QuotaView | undefined): QuotaDiff {
-  const typed = listLimits(scope).map(name => ({ name, value: parseLimit(name, limits[name]).value }))
-  const changed = typed.flatMap(({ name, value }) => {
-    const oldValue = before?.limits[name] ?? null
+/** Returns the quota's entity and the limits that differ from the saved quota. */
+export function diffQuota({ limits, names, scope }: QuotaDraft, savedQuota: QuotaView | undefined): QuotaDiff {
+  const parsedLimits = listLimits(scope).map(name => ({ name, value: parseLimit(name, limits[name]).value }))
+  const changedLimits = parsedLimits.flatMap(({ name, value }) => {
+    const oldValue = savedQuota?.limits[name] ?? null
     return value === undefined || value === oldValue ? [] : [[name, value] as const]
   })
   return {
     entity: listEntityTypes(scope).map(type => ({ type, name: names[type]?.trim() || null })),
-    limits: Object.fromEntries(changed),
-    isReady: changed.length > 0 && typed.every(({ value }) => value !== undefined),
+    limits: Object.fromEntries(changedLimits),
+    isReady: changedLimits.length > 0 && parsedLimits.every(({ value }) => value !== undefined),
   }
 }

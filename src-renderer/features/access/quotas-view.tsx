@@ -32,89 +32,91 @@ import {
 import { texts } from './texts.ts'
 import { type AccessCluster, refreshMs, reloadTwice } from './use-access.ts'
 
-const words = texts.quotas
+const quotaTexts = texts.quotas
 
 const columns: readonly Column<QuotaView>[] = [
-  { id: 'entity', title: words.entity, widthPx: 140, grows: true, value: it => words.whom(it.entity) },
+  { id: 'entity', title: quotaTexts.entity, widthPx: 140, grows: true, value: it => quotaTexts.whom(it.entity) },
   ...limitNames.map(
     (name): Column<QuotaView> => ({
       id: name,
-      title: words.limits[name].title,
+      title: quotaTexts.limits[name].title,
       hint: name,
       widthPx: 105,
       align: 'end',
       value: it => it.limits[name] ?? null,
       render({ limits }) {
         const value = limits[name]
-        return value !== undefined && `${isInBytes(name) ? formatBytes(value) : value}${words.limits[name].unit}`
+        return value !== undefined && `${isInBytes(name) ? formatBytes(value) : value}${quotaTexts.limits[name].unit}`
       },
     }),
   ),
 ]
 
-type Change = Pick<ReturnType<typeof diffQuota>, 'entity' | 'limits'>
+type QuotaChange = Pick<ReturnType<typeof diffQuota>, 'entity' | 'limits'>
 type OpenDialog =
   | { readonly kind: 'change'; readonly quota: QuotaView | undefined }
   | { readonly kind: 'remove'; readonly quota: QuotaView }
 
 /** Lists the quotas for users, client ids and IP addresses. */
-export function QuotasView({ cluster: { connection, readOnly, server } }: { readonly cluster: AccessCluster }) {
+export function QuotasView({ cluster: { connection, readOnly: readOnlyReason, server } }: { readonly cluster: AccessCluster }) {
   const state = useCall('access.quotas', { connection }, { refreshMs })
-  const [open, setOpen] = useState<OpenDialog | null>(null)
-  usePageAction({ kind: 'access', connection }, 'add-quota', () => setOpen({ kind: 'change', quota: undefined }))
-  const close = () => setOpen(null)
-  const save = async ({ entity, limits }: Change, title: string) => {
+  const [dialog, setDialog] = useState<OpenDialog | null>(null)
+  usePageAction({ kind: 'access', connection }, 'add-quota', () => setDialog({ kind: 'change', quota: undefined }))
+  const close = () => setDialog(null)
+  const save = async ({ entity, limits }: QuotaChange, title: string) => {
     await bridge.call('access.setQuota', { connection, entity, limits })
     await reloadTwice(state.reload)
     toast({ level: 'info', title, detail: '' })
   }
-  const table = (quotas: readonly QuotaView[]) => (
+  const renderTable = (quotas: readonly QuotaView[]) => (
     <DataTable
       name={texts.views.quotas}
-      rowNoun={words.noun}
+      rowNoun={quotaTexts.noun}
       rows={quotas}
       columns={columns}
       storageKey="access.quotas"
       rowKey={it => JSON.stringify(it.entity)}
       initialSorting={{ column: 'entity', descending: false }}
-      onOpen={quota => readOnly === undefined && setOpen({ kind: 'change', quota })}
+      onOpen={quota => readOnlyReason === undefined && setDialog({ kind: 'change', quota })}
       rowMenu={quota => [
-        { label: texts.change, disabledReason: readOnly, run: () => setOpen({ kind: 'change', quota }) },
-        { label: texts.remove, tone: 'danger', disabledReason: readOnly, run: () => setOpen({ kind: 'remove', quota }) },
+        { label: texts.change, disabledReason: readOnlyReason, run: () => setDialog({ kind: 'change', quota }) },
+        { label: texts.remove, tone: 'danger', disabledReason: readOnlyReason, run: () => setDialog({ kind: 'remove', quota }) },
       ]}
       tools={
-        <Button disabledReason={readOnly} onClick={() => setOpen({ kind: 'change', quota: undefined })}>
-          {words.add}
+        <Button disabledReason={readOnlyReason} onClick={() => setDialog({ kind: 'change', quota: undefined })}>
+          {quotaTexts.add}
         </Button>
       }
-      empty={<EmptyState title={words.none}>{words.noneHint}</EmptyState>}
+      empty={<EmptyState title={quotaTexts.none}>{quotaTexts.noneHint}</EmptyState>}
     />
   )
   return (
     <>
       <Loaded state={state}>
-        {quotas => (quotas === null ? <EmptyState title={words.unknown}>{words.unknownHint}</EmptyState> : table(quotas))}
+        {quotas =>
+          quotas === null ? <EmptyState title={quotaTexts.unknown}>{quotaTexts.unknownHint}</EmptyState> : renderTable(quotas)
+        }
       </Loaded>
-      {open?.kind === 'change' && (
-        <QuotaDialog quota={open.quota} server={server} onSave={it => save(it, words.saved)} onClose={close} />
+      {dialog?.kind === 'change' && (
+        <QuotaDialog quota={dialog.quota} server={server} onSave={it => save(it, quotaTexts.saved)} onClose={close} />
       )}
-      {open?.kind === 'remove' && (
+      {dialog?.kind === 'remove' && (
         <ConfirmDialog
-          title={words.removeTitle}
+          title={quotaTexts.removeTitle}
           isOpen
           onClose={close}
-          action={words.removeAction}
-          run={() => save(buildRemoval(open.quota), words.removed)}
+          action={quotaTexts.removeAction}
+          run={() => save(buildRemoval(dialog.quota), quotaTexts.removed)}
         >
-          <p>{words.removeHint(words.whom(open.quota.entity))}</p>
-          <CommandPreview commands={[quotaCommand(open.quota.entity, buildRemoval(open.quota).limits, server)]} />
+          <p>{quotaTexts.removeHint(quotaTexts.whom(dialog.quota.entity))}</p>
+          <CommandPreview commands={[quotaCommand(dialog.quota.entity, buildRemoval(dialog.quota).limits, server)]} />
         </ConfirmDialog>
       )}
     </>
   )
 }
 
-const buildRemoval = ({ entity, limits }: QuotaView): Change => ({
+const buildRemoval = ({ entity, limits }: QuotaView): QuotaChange => ({
   entity: [...entity],
   limits: Object.fromEntries(Object.keys(limits).map(name => [name, null])),
 })
@@ -123,7 +125,7 @@ interface QuotaProps {
   /** The quota to edit, or undefined to add one. */
   readonly quota: QuotaView | undefined
   readonly server: string
-  readonly onSave: (change: Change) => Promise<void>
+  readonly onSave: (change: QuotaChange) => Promise<void>
   readonly onClose: () => void
 }
 
@@ -133,7 +135,7 @@ function QuotaDialog({ onClose, onSave, quota, server }: QuotaProps) {
   const save = useAction(() => onSave(change).then(onClose))
   return (
     <Dialog
-      title={quota === undefined ? words.add : words.changeTitle(words.whom(quota.entity))}
+      title={quota === undefined ? quotaTexts.add : quotaTexts.changeTitle(quotaTexts.whom(quota.entity))}
       isOpen
       onClose={onClose}
       widthPx={620}
@@ -150,10 +152,10 @@ function QuotaDialog({ onClose, onSave, quota, server }: QuotaProps) {
         {listLimits(draft.scope).map(name => (
           <TextField
             key={name}
-            label={words.limits[name].title}
-            hint={words.limits[name].hint}
+            label={quotaTexts.limits[name].title}
+            hint={quotaTexts.limits[name].hint}
             error={findLimitProblem(name, draft.limits[name])}
-            placeholder={words.unlimited}
+            placeholder={quotaTexts.unlimited}
             value={draft.limits[name] ?? ''}
             onChange={text => setDraft({ ...draft, limits: { ...draft.limits, [name]: text } })}
           />
@@ -168,9 +170,9 @@ const EntityFields = ({ draft, onChange }: { readonly draft: QuotaDraft; readonl
   <>
     <div className={styles.buttons}>
       <Select
-        label={words.entity}
+        label={quotaTexts.entity}
         value={draft.scope}
-        options={Object.entries(words.scopes).map(([value, label]) => ({ value: value as QuotaScope, label }))}
+        options={Object.entries(quotaTexts.scopes).map(([value, label]) => ({ value: value as QuotaScope, label }))}
         onChange={scope => onChange({ ...draft, scope })}
       />
     </div>
@@ -178,8 +180,8 @@ const EntityFields = ({ draft, onChange }: { readonly draft: QuotaDraft; readonl
       {listEntityTypes(draft.scope).map(type => (
         <TextField
           key={type}
-          label={words.names[type]}
-          hint={words.nameHint}
+          label={quotaTexts.names[type]}
+          hint={quotaTexts.nameHint}
           value={draft.names[type] ?? ''}
           onChange={name => onChange({ ...draft, names: { ...draft.names, [type]: name } })}
           mono
@@ -191,5 +193,5 @@ const EntityFields = ({ draft, onChange }: { readonly draft: QuotaDraft; readonl
 
 function findLimitProblem(name: LimitName, typed: string | undefined): string | undefined {
   const { value, ambiguity } = parseLimit(name, typed)
-  return value === undefined ? (ambiguity ?? words.wrong(words.limits[name].hint)) : undefined
+  return value === undefined ? (ambiguity ?? quotaTexts.wrong(quotaTexts.limits[name].hint)) : undefined
 }

@@ -1,3 +1,6 @@
+// The Applications page. An application is a consumer group, or all clients outside of groups that share a client id.
+// A use is one application producing to or consuming from one topic, such as "billing reads orders". The map draws an arrow for
+// each use, and the table has a row for each. In the map, similar names are collapsed into one node.
 import { type ReactNode, useMemo, useState } from 'react'
 import type { ApplicationMap } from '../../../src-main/contract/views/applications.ts'
 import type { Finding } from '../../../src-main/contract/views/findings.ts'
@@ -39,7 +42,7 @@ interface UsageTableProps {
   readonly filter: readonly [text: string, onChange: (text: string) => void]
 }
 
-const byApplication = { column: 'application', descending: false } as const
+const sortByApplication = { column: 'application', descending: false } as const
 
 /** The map as a table: one row per application, topic and direction, with nothing collapsed. */
 const UsageTable = (props: UsageTableProps) => (
@@ -49,7 +52,7 @@ const UsageTable = (props: UsageTableProps) => (
     columns={buildColumns(props)}
     rowKey={use => `${use.topic} ${use.does} ${use.application}`}
     storageKey="applications"
-    initialSorting={byApplication}
+    initialSorting={sortByApplication}
     onOpen={({ by }) => openPage(applicationRoute(props.connection, by))}
     rowMenu={({ by, topic }) => [
       { label: texts.open(applicationName(by)), hint: 'Enter', run: () => openPage(applicationRoute(props.connection, by)) },
@@ -60,7 +63,7 @@ const UsageTable = (props: UsageTableProps) => (
   />
 )
 
-const numbers = { align: 'end', mono: true } as const
+const numberColumnStyle = { align: 'end', mono: true } as const
 
 const buildColumns = ({ connection, findingsByApp, nowMs }: UsageTableProps): readonly Column<NamedUse>[] => [
   {
@@ -99,7 +102,7 @@ const buildColumns = ({ connection, findingsByApp, nowMs }: UsageTableProps): re
     ),
   },
   {
-    ...numbers,
+    ...numberColumnStyle,
     id: 'rate',
     title: texts.columns.rate,
     hint: texts.rateHint,
@@ -108,7 +111,7 @@ const buildColumns = ({ connection, findingsByApp, nowMs }: UsageTableProps): re
     render: use => texts.rate(use, nowMs),
   },
   {
-    ...numbers,
+    ...numberColumnStyle,
     id: 'lag',
     title: texts.columns.lag,
     widthPx: 80,
@@ -121,6 +124,7 @@ const refreshMs = 2_000
 /** A response with this many rows has about 300 kB. A larger map is searched in the main process, and refreshed less often. */
 const usesMax = 1_000
 const largeRefreshMs = 15_000
+const searchCharsMax = 1_000
 /** Below this width, the labels leave no room for the arrows. */
 const mapMinPx = 740
 const mapMaxPx = 1_400
@@ -144,14 +148,19 @@ export function ApplicationsPage({ connection }: { readonly connection: string }
 
 /** The last map stays while another search is loading, so that the search field keeps its focus. */
 function useApplicationMap(connection: string, search: string): CallState<ApplicationMap> {
-  const [last, setLast] = useState<{ readonly connection: string; readonly map: ApplicationMap; readonly isLarge: boolean }>()
-  const kept = last?.connection === connection ? last : undefined
-  const isLarge = kept?.isLarge ?? false
-  const input = { connection, usesMax, search: isLarge ? search.slice(0, 1_000) : '' }
+  const [lastResponse, setLastResponse] = useState<{
+    readonly connection: string
+    readonly map: ApplicationMap
+    readonly isLarge: boolean
+  }>()
+  const previousResponse = lastResponse?.connection === connection ? lastResponse : undefined
+  const isLarge = previousResponse?.isLarge ?? false
+  const input = { connection, usesMax, search: isLarge ? search.slice(0, searchCharsMax) : '' }
   const state = useCall('applications.map', input, { refreshMs: isLarge ? largeRefreshMs : refreshMs })
   const map = state.data
-  if (map !== undefined && map !== kept?.map) setLast({ connection, map, isLarge: map.whole !== undefined })
-  return { ...state, data: map ?? kept?.map }
+  // `whole` has the totals of the full map. It is set only if a search or `usesMax` has narrowed the response.
+  if (map !== undefined && map !== previousResponse?.map) setLastResponse({ connection, map, isLarge: map.whole !== undefined })
+  return { ...state, data: map ?? previousResponse?.map }
 }
 
 interface MapProps {
@@ -166,10 +175,14 @@ function Applications({ connection, map, filter }: MapProps & Pick<UsageTablePro
   const findings = useAllFindings(connection) ?? noFindings
   const findingsByApp = useMemo(() => groupFindingsByApplication(map.applications, findings), [map, findings])
   const uses = useMemo(() => namedUses(map), [map])
-  const folded = useMemo(() => buildCollapsedMap({ ...map, uses: uses.filter(use => matches(use, search)) }), [map, uses, search])
+  const collapsedMap = useMemo(
+    () => buildCollapsedMap({ ...map, uses: uses.filter(use => matchesSearch(use, search)) }),
+    [map, uses, search],
+  )
+  // `whole` is set if the response has only some of the uses, so there may be others even if none matches the search.
   const hasUses = uses.length > 0 || map.whole !== undefined
-  const hasMap = widthPx >= mapMinPx && hasUses
-  const expand = (prefix: string) => {
+  const canShowMap = widthPx >= mapMinPx && hasUses
+  const showNodeInTable = (prefix: string) => {
     setSearch(prefix === '' ? search : prefix)
     setView('table')
   }
@@ -177,27 +190,27 @@ function Applications({ connection, map, filter }: MapProps & Pick<UsageTablePro
     <div ref={frame} className={styles.frame}>
       <StableHeight>
         <Summary connection={connection} map={map} findingsByApp={findingsByApp}>
-          {hasMap && <Segmented label={texts.view} options={texts.views} value={view} onChange={setView} />}
+          {canShowMap && <Segmented label={texts.view} options={texts.views} value={view} onChange={setView} />}
         </Summary>
       </StableHeight>
-      {hasMap && view === 'map' ? (
+      {canShowMap && view === 'map' ? (
         <>
           <div className={styles.tools}>
             <TextField label={texts.find} hideLabel placeholder={texts.find} type="search" value={search} onChange={setSearch} />
-            {folded.nodes.some(node => node.members.length > 1) && <span className="muted">{texts.foldedNote}</span>}
+            {collapsedMap.nodes.some(node => node.members.length > 1) && <span className="muted">{texts.foldedNote}</span>}
           </div>
-          {folded.nodes.length === 0 ? (
+          {collapsedMap.nodes.length === 0 ? (
             <EmptyState title={texts.noMatch} />
           ) : (
             <Scroll>
               <MapView
                 connection={connection}
                 map={map}
-                folded={folded}
+                folded={collapsedMap}
                 widthPx={Math.min(mapMaxPx, widthPx - marginsPx)}
                 findings={findings}
                 findingsByApp={findingsByApp}
-                onExpand={expand}
+                onExpand={showNodeInTable}
               />
             </Scroll>
           )}
@@ -211,7 +224,7 @@ function Applications({ connection, map, filter }: MapProps & Pick<UsageTablePro
   )
 }
 
-const matches = ({ by, topic }: NamedUse, search: string): boolean =>
+const matchesSearch = ({ by, topic }: NamedUse, search: string): boolean =>
   [by.name, topic].some(name => name.toLowerCase().includes(search.trim().toLowerCase()))
 
 /** The page header: counts of applications and topics, with notes on what the map cannot show. */
@@ -221,33 +234,34 @@ function Summary({
   findingsByApp,
   children,
 }: MapProps & { readonly findingsByApp: FindingsByApp; readonly children: ReactNode }) {
-  const { applications, watchedSinceMs, whole } = map
+  const { applications, watchedSinceMs, whole: totals } = map
   const timeZone = useTimeZone()
   const mayBeLimited = useMayBeLimited(connection)
-  const used = whole?.usedTopics ?? new Set(map.uses.map(use => use.topic)).size
-  const hasUnusedTopics = used > 0 && map.topicCount > used && map.unreadGroups === undefined
+  const usedTopicCount = totals?.usedTopics ?? new Set(map.uses.map(use => use.topic)).size
+  const hasUnusedTopics = usedTopicCount > 0 && map.topicCount > usedTopicCount && map.unreadGroups === undefined
+  // Producers are only known on clusters where Brokerbench sees their requests. Elsewhere, the page shows only groups.
+  const knowsOnlyGroups = watchedSinceMs === null
   const notes = [
     map.unreadGroups !== undefined && texts.unread(map.unreadGroups),
-    whole !== undefined && whole.omittedUses > 0 && texts.omitted(map.uses.length, whole.omittedUses),
-    watchedSinceMs === null ? texts.noWriters : texts.since(watchedSince(watchedSinceMs, map.asOfMs, timeZone)),
-    used === 0 && watchedSinceMs !== null && texts.noneDetail,
-    hasUnusedTopics && texts.unused(map.topicCount - used),
+    totals !== undefined && totals.omittedUses > 0 && texts.omitted(map.uses.length, totals.omittedUses),
+    knowsOnlyGroups ? texts.noWriters : texts.since(watchedSince(watchedSinceMs, map.asOfMs, timeZone)),
+    usedTopicCount === 0 && !knowsOnlyGroups && texts.noneDetail,
+    hasUnusedTopics && texts.unused(map.topicCount - usedTopicCount),
     map.hasForgotten && texts.forgotten,
     map.lacksGroups ? texts.lacksGroups : mayBeLimited && texts.limited,
   ]
-  const { noun, verb, none } =
-    watchedSinceMs === null
-      ? { noun: 'group', verb: 'consume', none: texts.noGroups }
-      : { noun: 'application', verb: 'use', none: texts.none }
-  const marked = applications.find(({ id }) => findingsByApp.has(id))
+  const { noun, verb, none } = knowsOnlyGroups
+    ? { noun: 'group', verb: 'consume', none: texts.noGroups }
+    : { noun: 'application', verb: 'use', none: texts.none }
+  const firstWithFindings = applications.find(({ id }) => findingsByApp.has(id))
   return (
     <PageHead
       isOneLine
       isTitle
       isLive={false}
       tone="muted"
-      main={used === 0 ? none : texts.uses(whole?.applications ?? applications.length, noun, verb, used)}
-      rest={marked === undefined ? '' : texts.withFindings(applicationName(marked), findingsByApp.size)}
+      main={usedTopicCount === 0 ? none : texts.uses(totals?.applications ?? applications.length, noun, verb, usedTopicCount)}
+      rest={firstWithFindings === undefined ? '' : texts.withFindings(applicationName(firstWithFindings), findingsByApp.size)}
       note={notes.filter(note => note !== false).join(' ')}
     >
       {children}

@@ -1,3 +1,6 @@
+// Groups the records of a dead-letter topic by their cause, which is the exception that made them fail, and counts their replays.
+// In the contract's field names, `letters` are dead-letter records. A replay has the state `sent` if it was acknowledged, and
+// `perhaps` if it was not.
 import { simpleClassName } from '../../../src-main/shared/text/stack-trace.ts'
 import type { QueryDraft } from '../../../src-main/shared/query/query-text.ts'
 import { matchesPreview, parseSearchTerms } from '../../../src-main/shared/text/text-search.ts'
@@ -24,30 +27,32 @@ export interface CauseGroup extends DeadLetterCause {
 /** Groups dead-letter records by cause, the most frequent cause first. */
 export function groupByCause(
   causes: readonly DeadLetterCause[],
-  letters: readonly DeadLetterRow[],
-  sent: SentById,
+  records: readonly DeadLetterRow[],
+  replaysById: SentById,
 ): CauseGroup[] {
   const byCause = new Map<string, DeadLetterRow[]>(causes.map(({ id }) => [id, []]))
-  for (const letter of letters) byCause.get(letter.cause)?.push(letter)
+  for (const record of records) byCause.get(record.cause)?.push(record)
   const groups = causes.map(cause => {
     const newestFirst = (byCause.get(cause.id) ?? []).sort((a, b) => b.atMs - a.atMs || b.offset - a.offset)
-    const count = (state: string) => newestFirst.filter(({ id }) => sent.get(id)?.state === state).length
-    return { ...cause, letters: newestFirst, sent: count('sent'), perhaps: count('perhaps') }
+    const countReplays = (state: string) => newestFirst.filter(({ id }) => replaysById.get(id)?.state === state).length
+    return { ...cause, letters: newestFirst, sent: countReplays('sent'), perhaps: countReplays('perhaps') }
   })
   return groups.sort((a, b) => b.letters.length - a.letters.length)
 }
 
 /** Keeps the records that have every word in their cause, or in the previews of their key and value. */
-export function narrowGroups(groups: readonly CauseGroup[], search: QueryDraft, sent: SentById): readonly CauseGroup[] {
+export function narrowGroups(groups: readonly CauseGroup[], search: QueryDraft, replaysById: SentById): readonly CauseGroup[] {
   const terms = parseSearchTerms({ ...search, byWords: true })
   if (terms.length === 0) return groups
-  const letters = groups.flatMap(group => {
-    const remaining = terms.filter(term => !term.matchesText(causeText(group)))
+  const records = groups.flatMap(group => {
+    const termsNotInCause = terms.filter(term => !term.matchesText(causeText(group)))
     return group.letters.filter(({ key, value }) =>
-      remaining.every(({ matchesText }) => matchesPreview(matchesText, key ?? '') || matchesPreview(matchesText, value ?? '')),
+      termsNotInCause.every(
+        ({ matchesText }) => matchesPreview(matchesText, key ?? '') || matchesPreview(matchesText, value ?? ''),
+      ),
     )
   })
-  return groupByCause(groups, letters, sent).filter(group => group.letters.length > 0)
+  return groupByCause(groups, records, replaysById).filter(group => group.letters.length > 0)
 }
 
 export const countFailedAgain = (rows: readonly DeadLetterRow[]): number => rows.filter(row => row.replayOf !== undefined).length
@@ -60,22 +65,23 @@ export function causeText({ id, exception, message }: DeadLetterCause): string {
 
 export function summarizeCauses(groups: readonly CauseGroup[]): Sentence {
   const sum = (count: (group: CauseGroup) => number) => groups.reduce((total, group) => total + count(group), 0)
-  const all = sum(it => it.letters.length)
-  const sent = sum(it => it.sent)
-  const perhaps = sum(it => it.perhaps)
-  const topics = groups.some(({ topic }) => topic === null) ? [] : [...new Set(groups.map(({ topic }) => topic ?? ''))]
+  const recordCount = sum(it => it.letters.length)
+  const replayedCount = sum(it => it.sent)
+  const unconfirmedCount = sum(it => it.perhaps)
+  const hasUnknownTopic = groups.some(({ topic }) => topic === null)
+  const topics = hasUnknownTopic ? [] : [...new Set(groups.map(({ topic }) => topic ?? ''))]
   const hasOtherCauses = groups.some(({ id }) => id === otherCauses)
   const causes = texts.causes(groups.length, hasOtherCauses)
-  const again = sum(it => countFailedAgain(it.letters))
-  const rest = [
-    sent > 0 && texts.sentSoFar(sent, all),
-    again > 0 && texts.failedAgain(again),
-    perhaps > 0 && texts.perhapsSent(perhaps),
+  const failedAgainCount = sum(it => countFailedAgain(it.letters))
+  const details = [
+    replayedCount > 0 && texts.sentSoFar(replayedCount, recordCount),
+    failedAgainCount > 0 && texts.failedAgain(failedAgainCount),
+    unconfirmedCount > 0 && texts.perhapsSent(unconfirmedCount),
   ]
   return {
-    tone: sent === all ? 'good' : 'warn',
-    main: texts.failed(all, texts.fromTopics(topics), causes),
-    rest: rest.filter(Boolean).join(' '),
+    tone: replayedCount === recordCount ? 'good' : 'warn',
+    main: texts.failed(recordCount, texts.fromTopics(topics), causes),
+    rest: details.filter(Boolean).join(' '),
   }
 }
 

@@ -1,3 +1,7 @@
+// The Dead letters view of a topic. The upper table lists causes, which are the exceptions that made records fail. The lower
+// table lists the records of the selected cause, with a panel for the selected record.
+// In the contract's field names, `letters` are dead-letter records. A replay has the state `sent` if it was acknowledged, and
+// `perhaps` if it was not. `useDeadLetters` loads everything that the components share, as the `listing`.
 import { useMemo, useState, useEffect } from 'react'
 import type { DeadLetterRow, DeadLetterScanEnd, DeadLetterChunk } from '../../../src-main/contract/views/dead-letters.ts'
 import { useReadOnlyReason } from '../../common/cluster/connections.ts'
@@ -51,20 +55,20 @@ export interface DeadLettersViewProps {
 export function DeadLettersView(props: DeadLettersViewProps) {
   const { connection, topic } = props
   const listing = useDeadLetters(connection, topic)
-  const { found, groups, failure, history } = listing
+  const { scan, groups, failure, history } = listing
   const [causeId, setCauseId] = useState<string | null>(null)
   const [selection, setSelection] = useState<ReplaySelection | null>(null)
-  // Kept here, so that marks outlive a search that hides their cause.
-  const [marked, setMarked] = useState<ReadonlySet<string>>(new Set())
+  // The checked records are kept here, so that they stay checked while a search hides their cause.
+  const [checkedIds, setCheckedIds] = useState<ReadonlySet<string>>(new Set())
   const timeZone = useTimeZone()
-  const isHistoryKnown = history.data !== undefined && history.failure === undefined && listing.run === undefined
+  const isHistoryKnown = history.data !== undefined && history.failure === undefined && listing.replayRun === undefined
   const columns = useMemo(() => causeColumns(timeZone, isHistoryKnown), [timeZone, isHistoryKnown])
   const group = groups.find(({ id }) => id === causeId) ?? groups[0]
   if (failure !== undefined)
     return (
       <div className={styles.view}>
         <DeadLettersQuery connection={connection} topic={topic} listing={listing} />
-        <FailureState failure={failure} onRetry={() => listing.read(listing.before)} />
+        <FailureState failure={failure} onRetry={() => listing.loadPage(listing.pageBefore)} />
       </div>
     )
   return (
@@ -72,7 +76,7 @@ export function DeadLettersView(props: DeadLettersViewProps) {
       <DeadLettersHead listing={listing} />
       <DeadLettersQuery connection={connection} topic={topic} listing={listing} />
       <Notices connection={connection} listing={listing} />
-      {found.end !== undefined && group === undefined && <NoDeadLetters listing={listing} />}
+      {scan.end !== undefined && group === undefined && <NoDeadLetters listing={listing} />}
       {group !== undefined && (
         <>
           <div className={styles.causes}>
@@ -94,7 +98,7 @@ export function DeadLettersView(props: DeadLettersViewProps) {
             {...props}
             group={group}
             listing={listing}
-            marks={{ keys: marked, onChange: setMarked }}
+            marks={{ keys: checkedIds, onChange: setCheckedIds }}
             onReplay={setSelection}
           />
         </>
@@ -114,7 +118,7 @@ export function DeadLettersView(props: DeadLettersViewProps) {
 }
 
 const DeadLettersQuery = ({
-  listing: { query, found, groups },
+  listing: { query, scan, groups },
   ...source
 }: SchemaSource & { readonly listing: DeadLetterListing }) => (
   <>
@@ -125,12 +129,12 @@ const DeadLettersQuery = ({
       <p className={classes(styles.run, 'muted')} role="status">
         {texts.narrowed(
           groups.reduce((sum, group) => sum + group.letters.length, 0),
-          found.letters.length,
+          scan.letters.length,
         )}{' '}
         {texts.pressEnter}.
       </p>
     )}
-    <QueryHints explanation={found.end?.explanation} query={query.submitted} onFix={query.submit} />
+    <QueryHints explanation={scan.end?.explanation} query={query.submitted} onFix={query.submit} />
   </>
 )
 
@@ -141,12 +145,12 @@ function NoDeadLetters({ listing: { query } }: { readonly listing: DeadLetterLis
 }
 
 function DeadLettersHead({
-  listing: { found, loadedGroups: groups, before, read, query },
+  listing: { scan, loadedGroups: groups, pageBefore, loadPage, query },
 }: {
   readonly listing: DeadLetterListing
 }) {
   const { filter } = query
-  const { end, offsetsDone, offsetsTotal } = found
+  const { end, offsetsDone, offsetsTotal } = scan
   if (end === undefined)
     return (
       <PageHead
@@ -159,40 +163,40 @@ function DeadLettersHead({
   const notes = [
     filter !== null && texts.onlyMatches,
     end.olderOffsets > 0 && texts.olderLeft(end.olderOffsets),
-    before !== null && texts.newerLeft,
+    pageBefore !== null && texts.newerLeft,
     end.others > 0 && texts.others(end.others),
   ].filter(Boolean)
-  const none = filter === null ? texts.none : texts.noMatch
-  const sentence = groups.length === 0 ? ({ tone: 'muted', main: `${none}.`, rest: '' } as const) : summarizeCauses(groups)
+  const emptyText = filter === null ? texts.none : texts.noMatch
+  const sentence = groups.length === 0 ? ({ tone: 'muted', main: `${emptyText}.`, rest: '' } as const) : summarizeCauses(groups)
   return (
     <PageHead {...sentence} note={notes.length === 0 ? undefined : notes.join(' ')}>
-      {end.olderOffsets > 0 && <Button onClick={() => read(end.older)}>{texts.older}</Button>}
-      <Button onClick={() => read(null)}>{before === null ? texts.readAgain : texts.newest}</Button>
+      {end.olderOffsets > 0 && <Button onClick={() => loadPage(end.older)}>{texts.older}</Button>}
+      <Button onClick={() => loadPage(null)}>{pageBefore === null ? texts.readAgain : texts.newest}</Button>
     </PageHead>
   )
 }
 
 function Notices({
   connection,
-  listing: { found, history, run },
+  listing: { scan, history, replayRun },
 }: {
   readonly connection: string
   readonly listing: DeadLetterListing
 }) {
   return (
     <>
-      {found.end && <CoverageNotice connection={connection} coverage={found.end.coverage} />}
+      {scan.end && <CoverageNotice connection={connection} coverage={scan.end.coverage} />}
       {history.failure !== undefined && (
         <Banner tone="warn">
           {texts.historyFailed}
           <FailureText failure={history.failure} />
         </Banner>
       )}
-      {run !== undefined && (
+      {replayRun !== undefined && (
         <div className={styles.run}>
-          <ProgressBar name={texts.run.label} share={run.sent / run.total} className={styles.bar} />
-          {texts.run.progress(run.sent, run.total)}
-          <Button onClick={run.cancel}>{texts.run.stop}</Button>
+          <ProgressBar name={texts.run.label} share={replayRun.sent / replayRun.total} className={styles.bar} />
+          {texts.run.progress(replayRun.sent, replayRun.total)}
+          <Button onClick={replayRun.cancel}>{texts.run.stop}</Button>
         </div>
       )}
     </>
@@ -206,41 +210,46 @@ interface CauseProps extends DeadLettersViewProps {
   readonly onReplay: (selection: ReplaySelection) => void
 }
 
-const words = texts.letterList
+const recordTexts = texts.letterList
 
-function findBusyReason({ found, run }: DeadLetterListing): string | undefined {
-  if (found.end === undefined) return texts.waiting
-  return run === undefined ? undefined : texts.run.isRunning
+function findBusyReason({ scan, replayRun }: DeadLetterListing): string | undefined {
+  if (scan.end === undefined) return texts.waiting
+  return replayRun === undefined ? undefined : texts.run.isRunning
 }
 
 function RecordsOfCause({ connection, topic, group, listing, marks, isInspecting, onInspect, onReplay }: CauseProps) {
-  const { sent } = listing
-  const [showsSent, setShowsSent] = useState(false)
-  const [deadLetterKey, setDeadLetterKey] = useState<string | null>(null)
+  const { replaysById } = listing
+  const [showsReplayed, setShowsReplayed] = useState(false)
+  const [selectedId, setSelectedId] = useState<string | null>(null)
   const timeZone = useTimeZone()
-  const columns = useMemo(() => recordColumns(timeZone, sent, countFailedAgain(group.letters) > 0), [timeZone, sent, group])
-  const rows = useMemo(
-    () => group.letters.filter(({ id }) => showsSent || sent.get(id)?.state !== 'sent'),
-    [group, showsSent, sent],
+  const columns = useMemo(
+    () => recordColumns(timeZone, replaysById, countFailedAgain(group.letters) > 0),
+    [timeZone, replaysById, group],
   )
-  const checked = rows.filter(({ id }) => marks.keys.has(id))
-  const chosen = checked.length > 0 ? checked : rows
-  const letter = rows.find(({ id }) => id === deadLetterKey) ?? rows[0]
-  const reason = useReadOnlyReason(connection) ?? findBusyReason(listing)
+  const rows = useMemo(
+    () => group.letters.filter(({ id }) => showsReplayed || replaysById.get(id)?.state !== 'sent'),
+    [group, showsReplayed, replaysById],
+  )
+  const checkedRows = rows.filter(({ id }) => marks.keys.has(id))
+  const rowsToReplay = checkedRows.length > 0 ? checkedRows : rows
+  const selectedRecord = rows.find(({ id }) => id === selectedId) ?? rows[0]
+  const disabledReason = useReadOnlyReason(connection) ?? findBusyReason(listing)
   const select = (row: DeadLetterRow) => {
-    setDeadLetterKey(row.id)
+    setSelectedId(row.id)
     if (isInspecting) onInspect(row)
   }
   const actions = (
     <>
       <Button
         tone="primary"
-        disabledReason={reason ?? (chosen.length === 0 ? words.noneListed : undefined)}
-        onClick={() => onReplay({ letters: chosen.map(({ id }) => id), failedAgain: countFailedAgain(chosen) })}
+        disabledReason={disabledReason ?? (rowsToReplay.length === 0 ? recordTexts.noneListed : undefined)}
+        onClick={() => onReplay({ letters: rowsToReplay.map(({ id }) => id), failedAgain: countFailedAgain(rowsToReplay) })}
       >
-        {words.send(chosen.length, checked.length > 0)}
+        {recordTexts.send(rowsToReplay.length, checkedRows.length > 0)}
       </Button>
-      {group.sent > 0 && <Checkbox label={words.showSent(group.sent)} checked={showsSent} onChange={setShowsSent} />}
+      {group.sent > 0 && (
+        <Checkbox label={recordTexts.showSent(group.sent)} checked={showsReplayed} onChange={setShowsReplayed} />
+      )}
     </>
   )
   return (
@@ -248,30 +257,30 @@ function RecordsOfCause({ connection, topic, group, listing, marks, isInspecting
       <div className={styles.columns}>
         <div className={styles.letters}>
           <DataTable
-            name={words.name}
+            name={recordTexts.name}
             rowNoun="record"
             storageKey="letters"
             rows={rows}
             columns={columns}
             rowKey={({ id }) => id}
-            selectedKey={letter?.id ?? null}
+            selectedKey={selectedRecord?.id ?? null}
             onSelect={select}
             onOpen={onInspect}
             lead={actions}
             marks={marks}
-            empty={<EmptyState title={words.allSent} />}
+            empty={<EmptyState title={recordTexts.allSent} />}
           />
         </div>
-        {letter !== undefined && (
+        {selectedRecord !== undefined && (
           <DeadLetterPanel
             connection={connection}
             topic={topic}
-            letter={letter}
-            reason={reason}
+            letter={selectedRecord}
+            reason={disabledReason}
             onInspect={onInspect}
             onReplay={onReplay}
             cause={group}
-            sent={sent.get(letter.id)}
+            sent={replaysById.get(selectedRecord.id)}
           />
         )}
       </div>
@@ -281,15 +290,18 @@ function RecordsOfCause({ connection, topic, group, listing, marks, isInspecting
 
 const emptyChunk: DeadLetterChunk = { causes: [], letters: [], offsetsDone: 0, offsetsTotal: 0 }
 
-const appendChunk = (before: DeadLetterChunk, next: DeadLetterChunk): DeadLetterChunk => ({
-  ...next,
-  causes: [...before.causes, ...next.causes],
-  letters: [...before.letters, ...next.letters],
+const appendChunk = (earlierChunks: DeadLetterChunk, chunk: DeadLetterChunk): DeadLetterChunk => ({
+  ...chunk,
+  causes: [...earlierChunks.causes, ...chunk.causes],
+  letters: [...earlierChunks.letters, ...chunk.letters],
 })
 
-/** Loads a topic's dead-letter records, grouped by cause, and their replay history. */
+/**
+ * Loads a topic's dead-letter records and their replay history. `scan` is what has arrived so far, and has an `end` once it is
+ * complete. `loadedGroups` are all its records by cause, and `groups` only those that match the text typed in the query box.
+ */
 function useDeadLetters(connection: string, topic: string) {
-  const [found, setFound] = useState(emptyChunk)
+  const [scan, setScan] = useState(emptyChunk)
   const [request, setRequest] = useState<{ readonly before: DeadLetterScanEnd['older'] | null; readonly round: number }>({
     before: null,
     round: 0,
@@ -298,24 +310,25 @@ function useDeadLetters(connection: string, topic: string) {
   const query = useNarrowingQuery()
   // The main process ignores `round`. It only changes the input, which reopens the stream.
   const input = { connection, topic, keyDecoder, valueDecoder, filter: query.filter, ...request }
-  const onChunk = (part: DeadLetterChunk) => setFound(before => appendChunk(before, part))
-  const { failure } = useStream('deadLetters.read', input, onChunk, () => setFound(emptyChunk), { whileHidden: true })
+  const onChunk = (part: DeadLetterChunk) => setScan(before => appendChunk(before, part))
+  const { failure } = useStream('deadLetters.read', input, onChunk, () => setScan(emptyChunk), { whileHidden: true })
 
-  const run = useReplayRun(connection, topic)
+  const replayRun = useReplayRun(connection, topic)
   const history = useCall('deadLetters.sent', { connection, topic })
   const { reload } = history
   useEffect(() => {
-    if (run === undefined) void reload()
-  }, [run, request, reload])
-  const sent = useMemo(() => sentById(history.data ?? []), [history.data])
-  const loadedGroups = useMemo(() => groupByCause(found.causes, found.letters, sent), [found, sent])
+    if (replayRun === undefined) void reload()
+  }, [replayRun, request, reload])
+  const replaysById = useMemo(() => sentById(history.data ?? []), [history.data])
+  const loadedGroups = useMemo(() => groupByCause(scan.causes, scan.letters, replaysById), [scan, replaysById])
   const { text, caseSensitive } = query.narrowing
   const groups = useMemo(
-    () => narrowGroups(loadedGroups, { text, caseSensitive }, sent),
-    [loadedGroups, text, caseSensitive, sent],
+    () => narrowGroups(loadedGroups, { text, caseSensitive }, replaysById),
+    [loadedGroups, text, caseSensitive, replaysById],
   )
-  const read = (before: DeadLetterScanEnd['older'] | null) => setRequest({ before, round: request.round + 1 })
-  return { found, loadedGroups, groups, failure, sent, history, run, read, before: request.before, query }
+  // Loads the records before the given offsets, or the newest ones for null.
+  const loadPage = (before: DeadLetterScanEnd['older'] | null) => setRequest({ before, round: request.round + 1 })
+  return { scan, loadedGroups, groups, failure, replaysById, history, replayRun, loadPage, pageBefore: request.before, query }
 }
 
 type DeadLetterListing = ReturnType<typeof useDeadLetters>
@@ -339,43 +352,42 @@ const countColumn = (id: string, title: string, value: (group: CauseGroup) => nu
 })
 
 function causeColumns(timeZone: string, isHistoryKnown: boolean): Column<CauseGroup>[] {
-  const words = texts.causeList
+  const causeTexts = texts.causeList
   return [
-    { id: 'cause', title: words.cause, widthPx: 320, grows: true, value: causeText },
-    countColumn('letters', words.letters, ({ letters }) => letters.length),
-    countColumn('unsent', words.unsent, ({ letters, sent, perhaps }) =>
+    { id: 'cause', title: causeTexts.cause, widthPx: 320, grows: true, value: causeText },
+    countColumn('letters', causeTexts.letters, ({ letters }) => letters.length),
+    countColumn('unsent', causeTexts.unsent, ({ letters, sent, perhaps }) =>
       isHistoryKnown ? letters.length - sent - perhaps : null,
     ),
-    { id: 'from', title: words.from, widthPx: 120, spare: 4, value: ({ topic }) => topic ?? unknownText },
-    { id: 'reader', title: words.reader, widthPx: 120, spare: 3, value: ({ reader }) => reader ?? unknownText },
-    { ...timeColumn<CauseGroup>('first', words.first, timeZone, ({ letters }) => letters.at(-1)?.atMs ?? -1), spare: 1 },
-    { ...timeColumn<CauseGroup>('last', words.last, timeZone, ({ letters }) => letters[0]?.atMs ?? -1), spare: 2 },
+    { id: 'from', title: causeTexts.from, widthPx: 120, spare: 4, value: ({ topic }) => topic ?? unknownText },
+    { id: 'reader', title: causeTexts.reader, widthPx: 120, spare: 3, value: ({ reader }) => reader ?? unknownText },
+    { ...timeColumn<CauseGroup>('first', causeTexts.first, timeZone, ({ letters }) => letters.at(-1)?.atMs ?? -1), spare: 1 },
+    { ...timeColumn<CauseGroup>('last', causeTexts.last, timeZone, ({ letters }) => letters[0]?.atMs ?? -1), spare: 2 },
   ]
 }
 
 const stateTones = { sent: 'good', perhaps: 'warn', again: 'bad' } as const
 
-function recordColumns(timeZone: string, sent: SentById, hasFailedAgain: boolean): Column<DeadLetterRow>[] {
-  const words = texts.letterList
+function recordColumns(timeZone: string, replaysById: SentById, hasFailedAgain: boolean): Column<DeadLetterRow>[] {
   const findReplayState = ({ id, replayOf }: DeadLetterRow) =>
-    sent.get(id)?.state ?? (replayOf === undefined ? undefined : 'again')
-  const state: Column<DeadLetterRow> = {
+    replaysById.get(id)?.state ?? (replayOf === undefined ? undefined : 'again')
+  const stateColumn: Column<DeadLetterRow> = {
     id: 'state',
-    title: words.state,
+    title: recordTexts.state,
     widthPx: 116,
     value(row) {
-      const known = findReplayState(row)
-      return known === undefined ? '' : words.states[known]
+      const replayState = findReplayState(row)
+      return replayState === undefined ? '' : recordTexts.states[replayState]
     },
     render(row) {
-      const known = findReplayState(row)
-      return known && <Status tone={stateTones[known]}>{words.states[known]}</Status>
+      const replayState = findReplayState(row)
+      return replayState && <Status tone={stateTones[replayState]}>{recordTexts.states[replayState]}</Status>
     },
   }
   return [
-    { ...timeColumn<DeadLetterRow>('time', words.time, timeZone, ({ atMs }) => atMs), spare: 1 },
-    { id: 'key', title: words.key, widthPx: 96, mono: true, spare: 2, value: ({ key }) => key },
-    { id: 'value', title: words.value, widthPx: 140, mono: true, grows: true, value: ({ value }) => value },
-    ...(sent.size === 0 && !hasFailedAgain ? [] : [state]),
+    { ...timeColumn<DeadLetterRow>('time', recordTexts.time, timeZone, ({ atMs }) => atMs), spare: 1 },
+    { id: 'key', title: recordTexts.key, widthPx: 96, mono: true, spare: 2, value: ({ key }) => key },
+    { id: 'value', title: recordTexts.value, widthPx: 140, mono: true, grows: true, value: ({ value }) => value },
+    ...(replaysById.size === 0 && !hasFailedAgain ? [] : [stateColumn]),
   ]
 }

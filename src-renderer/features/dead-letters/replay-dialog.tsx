@@ -1,3 +1,6 @@
+// The dialog that replays dead-letter records, by default to the topics that they came from. A single record can be edited first.
+// In the contract's field names, `letters` are dead-letter records. An earlier replay has the state `sent` if it was
+// acknowledged, `perhaps` if it was not, and `elsewhere` if it was made from another computer.
 import { type ComponentType, useState, useEffect } from 'react'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type {
@@ -28,16 +31,18 @@ import { loadDraft } from '../../common/records/resend-draft.ts'
 import { EncodeChoice } from '../../common/records/encode-choice.tsx'
 import { useDebounced } from '../../widgets/use-debounced.ts'
 
-const words = texts.dialog
+const dialogTexts = texts.dialog
+const planDebounceMs = 400
+const unlimitedRate = '0'
 
-type Edited = NonNullable<InputOf<'deadLetters.send'>['edited']>
+type EditedRecord = NonNullable<InputOf<'deadLetters.send'>['edited']>
 
 export type Editor = ComponentType<{
   readonly connection: string
   readonly topic: string
   readonly draft: ProduceDraft
   /** Called with null while the edited record is invalid. */
-  readonly onChange: (record: Edited | null) => void
+  readonly onChange: (record: EditedRecord | null) => void
 }>
 
 /** The dead-letter records that the user has selected for replay. */
@@ -58,66 +63,82 @@ interface ReplayDialogProps {
 
 /** Previews which records would be replayed to which topics, and asks for confirmation. */
 export function ReplayDialog({ connection, topic, selection, Editor, onClose }: ReplayDialogProps) {
-  const { letters, edit, failedAgain = 0 } = selection
-  const [to, setTo] = useState<string | null>(null)
+  const { letters: recordIds, edit, failedAgain = 0 } = selection
+  // Null replays each record to its original topic.
+  const [targetTopic, setTargetTopic] = useState<string | null>(null)
   // Records that were replayed before are skipped, unless their state is listed here.
-  const [again, setAgain] = useState<readonly ReplayState[]>([])
-  const [rate, setRate] = useState('0')
-  const [edited, setEdited] = useState<Edited | null>(null)
+  const [statesToResend, setStatesToResend] = useState<readonly ReplayState[]>([])
+  const [rate, setRate] = useState(unlimitedRate)
+  const [editedRecord, setEditedRecord] = useState<EditedRecord | null>(null)
   const [encode, setEncode] = useState(false)
-  const chosen = { connection, topic, letters, to, again, ...(encode && { encode }) }
-  // The plan checks the edited record too, so it waits for a pause in typing.
-  const settled = useDebounced(edited, 400)
-  const plan = useCall('deadLetters.plan', edited === null ? chosen : settled && { ...chosen, edited: settled })
+  const replayOptions = {
+    connection,
+    topic,
+    letters: recordIds,
+    to: targetTopic,
+    again: statesToResend,
+    ...(encode && { encode }),
+  }
+  // The plan checks the edited record too, so it waits for a pause in typing. Until then, the debounced value is null.
+  const debouncedRecord = useDebounced(editedRecord, planDebounceMs)
+  const plan = useCall(
+    'deadLetters.plan',
+    editedRecord === null ? replayOptions : debouncedRecord && { ...replayOptions, edited: debouncedRecord },
+  )
   const { draft, failure: draftFailure } = useReplayDraft(connection, topic, edit)
-  const count = plan.data?.targets.reduce((sum, target) => sum + target.letters, 0) ?? 0
+  const recordCount = plan.data?.targets.reduce((sum, target) => sum + target.letters, 0) ?? 0
   const send = useAction(async () => {
-    const sending = runReplay({ ...chosen, edited, ratePerSecond: Number(rate) || null }, count)
+    const sending = runReplay({ ...replayOptions, edited: editedRecord, ratePerSecond: Number(rate) || null }, recordCount)
     // Keep the dialog open for an edited record, so that the edits are not lost if its schema rejects them.
     if (edit === undefined) sending.catch(showReplayFailure)
     else await sending
     onClose()
   })
   const failure = send.failure ?? plan.failure ?? draftFailure
-  const isReady = count > 0 && !send.isRunning && (edit === undefined || edited !== null)
+  const isReady = recordCount > 0 && !send.isRunning && (edit === undefined || editedRecord !== null)
   return (
     <Dialog
-      title={words.title(letters.length, edit !== undefined)}
+      title={dialogTexts.title(recordIds.length, edit !== undefined)}
       isOpen
       onClose={onClose}
       widthPx={edit === undefined ? 560 : 860}
       note={failure !== undefined && <FailureText failure={failure} />}
       actions={
         <>
-          <Button onClick={onClose}>{words.cancel}</Button>
+          <Button onClick={onClose}>{dialogTexts.cancel}</Button>
           <Button tone="primary" disabled={!isReady} onClick={() => void send.run()}>
-            {words.send(count)}
+            {dialogTexts.send(recordCount)}
           </Button>
         </>
       }
     >
       {draft !== undefined && (
-        <Editor connection={connection} topic={to ?? edit?.letter.origin.topic ?? topic} draft={draft} onChange={setEdited} />
+        <Editor
+          connection={connection}
+          topic={targetTopic ?? edit?.letter.origin.topic ?? topic}
+          draft={draft}
+          onChange={setEditedRecord}
+        />
       )}
       {edit !== undefined && draft === undefined && draftFailure === undefined && <Skeleton lines={8} />}
       <div className={styles.row}>
-        <span className="muted">{words.to}</span>
-        <TargetChoice connection={connection} topic={topic} to={to} onChange={setTo} />
-        {letters.length > 1 && <Select label={words.rate} value={rate} options={words.rates} onChange={setRate} />}
+        <span className="muted">{dialogTexts.to}</span>
+        <TargetChoice connection={connection} topic={topic} to={targetTopic} onChange={setTargetTopic} />
+        {recordIds.length > 1 && <Select label={dialogTexts.rate} value={rate} options={dialogTexts.rates} onChange={setRate} />}
       </div>
       <div className={styles.plan} role="status">
-        {failedAgain > 0 && <Banner tone="warn">{words.failedAgain(failedAgain)}</Banner>}
+        {failedAgain > 0 && <Banner tone="warn">{dialogTexts.failedAgain(failedAgain)}</Banner>}
         {plan.data !== undefined && <PlanText plan={plan.data} />}
-        {plan.data === undefined && plan.failure === undefined && <p className="muted">{words.checking}</p>}
+        {plan.data === undefined && plan.failure === undefined && <p className="muted">{dialogTexts.checking}</p>}
       </div>
       <EncodeChoice encodeAs={plan.data?.encodeAs} checked={encode} onChange={setEncode} />
-      <ResendOptions leftOut={plan.data?.leftOut ?? {}} again={again} onChange={setAgain} />
+      <ResendOptions leftOut={plan.data?.leftOut ?? {}} again={statesToResend} onChange={setStatesToResend} />
     </Dialog>
   )
 }
 
 /** The option for replaying to the original topics. It is not a valid topic name. */
-const origin = '<origin>'
+const originalTopicOption = '<origin>'
 
 function TargetChoice(props: {
   readonly connection: string
@@ -128,13 +149,16 @@ function TargetChoice(props: {
   const topics = (useTopicSummaries(props.connection) ?? []).filter(({ name, internal }) => !internal && name !== props.topic)
   return (
     <SearchSelect
-      label={`${words.to} ${props.to ?? words.origin}`}
-      value={props.to ?? origin}
-      shown={props.to ?? words.origin}
-      options={() => [{ value: origin, label: words.origin }, ...topics.map(({ name }) => ({ value: name, label: name }))]}
-      onChange={value => props.onChange(value === origin ? null : value)}
-      placeholder={words.findTopic}
-      nothing={words.noTopic}
+      label={`${dialogTexts.to} ${props.to ?? dialogTexts.origin}`}
+      value={props.to ?? originalTopicOption}
+      shown={props.to ?? dialogTexts.origin}
+      options={() => [
+        { value: originalTopicOption, label: dialogTexts.origin },
+        ...topics.map(({ name }) => ({ value: name, label: name })),
+      ]}
+      onChange={value => props.onChange(value === originalTopicOption ? null : value)}
+      placeholder={dialogTexts.findTopic}
+      nothing={dialogTexts.noTopic}
       isWide
     />
   )
@@ -143,12 +167,12 @@ function TargetChoice(props: {
 const PlanText = ({ plan: { targets, leftOut, withoutHeaders, unchecked, warnings = [] } }: { readonly plan: ReplayPlan }) => (
   <>
     {targets.map(({ topic, letters }) => (
-      <b key={topic}>{words.goes(letters, topic)}</b>
+      <b key={topic}>{dialogTexts.goes(letters, topic)}</b>
     ))}
-    {targets.length === 0 ? <b>{words.nothing}</b> : <p className="warn">{words.everyGroup(targets.length)}</p>}
-    {withoutHeaders > 0 && <p>{words.withoutHeaders(withoutHeaders)}</p>}
+    {targets.length === 0 ? <b>{dialogTexts.nothing}</b> : <p className="warn">{dialogTexts.everyGroup(targets.length)}</p>}
+    {withoutHeaders > 0 && <p>{dialogTexts.withoutHeaders(withoutHeaders)}</p>}
     {Object.entries(leftOut).map(([reason, count]) => (
-      <p key={reason}>{words.leftOut(count, words.reasons[reason as LeftOut])}</p>
+      <p key={reason}>{dialogTexts.leftOut(count, dialogTexts.reasons[reason as LeftOut])}</p>
     ))}
     {warnings.map(warning => (
       <Banner key={warning} tone="warn">
@@ -157,7 +181,7 @@ const PlanText = ({ plan: { targets, leftOut, withoutHeaders, unchecked, warning
     ))}
     {unchecked.map(reason => (
       <Banner key={reason} tone="warn">
-        {words.unchecked(reason)}
+        {dialogTexts.unchecked(reason)}
       </Banner>
     ))}
   </>
@@ -170,18 +194,18 @@ interface ResendOptionsProps {
 }
 
 /** Offers to include records that would be skipped because they were, or may have been, replayed before. */
-function ResendOptions({ leftOut, again, onChange }: ResendOptionsProps) {
+function ResendOptions({ leftOut, again: statesToResend, onChange }: ResendOptionsProps) {
   const hasSkipped = {
     perhaps: 'perhaps' in leftOut,
     sent: 'sent' in leftOut || 'elsewhere' in leftOut,
   }
-  const offered = (['perhaps', 'sent'] as const).filter(state => again.includes(state) || hasSkipped[state])
-  return offered.map(state => (
+  const offeredStates = (['perhaps', 'sent'] as const).filter(state => statesToResend.includes(state) || hasSkipped[state])
+  return offeredStates.map(state => (
     <Checkbox
       key={state}
-      label={words.again[state]}
-      checked={again.includes(state)}
-      onChange={isOn => onChange(isOn ? [...again, state] : again.filter(other => other !== state))}
+      label={dialogTexts.again[state]}
+      checked={statesToResend.includes(state)}
+      onChange={isOn => onChange(isOn ? [...statesToResend, state] : statesToResend.filter(other => other !== state))}
     />
   ))
 }
@@ -192,7 +216,8 @@ interface DeadLetterToEdit {
 }
 
 /** Prefers the original record if it has the same bytes, because decoders and schemas are configured for its topic. */
-function recordToEdit(connection: string, topic: string, { letter, detail }: DeadLetterToEdit): RecordId {
+function findRecordToEdit(connection: string, topic: string, { letter, detail }: DeadLetterToEdit): RecordId {
+  // `sends` says which record a replay sends. `original` is `same` if the original record has the same key and value.
   const isOriginal = detail.sends === 'original' || detail.original === 'same'
   const position = isOriginal ? letter.origin : { ...letter, topic }
   return { connection, topic: position.topic ?? topic, partition: position.partition ?? 0, offset: position.offset ?? 0 }
@@ -201,17 +226,17 @@ function recordToEdit(connection: string, topic: string, { letter, detail }: Dea
 /** Loads a dead-letter record as a draft for the editor, without the error headers. */
 function useReplayDraft(connection: string, topic: string, edit: DeadLetterToEdit | undefined) {
   const [state, setState] = useState<{ readonly draft?: ProduceDraft; readonly failure?: Failure }>({})
-  const decodedTopic = edit === undefined ? topic : recordToEdit(connection, topic, edit).topic
-  const [{ key, value }] = useDecoderChoices(connection, decodedTopic)
+  const decodedTopic = edit === undefined ? topic : findRecordToEdit(connection, topic, edit).topic
+  const [{ key: keyDecoder, value: valueDecoder }] = useDecoderChoices(connection, decodedTopic)
   useEffect(() => {
     if (edit === undefined) return
     const fetchDraft = async (record: RecordId) => {
-      const detail = await bridge.call('records.detail', { ...record, keyDecoder: key, valueDecoder: value })
-      return await loadDraft(record, detail, { key, value })
+      const detail = await bridge.call('records.detail', { ...record, keyDecoder, valueDecoder })
+      return await loadDraft(record, detail, { key: keyDecoder, value: valueDecoder })
     }
     const load = async () => {
       const { letter, detail } = edit
-      const draft = await fetchDraft(recordToEdit(connection, topic, edit))
+      const draft = await fetchDraft(findRecordToEdit(connection, topic, edit))
       // The application may have added headers before it dead-lettered the record.
       const needsDeadLetterHeaders = detail.sends === 'letter' && detail.original === 'same'
       const deadLetter = { connection, topic, partition: letter.partition, offset: letter.offset }
@@ -222,6 +247,6 @@ function useReplayDraft(connection: string, topic: string, edit: DeadLetterToEdi
       draft => setState({ draft }),
       (error: unknown) => setState({ failure: failureOf(error) }),
     )
-  }, [connection, topic, edit, key, value])
+  }, [connection, topic, edit, keyDecoder, valueDecoder])
   return state
 }

@@ -1,12 +1,13 @@
 import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 import type { LeftOut, DeadLetterFormat } from '../../../src-main/contract/views/dead-letters.ts'
 
-const records = (count: number) => plural(count, 'record')
-const verb = (count: number, one: string, many: string) => (count === 1 ? one : many)
+const formatRecordCount = (count: number) => plural(count, 'record')
+const chooseByCount = (count: number, one: string, many: string) => (count === 1 ? one : many)
 
+/** UI text for the Dead letters view. In the keys, a `letter` is a dead-letter record, and `sent` means replayed. */
 export const texts = {
   reading: 'Reading dead-letter records…',
-  readSoFar: (done: number, total: number) => `${formatCount(done)} of ${records(total)}`,
+  readSoFar: (done: number, total: number) => `${formatCount(done)} of ${formatRecordCount(total)}`,
   waiting: 'Wait until the records have loaded.',
   readAgain: 'Reload',
   older: 'Load older',
@@ -16,13 +17,13 @@ export const texts = {
   queryPlaceholder: 'A word, or a query such as customer.city:Lyon total>100',
   noMatch: 'No dead-letter record matches the query',
   narrowed: (count: number, all: number) =>
-    `${formatCount(count)} of ${records(all)} ${verb(count, 'has', 'have')} this text in the key, the cause or the start of the value.`,
+    `${formatCount(count)} of ${formatRecordCount(all)} ${chooseByCount(count, 'has', 'have')} this text in the key, the cause or the start of the value.`,
   noneWith: (text: string) => `No listed record shows the text “${text}”.`,
   pressEnter: 'Press Enter to search whole records',
   onlyMatches: 'Only records that match the query are counted.',
   noneDetail: 'None of the loaded records has error headers from Spring, Kafka Connect, Kafka Streams or a share group.',
 
-  failed: (count: number, origin: string, causes: string) => `${records(count)}${origin} failed, ${causes}.`,
+  failed: (count: number, origin: string, causes: string) => `${formatRecordCount(count)}${origin} failed, ${causes}.`,
   fromTopics(topics: readonly string[]) {
     if (topics.length === 0) return ''
     return topics.length === 1 ? ` from ${topics[0]}` : ` from ${topics.length} topics`
@@ -31,13 +32,13 @@ export const texts = {
     count === 1 ? 'with one cause' : `with ${hasMore ? `more than ${count - 1}` : count} causes`,
   sentSoFar: (sent: number, all: number) =>
     sent === all
-      ? verb(all, 'It was replayed.', 'All were replayed.')
-      : `${formatCount(sent)} ${verb(sent, 'was', 'were')} replayed.`,
+      ? chooseByCount(all, 'It was replayed.', 'All were replayed.')
+      : `${formatCount(sent)} ${chooseByCount(sent, 'was', 'were')} replayed.`,
   failedAgain: (count: number) => `${plural(count, 'replay')} failed again.`,
   perhapsSent: (count: number) => `${formatCount(count)} may have been replayed.`,
-  olderLeft: (count: number) => `Up to ${plural(count, 'older record')} ${verb(count, 'is', 'are')} not included.`,
+  olderLeft: (count: number) => `Up to ${plural(count, 'older record')} ${chooseByCount(count, 'is', 'are')} not included.`,
   newerLeft: 'Newer records are not included.',
-  others: (count: number) => `${plural(count, 'other record')} ${verb(count, 'has', 'have')} no error headers.`,
+  others: (count: number) => `${plural(count, 'other record')} ${chooseByCount(count, 'has', 'have')} no error headers.`,
   historyFailed: 'Could not load the replay history: ',
 
   causeList: {
@@ -64,7 +65,7 @@ export const texts = {
     noneListed: 'There are no records to replay.',
     allSent: 'All records with this cause were replayed',
     send: (count: number, isMarked: boolean) =>
-      count === 0 ? 'Replay…' : `Replay ${isMarked ? `${formatCount(count)} selected` : records(count)}…`,
+      count === 0 ? 'Replay…' : `Replay ${isMarked ? `${formatCount(count)} selected` : formatRecordCount(count)}…`,
   },
 
   letter: {
@@ -88,7 +89,7 @@ export const texts = {
   },
 
   dialog: {
-    title: (count: number, isEdited: boolean) => (isEdited ? 'Edit and replay' : `Replay ${records(count)}`),
+    title: (count: number, isEdited: boolean) => (isEdited ? 'Edit and replay' : `Replay ${formatRecordCount(count)}`),
     to: 'Replay to',
     origin: 'Original topic',
     findTopic: 'Find a topic',
@@ -99,15 +100,15 @@ export const texts = {
       ...[1_000, 100, 10, 1].map(rate => ({ value: `${rate}`, label: `${formatCount(rate)} per second` })),
     ],
     checking: 'Checking for duplicates…',
-    goes: (count: number, topic: string) => `${records(count)} will be produced to ${topic}.`,
+    goes: (count: number, topic: string) => `${formatRecordCount(count)} will be produced to ${topic}.`,
     nothing: 'There is nothing to replay.',
     failedAgain: (count: number) =>
-      `${records(count)} already failed again after a replay. Fix the application first, or edit the record.`,
+      `${formatRecordCount(count)} already failed again after a replay. Fix the application first, or edit the record.`,
     everyGroup: (topics: number) =>
-      `Every group that consumes ${verb(topics, 'this topic', 'these topics')} receives the records, including groups that have already processed them.`,
-    withoutHeaders: (count: number) => `${records(count)} will have no headers, because the original no longer exists.`,
+      `Every group that consumes ${chooseByCount(topics, 'this topic', 'these topics')} receives the records, including groups that have already processed them.`,
+    withoutHeaders: (count: number) => `${formatRecordCount(count)} will have no headers, because the original no longer exists.`,
     unchecked: (reason: string) => `${reason}. If someone else has replayed these records, they may arrive twice.`,
-    leftOut: (count: number, reason: string) => `${records(count)} will be skipped: ${reason}.`,
+    leftOut: (count: number, reason: string) => `${formatRecordCount(count)} will be skipped: ${reason}.`,
     reasons: {
       sent: 'already replayed',
       perhaps: 'an earlier replay was never acknowledged, and may have succeeded',
@@ -122,7 +123,7 @@ export const texts = {
     } satisfies Record<LeftOut, string>,
     again: { sent: 'Include records that were already replayed', perhaps: 'Include unconfirmed records' },
     cancel: 'Cancel',
-    send: (count: number) => (count === 0 ? 'Replay' : `Replay ${records(count)}`),
+    send: (count: number) => (count === 0 ? 'Replay' : `Replay ${formatRecordCount(count)}`),
   },
 
   run: {
@@ -131,9 +132,9 @@ export const texts = {
     progress: (sent: number, total: number) => `${formatCount(sent)} of ${formatCount(total)} replayed`,
     stop: 'Stop',
     isRunning: 'A replay is running.',
-    done: (sent: number) => `Replayed ${records(sent)}`,
+    done: (sent: number) => `Replayed ${formatRecordCount(sent)}`,
     missing: (count: number) =>
-      `${formatCount(count)} more ${verb(count, 'was', 'were')} deleted or replayed by someone else in the meantime.`,
+      `${formatCount(count)} more ${chooseByCount(count, 'was', 'were')} deleted or replayed by someone else in the meantime.`,
     stopped: 'Replay stopped',
     failed: (reason: string) => `Replay failed: ${reason}`,
     from: (topic: string) => `From ${topic}.`,

@@ -1,3 +1,5 @@
+// The dialog that adds a fault, such as a slow network or a broker crash. Each kind of fault has a form, which lists its fields.
+// `entered` holds only what the user has typed. The draft adds the form's defaults, and is converted to the fault that is sent.
 import { Copy } from 'lucide-react'
 import { useState } from 'react'
 import type { FaultFields, ApiErrorsView } from '../../../src-main/contract/views/faults.ts'
@@ -33,7 +35,7 @@ import { Checkbox, TextField } from '../../widgets/controls/fields.tsx'
 import { SearchSelect } from '../../widgets/controls/search-select.tsx'
 import { SuggestField } from '../../widgets/controls/suggest-field.tsx'
 
-const words = texts.add
+const dialogTexts = texts.add
 
 /** The target and the duration, which are kept when the kind of fault changes. Other fields may be invalid for the new kind. */
 const sharedFields = ['client', 'group', 'topic', 'broker', 'user', 'for']
@@ -51,38 +53,38 @@ interface FaultDialogProps extends FaultStart {
 }
 
 /** Shows the form for the chosen kind of fault, with a preview of what the fault will do. */
-export function FaultDialog({ connection, isLocal, onAdded, onClose, ...start }: FaultDialogProps) {
-  const [name, setName] = useState(start.form)
-  const [entered, setEntered] = useState(start.entered ?? {})
+export function FaultDialog({ connection, isLocal, onAdded, onClose, ...initialState }: FaultDialogProps) {
+  const [formName, setFormName] = useState(initialState.form)
+  const [entered, setEntered] = useState(initialState.entered ?? {})
   const suggestions = useSuggestions(connection)
-  const form = faultForms[name]
+  const form = faultForms[formName]
   const draft = fillDraft(form, entered, { broker: suggestions.broker?.[0] ?? '', group: suggestions.coordinator?.[0] ?? '' })
   const fault = draftToFault(form, draft)
   const add = useAction(() => bridge.call('faults.add', { connection, fault }).then(onAdded))
-  const change = (changed: FaultDraft) => {
+  const change = (changedFields: FaultDraft) => {
     add.clearFailure()
-    setEntered({ ...entered, ...changed })
+    setEntered({ ...entered, ...changedFields })
   }
-  const choose = (next: FormName) => {
+  const chooseForm = (nextFormName: FormName) => {
     add.clearFailure()
-    setName(next)
+    setFormName(nextFormName)
     setEntered(Object.fromEntries(Object.entries(entered).filter(([field]) => sharedFields.includes(field))))
   }
-  const kinds = formsFor(isLocal).map(value => ({ value, label: faultForms[value].title, hint: faultForms[value].hint }))
+  const formOptions = formsFor(isLocal).map(value => ({ value, label: faultForms[value].title, hint: faultForms[value].hint }))
   return (
     <FormDialog
-      title={words.title}
+      title={dialogTexts.title}
       isOpen
       widthPx={640}
       onClose={onClose}
       onSubmit={() => void add.run()}
       failure={add.failure}
-      action={add.isRunning ? words.adding : words.action}
+      action={add.isRunning ? dialogTexts.adding : dialogTexts.action}
     >
       <div className={styles.fields}>
         <div className={styles.choice}>
-          <span className="muted">{words.kind}</span>
-          <Select label={words.kind} value={name} options={kinds} onChange={choose} />
+          <span className="muted">{dialogTexts.kind}</span>
+          <Select label={dialogTexts.kind} value={formName} options={formOptions} onChange={chooseForm} />
         </div>
         {(Object.keys(draft) as FieldName[]).map(field => (
           <FaultField key={field} name={field} form={form} draft={draft} suggestions={suggestions} onChange={change} />
@@ -103,20 +105,20 @@ function Preview({
   readonly isLocal: boolean
 }) {
   const { data, failure } = useCall('faults.describe', { connection, fault })
-  const described = useLast(data)
+  const description = useLast(data)
   return (
     <div className={styles.preview}>
       <p role="status">
         {failure !== undefined && <span className="bad">{failure.message}</span>}
-        {failure === undefined && described !== undefined && (
+        {failure === undefined && description !== undefined && (
           <>
-            <b>{described.sentence}</b> {words.lasts(described.lastsMs, 'count' in fault)} {described.restriction}
-            {described.warning !== undefined && <span className={classes('warn', styles.warning)}> {described.warning}</span>}
+            <b>{description.sentence}</b> {dialogTexts.lasts(description.lastsMs, 'count' in fault)} {description.restriction}
+            {description.warning !== undefined && <span className={classes('warn', styles.warning)}> {description.warning}</span>}
           </>
         )}
       </p>
-      <CopyableSnippet label={words.code} text={faultAsCode(fault)} />
-      {isLocal && <CopyableSnippet label={words.command} text={faultAsCommand(fault)} />}
+      <CopyableSnippet label={dialogTexts.code} text={faultAsCode(fault)} />
+      {isLocal && <CopyableSnippet label={dialogTexts.command} text={faultAsCommand(fault)} />}
     </div>
   )
 }
@@ -125,7 +127,7 @@ const CopyableSnippet = ({ label, text }: { readonly label: string; readonly tex
   <div className={styles.toCopy}>
     <span className="muted">{label}</span>
     <code className="mono">{text}</code>
-    <IconButton label={words.copy(label)} onClick={() => void copyText(text)}>
+    <IconButton label={dialogTexts.copy(label)} onClick={() => void copyText(text)}>
       <Copy aria-hidden />
     </IconButton>
   </div>
@@ -141,17 +143,17 @@ function useSuggestions(connection: string): Suggestions {
   const overview = useCall('cluster.overview', local === undefined ? { connection } : null).data
   const clients = useLatest('wire.clients', { connection }).data ?? []
   const access = useCall('access.read', local?.secured === undefined ? null : { connection }).data
-  const topic = useTopicNames(connection)
+  const topics = useTopicNames(connection)
   const groups = useGroupNames(connection)
   return {
     broker: (local?.brokers ?? overview?.brokers ?? []).map(({ brokerId }) => String(brokerId)),
     client: [...new Set(clients.filter(({ isOwn }) => !isOwn).map(({ clientId }) => clientId))],
-    topic,
+    topic: topics,
     group: groups,
     coordinator: groups,
     user: access?.users?.map(({ name }) => name) ?? [],
     deny: ['WRITE', 'READ', 'DESCRIBE', 'CREATE'],
-    resource: [...['*', ...groups].map(name => `GROUP:${name}`), ...['*', ...topic].map(name => `TOPIC:${name}`)],
+    resource: [...['*', ...groups].map(name => `GROUP:${name}`), ...['*', ...topics].map(name => `TOPIC:${name}`)],
     apis: useCall('faults.errors', { connection }).data ?? [],
   }
 }
@@ -171,6 +173,7 @@ function listChoices({ name, form, draft, suggestions: { apis, broker = [] } }: 
   if (name === 'broker') return needsBroker(form) ? broker : ['', ...broker]
   if (name === 'error') return apis.find(({ api }) => api === draft.api)?.errors ?? []
   if (name !== 'api') return undefined
+  // An error fault needs one specific API that can return errors.
   if ('error' in draft) return apis.filter(({ errors }) => errors.length > 0).map(({ api }) => api)
   return ['', ...apis.map(({ api }) => api)]
 }
@@ -187,33 +190,34 @@ function ApplicationField(props: FieldProps) {
   const toOption = (field: 'group' | 'client', name: string) => ({
     value: `${field} ${name}`,
     label: name,
-    hint: words.kinds[field],
+    hint: dialogTexts.kinds[field],
   })
   const listOptions = (field: 'group' | 'client') =>
     (suggestions[field] ?? []).filter(name => name !== '').map(name => toOption(field, name))
-  const all = { value: words.all, label: words.all }
-  const chosenClient = draft.client ? toOption('client', draft.client) : all
-  const chosen = draft.group ? toOption('group', draft.group) : chosenClient
+  const allOption = { value: dialogTexts.all, label: dialogTexts.all }
+  const clientOption = draft.client ? toOption('client', draft.client) : allOption
+  const selectedOption = draft.group ? toOption('group', draft.group) : clientOption
   const choose = (value: string) => {
     const parts = /^(?<field>group|client) (?<name>.*)$/s.exec(value)?.groups
     const field = parts?.['field']
     const name = parts?.['name'] ?? ''
-    // Most groups never produce, so the default error would not affect them.
-    const api = field === 'group' && 'error' in draft && draft.api === 'Produce' ? withApi('Fetch', props) : {}
-    onChange({ ...api, group: field === 'group' ? name : '', client: field === 'client' ? name : '' })
+    // Most groups never produce, so the default error on Produce would not affect them. Selecting a group switches to Fetch.
+    const isProduceError = 'error' in draft && draft.api === 'Produce'
+    const apiChange = field === 'group' && isProduceError ? withApi('Fetch', props) : {}
+    onChange({ ...apiChange, group: field === 'group' ? name : '', client: field === 'client' ? name : '' })
   }
   return (
     <div className={styles.choice}>
-      <span className="muted">{words.application}</span>
+      <span className="muted">{dialogTexts.application}</span>
       <SearchSelect
-        label={`${words.application}: ${chosen.label}`}
-        value={chosen.value}
-        shown={chosen.label}
-        options={() => [all, ...listOptions('group'), ...listOptions('client')]}
+        label={`${dialogTexts.application}: ${selectedOption.label}`}
+        value={selectedOption.value}
+        shown={selectedOption.label}
+        options={() => [allOption, ...listOptions('group'), ...listOptions('client')]}
         typedOption={text => toOption('client', text)}
         onChange={choose}
-        placeholder={words.searchApplications}
-        nothing={words.nothing}
+        placeholder={dialogTexts.searchApplications}
+        nothing={dialogTexts.nothing}
         isWide
       />
     </div>
@@ -222,30 +226,37 @@ function ApplicationField(props: FieldProps) {
 
 function FaultField(props: FieldProps) {
   const { name, draft, suggestions, onChange } = props
+  // One control covers both `client` and `group`.
   if (name === 'client') return <ApplicationField {...props} />
   if (name === 'group') return null
-  const label = words.labels[name]
+  const label = dialogTexts.labels[name]
   const value = draft[name] ?? ''
   const choices = listChoices(props)
-  const set = (next: string) => onChange(name === 'api' ? withApi(next, props) : { [name]: next })
-  if (name === 'applied') return <Checkbox label={label} checked={value !== ''} onChange={isSet => set(isSet ? 'yes' : '')} />
+  const setValue = (newValue: string) => onChange(name === 'api' ? withApi(newValue, props) : { [name]: newValue })
+  // A draft has only strings, so the checkbox is stored as `yes` or an empty string.
+  if (name === 'applied')
+    return <Checkbox label={label} checked={value !== ''} onChange={isSet => setValue(isSet ? 'yes' : '')} />
   if (choices !== undefined)
     return (
       <div className={styles.choice}>
         <span className="muted">{label}</span>
         <SearchSelect
-          label={`${label}: ${value || words.all}`}
-          value={value || words.all}
-          shown={value || words.all}
-          options={() => choices.map(choice => ({ value: choice || words.all, label: choice || words.all }))}
-          onChange={next => set(next === words.all ? '' : next)}
-          placeholder={words.search}
-          nothing={words.nothing}
+          label={`${label}: ${value || dialogTexts.all}`}
+          value={value || dialogTexts.all}
+          shown={value || dialogTexts.all}
+          options={() => choices.map(choice => ({ value: choice || dialogTexts.all, label: choice || dialogTexts.all }))}
+          onChange={newValue => setValue(newValue === dialogTexts.all ? '' : newValue)}
+          placeholder={dialogTexts.search}
+          nothing={dialogTexts.nothing}
         />
       </div>
     )
-  const placeholders: FaultDraft = words.placeholders
-  const field = { label, value, onChange: set, placeholder: placeholders[name] }
-  const names = suggestions[name]
-  return names === undefined ? <TextField {...field} /> : <SuggestField {...field} suggestions={names} />
+  const placeholders: FaultDraft = dialogTexts.placeholders
+  const inputProps = { label, value, onChange: setValue, placeholder: placeholders[name] }
+  const suggestedNames = suggestions[name]
+  return suggestedNames === undefined ? (
+    <TextField {...inputProps} />
+  ) : (
+    <SuggestField {...inputProps} suggestions={suggestedNames} />
+  )
 }

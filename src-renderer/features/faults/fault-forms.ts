@@ -1,3 +1,6 @@
+// The forms of the fault dialog, one for each kind of fault, and the conversion of their input to a fault.
+// Example: the form `slowDisk` with the draft `{ broker: '1', delay: '50ms', for: '1m' }` gives the fault `{ disk: 'slow',
+// broker: 1, delay: '50ms', for: '1m' }`.
 import type { FaultFields } from '../../../src-main/contract/views/faults.ts'
 import { parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 
@@ -21,11 +24,17 @@ export interface FaultForm {
   readonly isClientOnly?: true
 }
 
-const requests = { client: '', group: '', api: '', topic: '', broker: '', count: '' } as const
-const produces = { ...requests, api: 'Produce' } as const
+/** The fields that limit a fault to some requests. Left empty, they match all. */
+const requestFilters = { client: '', group: '', api: '', topic: '', broker: '', count: '' } as const
+const produceFilters = { ...requestFilters, api: 'Produce' } as const
 
 const forms = {
-  delay: { title: 'Slow network', hint: 'Responses arrive late', fields: { delay: '200ms', ...requests }, isClientOnly: true },
+  delay: {
+    title: 'Slow network',
+    hint: 'Responses arrive late',
+    fields: { delay: '200ms', ...requestFilters },
+    isClientOnly: true,
+  },
   error: {
     title: 'Error',
     hint: 'Requests fail with a Kafka error',
@@ -45,21 +54,21 @@ const forms = {
     title: 'Lost response',
     hint: 'Stored, but not acknowledged',
     fixed: { lose: 'response' },
-    fields: { ...produces, count: '1' },
+    fields: { ...produceFilters, count: '1' },
     isClientOnly: true,
   },
   lostRequest: {
     title: 'Lost request',
     hint: 'Disconnected before it is applied',
     fixed: { lose: 'request' },
-    fields: { ...produces, count: '1' },
+    fields: { ...produceFilters, count: '1' },
     isClientOnly: true,
   },
   silent: {
     title: 'No response',
     hint: 'The connection stays open',
     fixed: { silent: true },
-    fields: requests,
+    fields: requestFilters,
     isClientOnly: true,
   },
   duplicate: {
@@ -121,39 +130,40 @@ export const needsBroker = ({ fields }: FaultForm): boolean => 'broker' in field
 export function fillDraft(
   form: FaultForm,
   entered: FaultDraft,
-  first: { readonly broker?: string; readonly group?: string },
+  clusterDefaults: { readonly broker?: string; readonly group?: string },
 ): FaultDraft {
   const defaults: FaultDraft = { ...form.fields, for: '1m' }
-  const valueOf = (name: FieldName) => {
-    if (name === 'broker' && needsBroker(form)) return entered.broker || first.broker
-    return entered[name] ?? (name === 'coordinator' ? first.group : defaults[name])
+  const chooseValue = (name: FieldName) => {
+    if (name === 'broker' && needsBroker(form)) return entered.broker || clusterDefaults.broker
+    return entered[name] ?? (name === 'coordinator' ? clusterDefaults.group : defaults[name])
   }
-  return Object.fromEntries((Object.keys(defaults) as FieldName[]).map(name => [name, valueOf(name) ?? '']))
+  return Object.fromEntries((Object.keys(defaults) as FieldName[]).map(name => [name, chooseValue(name) ?? '']))
 }
 
 export function draftToFault({ fixed }: FaultForm, draft: FaultDraft): FaultFields {
-  const given = Object.entries(draft).filter(([, text]) => text.trim() !== '')
-  return { ...fixed, ...Object.fromEntries(given.map(([name, text]) => [name, parseField(name, text.trim())])) }
+  const filledFields = Object.entries(draft).filter(([, text]) => text.trim() !== '')
+  return { ...fixed, ...Object.fromEntries(filledFields.map(([name, text]) => [name, parseField(name, text.trim())])) }
 }
 
 /** Converts a field to its type. An invalid number stays a string, so that the cluster reports the error. */
 function parseField(name: string, text: string): FaultFields[string] {
   if (name === 'applied') return true
+  // `cut` may be a list of broker ids, such as `2, 3`.
   if (name === 'cut' && /^\d+( *, *\d+)*$/.test(text)) return text.split(',').map(Number)
   return ['broker', 'count', 'registry'].includes(name) ? (parseWholeNumber(text).value ?? text) : text
 }
 
 export function faultAsCode(fault: FaultFields): string {
-  const literal = (value: unknown) =>
+  const toLiteral = (value: unknown) =>
     typeof value === 'string' && /^[\w .:*-]*$/.test(value) ? `'${value}'` : JSON.stringify(value)
-  const fields = Object.entries(fault).map(([name, value]) => `${name}: ${literal(value)}`)
+  const fields = Object.entries(fault).map(([name, value]) => `${name}: ${toLiteral(value)}`)
   return `await cluster.faults.add({ ${fields.join(', ')} })`
 }
 
 /** Formats the fault as a POSIX shell command. Client ids are untrusted, so nothing in them may be expanded or parsed as an option. */
 export function faultAsCommand(fault: FaultFields): string {
-  const option = (name: string, text: string) =>
+  const formatOption = (name: string, text: string) =>
     /^\w[\w.,-]*$/.test(text) ? `--${name} ${text}` : `--${name}='${text.replaceAll("'", String.raw`'\''`)}'`
-  const options = Object.entries(fault).map(([name, value]) => (value === true ? `--${name}` : option(name, String(value))))
+  const options = Object.entries(fault).map(([name, value]) => (value === true ? `--${name}` : formatOption(name, String(value))))
   return `brokerbench faults add ${options.join(' ')}`
 }

@@ -1,3 +1,4 @@
+// The columns of the table of groups. A column with `spare` is dropped when the table is too narrow, the lowest number first.
 import { createContext, useContext } from 'react'
 import { liveHistoryMs } from '../../../src-main/contract/limits.ts'
 import type { GroupLagLine, GroupSummary, WatchedGroup } from '../../../src-main/contract/views/groups.ts'
@@ -24,36 +25,45 @@ import { useNow } from '../../widgets/display/states.tsx'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { texts } from './texts.ts'
 
-const words = texts.groups.columns
+const columnTexts = texts.groups.columns
 
-/** Younger figures count as current. The visible rows are sampled every 5 s. */
-const currentMs = 10_000
+/** Figures younger than this are shown as "now". The visible rows are sampled every 5 s. */
+const currentAgeMaxMs = 10_000
 
 const findAlarmTone = ({ finding }: WatchedGroup): Tone | undefined => alarmTone(finding)
 
-/** The lines of the sparklines. They are not part of the columns, because new columns make the table filter all rows again. */
+/**
+ * The recent lag of each group, for the sparklines. It is a context, because new columns would make the table filter all rows
+ * again.
+ */
 export const RecentLines = createContext<readonly GroupLagLine[] | undefined>(undefined)
 
 interface ColumnOptions {
-  /** Only some groups have a line. */
+  /** True if only the groups with the highest lag have a sparkline. */
   readonly hasMoreGroups: boolean
+  /** True for a cluster that is too large to be read in each poll. A column then shows the age of each row. */
   readonly isSampledInTurns: boolean
   /** The median length of the group ids, so that one long id does not push out other columns. */
   readonly idLength: number
 }
 
 export function groupColumns({ hasMoreGroups, isSampledInTurns, idLength }: ColumnOptions): readonly Column<WatchedGroup>[] {
-  const recent: Column<WatchedGroup> = {
+  const sparklineColumn: Column<WatchedGroup> = {
     id: 'recent',
-    title: hasMoreGroups ? words.recentOfTop : words.recent,
-    hint: hasMoreGroups ? words.recentHint : words.lagHint,
+    title: hasMoreGroups ? columnTexts.recentOfTop : columnTexts.recent,
+    hint: hasMoreGroups ? columnTexts.recentHint : columnTexts.lagHint,
     widthPx: hasMoreGroups ? 150 : 100,
     grows: true,
     spare: 6,
     value: () => null,
     render: ({ group }) => <RecentLag group={group} />,
   }
-  return [createIdColumn(idLength), ...columns.toSpliced(1, 0, recent), ...(isSampledInTurns ? [updatedColumn] : [])]
+  // The sparkline goes after the first standard column, which is the finding.
+  return [
+    createIdColumn(idLength),
+    ...standardColumns.toSpliced(1, 0, sparklineColumn),
+    ...(isSampledInTurns ? [updatedColumn] : []),
+  ]
 }
 
 function RecentLag({ group }: { readonly group: string }) {
@@ -67,57 +77,66 @@ function RecentLag({ group }: { readonly group: string }) {
 
 const updatedColumn: Column<WatchedGroup> = {
   id: 'updated',
-  title: words.updated,
-  hint: words.updatedHint,
+  title: columnTexts.updated,
+  hint: columnTexts.updatedHint,
   widthPx: 88,
   align: 'end',
   isUnfiltered: true,
   value: ({ asOfMs }) => asOfMs,
-  render: ({ asOfMs }) => (asOfMs === null ? <span className="faint">{words.notRead}</span> : <SampleAge asOfMs={asOfMs} />),
+  render: ({ asOfMs }) =>
+    asOfMs === null ? <span className="faint">{columnTexts.notRead}</span> : <SampleAge asOfMs={asOfMs} />,
 }
 
 function SampleAge({ asOfMs }: { readonly asOfMs: number }) {
   const ageMs = useNow(5_000) - asOfMs
-  return ageMs < currentMs ? <span className="faint">{words.now}</span> : words.ago(formatSampleAge(ageMs))
+  return ageMs < currentAgeMaxMs ? <span className="faint">{columnTexts.now}</span> : columnTexts.ago(formatSampleAge(ageMs))
 }
 
 const characterPx = 7.2
 /** The cell's padding, and room for ids that are a little longer. */
 const extraPx = 56
+const idColumnMinPx = 140
+const idColumnMaxPx = 266
 
 /** Long ids get their room before the optional columns do. */
 const createIdColumn = (idLength: number): Column<WatchedGroup> => ({
   id: 'group',
-  title: words.group,
-  widthPx: Math.min(266, Math.max(140, Math.ceil(idLength * characterPx) + extraPx)),
+  title: columnTexts.group,
+  widthPx: Math.min(idColumnMaxPx, Math.max(idColumnMinPx, Math.ceil(idLength * characterPx) + extraPx)),
   grows: true,
   mono: true,
   value: ({ group }) => group,
   render: ({ group }) => (group === '' ? <span className="muted">{texts.groups.emptyId}</span> : group),
 })
 
-const columns: readonly Column<WatchedGroup>[] = [
+const standardColumns: readonly Column<WatchedGroup>[] = [
   {
     id: 'finding',
-    title: words.finding,
+    title: columnTexts.finding,
     widthPx: 294,
     grows: true,
-    value: ({ finding, isChecked }) => finding?.sentence ?? (isChecked ? null : words.notChecked),
+    value: ({ finding, isChecked }) => finding?.sentence ?? (isChecked ? null : columnTexts.notChecked),
     render: row => <FindingCell {...row} />,
   },
-  { id: 'state', title: words.state, widthPx: 98, spare: 3, value: ({ state }) => formatGroupState(state) },
+  { id: 'state', title: columnTexts.state, widthPx: 98, spare: 3, value: ({ state }) => formatGroupState(state) },
   {
     id: 'type',
-    title: words.type,
+    title: columnTexts.type,
     widthPx: 78,
     spare: 1,
     value: ({ type }) => type,
-    hint: words.typeHint,
+    hint: columnTexts.typeHint,
   },
-  { id: 'protocolType', title: words.protocol, widthPx: 90, value: ({ protocolType }) => protocolType, hiddenAtFirst: true },
+  {
+    id: 'protocolType',
+    title: columnTexts.protocol,
+    widthPx: 90,
+    value: ({ protocolType }) => protocolType,
+    hiddenAtFirst: true,
+  },
   {
     id: 'members',
-    title: words.members,
+    title: columnTexts.members,
     widthPx: 76,
     align: 'end',
     value: countGroupMembers,
@@ -126,7 +145,7 @@ const columns: readonly Column<WatchedGroup>[] = [
   // Hidden so that the lag columns fit a 1,280-pixel screen. The group's page also shows the coordinator.
   {
     id: 'coordinator',
-    title: words.coordinator,
+    title: columnTexts.coordinator,
     widthPx: 92,
     align: 'end',
     value: ({ coordinatorId }) => coordinatorId,
@@ -134,7 +153,7 @@ const columns: readonly Column<WatchedGroup>[] = [
   },
   {
     id: 'topics',
-    title: words.topics,
+    title: columnTexts.topics,
     widthPx: 110,
     grows: true,
     spare: 5,
@@ -143,17 +162,17 @@ const columns: readonly Column<WatchedGroup>[] = [
   },
   {
     id: 'totalLag',
-    title: words.lag,
+    title: columnTexts.lag,
     widthPx: 84,
     align: 'end',
     mono: true,
     value: ({ lag }) => knownRecords(lag),
     render: row => <span className={findAlarmTone(row)}>{row.topics.length === 0 ? unknownText : formatLag(row.lag)}</span>,
-    hint: words.lagHint,
+    hint: columnTexts.lagHint,
   },
   {
     id: 'worst',
-    title: words.worst,
+    title: columnTexts.worst,
     spare: 2,
     widthPx: 118,
     value: ({ worstLag, pastEnd }) => {
@@ -164,17 +183,17 @@ const columns: readonly Column<WatchedGroup>[] = [
   },
   {
     id: 'lagMs',
-    title: words.lagInTime,
+    title: columnTexts.lagInTime,
     widthPx: 104,
     align: 'end',
     mono: true,
     value: ({ lagMs }) => lagMs,
     render: row => formatTimeLag(row.lag, row.lagMs),
-    hint: words.lagInTimeHint,
+    hint: columnTexts.lagInTimeHint,
   },
   {
     id: 'trend',
-    title: words.trend,
+    title: columnTexts.trend,
     widthPx: 122,
     spare: 7,
     value: group => formatLagTrend(group.trend, group.trendPerSecond).text,
@@ -182,18 +201,18 @@ const columns: readonly Column<WatchedGroup>[] = [
   },
   {
     id: 'catchUp',
-    title: words.catchUp,
+    title: columnTexts.catchUp,
     widthPx: 118,
     align: 'end',
     spare: 4,
     value: catchUpSortKey,
     render: row => formatGroupCatchUp(row, findAlarmTone(row) !== undefined),
-    hint: words.catchUpHint,
+    hint: columnTexts.catchUpHint,
   },
 ]
 
 function FindingCell({ group, finding, isChecked }: WatchedGroup) {
-  if (finding === null) return <span className="faint">{isChecked ? words.nothingFound : words.notChecked}</span>
+  if (finding === null) return <span className="faint">{isChecked ? columnTexts.nothingFound : columnTexts.notChecked}</span>
   return (
     <span title={`${finding.sentence} ${finding.evidence}`}>
       <Status tone={levelTones[finding.level]}>{omitGroupId(finding.sentence, group)}</Status>

@@ -16,15 +16,18 @@ import { texts } from './texts.ts'
 import styles from './groups.module.css'
 import { firstAndRest } from '../../common/monitoring/sentence.ts'
 
-const words = texts.lag
+const lagTexts = texts.lag
 
-/** Any further records go into a select. */
+/** This many stuck records get a button each. Any further ones go into a select. */
 const buttonsMax = 4
-const othersMax = 3
+const otherFindingsMax = 3
 
 interface GroupHeadProps {
   readonly connection: string
   readonly group: string
+  /**
+   * The summary of the group's health: a headline (`main`), the details (`rest`), and the finding that it is based on, if any.
+   */
   readonly verdict: Verdict
   /** The verdict is based on the first finding. */
   readonly findings: readonly Finding[]
@@ -42,25 +45,26 @@ export function GroupHead({
   group,
   verdict,
   findings,
-  next,
+  next: nextRecord,
   isStopped = false,
   isShareGroup = false,
 }: GroupHeadProps) {
-  const { finding, tone, main, rest } = verdict
-  const records = findings.flatMap(({ about }) => ('records' in about ? (about.records ?? []) : []))
-  const shareRecord = isShareGroup ? records[0] : undefined
-  const others = findings.slice(1)
-  const poison = findings.find(it => it.id === 'poison-record')
-  // Further sentences would not fit on the headline's line.
-  const details = firstAndRest(rest)
+  const { finding, tone, main, rest: detailText } = verdict
+  const stuckRecords = findings.flatMap(({ about }) => ('records' in about ? (about.records ?? []) : []))
+  const shareRecord = isShareGroup ? stuckRecords[0] : undefined
+  const otherFindings = findings.slice(1)
+  const poisonFinding = findings.find(it => it.id === 'poison-record')
+  // Only the first sentence of the details fits on the headline's line.
+  const { main: firstSentence, rest: laterSentences } = firstAndRest(detailText)
   const needsAttention = tone !== 'good' && tone !== 'muted'
-  const hasNext = records.length === 0 && needsAttention && next !== undefined
-  const stop = hasNext && isStopped ? words.stoppedAt(partitionName(next), formatCount(next.offset)) : ''
+  const linksToNextRecord = stuckRecords.length === 0 && needsAttention && nextRecord !== undefined
+  const stoppedAtText =
+    linksToNextRecord && isStopped ? lagTexts.stoppedAt(partitionName(nextRecord), formatCount(nextRecord.offset)) : ''
   const advice = finding && (
     <>
-      {rest} {stop}
+      {detailText} {stoppedAtText}
       <br />
-      <b>{words.cure}</b> {finding.cure} <FindingHelp id={finding.id} />
+      <b>{lagTexts.cure}</b> {finding.cure} <FindingHelp id={finding.id} />
     </>
   )
   return (
@@ -68,17 +72,21 @@ export function GroupHead({
       <PageHead
         tone={tone}
         main={main}
-        rest={finding === null ? details.main : ''}
-        note={advice ?? (`${details.rest} ${stop}`.trim() || undefined)}
+        rest={finding === null ? firstSentence : ''}
+        note={advice ?? (`${laterSentences} ${stoppedAtText}`.trim() || undefined)}
       >
         {finding?.id === 'held-by-transaction' ? (
           <Button tone="primary" onClick={() => openPage({ kind: 'transactions', connection })}>
-            {words.showTransactions}
+            {lagTexts.showTransactions}
           </Button>
         ) : (
-          hasNext && (
-            <Button tone="primary" title={words.openRecordHint(partitionName(next))} onClick={() => openRecord(connection, next)}>
-              {words.openRecord}
+          linksToNextRecord && (
+            <Button
+              tone="primary"
+              title={lagTexts.openRecordHint(partitionName(nextRecord))}
+              onClick={() => openRecord(connection, nextRecord)}
+            >
+              {lagTexts.openRecord}
             </Button>
           )
         )}
@@ -88,20 +96,20 @@ export function GroupHead({
           </Button>
         )}
       </PageHead>
-      {others.length > 0 && <OtherFindings others={others} />}
-      {records.length > 0 && !isShareGroup && (
-        <RecordButtons connection={connection} records={records}>
-          <PoisonRecordButton connection={connection} group={group} finding={poison} kind="skip" />
-          <PoisonRecordButton connection={connection} group={group} finding={poison} kind="replay" />
+      {otherFindings.length > 0 && <OtherFindings findings={otherFindings} />}
+      {stuckRecords.length > 0 && !isShareGroup && (
+        <RecordButtons connection={connection} records={stuckRecords}>
+          <PoisonRecordButton connection={connection} group={group} finding={poisonFinding} kind="skip" />
+          <PoisonRecordButton connection={connection} group={group} finding={poisonFinding} kind="replay" />
         </RecordButtons>
       )}
     </>
   )
 }
 
-const OtherFindings = ({ others }: { readonly others: readonly Finding[] }) => (
-  <ul className={styles.otherFindings} aria-label={words.otherFindings}>
-    {others.slice(0, othersMax).map(finding => (
+const OtherFindings = ({ findings }: { readonly findings: readonly Finding[] }) => (
+  <ul className={styles.otherFindings} aria-label={lagTexts.otherFindings}>
+    {findings.slice(0, otherFindingsMax).map(finding => (
       <li key={finding.key} title={finding.cure}>
         <Status tone={levelTones[finding.level]}>
           <b>{finding.sentence}</b>
@@ -109,14 +117,15 @@ const OtherFindings = ({ others }: { readonly others: readonly Finding[] }) => (
         <span className="muted">{finding.evidence}</span> <FindingHelp id={finding.id} />
       </li>
     ))}
-    {others.length > othersMax && <li className="muted">{texts.members.more(others.length - othersMax)}</li>}
+    {findings.length > otherFindingsMax && <li className="muted">{texts.members.more(findings.length - otherFindingsMax)}</li>}
   </ul>
 )
 
 export const openRecord = (connection: string, { topic, partition, offset }: PartitionPosition): void =>
   openPage({ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } })
 
-const formatRecordLabel = (at: PartitionPosition): string => words.openAt(partitionName(at), formatCount(at.offset))
+const formatRecordLabel = (record: PartitionPosition): string =>
+  lagTexts.openAt(partitionName(record), formatCount(record.offset))
 
 interface RecordButtonsProps {
   readonly connection: string
@@ -125,28 +134,32 @@ interface RecordButtonsProps {
 }
 
 function RecordButtons({ connection, records, children }: RecordButtonsProps) {
-  const distinct = new Map(records.map(at => [formatRecordLabel(at), at]))
+  const recordsByLabel = new Map(records.map(record => [formatRecordLabel(record), record]))
   // Sort by name, so that buttons don't move under the pointer.
-  const sorted = [...distinct.values()].sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
-  const more = sorted.slice(buttonsMax)
+  const sortedRecords = [...recordsByLabel.values()].sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
+  const overflowRecords = sortedRecords.slice(buttonsMax)
   return (
-    <div className={styles.records} role="group" aria-label={words.stuckRecords}>
-      {sorted.slice(0, buttonsMax).map(at => (
+    <div className={styles.records} role="group" aria-label={lagTexts.stuckRecords}>
+      {sortedRecords.slice(0, buttonsMax).map(record => (
         <Button
-          key={formatRecordLabel(at)}
-          title={words.openRecordHint(partitionName(at))}
-          onClick={() => openRecord(connection, at)}
+          key={formatRecordLabel(record)}
+          title={lagTexts.openRecordHint(partitionName(record))}
+          onClick={() => openRecord(connection, record)}
         >
-          {formatRecordLabel(at)}
+          {formatRecordLabel(record)}
         </Button>
       ))}
-      {more.length > 0 && (
+      {overflowRecords.length > 0 && (
         <Select
-          label={texts.members.more(more.length)}
-          placeholder={texts.members.more(more.length)}
+          label={texts.members.more(overflowRecords.length)}
+          placeholder={texts.members.more(overflowRecords.length)}
           value={null}
-          options={more.map(at => toOption(formatRecordLabel(at)))}
-          onChange={label => more.filter(at => formatRecordLabel(at) === label).forEach(at => openRecord(connection, at))}
+          options={overflowRecords.map(record => toOption(formatRecordLabel(record)))}
+          onChange={label =>
+            overflowRecords
+              .filter(record => formatRecordLabel(record) === label)
+              .forEach(record => openRecord(connection, record))
+          }
         />
       )}
       {children}

@@ -1,3 +1,7 @@
+// The page of one consumer group or share group.
+// For a group with very many partitions, the polled detail is abridged: it has the totals, but only the partitions with the
+// highest lag. Views that need all partitions load them with `WholeDetail`. The `flight` view shows a share group's in-flight
+// records.
 import { useState } from 'react'
 import { Ellipsis, RefreshCw } from 'lucide-react'
 import type { GroupDetail, PastEnd } from '../../../src-main/contract/views/groups.ts'
@@ -39,7 +43,7 @@ import type { Failure } from '../../../src-main/contract/failure.ts'
 import { useStream } from '../../bridge/use-stream.ts'
 import { noFeed, applyLagItem, type LagFeed } from './lag-feed.ts'
 
-const words = texts.group
+const groupTexts = texts.group
 const refreshMs = 2_000
 const diagnosisRefreshMs = 1_000
 
@@ -54,44 +58,50 @@ interface GroupPageProps {
 
 /** A group's page, with its title bar and tabs. Viewing a group never joins it or commits offsets. */
 export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
-  const [chosen, setView] = useState<View | undefined>(rebalanceMs === undefined ? undefined : 'rebalances')
+  const [chosenView, setView] = useState<View | undefined>(rebalanceMs === undefined ? undefined : 'rebalances')
   const [dialog, setDialog] = useState<DialogsProps['dialog']>(null)
-  const state = useCall('groups.detail', { connection, group, isAbridged: true }, { refreshMs })
-  const diagnosis = useGroupDiagnosis(connection, group, chosen === 'topology' && state.data?.abridged !== undefined)
+  const detailCall = useCall('groups.detail', { connection, group, isAbridged: true }, { refreshMs })
+  const needsAllPartitions = chosenView === 'topology' && detailCall.data?.abridged !== undefined
+  const diagnosis = useGroupDiagnosis(connection, group, needsAllPartitions)
   const feed = useLagFeed(connection, group)
   const rebalances = useRebalances(connection, group)
-  const committedTopics = useCommittedTopics(connection, group, state.data)
-  const isShare = state.data !== undefined && isShareGroup(state.data.summary)
+  const committedTopics = useCommittedTopics(connection, group, detailCall.data)
+  const isShare = detailCall.data !== undefined && isShareGroup(detailCall.data.summary)
   const isLocal = useConnection(connection)?.kind === 'local'
-  const view = chosen ?? (isShare && isLocal ? 'flight' : 'lag')
+  const view = chosenView ?? (isShare && isLocal ? 'flight' : 'lag')
   const hasHeadline = view === 'lag' || view === 'flight' || view === 'topology'
-  const tabs = buildTabs(state.data, rebalances.events.length, view)
+  const tabs = buildTabs(detailCall.data, rebalances.events.length, view)
   usePageAction({ kind: 'group', connection, group }, 'reset-offsets', () => setDialog('reset'))
-  usePageAction({ kind: 'group', connection, group }, 'delete-offsets', state.data && (() => setDialog('delete-offsets')))
+  usePageAction({ kind: 'group', connection, group }, 'delete-offsets', detailCall.data && (() => setDialog('delete-offsets')))
   usePageAction({ kind: 'group', connection, group }, 'delete-group', () => setDialog('delete'))
   return (
     <Page label={formatGroupName(group)}>
       <Bar isOpen={hasHeadline}>
         <Title>{formatGroupName(group)}</Title>
-        <SubTabs label={words.views} tabs={isShare ? shareTabs(tabs, view, isLocal) : tabs} value={view} onChange={setView} />
+        <SubTabs
+          label={groupTexts.views}
+          tabs={isShare ? toShareGroupTabs(tabs, view, isLocal) : tabs}
+          value={view}
+          onChange={setView}
+        />
         <Grow />
-        {state.data !== undefined && <GroupSummaryLine detail={state.data} />}
+        {detailCall.data !== undefined && <GroupSummaryLine detail={detailCall.data} />}
         <Button onClick={() => setDialog('reset')}>{isShare ? shareTexts.moveStart : texts.groups.reset}</Button>
         <MoreMenu
           connection={connection}
-          noOffsets={committedTopics.length > 0 ? undefined : words.noOffsets}
-          onReload={() => void state.reload()}
+          noOffsetsReason={committedTopics.length > 0 ? undefined : groupTexts.noOffsets}
+          onReload={() => void detailCall.reload()}
           onDelete={() => setDialog('delete')}
           onDeleteOffsets={() => setDialog('delete-offsets')}
         />
       </Bar>
       {!hasHeadline && <RecentStrip connection={connection} filter={{ group }} />}
-      <Loaded state={state} lines={10} hasChart>
+      <Loaded state={detailCall} lines={10} hasChart>
         {detail => (
           <>
             <StableHeight>
-              <MissingBanner missing={detail.missing} onRetry={() => void state.reload()} />
-              {(view === 'lag' || view === 'members') && !isUnread(detail) && <AbridgedBanner detail={detail} />}
+              <MissingBanner missing={detail.missing} onRetry={() => void detailCall.reload()} />
+              {(view === 'lag' || view === 'members') && !isAwaitingFirstSample(detail) && <AbridgedBanner detail={detail} />}
               <PastEndBanner pastEnd={detail.summary.pastEnd} />
               <PausedShopBanner connection={connection} group={group} />
             </StableHeight>
@@ -108,7 +118,7 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
         dialog={dialog}
         topics={committedTopics}
         close={() => setDialog(null)}
-        reload={state.reload}
+        reload={detailCall.reload}
       />
     </Page>
   )
@@ -129,23 +139,23 @@ function DetailView({ view, feed, ...props }: DetailViewProps) {
   if (view !== 'lag' && view !== 'members')
     return (
       <WholeDetail connection={connection} detail={detail}>
-        {whole => (
+        {wholeDetail => (
           <>
-            {view === 'flight' && <FlightView {...props} detail={whole} />}
-            {view === 'topology' && <TopologyView {...props} detail={whole} />}
-            {view === 'offsets' && <OffsetsView detail={whole} />}
+            {view === 'flight' && <FlightView {...props} detail={wholeDetail} />}
+            {view === 'topology' && <TopologyView {...props} detail={wholeDetail} />}
+            {view === 'offsets' && <OffsetsView detail={wholeDetail} />}
           </>
         )}
       </WholeDetail>
     )
-  if (isUnread(detail)) return <EmptyState title={texts.abridged.unread}>{texts.abridged.unreadHint}</EmptyState>
+  if (isAwaitingFirstSample(detail)) return <EmptyState title={texts.abridged.unread}>{texts.abridged.unreadHint}</EmptyState>
   if (view === 'lag') return <LagView {...props} feed={feed} />
   if (!areMembersKnown(detail)) return <EmptyState title={texts.abridged.noMembers} />
   return <MembersView detail={detail} diagnosis={diagnosis} />
 }
 
 /** Whether the sampler has yet to read a large group for the first time. */
-const isUnread = ({ abridged, asOfMs }: GroupDetail): boolean => abridged !== undefined && asOfMs === 0
+const isAwaitingFirstSample = ({ abridged, asOfMs }: GroupDetail): boolean => abridged !== undefined && asOfMs === 0
 
 const areMembersKnown = ({ summary }: GroupDetail): boolean => summary.memberCount !== null
 
@@ -187,28 +197,32 @@ const formatGroupName = (group: string): string => (group === '' ? texts.groups.
 
 /** An abridged detail lacks most partitions, so its topics come from the group list. */
 function useCommittedTopics(connection: string, group: string, detail: GroupDetail | undefined): readonly string[] {
-  const all = useGroupsSelector(detail?.abridged === undefined ? null : connection, list => list?.find(group)?.topics)
-  if (all !== undefined) return all
-  const committed = detail?.partitions.filter(partition => partition.committed !== null) ?? []
-  return [...new Set(committed.map(({ topic }) => topic))]
+  const listedTopics = useGroupsSelector(detail?.abridged === undefined ? null : connection, list => list?.find(group)?.topics)
+  if (listedTopics !== undefined) return listedTopics
+  const committedPartitions = detail?.partitions.filter(partition => partition.committed !== null) ?? []
+  return [...new Set(committedPartitions.map(({ topic }) => topic))]
 }
 
 const buildTabs = (detail: GroupDetail | undefined, rebalanceCount: number, view: View): readonly TabItem<View>[] => [
-  { value: 'lag', label: words.lag },
+  { value: 'lag', label: groupTexts.lag },
   ...(detail?.hasTopology === true || view === 'topology' ? [{ value: 'topology', label: topologyTexts.title } as const] : []),
   {
     value: 'members',
-    label: words.members,
+    label: groupTexts.members,
     ...(detail === undefined || !areMembersKnown(detail) ? {} : { count: detail.members.length }),
   },
-  { value: 'rebalances', label: words.rebalances, ...(rebalanceCount === 0 ? {} : { count: rebalanceCount }) },
-  { value: 'offsets', label: words.offsets },
+  { value: 'rebalances', label: groupTexts.rebalances, ...(rebalanceCount === 0 ? {} : { count: rebalanceCount }) },
+  { value: 'offsets', label: groupTexts.offsets },
 ]
 
 /** Share group members join and leave without pausing the group, so the Rebalances tab appears only when a link opens it. */
-const shareTabs = (usual: readonly TabItem<View>[], view: View, isLocal: boolean): readonly TabItem<View>[] => [
+const toShareGroupTabs = (
+  consumerGroupTabs: readonly TabItem<View>[],
+  view: View,
+  isLocal: boolean,
+): readonly TabItem<View>[] => [
   ...(isLocal ? [{ value: 'flight', label: shareTexts.flight } as const] : []),
-  ...usual.filter(it => it.value !== 'rebalances' || view === 'rebalances'),
+  ...consumerGroupTabs.filter(it => it.value !== 'rebalances' || view === 'rebalances'),
   { value: 'settings', label: shareTexts.settings },
 ]
 
@@ -216,25 +230,25 @@ function GroupSummaryLine({ detail }: { readonly detail: GroupDetail }) {
   const { summary, members, epoch, assignor } = detail
   if (isShareGroup(summary) && detail.abridged === undefined) {
     const topics = new Set(members.flatMap(member => member.assigned.map(({ topic }) => topic)))
-    const about = shareTexts.facts(members.length, [...topics])
+    const shareSummary = shareTexts.facts(members.length, [...topics])
     return (
-      <span className={classes('muted cut', styles.facts)} title={about}>
-        {about}
+      <span className={classes('muted cut', styles.facts)} title={shareSummary}>
+        {shareSummary}
       </span>
     )
   }
   const facts = [
-    ...(areMembersKnown(detail) ? [words.memberCount(members.length)] : []),
-    ...(summary.coordinatorId === null ? [] : [words.coordinator(summary.coordinatorId)]),
-    ...(epoch === null ? [] : [words.epoch(epoch)]),
-    ...(assignor === null ? [] : [words.assignor(assignor)]),
+    ...(areMembersKnown(detail) ? [groupTexts.memberCount(members.length)] : []),
+    ...(summary.coordinatorId === null ? [] : [groupTexts.coordinator(summary.coordinatorId)]),
+    ...(epoch === null ? [] : [groupTexts.epoch(epoch)]),
+    ...(assignor === null ? [] : [groupTexts.assignor(assignor)]),
   ]
   return (
     <>
       <Chip>{formatGroupState(summary.state)}</Chip>
       {/* A narrow bar has no room for both this and the Topology tab. */}
       <span className={detail.hasTopology && styles.facts}>
-        <Chip>{words.protocol(summary.type)}</Chip>
+        <Chip>{groupTexts.protocol(summary.type)}</Chip>
       </span>
       <span className={classes('muted cut', styles.facts)}>{facts.join(' · ')}</span>
     </>
@@ -244,20 +258,20 @@ function GroupSummaryLine({ detail }: { readonly detail: GroupDetail }) {
 function MoreMenu(props: {
   readonly connection: string
   /** Why deleting offsets is disabled, if it is. */
-  readonly noOffsets: string | undefined
+  readonly noOffsetsReason: string | undefined
   readonly onReload: () => void
   readonly onDelete: () => void
   readonly onDeleteOffsets: () => void
 }) {
-  const readOnly = useReadOnlyReason(props.connection)
+  const readOnlyReason = useReadOnlyReason(props.connection)
   const entries: readonly MenuEntry[] = [
     {
-      label: words.deleteOffsets,
+      label: groupTexts.deleteOffsets,
       tone: 'danger',
-      disabledReason: readOnly ?? props.noOffsets,
+      disabledReason: readOnlyReason ?? props.noOffsetsReason,
       run: props.onDeleteOffsets,
     },
-    { label: words.deleteGroup, tone: 'danger', disabledReason: readOnly, run: props.onDelete },
+    { label: groupTexts.deleteGroup, tone: 'danger', disabledReason: readOnlyReason, run: props.onDelete },
   ]
   return (
     <>
@@ -265,7 +279,7 @@ function MoreMenu(props: {
         <RefreshCw aria-hidden />
       </IconButton>
       <Menu align="end" entries={entries}>
-        <IconButton label={words.more}>
+        <IconButton label={groupTexts.more}>
           <Ellipsis aria-hidden />
         </IconButton>
       </Menu>

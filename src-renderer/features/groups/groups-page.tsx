@@ -24,9 +24,10 @@ import { ResetDialog } from './reset/reset-dialog.tsx'
 import { texts as shareTexts } from './share/texts.ts'
 import { texts } from './texts.ts'
 
-const words = texts.groups
+const pageTexts = texts.groups
 
-const linesRefreshMs = 5_000
+const sparklineRefreshMs = 5_000
+const sparklinePointsMax = 120
 
 type OpenDialog = { readonly kind: 'reset' | 'delete'; readonly group: string } | { readonly kind: 'new' }
 
@@ -42,14 +43,14 @@ export function GroupsPage({ connection }: { readonly connection: string }) {
   const isReady = useIsListReady(names.length)
   usePageAction({ kind: 'groups', connection }, 'new-group', () => setDialog({ kind: 'new' }))
   return (
-    <Page label={words.page}>
+    <Page label={pageTexts.page}>
       <Bar>
-        <Title>{words.page}</Title>
+        <Title>{pageTexts.page}</Title>
         <Grow />
-        <IconButton label={words.refresh} onClick={reload}>
+        <IconButton label={pageTexts.refresh} onClick={reload}>
           <RefreshCw aria-hidden />
         </IconButton>
-        <Button onClick={() => setDialog({ kind: 'new' })}>{words.newGroup}</Button>
+        <Button onClick={() => setDialog({ kind: 'new' })}>{pageTexts.newGroup}</Button>
       </Bar>
       <Loaded state={{ data, failure: list?.failure, asOfMs: list?.asOfMs ?? 0, reload }}>
         {({ groups, missing }) => (
@@ -76,23 +77,26 @@ interface GroupsTableProps {
 
 function GroupsTable({ connection, groups, onDialog }: GroupsTableProps) {
   const mayBeLimited = useMayBeLimited(connection)
-  const lines = useCall('groups.lagLines', { connection, max: 120 }, { refreshMs: linesRefreshMs }).data
-  const hasMoreGroups = lines?.at(-1)?.hasMoreGroups === true
+  const sparklines = useCall('groups.lagLines', { connection, max: sparklinePointsMax }, { refreshMs: sparklineRefreshMs }).data
+  const hasMoreGroups = sparklines?.at(-1)?.hasMoreGroups === true
   const isSampledInTurns = useIsSampledInTurns(connection)
   const idLength = useMemo(() => findMedianIdLength(groups), [groups])
   const columns = useMemo(
     () => groupColumns({ hasMoreGroups, isSampledInTurns, idLength }),
     [hasMoreGroups, isSampledInTurns, idLength],
   )
-  const readOnly = useReadOnlyReason(connection)
-  const rowMenu = useMemo(() => groupMenu(connection, readOnly, onDialog), [connection, readOnly, onDialog])
-  const report = useOnScreen(connection)
-  const onVisibleRows = useCallback((rows: readonly WatchedGroup[]) => report({ groups: rows.map(groupKey) }), [report])
+  const readOnlyReason = useReadOnlyReason(connection)
+  const rowMenu = useMemo(() => createRowMenu(connection, readOnlyReason, onDialog), [connection, readOnlyReason, onDialog])
+  const reportVisibleGroups = useOnScreen(connection)
+  const onVisibleRows = useCallback(
+    (rows: readonly WatchedGroup[]) => reportVisibleGroups({ groups: rows.map(groupKey) }),
+    [reportVisibleGroups],
+  )
   return (
-    <RecentLines.Provider value={lines}>
+    <RecentLines.Provider value={sparklines}>
       <DataTable
-        name={words.page}
-        rowNoun={words.rowNoun}
+        name={pageTexts.page}
+        rowNoun={pageTexts.rowNoun}
         rows={groups}
         columns={columns}
         rowKey={groupKey}
@@ -104,10 +108,10 @@ function GroupsTable({ connection, groups, onDialog }: GroupsTableProps) {
         tools={<SamplingNote connection={connection} />}
         empty={
           <EmptyState
-            title={mayBeLimited ? words.noneVisible : words.none}
-            actions={<Button onClick={() => openPage({ kind: 'overview', connection })}>{words.toOverview}</Button>}
+            title={mayBeLimited ? pageTexts.noneVisible : pageTexts.none}
+            actions={<Button onClick={() => openPage({ kind: 'overview', connection })}>{pageTexts.toOverview}</Button>}
           >
-            {mayBeLimited ? words.noneVisibleHint : words.noneHint}
+            {mayBeLimited ? pageTexts.noneVisibleHint : pageTexts.noneHint}
           </EmptyState>
         }
       />
@@ -122,15 +126,15 @@ function findMedianIdLength(groups: readonly GroupSummary[]): number {
 
 const groupKey = ({ group }: GroupSummary) => group
 
-const groupMenu =
-  (connection: string, readOnly: string | undefined, start: (dialog: OpenDialog) => void) =>
+const createRowMenu =
+  (connection: string, readOnlyReason: string | undefined, openDialog: (dialog: OpenDialog) => void) =>
   ({ group, type }: GroupSummary): readonly MenuEntry[] => [
-    { label: words.open, hint: 'Enter', run: () => openPage({ kind: 'group', connection, group }) },
-    { label: words.copyId, run: () => void copyText(group, words.copiedId) },
+    { label: pageTexts.open, hint: 'Enter', run: () => openPage({ kind: 'group', connection, group }) },
+    { label: pageTexts.copyId, run: () => void copyText(group, pageTexts.copiedId) },
     { kind: 'separator' },
     {
-      label: isShareGroup({ type }) ? shareTexts.moveStart : words.reset,
-      run: () => start({ kind: 'reset', group }),
+      label: isShareGroup({ type }) ? shareTexts.moveStart : pageTexts.reset,
+      run: () => openDialog({ kind: 'reset', group }),
     },
-    { label: words.delete, tone: 'danger', disabledReason: readOnly, run: () => start({ kind: 'delete', group }) },
+    { label: pageTexts.delete, tone: 'danger', disabledReason: readOnlyReason, run: () => openDialog({ kind: 'delete', group }) },
   ]

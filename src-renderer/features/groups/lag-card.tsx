@@ -1,3 +1,7 @@
+// The lag chart on a group's page. It shows either the lag in records (unit `count`), as a total and per partition, or the age of
+// the oldest unconsumed record (unit `time`).
+// Its data is `merged` from the stored history and the live samples. That is a list of moments: each is a sample, or marks a gap
+// in which nothing was sampled, where the lines are interrupted.
 import { useMemo, useRef, useState, type ReactNode } from 'react'
 import { Download } from 'lucide-react'
 import { hourMs, minuteMs } from '../../../src-main/shared/time/time-units.ts'
@@ -37,10 +41,12 @@ import { partitionName } from '../../common/topics/partition-name.ts'
 import { partitionColour } from '../../widgets/display/marks.tsx'
 import { StableHeight } from '../../widgets/layout/stable-height.tsx'
 
-const words = texts.lag
+const lagTexts = texts.lag
 
 /** The height of everything but the chart: the summary, the figures and six partition rows. */
 const otherPartsPx = 540
+const chartMinPx = 220
+const chartMaxPx = 480
 
 /** Distinguishes partitions that have the same number in different topics. */
 const palette = Array.from({ length: 8 }, (_, partition) => partitionColour(partition))
@@ -61,45 +67,45 @@ interface LagCardProps {
 /** A group's lag chart, combining live samples with the stored history. */
 export function LagCard({ connection, group, feed, figures, topic }: LagCardProps) {
   const [unit, setUnit] = useRemembered<Unit>('lag.unit', 'count', isUnit)
-  const shown = useShownRange()
-  const { spanMs, zoom, setZoom } = shown
-  const stored = useStoredLag(connection, group, spanMs, zoom)
-  const merged = useMemo(() => mergeLagHistory(stored.data ?? null, feed.history), [stored.data, feed.history])
+  const shownRange = useShownRange()
+  const { spanMs, zoom, setZoom } = shownRange
+  const storedHistory = useStoredLag(connection, group, spanMs, zoom)
+  const merged = useMemo(() => mergeLagHistory(storedHistory.data ?? null, feed.history), [storedHistory.data, feed.history])
   const nowMs = merged.moments.at(-1)?.atMs ?? 0
   const firstMs = merged.moments[0]?.atMs ?? 0
   const range = useMemo(() => zoom ?? newestRange(nowMs, spanMs, firstMs), [zoom, nowMs, spanMs, firstMs])
   const [choice, setChoice] = useState(noChoice)
-  const { listed, drawn, worstFirst, allCount } = useSeries(merged, { unit, range, choice })
+  const { legendSeries, drawnSeries, listByLag, partitionCount } = useSeries(merged, { unit, range, choice })
   const marks = useRebalanceMarks(connection, group, range)
-  const heightPx = Math.min(480, Math.max(220, useWindowHeight() - otherPartsPx))
+  const heightPx = Math.min(chartMaxPx, Math.max(chartMinPx, useWindowHeight() - otherPartsPx))
   const chart = useRef<HTMLDivElement>(null)
   const openMessages = (atMs: number) =>
     topic !== undefined &&
     openPage({ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'time', timestampMs: Math.round(atMs) } })
   return (
-    <section className={styles.chart} aria-label={words.card}>
+    <section className={styles.chart} aria-label={lagTexts.card}>
       <StableHeight>
         <div className={styles.tools}>
           {figures}
           <Grow />
-          <RangeTools {...shown} />
+          <RangeTools {...shownRange} />
         </div>
         <div className={styles.tools}>
           <ChartLegend
-            listed={listed}
+            listed={legendSeries}
             choice={choice}
             onChoice={setChoice}
-            all={worstFirst}
-            allCount={allCount}
+            all={listByLag}
+            allCount={partitionCount}
             noun={texts.partitions.rowNoun}
           />
           <Grow />
-          <Segmented label={words.unit} options={words.units} value={unit} onChange={setUnit} />
-          <PictureButton box={chart} zoom={zoom} title={words.pictureTitle(group)} lines={drawn} />
+          <Segmented label={lagTexts.unit} options={lagTexts.units} value={unit} onChange={setUnit} />
+          <PictureButton box={chart} zoom={zoom} title={lagTexts.pictureTitle(group)} lines={drawnSeries} />
           <ExportMenu group={group} merged={merged} />
         </div>
-        {feed.problem !== null && <Banner tone="warn">{words.noSample(feed.problem.message)}</Banner>}
-        {stored.failure !== undefined && <Banner tone="warn">{words.noHistory(stored.failure.message)}</Banner>}
+        {feed.problem !== null && <Banner tone="warn">{lagTexts.noSample(feed.problem.message)}</Banner>}
+        {storedHistory.failure !== undefined && <Banner tone="warn">{lagTexts.noHistory(storedHistory.failure.message)}</Banner>}
       </StableHeight>
       {!hasLag(merged) ? (
         <NoLag isWaiting={feed.history === null} />
@@ -108,22 +114,22 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
           <TimeChart
             range={range}
             marks={marks}
-            series={drawn}
+            series={drawnSeries}
             onZoom={setZoom}
             onOpen={openMessages}
-            openHint={words.openHint}
-            label={unit === 'count' ? words.countChart : words.timeChart}
+            openHint={lagTexts.openHint}
+            label={unit === 'count' ? lagTexts.countChart : lagTexts.timeChart}
             formatValue={unit === 'count' ? formatChartCount : formatAge}
             unit={unit === 'count' ? 'number' : 'milliseconds'}
-            {...(unit === 'count' ? { unitText: words.records.toLowerCase().split(' ')[0] ?? '' } : {})}
+            {...(unit === 'count' ? { unitText: lagTexts.records.toLowerCase().split(' ')[0] ?? '' } : {})}
             heightPx={heightPx}
           />
         </div>
       )}
-      {unit === 'count' && <ThinningNote merged={merged} range={range} />}
-      <LagOverview connection={connection} group={group} nowMs={nowMs} shown={shown} />
+      {unit === 'count' && <OmissionsNote merged={merged} range={range} />}
+      <LagOverview connection={connection} group={group} nowMs={nowMs} shown={shownRange} />
       {zoom !== null && (
-        <LagExplanationPanel connection={connection} group={group} range={zoom} records={totalSeries(merged).points} />
+        <LagExplanationPanel connection={connection} group={group} range={zoom} records={buildTotalSeries(merged).points} />
       )}
     </section>
   )
@@ -138,12 +144,17 @@ interface SeriesOptions {
 /** Builds the series for the total lag, and for the selected partitions or else those with the highest lag. */
 function useSeries(merged: MergedLag, { unit, range, choice }: SeriesOptions) {
   return useMemo(() => {
-    const all = unit === 'count' ? countSeries(merged) : []
-    const worstFirst = () => rankPartitionsByLag(merged, range).flatMap(at => all[at] ?? [])
-    const { chosen, hidden } = choice
-    const drawnIds = new Set(chosen ?? listFirstIds(worstFirst()))
-    const listed = unit === 'count' ? withTotalSeries(merged, all, drawnIds) : ageSeries(merged)
-    return { worstFirst, allCount: all.length, listed, drawn: listed.filter(({ id }) => !hidden.has(id)) }
+    const partitionSeries = unit === 'count' ? buildPartitionSeries(merged) : []
+    const listByLag = () => rankPartitionsByLag(merged, range).flatMap(at => partitionSeries[at] ?? [])
+    const { chosen: chosenIds, hidden: hiddenIds } = choice
+    const partitionIds = new Set(chosenIds ?? listFirstIds(listByLag()))
+    const legendSeries = unit === 'count' ? withTotalSeries(merged, partitionSeries, partitionIds) : buildAgeSeries(merged)
+    return {
+      listByLag,
+      partitionCount: partitionSeries.length,
+      legendSeries,
+      drawnSeries: legendSeries.filter(({ id }) => !hiddenIds.has(id)),
+    }
   }, [merged, unit, range, choice])
 }
 
@@ -155,10 +166,10 @@ function withTotalSeries(
   partitions: readonly ChartSeries[],
   ids: ReadonlySet<string>,
 ): readonly ChartSeries[] {
-  const total = totalSeries(merged)
+  const total = buildTotalSeries(merged)
   if (partitions.length === 1) return partitions.map(({ id, name }) => ({ ...total, id, name }))
-  const selected = partitions.filter(({ id }) => ids.has(id))
-  return [total, ...withDistinctColours(selected, palette)]
+  const selectedSeries = partitions.filter(({ id }) => ids.has(id))
+  return [total, ...withDistinctColours(selectedSeries, palette)]
 }
 
 /** A zoomed range is loaded with this margin, so that the line of a rarely polled group reaches its edges. */
@@ -170,43 +181,44 @@ function useStoredLag(connection: string, group: string, spanMs: number, zoom: T
   const exactFromMs = zoom === null ? openedAtMs - spanMs : zoom.fromMs - zoomMarginMs
   const fromMs = Math.max(0, Math.floor(exactFromMs / minuteMs) * minuteMs)
   const toMs = zoom === null ? null : Math.ceil((zoom.toMs + zoomMarginMs) / minuteMs) * minuteMs
-  return useCall('groups.lagHistory', { connection, group, fromMs, toMs }, { refreshMs: spanMs <= hourMs ? 30_000 : 120_000 })
+  const refreshMs = spanMs <= hourMs ? 30_000 : 120_000
+  return useCall('groups.lagHistory', { connection, group, fromMs, toMs }, { refreshMs })
 }
 
-/** A period may have totals without any stored partitions. */
+/** Whether there is anything to draw. A period may have total lags without any stored partitions. */
 const hasLag = ({ partitions, moments }: MergedLag): boolean =>
   moments.some(moment => partitions.length > 0 || (!('isGap' in moment) && moment.lag.kind !== 'unknown'))
 
 /** Says what the chart leaves out. */
-function ThinningNote({ merged, range }: { readonly merged: MergedLag; readonly range: TimeRange }) {
+function OmissionsNote({ merged, range }: { readonly merged: MergedLag; readonly range: TimeRange }) {
   const { partitions, moments, omittedPartitions = 0, isDownsampled } = merged
-  const isThinned = moments.some(it => isTotalOnly(it) && it.atMs >= range.fromMs && it.atMs <= range.toMs)
+  const hasTotalOnlySamples = moments.some(it => isTotalOnly(it) && it.atMs >= range.fromMs && it.atMs <= range.toMs)
   const notes = [
-    ...(isDownsampled === true ? [words.downsampled] : []),
-    ...(isThinned && partitions.length !== 1 ? [words.thinned] : []),
-    ...(omittedPartitions > 0 ? [words.omitted(partitions.length, partitions.length + omittedPartitions)] : []),
+    ...(isDownsampled === true ? [lagTexts.downsampled] : []),
+    ...(hasTotalOnlySamples && partitions.length !== 1 ? [lagTexts.thinned] : []),
+    ...(omittedPartitions > 0 ? [lagTexts.omitted(partitions.length, partitions.length + omittedPartitions)] : []),
   ]
   return notes.length === 0 ? null : <p className="muted">{notes.join(' ')}</p>
 }
 
 function NoLag({ isWaiting }: { readonly isWaiting: boolean }) {
   if (isWaiting) return <Skeleton lines={5} />
-  return <EmptyState title={words.none}>{words.noneHint}</EmptyState>
+  return <EmptyState title={lagTexts.none}>{lagTexts.noneHint}</EmptyState>
 }
 
 function ExportMenu({ group, merged }: { readonly group: string; readonly merged: MergedLag }) {
   const csvName = fileNameOf(group, 'lag', 'csv')
   const jsonName = fileNameOf(group, 'lag', 'json')
   const entries: MenuEntry[] = [
-    { label: words.downloadCsv, run: () => downloadText(csvName, formatLagAsCsv(merged), 'text/csv') },
-    { label: words.downloadJson, run: () => downloadText(jsonName, formatLagAsJson(group, merged), 'application/json') },
+    { label: lagTexts.downloadCsv, run: () => downloadText(csvName, formatLagAsCsv(merged), 'text/csv') },
+    { label: lagTexts.downloadJson, run: () => downloadText(jsonName, formatLagAsJson(group, merged), 'application/json') },
     { kind: 'separator' },
-    { label: words.copyCsv, run: () => void copyText(formatLagAsCsv(merged), words.copiedCsv) },
-    { label: words.copyJson, run: () => void copyText(formatLagAsJson(group, merged), words.copiedJson) },
+    { label: lagTexts.copyCsv, run: () => void copyText(formatLagAsCsv(merged), lagTexts.copiedCsv) },
+    { label: lagTexts.copyJson, run: () => void copyText(formatLagAsJson(group, merged), lagTexts.copiedJson) },
   ]
   return (
     <Menu entries={entries} align="end">
-      <IconButton label={words.export}>
+      <IconButton label={lagTexts.export}>
         <Download aria-hidden />
       </IconButton>
     </Menu>
@@ -215,23 +227,24 @@ function ExportMenu({ group, merged }: { readonly group: string; readonly merged
 
 type Moment = MergedLag['moments'][number]
 
+/** Whether a sample was stored with only its total lag, and without the lags of the partitions. */
 const isTotalOnly = (moment: Moment): boolean => !('isGap' in moment) && moment.isTotalOnly === true
 
 const toPartitionPoints = (moments: readonly Moment[], index: number): ChartPoint[] =>
   moments.map(moment => ({ atMs: moment.atMs, value: 'isGap' in moment ? null : (moment.lags[index] ?? null) }))
 
 /** Builds one series per partition, in records. Points are computed lazily, because there can be a thousand series of a thousand points. */
-function countSeries({ partitions, moments }: MergedLag): readonly ChartSeries[] {
+function buildPartitionSeries({ partitions, moments }: MergedLag): readonly ChartSeries[] {
   const hasOneTopic = new Set(partitions.map(it => it.topic)).size === 1
-  const withPartitions = moments.filter(moment => !isTotalOnly(moment))
-  return partitions.map((at, index) => {
+  const momentsWithPartitions = moments.filter(moment => !isTotalOnly(moment))
+  return partitions.map((topicPartition, index) => {
     let points: readonly ChartPoint[] | undefined
     return {
-      id: partitionName(at),
-      name: hasOneTopic ? texts.lag.partition(at.partition) : partitionName(at),
-      colour: partitionColour(at.partition),
+      id: partitionName(topicPartition),
+      name: hasOneTopic ? texts.lag.partition(topicPartition.partition) : partitionName(topicPartition),
+      colour: partitionColour(topicPartition.partition),
       get points() {
-        points ??= toPartitionPoints(withPartitions, index)
+        points ??= toPartitionPoints(momentsWithPartitions, index)
         return points
       },
     }
@@ -239,7 +252,7 @@ function countSeries({ partitions, moments }: MergedLag): readonly ChartSeries[]
 }
 
 /** Builds the area series for the total lag. */
-const totalSeries = ({ moments }: MergedLag): ChartSeries => ({
+const buildTotalSeries = ({ moments }: MergedLag): ChartSeries => ({
   id: 'total',
   name: texts.lag.total,
   colour: 'var(--behind)',
@@ -248,7 +261,7 @@ const totalSeries = ({ moments }: MergedLag): ChartSeries => ({
 })
 
 /** Builds one series with the age of the oldest unconsumed record. The sampler does not record ages per partition. */
-const ageSeries = ({ moments }: MergedLag): readonly ChartSeries[] => [
+const buildAgeSeries = ({ moments }: MergedLag): readonly ChartSeries[] => [
   {
     id: 'age',
     name: texts.lag.oldestLine,

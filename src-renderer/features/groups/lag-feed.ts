@@ -1,3 +1,8 @@
+// Prepares a group's lag samples for its chart and for export. They have two sources: the live feed, which streams new samples
+// while the page is open, and the stored history, which reaches further back.
+// `mergeLagHistory` joins both into a list of moments. A moment is a sample, or marks a gap in which nothing was sampled. Stored
+// samples from 10:00 to 10:05 and live ones from 11:00 give: the stored samples, a gap just after 10:05, the live samples.
+// In a sample, `lags[i]` is the lag of `partitions[i]` of its history.
 import type { LagHistory, LagItem, LagSample } from '../../../src-main/contract/views/groups.ts'
 import { knownRecords } from '../../../src-main/contract/lag.ts'
 import { countPartitionsAllowed, findPartitionPeaks, selectPartitions } from '../../../src-main/shared/lag-partitions.ts'
@@ -8,7 +13,7 @@ import { csvCell } from '../../../src-main/shared/csv/csv-cell.ts'
 
 /** Formats one row per sample, with its time both in ISO 8601 and in epoch milliseconds. Gaps are omitted. */
 export function formatLagAsCsv({ partitions, moments }: MergedLag): string {
-  const head = [
+  const header = [
     'time',
     'time_ms',
     'lag',
@@ -19,7 +24,7 @@ export function formatLagAsCsv({ partitions, moments }: MergedLag): string {
     'lag_kind',
   ]
   const rows = moments.flatMap(moment => ('isGap' in moment ? [] : [toCsvRow(moment)]))
-  const lines = [head, ...rows].map(cells => cells.map(csvCell).join(','))
+  const lines = [header, ...rows].map(cells => cells.map(csvCell).join(','))
   return `${lines.join('\r\n')}\r\n`
 }
 
@@ -74,22 +79,22 @@ export function mergeLagHistory(stored: LagHistory | null, live: LagHistory | nu
   const restartsAtMs = stored?.restartsAtMs ?? []
   const liveSamples = alignSamples(live, partitions)
   const liveFromMs = liveSamples[0]?.atMs ?? Number.POSITIVE_INFINITY
-  const old = alignSamples(stored, partitions).filter(sample => sample.atMs < liveFromMs)
-  const all = [...old, ...liveSamples]
+  const olderStoredSamples = alignSamples(stored, partitions).filter(sample => sample.atMs < liveFromMs)
+  const allSamples = [...olderStoredSamples, ...liveSamples]
   // A group's lag is unknown before its first commit.
-  const first = all.findIndex(({ lag, lags }) => lag.kind !== 'unknown' || lags.some(it => it !== null))
-  const samples = all.slice(Math.max(0, first))
-  const nextStored = stored?.samples[old.length]
-  const findGapStart = (before: LagSample, after: LagSample): number | undefined => {
-    const gapSinceMs = findGap(before, after, restartsAtMs)
+  const firstKnownIndex = allSamples.findIndex(({ lag, lags }) => lag.kind !== 'unknown' || lags.some(it => it !== null))
+  const samples = allSamples.slice(Math.max(0, firstKnownIndex))
+  const firstOverlappingStored = stored?.samples[olderStoredSamples.length]
+  const findGapStart = (previousSample: LagSample, nextSample: LagSample): number | undefined => {
+    const gapSinceMs = findGap(previousSample, nextSample, restartsAtMs)
     if (gapSinceMs !== undefined) return gapSinceMs
-    const isFirstLive = after === liveSamples[0]
-    return isFirstLive && !reachesLive(before, nextStored, liveFromMs) ? before.atMs : undefined
+    const isFirstLive = nextSample === liveSamples[0]
+    return isFirstLive && !reachesLive(previousSample, firstOverlappingStored, liveFromMs) ? previousSample.atMs : undefined
   }
   const moments: Moment[] = []
   for (const [at, sample] of samples.entries()) {
-    const before = samples[at - 1]
-    const gapStartMs = before && findGapStart(before, sample)
+    const previousSample = samples[at - 1]
+    const gapStartMs = previousSample && findGapStart(previousSample, sample)
     if (gapStartMs !== undefined) moments.push({ atMs: gapStartMs + 1, isGap: true })
     moments.push(sample)
   }
@@ -103,14 +108,20 @@ export function mergeLagHistory(stored: LagHistory | null, live: LagHistory | nu
 }
 
 /** Returns the start of the gap between two samples, if there is one. */
-const findGap = (before: LagSample, after: LagSample, restartsAtMs: readonly number[]): number | undefined =>
-  restartsAtMs.some(atMs => atMs > before.atMs && atMs <= after.atMs) ? before.atMs : after.gapSinceMs
+const findGap = (previousSample: LagSample, nextSample: LagSample, restartsAtMs: readonly number[]): number | undefined =>
+  restartsAtMs.some(atMs => atMs > previousSample.atMs && atMs <= nextSample.atMs) ? previousSample.atMs : nextSample.gapSinceMs
 
-/** Whether the stored history continues without a gap from its sample `last` to the live samples. */
-const reachesLive = (last: LagSample, next: LagSample | undefined, liveFromMs: number): boolean =>
-  next === undefined ? liveFromMs - last.atMs <= storedGapMs : (next.gapSinceMs ?? liveFromMs) >= liveFromMs
+/**
+ * Whether the stored history continues without a gap from `lastStored` to the live samples. If a later stored sample exists, it
+ * says whether a gap began before them. Otherwise the distance in time decides.
+ */
+const reachesLive = (lastStored: LagSample, nextStored: LagSample | undefined, liveFromMs: number): boolean =>
+  nextStored === undefined ? liveFromMs - lastStored.atMs <= storedGapMs : (nextStored.gapSinceMs ?? liveFromMs) >= liveFromMs
 
-/** The group's current partitions. If they are too many to copy into every stored sample, those with the highest lag. */
+/**
+ * Returns the group's current partitions. If they are too many to copy into every stored sample, it returns those with the
+ * highest peak lag, and counts the others as omitted.
+ */
 function choosePartitions(stored: LagHistory | null, live: LagHistory | null) {
   if (live === null || live.partitions.length === 0)
     return { partitions: stored?.partitions ?? [], omittedPartitions: stored?.omittedPartitions ?? 0 }
@@ -131,37 +142,42 @@ function choosePartitions(stored: LagHistory | null, live: LagHistory | null) {
 function alignSamples(history: LagHistory | null, partitions: LagHistory['partitions']): readonly LagSample[] {
   if (history === null || history.partitions === partitions) return history?.samples ?? []
   const positions = new Map(history.partitions.map(({ topic, partition }, at) => [`${topic}/${partition}`, at]))
-  const order = partitions.map(({ topic, partition }) => positions.get(`${topic}/${partition}`))
-  if (order.length === history.partitions.length && order.every((from, at) => from === at)) return history.samples
+  const sourceIndexes = partitions.map(({ topic, partition }) => positions.get(`${topic}/${partition}`))
+  const hasSameOrder =
+    sourceIndexes.length === history.partitions.length && sourceIndexes.every((sourceIndex, at) => sourceIndex === at)
+  if (hasSameOrder) return history.samples
   return history.samples.map(sample => ({
     ...sample,
-    lags: order.map(from => (from === undefined ? null : (sample.lags[from] ?? null))),
+    lags: sourceIndexes.map(sourceIndex => (sourceIndex === undefined ? null : (sample.lags[sourceIndex] ?? null))),
   }))
 }
+
+/** Samples that are closer together than this give no meaningful rate. */
+const growthSecondsMin = 2
 
 /** Computes each partition's lag growth in records per second over roughly the last `windowMs`, or null where unknown. */
 export function computePartitionGrowth(history: LagHistory | null, windowMs = 30_000): ReadonlyMap<string, number | null> {
   const samples = history?.samples ?? []
-  const last = samples.at(-1)
-  if (history === null || last === undefined) return new Map()
-  const first = samples.find(sample => sample.atMs >= last.atMs - windowMs) ?? last
-  const seconds = (last.atMs - first.atMs) / 1_000
+  const lastSample = samples.at(-1)
+  if (history === null || lastSample === undefined) return new Map()
+  const firstSample = samples.find(sample => sample.atMs >= lastSample.atMs - windowMs) ?? lastSample
+  const seconds = (lastSample.atMs - firstSample.atMs) / 1_000
   return new Map(
     history.partitions.map(({ topic, partition }, at) => {
-      const from = first.lags[at] ?? null
-      const to = last.lags[at] ?? null
-      const isUnknown = seconds < 2 || from === null || to === null
-      return [`${topic}/${partition}`, isUnknown ? null : (to - from) / seconds]
+      const firstLag = firstSample.lags[at] ?? null
+      const lastLag = lastSample.lags[at] ?? null
+      const isUnknown = seconds < growthSecondsMin || firstLag === null || lastLag === null
+      return [`${topic}/${partition}`, isUnknown ? null : (lastLag - firstLag) / seconds]
     }),
   )
 }
 
 /** Returns indexes into `partitions`, sorted by peak lag within the range, highest first. */
 export function rankPartitionsByLag({ partitions, moments }: MergedLag, { fromMs, toMs }: TimeRange): readonly number[] {
-  const greatest = new Float64Array(partitions.length)
+  const peakLags = new Float64Array(partitions.length)
   for (const moment of moments) {
     if ('isGap' in moment || moment.atMs < fromMs || moment.atMs > toMs) continue
-    for (let at = 0; at < greatest.length; at += 1) greatest[at] = Math.max(greatest[at] ?? 0, moment.lags[at] ?? 0)
+    for (let at = 0; at < peakLags.length; at += 1) peakLags[at] = Math.max(peakLags[at] ?? 0, moment.lags[at] ?? 0)
   }
-  return [...partitions.keys()].sort((a, b) => (greatest[b] ?? 0) - (greatest[a] ?? 0))
+  return [...partitions.keys()].sort((a, b) => (peakLags[b] ?? 0) - (peakLags[a] ?? 0))
 }

@@ -18,6 +18,10 @@ export function formatLagTrend(
   return { arrow: '', text: trend === 'caught-up' ? texts.trend.caughtUp : unknownText }
 }
 
+/**
+ * What decides the text in a "Catches up in" column. `isPastEnd` means that the committed offset is beyond the end of the
+ * partition.
+ */
 export interface CatchUp {
   readonly lag: Lag
   readonly isPastEnd: boolean
@@ -85,6 +89,7 @@ export const formatTopics = (topics: readonly string[]): string =>
     ? texts.rebalances.more(topics.slice(0, topicsMax).join(', '), topics.length - topicsMax)
     : topics.join(', ')
 
+/** How many members or moved partitions are named before "and N more". */
 const listedMax = 3
 
 const formatMemberName = ({ clientId, memberId }: RebalanceMember): string => (clientId === '' ? memberId : clientId)
@@ -99,8 +104,9 @@ export function formatMemberNames(members: readonly RebalanceMember[]): string |
 /** Lists the first few reassigned partitions, such as `orders-2: a → b`. */
 export function formatMovedPartitions({ moved, movedTotal }: Pick<RebalanceEvent, 'moved' | 'movedTotal'>): string | null {
   if (moved.length === 0 || movedTotal === null) return null
-  const name = (member: RebalanceMember | null) => (member === null ? texts.rebalances.unassigned : formatMemberName(member))
-  const moves = moved.slice(0, listedMax).map(it => `${partitionName(it)}: ${name(it.from)} → ${name(it.to)}`)
+  const formatOwner = (member: RebalanceMember | null) =>
+    member === null ? texts.rebalances.unassigned : formatMemberName(member)
+  const moves = moved.slice(0, listedMax).map(it => `${partitionName(it)}: ${formatOwner(it.from)} → ${formatOwner(it.to)}`)
   return movedTotal > listedMax ? texts.rebalances.more(moves.join(', '), movedTotal - listedMax) : moves.join(', ')
 }
 
@@ -116,16 +122,19 @@ export const formatAge = (ms: number): string => (ms === 0 ? '0 s' : formatDurat
 /** Ids up to this length stay in a finding: they are no longer than "the group", and may also be ordinary words. */
 const shortIdMax = 9
 
-/** Shortens a finding for a row that already names its group. */
+/**
+ * Shortens a finding for a row that already names its group. For the group `invoice-mailer`, "invoice-mailer is stuck." becomes
+ * "Is stuck.". In the middle of a sentence, the id becomes "the group".
+ */
 export function omitGroupId(sentence: string, group: string): string {
   if (group.length <= shortIdMax) return sentence
-  const parts = sentence.replace(/\.$/, '').split(' ')
-  const [id, ...others] = parts.filter(word => namesGroup(word, group))
-  // A topic or a member may have the same name.
-  if (id === undefined || others.length > 0) return sentence
-  if (id !== parts[0]) return `${parts.map(word => (word === id ? 'the group' : word)).join(' ')}.`
-  const rest = sentence.slice(id.length + 1)
-  return `${rest.charAt(0).toUpperCase()}${rest.slice(1)}`
+  const words = sentence.replace(/\.$/, '').split(' ')
+  const [mention, ...furtherMentions] = words.filter(word => isGroupMention(word, group))
+  // With several mentions, one of them may be a topic or a member that has the same name.
+  if (mention === undefined || furtherMentions.length > 0) return sentence
+  if (mention !== words[0]) return `${words.map(word => (word === mention ? 'the group' : word)).join(' ')}.`
+  const afterMention = sentence.slice(mention.length + 1)
+  return `${afterMention.charAt(0).toUpperCase()}${afterMention.slice(1)}`
 }
 
 /** Shortens long group ids, keeping the parts in which they differ from each other. */
@@ -134,19 +143,25 @@ export const shortenGroupIds = (ids: readonly string[], charsMax: number): Reado
 
 const headlineIdCharsMax = 40
 
-/** Makes a finding name its group so that it can be told from the others. The finding itself may have left out the part that differs. */
-export function includeGroupId(sentence: string, group: string, others: readonly string[]): string {
+/**
+ * Makes a finding name its group in a way that tells it from the other groups. A finding may have shortened the id, as in
+ * `billing-…-prod`, and left out the very part that differs. That mention is then replaced. Without exactly one mention, the id
+ * is put before the sentence.
+ */
+export function includeGroupId(sentence: string, group: string, otherGroups: readonly string[]): string {
   if (sentence.includes(group)) return sentence
-  const id = stripBidiControls(shortenGroupIds([group, ...others], headlineIdCharsMax).get(group) ?? group)
-  const [shortened, ...more] = sentence
+  const distinctId = stripBidiControls(shortenGroupIds([group, ...otherGroups], headlineIdCharsMax).get(group) ?? group)
+  const [mention, ...furtherMentions] = sentence
     .split(' ')
     .map(word => word.replace(/[.,:]$/, ''))
-    .filter(word => namesGroup(word, group))
-  return shortened === undefined || more.length > 0 ? `${id}: ${sentence}` : sentence.replace(shortened, () => id)
+    .filter(word => isGroupMention(word, group))
+  return mention === undefined || furtherMentions.length > 0
+    ? `${distinctId}: ${sentence}`
+    : sentence.replace(mention, () => distinctId)
 }
 
 /** Whether a word of a finding is the group's id, which the finding may have shortened in the middle with `…`. */
-function namesGroup(word: string, group: string): boolean {
+function isGroupMention(word: string, group: string): boolean {
   const [start = '', end] = word.split('…')
   return end === undefined ? word === group : group.startsWith(start) && group.endsWith(end)
 }

@@ -20,7 +20,7 @@ import { formatLag, isCaughtUp, type Lag } from '../../../src-main/contract/lag.
 import { texts } from './texts.ts'
 import styles from './groups.module.css'
 
-const words = texts.lag
+const lagTexts = texts.lag
 
 /** With more partitions than this, the list is virtualized and gets a filter and a scroll bar. */
 const fittedRowsMax = 16
@@ -38,7 +38,7 @@ export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
     () => buildPartitionRows(detail, growth, feed.history, diagnosis),
     [detail, growth, feed.history, diagnosis],
   )
-  const stoppedAt = findStopRecord(detail)
+  const stoppedAt = findOldestWaitingRecord(detail)
   const isLong = rows.length > fittedRowsMax
   return (
     <Scroll>
@@ -85,33 +85,44 @@ export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
 /** Returns the group's next record in the partition with the highest lag. */
 function findNextRecord({ summary, partitions }: GroupDetail): PartitionPosition | undefined {
   const { worstLag } = summary
-  const worst = partitions.find(({ topic, partition }) => topic === worstLag?.topic && partition === worstLag.partition)
-  if (worst === undefined || worst.committed === null || (worst.lag ?? 0) <= 0) return undefined
-  return { topic: worst.topic, partition: worst.partition, offset: Math.max(worst.committed, worst.startOffset ?? 0) }
+  const worstPartition = partitions.find(({ topic, partition }) => topic === worstLag?.topic && partition === worstLag.partition)
+  if (worstPartition === undefined || worstPartition.committed === null || (worstPartition.lag ?? 0) <= 0) return undefined
+  return {
+    topic: worstPartition.topic,
+    partition: worstPartition.partition,
+    offset: Math.max(worstPartition.committed, worstPartition.startOffset ?? 0),
+  }
 }
 
 /** Returns the oldest waiting record of a group without members. If a record crashed its consumer, that is the likeliest one. */
-function findStopRecord({ summary, partitions, members, abridged }: GroupDetail): PartitionPosition | undefined {
-  if (abridged !== undefined && (summary.memberCount === null || summary.lagMs === null)) return undefined
-  const waiting = members.length > 0 ? [] : partitions.filter(it => (it.lag ?? 0) > 0)
-  const oldest = waiting.toSorted((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))[0]
-  const isKnown = summary.lag.kind === 'exact' && (waiting.length === 1 || waiting.every(it => it.lagMs !== null))
-  if (oldest === undefined || oldest.committed === null || !isKnown) return undefined
-  return { topic: oldest.topic, partition: oldest.partition, offset: Math.max(oldest.committed, oldest.startOffset ?? 0) }
+function findOldestWaitingRecord({ summary, partitions, members, abridged }: GroupDetail): PartitionPosition | undefined {
+  // The abridged detail of a very large group may not have its members or its time lag yet.
+  const isIncomplete = abridged !== undefined && (summary.memberCount === null || summary.lagMs === null)
+  if (isIncomplete) return undefined
+  const laggingPartitions = members.length > 0 ? [] : partitions.filter(it => (it.lag ?? 0) > 0)
+  const oldestPartition = laggingPartitions.toSorted((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))[0]
+  const isOldestCertain =
+    summary.lag.kind === 'exact' && (laggingPartitions.length === 1 || laggingPartitions.every(it => it.lagMs !== null))
+  if (oldestPartition === undefined || oldestPartition.committed === null || !isOldestCertain) return undefined
+  return {
+    topic: oldestPartition.topic,
+    partition: oldestPartition.partition,
+    offset: Math.max(oldestPartition.committed, oldestPartition.startOffset ?? 0),
+  }
 }
 
 function LagFigures({ detail, diagnosis }: Pick<LagViewProps, 'detail' | 'diagnosis'>) {
-  const read = diagnosis?.readPerSecond ?? null
-  const written = diagnosis?.writtenPerSecond ?? null
+  const consumedPerSecond = diagnosis?.readPerSecond ?? null
+  const producedPerSecond = diagnosis?.writtenPerSecond ?? null
   const { summary, partitions } = detail
   // The detail is fetched separately, so its lag could contradict the headline.
   const lag = diagnosis?.lag ?? summary.lag
-  const oldest = findOldestPartition(partitions)
-  const lagMs = summary.lagMs ?? oldest?.lagMs ?? null
+  const oldestPartition = findOldestPartition(partitions)
+  const lagMs = summary.lagMs ?? oldestPartition?.lagMs ?? null
   return (
     <Figures>
       <Figure
-        label={words.records}
+        label={lagTexts.records}
         swatch={{ colour: 'behind', isArea: true }}
         value={formatLag(lag)}
         tone={alarmTone(diagnosis?.findings[0])}
@@ -123,11 +134,15 @@ function LagFigures({ detail, diagnosis }: Pick<LagViewProps, 'detail' | 'diagno
         }
       />
       <Figure
-        label={words.oldest}
-        value={isCaughtUp(lag) ? words.nothingUnread : formatTimeLag(lag, lagMs)}
-        note={lag.kind !== 'unknown' && oldestNote(lag, lagMs, oldest)}
+        label={lagTexts.oldest}
+        value={isCaughtUp(lag) ? lagTexts.nothingUnread : formatTimeLag(lag, lagMs)}
+        note={lag.kind !== 'unknown' && describeTimeLag(lag, lagMs, oldestPartition)}
       />
-      <Figure label={words.rates} value={`${perSecond(read)} / ${perSecond(written)}`} note={words.ratesNote} />
+      <Figure
+        label={lagTexts.rates}
+        value={`${formatRateWithoutUnit(consumedPerSecond)} / ${formatRateWithoutUnit(producedPerSecond)}`}
+        note={lagTexts.ratesNote}
+      />
     </Figures>
   )
 }
@@ -139,10 +154,10 @@ function findOldestPartition(partitions: readonly GroupPartition[]): GroupPartit
   return oldest
 }
 
-function oldestNote(lag: Lag, lagMs: number | null, oldest: GroupPartition | undefined) {
-  if (isCaughtUp(lag)) return words.allRead
-  if (lagMs === null) return words.unknownAge
-  return oldest === undefined ? '' : partitionName(oldest)
+function describeTimeLag(lag: Lag, lagMs: number | null, oldestPartition: GroupPartition | undefined) {
+  if (isCaughtUp(lag)) return lagTexts.allRead
+  if (lagMs === null) return lagTexts.unknownAge
+  return oldestPartition === undefined ? '' : partitionName(oldestPartition)
 }
 
-const perSecond = (rate: number | null): string => formatRate(rate).replace('/s', '')
+const formatRateWithoutUnit = (rate: number | null): string => formatRate(rate).replace('/s', '')

@@ -12,7 +12,7 @@ import styles from './groups.module.css'
 import { formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 import { knownRecords, sumLags, toLag, toPartitionLag } from '../../../src-main/contract/lag.ts'
 
-const seconds = (ms: number): string => formatDuration(Math.max(1, Math.round(ms / 1_000)) * 1_000)
+const formatWholeSeconds = (ms: number): string => formatDuration(Math.max(1, Math.round(ms / 1_000)) * 1_000)
 
 /** Describes a member's problem, or returns an empty string if it is healthy. */
 function describeMemberProblem({ state, standing: stalled, stalledPartitions }: MemberDiagnosis, nowMs: number): string {
@@ -20,29 +20,30 @@ function describeMemberProblem({ state, standing: stalled, stalledPartitions }: 
   if (state === 'silent') return 'Silent.'
   if (state !== 'stuck') return ''
   const sinceMs = stalled.reduce((latest, partition) => Math.max(latest, partition.sinceMs), 0)
-  return `No commits on ${plural(stalledPartitions ?? stalled.length, 'partition')} for ${seconds(nowMs - sinceMs)}.`
+  return `No commits on ${plural(stalledPartitions ?? stalled.length, 'partition')} for ${formatWholeSeconds(nowMs - sinceMs)}.`
 }
 
 /** Describes when the coordinator last heard from a member. Only local brokers report this. */
-function describeLastHeartbeat({ state, heardMs, sessionEndsMs }: MemberDiagnosis, nowMs: number): string {
-  if (heardMs === null) return ''
+function describeLastHeartbeat({ state, heardMs: lastHeartbeatMs, sessionEndsMs }: MemberDiagnosis, nowMs: number): string {
+  if (lastHeartbeatMs === null) return ''
   const isAbsent = state === 'gone' || state === 'silent'
   const isExpiring = isAbsent && sessionEndsMs !== null && sessionEndsMs > nowMs
-  const end = isExpiring ? `; its session expires in ${seconds(sessionEndsMs - nowMs)}` : ''
-  return `Last heartbeat ${seconds(nowMs - heardMs)} ago${end}.`
+  const expiryText = isExpiring ? `; its session expires in ${formatWholeSeconds(sessionEndsMs - nowMs)}` : ''
+  return `Last heartbeat ${formatWholeSeconds(nowMs - lastHeartbeatMs)} ago${expiryText}.`
 }
 
-const words = texts.members
+const memberTexts = texts.members
 
 /** The most partition badges to show per topic. */
 const badgesMax = 24
 /** The most topics to show per member. The table of partitions lists them all. */
 const topicsMax = 6
 
-const countListed = (assigned: GroupMember['assigned']): number =>
+const countListedPartitions = (assigned: GroupMember['assigned']): number =>
   assigned.reduce((sum, { partitions }) => sum + partitions.length, 0)
 
-const countPartitions = ({ assigned, totals }: GroupMember): number => totals?.partitions ?? countListed(assigned)
+/** In a very large group, `assigned` lists only some of a member's partitions, and `totals` covers all of them. */
+const countPartitions = ({ assigned, totals }: GroupMember): number => totals?.partitions ?? countListedPartitions(assigned)
 
 const listPartitionNames = ({ assigned }: GroupMember): string[] =>
   assigned.flatMap(({ topic, partitions }) => partitions.map(partition => partitionName({ topic, partition })))
@@ -68,18 +69,18 @@ const tones: Readonly<Record<MemberDiagnosis['state'], Tone>> = {
 }
 
 function buildMemberRows({ detail, diagnosis }: MembersProps): readonly MemberRow[] {
-  const states = new Map(diagnosis?.members.map(it => [it.memberId, it]))
+  const diagnosesById = new Map(diagnosis?.members.map(it => [it.memberId, it]))
   const nowMs = diagnosis?.asOfMs ?? detail.asOfMs
   const isShareMember = isShareGroup(detail.summary)
   return detail.members.map(member => {
-    const state = states.get(member.memberId)
-    if (state === undefined) return { ...member, isShareMember, tone: tones.unknown, problem: '', lastHeartbeat: '' }
+    const memberDiagnosis = diagnosesById.get(member.memberId)
+    if (memberDiagnosis === undefined) return { ...member, isShareMember, tone: tones.unknown, problem: '', lastHeartbeat: '' }
     return {
       ...member,
       isShareMember,
-      tone: tones[state.state],
-      problem: describeMemberProblem(state, nowMs),
-      lastHeartbeat: describeLastHeartbeat(state, nowMs),
+      tone: tones[memberDiagnosis.state],
+      problem: describeMemberProblem(memberDiagnosis, nowMs),
+      lastHeartbeat: describeLastHeartbeat(memberDiagnosis, nowMs),
     }
   })
 }
@@ -92,49 +93,50 @@ const MemberHealth = ({ tone, problem, lastHeartbeat }: MemberRow) => (
 )
 
 const memberColumns: readonly Column<MemberRow>[] = [
-  { id: 'clientId', title: words.clientId, widthPx: 160, mono: true, value: ({ clientId }) => clientId },
+  { id: 'clientId', title: memberTexts.clientId, widthPx: 160, mono: true, value: ({ clientId }) => clientId },
   {
     id: 'seen',
-    title: words.seen,
-    hint: words.seenHint,
+    title: memberTexts.seen,
+    hint: memberTexts.seenHint,
     widthPx: 200,
     grows: true,
     value: ({ problem, lastHeartbeat }) => `${problem} ${lastHeartbeat}`.trim() || null,
     render: row => (row.problem === '' && row.lastHeartbeat === '' ? '—' : <MemberHealth {...row} />),
   },
-  { id: 'host', title: words.host, widthPx: 120, mono: true, value: ({ host }) => host },
-  { id: 'rack', title: words.rack, widthPx: 60, spare: 1, value: ({ rack }) => rack },
+  { id: 'host', title: memberTexts.host, widthPx: 120, mono: true, value: ({ host }) => host },
+  { id: 'rack', title: memberTexts.rack, widthPx: 60, spare: 1, value: ({ rack }) => rack },
   {
     id: 'instanceId',
-    title: words.instanceId,
+    title: memberTexts.instanceId,
     widthPx: 100,
     mono: true,
     value: ({ instanceId }) => instanceId,
-    hint: words.instanceIdHint,
+    hint: memberTexts.instanceIdHint,
   },
-  { id: 'count', title: words.partitions, widthPx: 84, align: 'end', value: countPartitions },
+  { id: 'count', title: memberTexts.partitions, widthPx: 84, align: 'end', value: countPartitions },
   {
     id: 'assigned',
-    title: words.assigned,
+    title: memberTexts.assigned,
     widthPx: 250,
     grows: true,
     value: member => listPartitionNames(member).join(', ') || null,
-    render: row => <Assigned {...row} />,
+    render: row => <AssignedPartitions {...row} />,
   },
-  { id: 'memberId', title: words.memberId, widthPx: 220, mono: true, spare: 2, value: ({ memberId }) => memberId },
+  { id: 'memberId', title: memberTexts.memberId, widthPx: 220, mono: true, spare: 2, value: ({ memberId }) => memberId },
 ]
 
+/** Describes what the badges leave out, such as "and 3 more topics". Empty if they show everything. */
 function describeUnlisted({ assigned, totals }: GroupMember): string {
-  if (totals === undefined) return assigned.length > topicsMax ? words.moreTopics(assigned.length - topicsMax) : ''
-  const count = totals.partitions - countListed(assigned.slice(0, topicsMax))
-  return count === 0 ? '' : words.unlisted(count, assigned.length > 0)
+  if (totals === undefined) return assigned.length > topicsMax ? memberTexts.moreTopics(assigned.length - topicsMax) : ''
+  const count = totals.partitions - countListedPartitions(assigned.slice(0, topicsMax))
+  return count === 0 ? '' : memberTexts.unlisted(count, assigned.length > 0)
 }
 
-function Assigned(member: MemberRow) {
+function AssignedPartitions(member: MemberRow) {
   const { assigned, isShareMember } = member
-  const unlisted = describeUnlisted(member)
+  const unlistedText = describeUnlisted(member)
   return countPartitions(member) === 0 ? (
-    <span className="muted">{isShareMember ? words.noneShared : words.noneAssigned}</span>
+    <span className="muted">{isShareMember ? memberTexts.noneShared : memberTexts.noneAssigned}</span>
   ) : (
     <span className={styles.assigned}>
       {assigned.slice(0, topicsMax).map(({ topic, partitions }) => (
@@ -143,24 +145,26 @@ function Assigned(member: MemberRow) {
           {partitions.slice(0, badgesMax).map(partition => (
             <PartitionBadge key={partition} partition={partition} />
           ))}
-          {partitions.length > badgesMax && <span className="muted">{words.more(partitions.length - badgesMax)}</span>}
+          {partitions.length > badgesMax && <span className="muted">{memberTexts.more(partitions.length - badgesMax)}</span>}
         </span>
       ))}
-      {unlisted !== '' && <span className="muted">{unlisted}</span>}
+      {unlistedText !== '' && <span className="muted">{unlistedText}</span>}
     </span>
   )
 }
 
 export const MembersView = (props: MembersProps) => (
   <DataTable
-    name={words.name}
-    rowNoun={words.rowNoun}
+    name={memberTexts.name}
+    rowNoun={memberTexts.rowNoun}
     rows={buildMemberRows(props)}
     columns={memberColumns}
     rowKey={({ memberId }) => memberId}
     storageKey="group-members"
     empty={
-      <EmptyState title={words.none}>{isShareGroup(props.detail.summary) ? words.noneSharedHint : words.noneHint}</EmptyState>
+      <EmptyState title={memberTexts.none}>
+        {isShareGroup(props.detail.summary) ? memberTexts.noneSharedHint : memberTexts.noneHint}
+      </EmptyState>
     }
   />
 )
@@ -171,31 +175,32 @@ const cardsMax = 4
 export function MemberCards(props: MembersProps) {
   const { members, partitions, summary } = props.detail
   if (members.length === 0) return null
-  const byMember = groupedBy(partitions, it => it.memberId)
+  const partitionsByMember = groupedBy(partitions, it => it.memberId)
   // The sum starts at zero, so that a member without partitions has no lag rather than an unknown one.
-  const sumMemberLag = (memberId: string) => sumLags([toLag(0), ...(byMember.get(memberId) ?? []).map(toPartitionLag)])
+  const sumMemberLag = (memberId: string) => sumLags([toLag(0), ...(partitionsByMember.get(memberId) ?? []).map(toPartitionLag)])
   const cards = buildMemberRows(props).map(row => ({ ...row, lag: row.totals?.lag ?? sumMemberLag(row.memberId) }))
   const problemsFirst = (a: MemberRow, b: MemberRow) => Number(b.problem !== '') - Number(a.problem !== '')
-  const worst = cards
+  // The cards are selected by lag, but shown by name, so that they don't swap positions as the lag changes.
+  const worstCards = cards
     .toSorted((a, b) => problemsFirst(a, b) || (knownRecords(b.lag) ?? 0) - (knownRecords(a.lag) ?? 0))
     .slice(0, cardsMax)
     .map(card => ({ ...card, name: memberName(members, card.memberId) }))
   return (
-    <ul className={styles.members} aria-label={words.name}>
-      {worst
+    <ul className={styles.members} aria-label={memberTexts.name}>
+      {worstCards
         .sort((a, b) => problemsFirst(a, b) || a.name.localeCompare(b.name))
         .map(card => (
           <li key={card.memberId} data-stands={card.problem !== ''}>
             <Status tone={card.tone}>
               <b>{card.name}</b>
             </Status>
-            <Assigned {...card} />
+            <AssignedPartitions {...card} />
             <p className="muted">
-              <MemberHealth {...card} /> {!isShareGroup(summary) && words.behind(card.lag)}
+              <MemberHealth {...card} /> {!isShareGroup(summary) && memberTexts.behind(card.lag)}
             </p>
           </li>
         ))}
-      {members.length > cardsMax && <li className="muted">{words.more(members.length - cardsMax)}</li>}
+      {members.length > cardsMax && <li className="muted">{memberTexts.more(members.length - cardsMax)}</li>}
     </ul>
   )
 }

@@ -1,3 +1,6 @@
+// For a group with very many partitions, the polled detail is abridged: it has the totals, but only the partitions with the
+// highest lag. This file loads the whole detail for the views that need it, and has the banners that say which of the two is
+// shown.
 import type { ReactNode } from 'react'
 import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
 import type { GroupDetail } from '../../../src-main/contract/views/groups.ts'
@@ -6,15 +9,16 @@ import { Banner, Loaded, MissingBanner, useNow } from '../../widgets/display/sta
 import { Button } from '../../widgets/controls/button.tsx'
 import { texts } from './texts.ts'
 
-const words = texts.abridged
+const abridgedTexts = texts.abridged
 
 /** A larger group is refreshed less often, which limits the traffic to about 35 kB/s. */
 const refreshMsPerPartition = 3
+const refreshMinMs = 10_000
 
 /** Requests all partitions of a group whose detail is abridged. For any other, it makes no call. */
 export const useWholeDetail = (connection: string, detail: GroupDetail | undefined): CallState<GroupDetail> =>
   useCall('groups.detail', detail?.abridged === undefined ? null : { connection, group: detail.summary.group }, {
-    refreshMs: Math.max(10_000, (detail?.abridged?.partitions ?? 0) * refreshMsPerPartition),
+    refreshMs: Math.max(refreshMinMs, (detail?.abridged?.partitions ?? 0) * refreshMsPerPartition),
   })
 
 interface WholeDetailProps {
@@ -30,13 +34,13 @@ export function WholeDetail({ connection, detail, children }: WholeDetailProps) 
   const reload = () => void state.reload()
   return (
     <Loaded state={state} lines={10}>
-      {whole => (
+      {wholeDetail => (
         <>
-          <MissingBanner missing={whole.missing} onRetry={reload} />
+          <MissingBanner missing={wholeDetail.missing} onRetry={reload} />
           <Banner tone="info" actions={<Button onClick={reload}>{texts.groups.refresh}</Button>}>
-            <ReadAgo atMs={whole.asOfMs} format={age => words.whole(whole.partitions.length, age)} />
+            <ReadAgo atMs={wholeDetail.asOfMs} format={age => abridgedTexts.whole(wholeDetail.partitions.length, age)} />
           </Banner>
-          {children(whole)}
+          {children(wholeDetail)}
         </>
       )}
     </Loaded>
@@ -47,7 +51,7 @@ export function WholeDetail({ connection, detail, children }: WholeDetailProps) 
 export const AbridgedBanner = ({ detail: { abridged, partitions, asOfMs } }: { readonly detail: GroupDetail }) =>
   abridged && (
     <Banner tone="info">
-      <ReadAgo atMs={asOfMs} format={age => words.listed(partitions.length, abridged.partitions, age)} />
+      <ReadAgo atMs={asOfMs} format={age => abridgedTexts.listed(partitions.length, abridged.partitions, age)} />
     </Banner>
   )
 

@@ -1,9 +1,12 @@
+// The model of the inspector's tree. It scans JSON text one level at a time, so numbers keep their digits and large values stay
+// cheap.
+// A node with more than 100 children gets ranges as its children: an array of 250 items has `0 … 99`, `100 … 199` and `200 …
+// 249`.
+// A node is cut if only the start of a large value was loaded, and its JSON ends early, as in `{"name": "Ad`.
 import { everyElement, type PathStep } from '../../../src-main/shared/fields/field-path.ts'
 import { forEachChild, isJson, parseString, skipWhitespace, valueEnd } from '../../../src-main/shared/json/json-scanner.ts'
 import type { RecordField } from '../../../src-main/shared/fields/record-field.ts'
 import type { DecodedPart, RecordDetail } from '../../../src-main/contract/views/records.ts'
-
-/** The model of the inspector's tree. It scans JSON text one level at a time, so numbers keep their digits and large values stay cheap. */
 
 export interface FieldTreeNode {
   /** The same for the same field of every record. */
@@ -33,25 +36,44 @@ function once<T>(create: () => T): () => T {
   return () => (value ??= create())
 }
 
-function createNode(node: Omit<FieldTreeNode, 'children'>): FieldTreeNode {
-  const embedded = /^"(?:\s|\\[nrt])*[{[]/.test(node.json.slice(0, 200)) && !node.isCut ? parseString(node.json) : undefined
-  const text = embedded !== undefined && isJson(embedded) ? embedded : node.json
-  const from = skipWhitespace(text, 0)
-  if (text[from] !== '{' && text[from] !== '[') return { ...node, children: null }
-  const kind = text[from] === '{' ? 'object' : 'array'
+type NodeWithoutChildren = Omit<FieldTreeNode, 'children'>
+
+/** Matches a JSON string whose content starts like an object or an array. Only the start of a value is tested. */
+const embeddedJsonStart = /^"(?:\s|\\[nrt])*[{[]/
+const testedCharsMax = 200
+
+/** Returns the JSON inside a string such as `"{\"id\": 1}"`, so that it can be expanded too. Any other JSON is returned as it is. */
+function unwrapEmbeddedJson({ json, isCut }: NodeWithoutChildren): string {
+  const mayEmbedJson = embeddedJsonStart.test(json.slice(0, testedCharsMax)) && !isCut
+  const content = mayEmbedJson ? parseString(json) : undefined
+  return content !== undefined && isJson(content) ? content : json
+}
+
+/** Finds where the value of each child of the object or array at `from` starts. `names` is empty for an array. */
+function scanChildren(text: string, from: number, isCut: boolean): { names: string[]; starts: number[] } {
   const starts: number[] = []
   // As in JSON.parse and in queries, the last member with a name wins.
   const indexes = new Map<string, number>()
   forEachChild(text, from, (step, valueFrom) => {
     const to = valueEnd(text, valueFrom)
-    // The first digits of a number would be another number.
-    if (node.isCut && to >= text.length && !/["{[]/.test(text.charAt(valueFrom))) return to
+    // A number or literal at the cut is left out, because its first digits would look like another number.
+    const isCutLiteral = isCut && to >= text.length && !/["{[]/.test(text.charAt(valueFrom))
+    if (isCutLiteral) return to
     const index = typeof step === 'number' ? step : (indexes.get(step) ?? starts.length)
     if (typeof step === 'string') indexes.set(step, index)
     starts[index] = valueFrom
     return to
   })
-  const names = [...indexes.keys()]
+  return { names: [...indexes.keys()], starts }
+}
+
+/** Completes a node with its children, which are only created when they are first listed. */
+function createNode(node: NodeWithoutChildren): FieldTreeNode {
+  const text = unwrapEmbeddedJson(node)
+  const from = skipWhitespace(text, 0)
+  if (text[from] !== '{' && text[from] !== '[') return { ...node, children: null }
+  const kind = text[from] === '{' ? 'object' : 'array'
+  const { names, starts } = scanChildren(text, from, node.isCut)
   function createChild(index: number): FieldTreeNode {
     const step = names[index] ?? index
     const start = starts[index] ?? 0
@@ -69,16 +91,24 @@ function createNode(node: Omit<FieldTreeNode, 'children'>): FieldTreeNode {
   return { ...node, children: count === 0 ? null : { kind, count, list: once(() => listRange(node.id, 0, count, createChild)) } }
 }
 
+/** Returns the children from `from` up to `to`, or at most `childrenMax` ranges of them if they are too many. */
 function listRange(parentId: string, from: number, to: number, createChild: (index: number) => FieldTreeNode): FieldTreeNode[] {
-  let size = 1
-  while (size * childrenMax < to - from) size *= childrenMax
-  return Array.from({ length: Math.ceil((to - from) / size) }, (_, index) => {
-    const start = from + index * size
-    if (size === 1) return createChild(start)
-    const end = Math.min(to, start + size)
+  let childrenPerNode = 1
+  while (childrenPerNode * childrenMax < to - from) childrenPerNode *= childrenMax
+  return Array.from({ length: Math.ceil((to - from) / childrenPerNode) }, (_, index) => {
+    const start = from + index * childrenPerNode
+    if (childrenPerNode === 1) return createChild(start)
+    const end = Math.min(to, start + childrenPerNode)
     const list = once(() => listRange(parentId, start, end, createChild))
     const children = { kind: 'range', count: end - start, list } as const
-    return { id: `${parentId}/${start}+${size}`, label: `${start} … ${end - 1}`, field: null, json: '', isCut: false, children }
+    return {
+      id: `${parentId}/${start}+${childrenPerNode}`,
+      label: `${start} … ${end - 1}`,
+      field: null,
+      json: '',
+      isCut: false,
+      children,
+    }
   })
 }
 
@@ -91,19 +121,24 @@ function readPartJson(part: PartText | null): Pick<FieldTreeNode, 'json' | 'isCu
   if (part.language === 'json') return { json: text, isCut: part.truncated }
   const [line = ''] = text.split('\n', 1)
   const isCut = part.truncated || part.text === null || line !== text
-  return { json: JSON.stringify(line).slice(0, isCut ? -1 : undefined), isCut }
+  const quotedLine = JSON.stringify(line)
+  // A string that is cut has no closing quote.
+  return { json: isCut ? quotedLine.slice(0, -1) : quotedLine, isCut }
 }
+
+const quotedOrShortLine = /^(?:"|.{1,200}$)/
 
 /** Whether a key or value is JSON or one short line. Anything else is easier to read as text. */
 export const hasTree = (part: DecodedPart | null): boolean =>
   typeof part?.text === 'string' &&
   part.decoder !== 'hex' &&
-  (part.language === 'json' || /^(?:"|.{1,200}$)/.test(part.text)) &&
+  (part.language === 'json' || quotedOrShortLine.test(part.text)) &&
   part.language !== 'xml'
 
 export function listPartNodes(root: 'key' | 'value', part: PartText): readonly FieldTreeNode[] {
   // Kafka Connect writes a string in quotes, and some producers serialize their JSON twice.
-  const language = /^".*"$/s.test(part.text ?? '') && isJson(part.text ?? '') ? 'json' : part.language
+  const isJsonString = /^".*"$/s.test(part.text ?? '') && isJson(part.text ?? '')
+  const language = isJsonString ? 'json' : part.language
   const node = createNode({ id: root, label: root, field: { root, steps: [] }, ...readPartJson({ ...part, language }) })
   return node.children?.list() ?? [node]
 }
@@ -111,7 +146,8 @@ export function listPartNodes(root: 'key' | 'value', part: PartText): readonly F
 export function listHeaderNodes(headers: RecordDetail['headers']): readonly FieldTreeNode[] {
   return listRange('headers', 0, headers.length, index => {
     const { name, value } = headers[index] as RecordDetail['headers'][number]
-    const id = `headers/${JSON.stringify(name)}${headers.slice(0, index).filter(it => it.name === name).length}`
+    const earlierWithSameName = headers.slice(0, index).filter(it => it.name === name).length
+    const id = `headers/${JSON.stringify(name)}${earlierWithSameName}`
     return createNode({ id, label: name, field: { root: 'header', name }, ...readPartJson(value) })
   })
 }
@@ -126,19 +162,19 @@ export interface TreeRow {
 }
 
 /** Until the user chooses, small values are expanded, as long as the tree stays short. */
-const automatic = { charsMax: 20_000, levelMax: 8, rowsMax: 200 }
+const autoExpandLimits = { charsMax: 20_000, levelMax: 8, rowsMax: 200 }
 
 /** `expanded` has the user's choices, by node id. */
 export function listTreeRows(roots: readonly FieldTreeNode[], expanded: ReadonlyMap<string, boolean>): TreeRow[] {
   const rows: TreeRow[] = []
-  let automaticRows = 0
+  let autoExpandedRows = 0
   function visit(nodes: readonly FieldTreeNode[], level: number): void {
     for (const [index, node] of nodes.entries()) {
       const { children, json, id } = node
-      const isSmall = json !== '' && json.length <= automatic.charsMax && level <= automatic.levelMax
-      const isAutomatic = children !== null && isSmall && automaticRows < automatic.rowsMax
-      if (isAutomatic) automaticRows += Math.min(children.count, childrenMax)
-      const isExpanded = children !== null && (expanded.get(id) ?? isAutomatic)
+      const isSmall = json !== '' && json.length <= autoExpandLimits.charsMax && level <= autoExpandLimits.levelMax
+      const isAutoExpanded = children !== null && isSmall && autoExpandedRows < autoExpandLimits.rowsMax
+      if (isAutoExpanded) autoExpandedRows += Math.min(children.count, childrenMax)
+      const isExpanded = children !== null && (expanded.get(id) ?? isAutoExpanded)
       rows.push({ node, level, position: index + 1, siblingCount: nodes.length, isExpanded })
       if (isExpanded) visit(children.list(), level + 1)
     }
@@ -150,7 +186,8 @@ export function listTreeRows(roots: readonly FieldTreeNode[], expanded: Readonly
 /** Returns a string without its quotes, and any other value as it was written. */
 export function readNodeText({ json, isCut }: FieldTreeNode): string {
   if (!json.startsWith('"')) return json
-  // The cut may be inside an escape, which has at most six characters.
+  // The cut may be inside an escape such as `\u00e9`. So up to five characters are dropped, until a closing quote makes valid
+  // JSON.
   const candidates = isCut ? [0, 1, 2, 3, 4, 5].map(count => `${json.slice(0, json.length - count)}"`) : [json]
   for (const candidate of candidates) if (isJson(candidate)) return parseString(candidate) ?? ''
   return ''

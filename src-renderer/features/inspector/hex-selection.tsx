@@ -18,31 +18,34 @@ const numberBytesMax = 10
 export interface HexSelectionProps {
   readonly selection: ByteSelection
   readonly totalBytes: number
+  /** Returns the byte at an offset, or undefined if it is not loaded. */
   readonly at: (offset: number) => number | undefined
+  /** Says which decoded field the selected bytes belong to. */
   readonly link?: FieldLink | undefined
 }
 
 /** Shows the selected bytes as numbers and text. For a single byte, shows the values that start with it. */
-export function HexSelection({ selection, totalBytes, at, link }: HexSelectionProps) {
+export function HexSelection({ selection, totalBytes, at: readByte, link }: HexSelectionProps) {
   const [isLittleEndian, setLittleEndian] = useState(false)
   const start = Math.min(selection.from, selection.to)
-  const count = Math.abs(selection.to - selection.from) + 1
-  const wantedBytes = count === 1 ? numberBytesMax : Math.min(count, textBytesMax)
+  const selectedCount = Math.abs(selection.to - selection.from) + 1
+  const wantedBytes = selectedCount === 1 ? numberBytesMax : Math.min(selectedCount, textBytesMax)
   const length = Math.min(wantedBytes, totalBytes - start)
   const bytes: number[] = []
   for (let offset = start; offset < start + length; offset += 1) {
-    const byte = at(offset)
+    const byte = readByte(offset)
     if (byte === undefined) break
     bytes.push(byte)
   }
+  const textBytes = selectedCount === 1 ? 1 : bytes.length
   return (
     <div className={styles.values} role="status" aria-label={texts.bytes.selected}>
-      <span className="muted">{texts.bytes.at(start, count)}</span>
+      <span className="muted">{texts.bytes.at(start, selectedCount)}</span>
       <FieldName link={link} />
       <Button tone="quiet" isPressed={isLittleEndian} onClick={() => setLittleEndian(!isLittleEndian)}>
         {texts.bytes.littleEndian}
       </Button>
-      {selectionValues(Uint8Array.from(bytes), count === 1 ? 1 : bytes.length, isLittleEndian).map(({ name, value }) => (
+      {selectionValues(Uint8Array.from(bytes), textBytes, isLittleEndian).map(({ name, value }) => (
         <span key={name} className={styles.value}>
           <span className="muted">{name}</span> <span className="mono">{value}</span>
         </span>
@@ -89,14 +92,14 @@ type Reader = readonly [name: string, size: number, read: (view: DataView, isLit
 const readers: readonly Reader[] = [
   ['int8', 1, view => String(view.getInt8(0))],
   ['uint8', 1, view => String(view.getUint8(0))],
-  ['int16', 2, (view, little) => String(view.getInt16(0, little))],
-  ['uint16', 2, (view, little) => String(view.getUint16(0, little))],
-  ['int32', 4, (view, little) => String(view.getInt32(0, little))],
-  ['uint32', 4, (view, little) => String(view.getUint32(0, little))],
-  ['float32', 4, (view, little) => floatText(view.getFloat32(0, little))],
-  ['int64', 8, (view, little) => String(view.getBigInt64(0, little))],
-  ['uint64', 8, (view, little) => String(view.getBigUint64(0, little))],
-  ['float64', 8, (view, little) => floatText(view.getFloat64(0, little))],
+  ['int16', 2, (view, isLittleEndian) => String(view.getInt16(0, isLittleEndian))],
+  ['uint16', 2, (view, isLittleEndian) => String(view.getUint16(0, isLittleEndian))],
+  ['int32', 4, (view, isLittleEndian) => String(view.getInt32(0, isLittleEndian))],
+  ['uint32', 4, (view, isLittleEndian) => String(view.getUint32(0, isLittleEndian))],
+  ['float32', 4, (view, isLittleEndian) => floatText(view.getFloat32(0, isLittleEndian))],
+  ['int64', 8, (view, isLittleEndian) => String(view.getBigInt64(0, isLittleEndian))],
+  ['uint64', 8, (view, isLittleEndian) => String(view.getBigUint64(0, isLittleEndian))],
+  ['float64', 8, (view, isLittleEndian) => floatText(view.getFloat64(0, isLittleEndian))],
 ]
 
 const floatText = (value: number): string => (Object.is(value, -0) ? '-0' : String(value))
@@ -106,8 +109,10 @@ export function decodeZigzag(bytes: Uint8Array): string | undefined {
   let value = 0n
   for (let at = 0; at < Math.min(numberBytesMax, bytes.length); at += 1) {
     const byte = bytes[at] as number
+    // Each byte has seven bits of the number, lowest first. Its top bit says whether another byte follows.
     value |= BigInt(byte & 0x7f) << BigInt(7 * at)
-    if (byte < 0x80) return String(BigInt.asIntN(64, (value >> 1n) ^ -(value & 1n)))
+    const isLastByte = byte < 0x80
+    if (isLastByte) return String(BigInt.asIntN(64, (value >> 1n) ^ -(value & 1n)))
   }
   return undefined
 }

@@ -12,7 +12,7 @@ import { hasTree } from './field-nodes.ts'
 import { texts } from './texts.ts'
 import styles from './inspector.module.css'
 
-const words = texts.bar
+const barTexts = texts.bar
 
 export type InspectorTab = 'value' | 'key' | 'headers' | 'batch' | 'location'
 
@@ -33,33 +33,33 @@ export function InspectorBar({ tab, headerCount, onTab, onStep, isMaximized, onM
   return (
     <div className={styles.bar}>
       <SubTabs
-        label={words.name}
+        label={barTexts.name}
         value={tab}
         onChange={onTab}
         tabs={[
-          { value: 'value', label: words.value },
-          { value: 'key', label: words.key },
-          { value: 'headers', label: words.headers, ...(headerCount === 0 ? {} : { count: headerCount }) },
-          ...rareTabs.filter(value => value === tab).map(value => ({ value, label: words[value] })),
+          { value: 'value', label: barTexts.value },
+          { value: 'key', label: barTexts.key },
+          { value: 'headers', label: barTexts.headers, ...(headerCount === 0 ? {} : { count: headerCount }) },
+          ...rareTabs.filter(value => value === tab).map(value => ({ value, label: barTexts[value] })),
         ]}
       />
-      <Menu entries={rareTabs.map(value => ({ label: words[value], hint: words.hints[value], run: () => onTab(value) }))}>
-        <IconButton label={words.more}>
+      <Menu entries={rareTabs.map(value => ({ label: barTexts[value], hint: barTexts.hints[value], run: () => onTab(value) }))}>
+        <IconButton label={barTexts.more}>
           <Ellipsis aria-hidden />
         </IconButton>
       </Menu>
       <Grow />
       {onStep !== undefined && (
         <>
-          <IconButton label={words.above} onClick={() => onStep(-1)}>
+          <IconButton label={barTexts.above} onClick={() => onStep(-1)}>
             <ChevronUp aria-hidden />
           </IconButton>
-          <IconButton label={words.below} onClick={() => onStep(1)}>
+          <IconButton label={barTexts.below} onClick={() => onStep(1)}>
             <ChevronDown aria-hidden />
           </IconButton>
         </>
       )}
-      <IconButton label={words.maximize} title={`${words.maximize} (M)`} isPressed={isMaximized} onClick={onMaximize}>
+      <IconButton label={barTexts.maximize} title={`${barTexts.maximize} (M)`} isPressed={isMaximized} onClick={onMaximize}>
         {isMaximized ? <Minimize2 aria-hidden /> : <Maximize2 aria-hidden />}
       </IconButton>
       <IconButton label={texts.close} onClick={onClose}>
@@ -84,17 +84,21 @@ interface TextToolsProps {
 }
 
 const views = [
-  { value: 'text', label: words.text },
-  { value: 'tree', label: words.tree },
+  { value: 'text', label: barTexts.text },
+  { value: 'tree', label: barTexts.tree },
 ] as const
 
 /** Invalid JSON is decoded as text, but labelled as invalid JSON, so that users don't take it for plain text. */
-const describeDetection = ({ decoder, reason, poison }: DecodedPart) =>
-  poison?.charIndex === undefined ? { title: decoderTitle(decoder), reason } : { title: words.invalidJson, reason: poison.basis }
+function describeDetection({ decoder, reason, poison }: DecodedPart) {
+  // `poison` says how a part breaks its topic's format. It has a `charIndex` if that is a JSON syntax error.
+  if (poison?.charIndex === undefined) return { title: decoderTitle(decoder), reason }
+  return { title: barTexts.invalidJson, reason: poison.basis }
+}
 
 /** The toolbar below the text: text or tree, the decoder, find, word wrap and the hex view. */
 export function TextTools(props: TextToolsProps) {
   const { tab, detail, choices, editor, wordWrap, showHex } = props
+  // The decoded key or value. There is none on the Headers tab, or for a record in a damaged batch.
   const part = tab === 'headers' || detail?.damage !== undefined ? null : (detail?.[tab] ?? null)
   const offersTree = tab === 'headers' ? (detail?.headers.length ?? 0) > 0 : hasTree(part)
   const isTree = props.showTree && offersTree
@@ -105,7 +109,7 @@ export function TextTools(props: TextToolsProps) {
   return (
     <div className={styles.tools}>
       <Segmented
-        label={words.view}
+        label={barTexts.view}
         value={isTree ? 'tree' : 'text'}
         options={views}
         disabled={!offersTree}
@@ -113,8 +117,8 @@ export function TextTools(props: TextToolsProps) {
       />
       {part !== null && tab !== 'headers' && (
         <DecoderMenu
-          label={words.decoder(tab)}
-          title={`${words.decoder(tab)}: ${describeDetection(part).reason}`}
+          label={barTexts.decoder(tab)}
+          title={`${barTexts.decoder(tab)}: ${describeDetection(part).reason}`}
           choice={choices[tab]}
           onChoose={choice => props.onChoices({ ...choices, [tab]: choice })}
           automatic={choices[tab] === 'auto' ? describeDetection(part) : undefined}
@@ -122,14 +126,14 @@ export function TextTools(props: TextToolsProps) {
         />
       )}
       <Grow />
-      <IconButton label={words.find} disabledReason={editor === undefined ? words.noText : undefined} onClick={find}>
+      <IconButton label={barTexts.find} disabledReason={editor === undefined ? barTexts.noText : undefined} onClick={find}>
         <Search aria-hidden />
       </IconButton>
-      <IconButton label={words.wrap} disabled={isTree} isPressed={wordWrap} onClick={() => props.onWordWrap(!wordWrap)}>
+      <IconButton label={barTexts.wrap} disabled={isTree} isPressed={wordWrap} onClick={() => props.onWordWrap(!wordWrap)}>
         <WrapText aria-hidden />
       </IconButton>
       <IconButton
-        label={words.bytes}
+        label={barTexts.bytes}
         disabled={isTree && tab === 'headers'}
         isPressed={showHex}
         onClick={() => props.onShowHex(!showHex)}

@@ -47,14 +47,14 @@ export function Inspector(props: InspectorProps) {
   const { partition, offset } = props.record
   const record = useMemo(() => ({ connection, topic, partition, offset }), [connection, topic, partition, offset])
   const [choices, setChoices] = useDecoderChoices(connection, topic)
-  const state = useCall('records.detail', { ...record, keyDecoder: choices.key, valueDecoder: choices.value })
-  const detail = useLastDetail(state.data, state.failure !== undefined)
+  const detailCall = useCall('records.detail', { ...record, keyDecoder: choices.key, valueDecoder: choices.value })
+  const detail = useLastDetail(detailCall.data, detailCall.failure !== undefined)
   const [tab, setTab] = useState<InspectorTab>('value')
   const { options, tools } = useViewOptions(highlight, onStats)
   const section = useRef<HTMLElement>(null)
   const [isMaximized, setMaximized] = useState(false)
   const toggleMaximized = () => {
-    // In a menu, a letter selects an entry.
+    // The shortcut is the letter M. It is ignored in menus, lists and dialogs, where a letter may select an entry.
     if (document.activeElement?.closest('[role=menu], [role=listbox], [role=dialog]')) return
     // Maximizing hides the list, so move the focus into the inspector first.
     if (section.current?.contains(document.activeElement) === false) section.current.focus()
@@ -71,7 +71,7 @@ export function Inspector(props: InspectorProps) {
       tabIndex={-1}
       data-maximized={isMaximized}
       aria-label={texts.name}
-      aria-busy={state.data === undefined && state.failure === undefined}
+      aria-busy={detailCall.data === undefined && detailCall.failure === undefined}
       className={styles.inspector}
       onKeyDown={event => {
         if (event.key !== 'Escape' || event.defaultPrevented) return
@@ -90,8 +90,10 @@ export function Inspector(props: InspectorProps) {
           onClose={onClose}
         />
         <div className={styles.content} role="tabpanel" aria-label={texts.bar[tab]}>
-          {state.failure !== undefined && <FailureState failure={state.failure} onRetry={() => void state.reload()} />}
-          {detail === undefined && state.failure === undefined && <Skeleton lines={6} />}
+          {detailCall.failure !== undefined && (
+            <FailureState failure={detailCall.failure} onRetry={() => void detailCall.reload()} />
+          )}
+          {detail === undefined && detailCall.failure === undefined && <Skeleton lines={6} />}
           {detail !== undefined && (tab === 'value' || tab === 'key') && <PoisonBanners detail={detail} />}
           {detail !== undefined && (
             <Content connection={connection} detail={detail} tab={tab} choices={choices} options={options} onStats={onStats} />
@@ -101,7 +103,7 @@ export function Inspector(props: InspectorProps) {
           <TextTools {...tools} tab={tab} detail={detail} choices={choices} onChoices={setChoices} />
         )}
         {detail !== undefined && <FactsPane detail={detail} connection={connection} />}
-        <RecordActions record={record} detail={state.data} choices={choices} />
+        <RecordActions record={record} detail={detailCall.data} choices={choices} />
       </div>
     </section>
   )
@@ -123,11 +125,11 @@ function useViewOptions(highlight: RegExp | null, onStats: ShowStats | undefined
 
 /** Shows the previous record until the next one is loaded, so that moving through rows does not flicker. */
 function useLastDetail(data: RecordDetail | undefined, hasFailed: boolean): RecordDetail | undefined {
-  const [last, setLast] = useState(data)
+  const [lastDetail, setLastDetail] = useState(data)
   useEffect(() => {
-    if (data !== undefined || hasFailed) setLast(data)
+    if (data !== undefined || hasFailed) setLastDetail(data)
   }, [data, hasFailed])
-  return hasFailed ? undefined : (data ?? last)
+  return hasFailed ? undefined : (data ?? lastDetail)
 }
 
 interface ContentProps {
@@ -161,12 +163,15 @@ function Content({ connection, detail, tab, choices, options, onStats }: Content
       title={texts.bar[tab]}
       part={detail[tab]}
       decoder={choices[tab]}
-      damage={damageText(detail)}
+      damage={describeDamage(detail)}
     />
   )
 }
 
-/** Reports a poison key on the Value tab too, and vice versa, because the inspector always opens on the value. */
+/**
+ * A key or value is poison if it breaks its topic's format. Both are reported on both tabs, because the inspector opens on the
+ * value.
+ */
 const PoisonBanners = ({ detail }: { readonly detail: RecordDetail }) =>
   (['key', 'value'] as const).map(part => {
     const poison = detail[part]?.poison
@@ -179,7 +184,7 @@ const PoisonBanners = ({ detail }: { readonly detail: RecordDetail }) =>
     )
   })
 
-function damageText({ offset, damage }: RecordDetail): string | undefined {
+function describeDamage({ offset, damage }: RecordDetail): string | undefined {
   if (damage === undefined) return undefined
   return texts.part.damaged(damagedOffsets(offset, damage), damage.reason, damagedPosition(damage))
 }
@@ -192,10 +197,10 @@ function FactsPane({ detail, connection }: { readonly detail: RecordDetail; read
   const record = { connection, topic, partition, offset, leaderEpoch: batch.leaderEpoch }
   const clients = useCall('applications.ofRecord', record, { refreshMs: clientsRefreshMs }).data
   // Keep the previous rows as blanks while the next record's clients are loading, so that the layout does not jump.
-  const [last, setLast] = useState(clients)
-  if (clients !== undefined && clients !== last) setLast(clients)
-  const known = last === undefined ? [] : clientFacts(last, detail, connection)
-  const clientRows = clients === undefined ? known.map(({ name }) => ({ name, value: '' })) : known
+  const [lastClients, setLastClients] = useState(clients)
+  if (clients !== undefined && clients !== lastClients) setLastClients(clients)
+  const lastClientRows = lastClients === undefined ? [] : clientFacts(lastClients, detail, connection)
+  const clientRows = clients === undefined ? lastClientRows.map(({ name }) => ({ name, value: '' })) : lastClientRows
   return (
     <div className={styles.facts} role="group" aria-label={texts.facts.name} tabIndex={0}>
       <FactsList facts={[...recordFacts(detail, timeZone, connection), ...clientRows]} />
@@ -203,7 +208,10 @@ function FactsPane({ detail, connection }: { readonly detail: RecordDetail; read
   )
 }
 
-/** Pairs of names and values, one per line. The tooltip explains the value. */
+/**
+ * Lists names and values, one pair per line. A value may have a tooltip, a link to a page, and a button that resets a group's
+ * offset.
+ */
 const FactsList = ({ facts }: { readonly facts: readonly Fact[] }) => (
   <Facts
     facts={facts.map(fact => [
@@ -222,37 +230,37 @@ const FactsList = ({ facts }: { readonly facts: readonly Fact[] }) => (
   />
 )
 
-const words = texts.headers
+const headerTexts = texts.headers
 /** How much of a header's value its table cell shows. */
 const headerCharsMax = 400
 
-interface HeaderLine {
+interface HeaderRow {
   readonly index: number
   readonly name: string
   readonly value: RecordDetail['headers'][number]['value']
 }
 
-const columns: readonly Column<HeaderLine>[] = [
-  { id: 'name', title: words.name, widthPx: 140, mono: true, value: line => line.name },
+const headerColumns: readonly Column<HeaderRow>[] = [
+  { id: 'name', title: headerTexts.name, widthPx: 140, mono: true, value: row => row.name },
   {
     id: 'value',
-    title: words.value,
+    title: headerTexts.value,
     widthPx: 140,
     grows: true,
     mono: true,
     value: ({ value }) => (value === null ? 'null' : (value.text ?? value.failure ?? '').slice(0, headerCharsMax)),
-    render: ({ value }) => (value === null ? <span className="faint">null</span> : headerText(value.text ?? '')),
+    render: ({ value }) => (value === null ? <span className="faint">null</span> : formatHeaderPreview(value.text ?? '')),
   },
   {
     id: 'decoder',
-    title: words.decoder,
+    title: headerTexts.decoder,
     widthPx: 96,
     spare: 1,
     value: ({ value }) => (value === null ? '' : decoderTitle(value.decoder)),
   },
   {
     id: 'size',
-    title: words.size,
+    title: headerTexts.size,
     widthPx: 68,
     spare: 2,
     align: 'end',
@@ -261,7 +269,7 @@ const columns: readonly Column<HeaderLine>[] = [
   },
 ]
 
-const headerText = (text: string): string => text.slice(0, headerCharsMax).replace(/\s+/g, ' ')
+const formatHeaderPreview = (text: string): string => text.slice(0, headerCharsMax).replace(/\s+/g, ' ')
 
 interface HeadersViewProps {
   readonly record: RecordId
@@ -272,32 +280,32 @@ interface HeadersViewProps {
 
 /** Lists the headers in their order, with the chosen one in full beside or below them. */
 function HeadersView({ record, headers, options, onStats }: HeadersViewProps) {
-  const [chosen, setChosen] = useState(0)
-  const lines = useMemo(() => headers.map(({ name, value }, index) => ({ index, name, value })), [headers])
+  const [selectedIndex, setSelectedIndex] = useState(0)
+  const rows = useMemo(() => headers.map(({ name, value }, index) => ({ index, name, value })), [headers])
   const roots = useMemo(() => listHeaderNodes(headers), [headers])
-  if (headers.length === 0) return <EmptyState title={words.none}>{words.noneHint}</EmptyState>
+  if (headers.length === 0) return <EmptyState title={headerTexts.none}>{headerTexts.noneHint}</EmptyState>
   if (options.tree !== null) return <FieldTreeView {...options.tree} label={texts.bar.headers} roots={roots} />
-  const shown = lines[chosen] ?? (lines[0] as HeaderLine)
+  const selectedHeader = rows[selectedIndex] ?? (rows[0] as HeaderRow)
   return (
     <div className={styles.headers}>
       <div className={styles.headerTable}>
         <DataTable
           name={texts.bar.headers}
-          rowNoun={words.rowNoun}
-          rows={lines}
-          columns={columns}
-          rowKey={line => String(line.index)}
+          rowNoun={headerTexts.rowNoun}
+          rows={rows}
+          columns={headerColumns}
+          rowKey={row => String(row.index)}
           storageKey="inspector-headers"
           isFitted
-          selectedKey={String(shown.index)}
-          onSelect={line => setChosen(line.index)}
-          rowMenu={line => [
-            ...(onStats === undefined ? [] : statsEntries(headerField(line.name), onStats)),
-            { label: words.copyName, run: () => void copyText(line.name, words.copiedName) },
+          selectedKey={String(selectedHeader.index)}
+          onSelect={row => setSelectedIndex(row.index)}
+          rowMenu={row => [
+            ...(onStats === undefined ? [] : statsEntries(headerField(row.name), onStats)),
+            { label: headerTexts.copyName, run: () => void copyText(row.name, headerTexts.copiedName) },
             {
-              label: words.copyValue,
-              disabledReason: line.value === null ? texts.copy.isNull('value') : undefined,
-              run: () => copyHeader(record, line.index),
+              label: headerTexts.copyValue,
+              disabledReason: row.value === null ? texts.copy.isNull('value') : undefined,
+              run: () => copyHeader(record, row.index),
             },
           ]}
           empty={null}
@@ -306,9 +314,9 @@ function HeadersView({ record, headers, options, onStats }: HeadersViewProps) {
       <div className={styles.headerPart}>
         <PartView
           record={record}
-          name={{ header: shown.index }}
-          title={texts.part.header(shown.name)}
-          part={shown.value}
+          name={{ header: selectedHeader.index }}
+          title={texts.part.header(selectedHeader.name)}
+          part={selectedHeader.value}
           decoder="auto"
           {...options}
         />

@@ -1,6 +1,10 @@
+// A consumer may fail on an emoji, an accent or a quote, so a pseudonym has characters of the same classes as its original. The
+// classes are emoji and the four ranges in `letterClasses`. Symbols are kept as they are.
+// Example: the id `Zoë` first gets an ASCII pseudonym such as `Kwb`. `restoreClasses` turns that into `Kwà`, because `b` is the
+// second letter of the alphabet and `à` is the second letter of the class of `ë`.
 import { letterA } from '../ascii.ts'
 
-/* A consumer may fail on an emoji, an accent or a quote. So a pseudonym has characters of the same classes as its original. */
+const alphabetSize = 26
 
 /** 26 replacements for each range of codes. They have the same size in UTF-8 as their originals, and the first range is Latin-1. */
 const letterClasses = [
@@ -11,15 +15,16 @@ const letterClasses = [
 ]
 /** The 256 codes from here on are all emoji. */
 const firstEmoji = 0x1f400
+const emojiCount = 256
 
 /** Punctuation, spaces, currency signs, invisible characters and broken Unicode stay, as ASCII punctuation does. */
 const isSymbol = (character: string): boolean => /[\p{ASCII}\p{P}\p{Z}\p{Sc}\p{Cc}\p{Cf}\p{Cs}\uFFFD]/u.test(character)
 
 const isSurrogatePair = (character: string): boolean => character.length > 1
 
-/** Different indexes below 26 give different characters. */
+/** Returns the replacement with this index from the class of `character`. A symbol is returned unchanged. */
 function pickFromClass(character: string, index: number): string {
-  if (isSurrogatePair(character)) return String.fromCodePoint(firstEmoji + (index % 256))
+  if (isSurrogatePair(character)) return String.fromCodePoint(firstEmoji + (index % emojiCount))
   if (isSymbol(character)) return character
   const letterClass = letterClasses.find(({ highestCode }) => character.charCodeAt(0) <= highestCode)
   return letterClass?.letters.charAt(index) ?? ''
@@ -27,20 +32,25 @@ function pickFromClass(character: string, index: number): string {
 
 /** `pseudonym` has a lower-case ASCII letter wherever `original` has a code beyond ASCII. Those letters choose the new characters. */
 export function restoreClasses(original: string, pseudonym: string): string {
-  const indexAt = (at: number) => pseudonym.charCodeAt(at) - letterA
-  const restore = (character: string, at: number) => {
-    if (character < '\u0080') return pseudonym.charAt(at)
-    const index = isSurrogatePair(character) ? indexAt(at) * 26 + indexAt(at + 1) : indexAt(at)
-    const picked = pickFromClass(character, index)
-    return /\p{Lu}/u.test(character) ? picked.toUpperCase() : picked
+  const letterIndexAt = (at: number) => pseudonym.charCodeAt(at) - letterA
+  const restoreCharacter = (character: string, at: number) => {
+    const isAscii = character < '\u0080'
+    if (isAscii) return pseudonym.charAt(at)
+    const index = isSurrogatePair(character) ? letterIndexAt(at) * alphabetSize + letterIndexAt(at + 1) : letterIndexAt(at)
+    const replacement = pickFromClass(character, index)
+    const isUppercase = /\p{Lu}/u.test(character)
+    return isUppercase ? replacement.toUpperCase() : replacement
   }
-  return original.replace(/./gsu, restore) + pseudonym.slice(original.length)
+  return original.replace(/./gsu, restoreCharacter) + pseudonym.slice(original.length)
 }
 
-/** Returns one character of each unusual class in a text. They are sorted, so that they reveal neither positions nor counts. */
+/**
+ * Returns one character for each class of non-ASCII characters in a text, and each symbol that often needs escaping: `Zoë
+ * O'Brién` gives `'é`. The result is sorted, so that it reveals neither positions nor counts.
+ */
 export function sampleClasses(text: string): string {
-  const unusual = text.match(/["%&';<>\\|]|[^ -~]/gu)
-  if (unusual === null) return ''
-  const samples = new Set(unusual.map(character => pickFromClass(character, 0)))
+  const unusualCharacters = text.match(/["%&';<>\\|]|[^ -~]/gu)
+  if (unusualCharacters === null) return ''
+  const samples = new Set(unusualCharacters.map(character => pickFromClass(character, 0)))
   return [...samples].sort().join('')
 }

@@ -1,5 +1,10 @@
-// Chooses a pseudonym that is valid wherever its original was. Each `replace…` function handles one kind of value, and returns undefined
-// for the others. Joins with earlier runs depend on the exact results, so no change here may alter one.
+// Chooses a pseudonym that is valid wherever its original was: `ORD-00017` may become `KXA-00042`, and a date stays a date.
+// `createPseudonym` tries the `replace…` functions in turn. Each handles one kind of value, and returns undefined for the others.
+// - A domain is a group of fields in which equal values get equal pseudonyms, so that they can still be joined.
+// - A shape is the set of texts that look like the original, such as all three-digit numbers. Candidates are taken from it in an
+// order that depends on the masking secret.
+// - A candidate fits if it hashes to the same partitions as the original. This matters only for values that may be record keys.
+// Joins with earlier runs depend on the exact results, so no change in this file may alter one.
 import { digitZero } from '../ascii.ts'
 import { restoreClasses } from './character-classes.ts'
 import { moveDateText } from './date-text.ts'
@@ -28,12 +33,16 @@ interface Original {
   readonly text: string
   readonly type: LeafType
   readonly domain: Domain
+  /** The domain's cryptographic key, which is derived from the masking secret. */
   readonly key: DomainKey
   readonly target: PartitionTarget
-  /** Zero unless the value is shifted if it turns out to be a time. */
+  /** If the value turns out to be a time, it is shifted by this many days. With 0, it gets an unrelated time instead. */
   readonly shiftDays: number
   readonly replaceHexId: (id: string) => string
 }
+
+/** Whether only some candidates fit. `odds` is the number of candidates among which one is expected to fit. */
+const mustKeepPartition = ({ odds }: PartitionTarget): boolean => odds > 1
 
 /** Also true for `0.00`, the nil UUID and MySQL's `0000-00-00`. */
 export const isZero = (text: string): boolean => text.charCodeAt(0) <= digitZero && /^-?0[0.:-]*$/.test(text)
@@ -42,7 +51,7 @@ const asciiPunctuationPattern = /^[\t-/:-@[-`{-~]*$/
 
 export function createPseudonym(original: Original): string {
   const { text, type, domain, key } = original
-  // A zero stays, except for the day 0, which may be a birthday.
+  // A zero is kept, except for day 0 (1970-01-01), which may be a birthday.
   if (isZero(text) && type !== 'days') return text
   if (asciiPunctuationPattern.test(text)) return text
   if (domain === emailDomain) return replaceEmailAddress(original)
@@ -58,7 +67,8 @@ export function createPseudonym(original: Original): string {
   )
 }
 
-const emailAlphabets = Array.from({ length: 15 }, () => lowercase)
+const emailLocalPartChars = 15
+const emailAlphabets = Array.from({ length: emailLocalPartChars }, () => lowercase)
 
 function replaceEmailAddress(original: Original): string {
   const nextLocalPart = drawTexts(original, emailAlphabets)
@@ -72,20 +82,24 @@ const replaceHexDigits = (original: Original): string =>
 /** Ids with a version or flags, as in the tracing headers of W3C, Zipkin and Jaeger. */
 const traceContextPattern = /^(?:[\da-f]{2}-)?(?:[\da-f]{16}){1,2}[-:][\da-f]{16}(?:[-:](?:[\da-f]{1,2}|[\da-f]{16})){0,2}$/
 
-/** The text between two ids. The punctuation beside an id stays, and so does the `0x` before it. */
+/** Splits the text between two ids into the words to mask, and the punctuation and `0x` around them, which are kept. */
 const betweenIdsPattern = /^(?<before>[^\p{L}\d]*)(?<words>.*?)(?<after>[^\p{L}\d]?(?:0x)?)$/su
 
-/** The UUIDs and hashes in a text get the pseudonyms that they have on their own, so that they still join. */
+/**
+ * Handles a text that contains UUIDs or hashes, such as `order/<UUID>`. Each id gets the pseudonym that it has on its own, so
+ * that it can still be joined. The words around the ids are masked separately.
+ */
 function replaceAroundIds(original: Original): string | undefined {
   const { text, type, domain, replaceHexId } = original
   if (type !== 'text') return undefined
   // The version and flags stay: they describe no person, and other ones would drop the trace.
   if (traceContextPattern.test(text)) return text.replace(/[\da-f]{16,}/g, replaceHexId)
-  const { scheme, rest } = splitScheme(text)
-  const pieces = splitAtHexIds(rest)
+  const { scheme, rest: afterScheme } = splitScheme(text)
+  const pieces = splitAtHexIds(afterScheme)
   if (pieces === undefined) return undefined
 
-  const betweenIds = { ...original, domain: { ...domain, range: undefined }, target: anyPartition }
+  // The words need not fit a partition on their own, because `extendToFit` fits the whole text.
+  const wordContext = { ...original, domain: { ...domain, range: undefined }, target: anyPartition }
   let result = scheme
   let firstWordsEnd: number | undefined
   for (const [index, piece] of pieces.entries()) {
@@ -96,7 +110,7 @@ function replaceAroundIds(original: Original): string | undefined {
     }
     const match = betweenIdsPattern.exec(piece) as RegExpExecArray
     const { before, words, after } = match.groups as Record<'before' | 'words' | 'after', string>
-    result += before + createPseudonym({ ...betweenIds, text: words })
+    result += before + createPseudonym({ ...wordContext, text: words })
     if (words !== '') firstWordsEnd ??= result.length
     result += after
   }
@@ -107,13 +121,17 @@ function replaceAroundIds(original: Original): string | undefined {
 /** Fits a key to its partition by inserting characters between two parts. Changing some instead could merge different keys. */
 function extendToFit(original: Original, front: string, back: string): string {
   const { odds } = original.target
-  if (odds === 1) return front + back
+  if (!mustKeepPartition(original.target)) return front + back
+  // The insertion is of the same kind as the character before it, and long enough to provide a new candidate for every try.
   const alphabet = listPlainAlphabets(front.slice(-1)).find(characters => characters.length > 1) ?? lowercase
   const length = Math.ceil(Math.log(odds * triesFactor) / Math.log(alphabet.length))
   const nextInsertion = drawTexts(original, Array<string>(length).fill(alphabet))
   return findFitting(() => front + nextInsertion() + back, original)
 }
 
+const epochMillisDigits = 13
+
+/** An event time is shifted, which keeps the order of events. Any other time is moved to an unrelated time nearby. */
 function replaceTime(original: Original): string | undefined {
   const { text, type, domain, key, target, shiftDays } = original
   const shifted = shiftNumericTime(original)
@@ -125,7 +143,7 @@ function replaceTime(original: Original): string | undefined {
   if (movedText !== undefined) return movedText
 
   // Whatever its field is called, such a number is most likely a time of this century in milliseconds.
-  const looksLikeMillis = target.odds === 1 && text.length === 13 && text.startsWith('1')
+  const looksLikeMillis = !mustKeepPartition(target) && text.length === epochMillisDigits && text.startsWith('1')
   const unit = isDateField || looksLikeMillis ? guessUnit(text) : undefined
   return unit && moveTime(text, unit, key)
 }
@@ -133,7 +151,8 @@ function replaceTime(original: Original): string | undefined {
 function shiftNumericTime({ text, type, domain, shiftDays }: Original): string | undefined {
   if (shiftDays === 0) return undefined
   if (isTimeUnit(type)) return shiftTime(text, type, shiftDays)
-  const unit = domain.eventTimes === 'by name' ? guessUnit(text) : undefined
+  const isNamedLikeEventTime = domain.eventTimes === 'by name'
+  const unit = isNamedLikeEventTime ? guessUnit(text) : undefined
   return unit && shiftTime(text, unit, shiftDays)
 }
 
@@ -145,7 +164,7 @@ function replaceNumber(original: Original): string | undefined {
   if (shape === undefined) return undefined
   const isDecimal = !integerPattern.test(text)
   // Decimals are amounts, which need not stay distinct unless they are keys.
-  if (isDecimal) return pickFromShape(original, shape, target.odds > 1)
+  if (isDecimal) return pickFromShape(original, shape, { isDistinct: mustKeepPartition(target) })
   if (domain.range !== undefined) return replaceInRange(original, domain.range)
   const widenedShape = isTooNarrow(shape, original) ? createNumberShape(widen(text)) : undefined
   return pickFromShape(original, widenedShape ?? shape)
@@ -155,22 +174,27 @@ function replaceNumber(original: Original): string | undefined {
 function replaceInRange(original: Original, [low, high]: readonly [number, number]): string {
   const value = Number(original.text)
   const clamped = Math.min(high, Math.max(low, value))
-  const sameSign: PartitionTarget = { odds: 1, fits: candidate => Number(candidate) * value > 0 }
-  return pickFromShape({ ...original, target: sameSign }, createRangeShape(BigInt(clamped), BigInt(low), BigInt(high)))
+  // The sign takes the place of the partition as the condition that a candidate has to meet.
+  const sameSignTarget: PartitionTarget = { odds: 1, fits: candidate => Number(candidate) * value > 0 }
+  return pickFromShape({ ...original, target: sameSignTarget }, createRangeShape(BigInt(clamped), BigInt(low), BigInt(high)))
 }
 
-/** With fewer values of its shape in a partition, the partition would nearly give a key away. */
+/** If fewer values of a shape hash to each partition, the partition of a masked key would nearly reveal the original. */
 const valuesPerPartitionMin = 100
 
-/** Whether a key needs a longer pseudonym, and may have one. */
+/** Whether the shape of a key has too few values per partition, and no schema forbids a longer pseudonym. */
 const isTooNarrow = ({ size }: Shape, { target, domain }: Original): boolean =>
-  target.odds > 1 && size < target.odds * valuesPerPartitionMin && domain.isBounded !== true
+  mustKeepPartition(target) && size < target.odds * valuesPerPartitionMin && domain.isBounded !== true
 
-/** Extends a text to nine digits, which fit into 32 bits. The last digit says how many were added, which keeps 1 and 10 apart. */
+/** Nine digits fit into 32 bits. */
+const widenedDigits = 9
+const addedDigitsMin = 3
+
+/** Appends digits. The last one says how many were added, which keeps `1` (`100000008`) and `10` (`100000007`) apart. */
 function widen(text: string): string {
   const digitCount = text.replace(/\D/g, '').length
-  const added = Math.max(3, 9 - digitCount)
-  return text + String(added).padStart(added, '0')
+  const addedDigits = Math.max(addedDigitsMin, widenedDigits - digitCount)
+  return text + String(addedDigits).padStart(addedDigits, '0')
 }
 
 export const ipv4Pattern = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/
@@ -179,7 +203,7 @@ const isoDurationPattern = /^P(?=.*\d)(?:\d+[YMWD])*(?:T(?:[\d.]+[HMS])+)?$/
 const coordinatesPattern = /^-?\d+\.\d+, ?-?\d+\.\d+$/
 const schemePattern = /^(?:(?:https?|wss?|ftp|s3|file):\/\/|urn:uuid:|urn:)(?=.)/
 
-/** Handles the formats that other letters and digits would make invalid. */
+/** Handles the formats that random letters and digits would make invalid, such as `10.0.0.1`, `PT15M` and URLs. */
 function replaceKnownFormat(original: Original): string | undefined {
   const { text, domain } = original
   if (text === 'true' || text === 'false') return domain.isDistinct ? undefined : 'false'
@@ -189,9 +213,11 @@ function replaceKnownFormat(original: Original): string | undefined {
   return replaceUrl(original)
 }
 
+const highestIpv4Address = 2n ** 32n - 1n
+
 function replaceIpv4Address(original: Original): string {
   const octets = Buffer.from(original.text.split('.').map(Number))
-  return pickFromShape(original, createRangeShape(BigInt(octets.readUInt32BE()), 0n, 2n ** 32n - 1n, formatIpv4Address))
+  return pickFromShape(original, createRangeShape(BigInt(octets.readUInt32BE()), 0n, highestIpv4Address, formatIpv4Address))
 }
 
 const formatIpv4Address = (address: bigint): string => [24n, 16n, 8n, 0n].map(shift => (address >> shift) & 255n).join('.')
@@ -223,10 +249,11 @@ function replaceId(original: Original): string {
   const { text, target } = original
   if (/[\u0080-\uffff]/.test(text)) return replaceNonAsciiId(original)
   // Keys can't keep a common prefix: fitting only the number to a partition would merge some of them.
-  const withCommonPrefix = target.odds === 1 ? replacePrefixedId(original) : undefined
+  const withCommonPrefix = mustKeepPartition(target) ? undefined : replacePrefixedId(original)
   if (withCommonPrefix !== undefined) return withCommonPrefix
   const shape = createTextShape(text, listPlainAlphabets(text))
-  return shape.size === 1 ? text : pickWidenedIfNeeded(original, shape, listPlainAlphabets)
+  const hasNoAlternative = shape.size === 1
+  return hasNoAlternative ? text : pickWidenedIfNeeded(original, shape, listPlainAlphabets)
 }
 
 /** Letters that replace other scripts are drawn at random, so an id needs this many to stay distinct. */
@@ -251,7 +278,7 @@ function replacePrefixedId(original: Original): string | undefined {
   return maskedPrefix + zeros + maskedNumber
 }
 
-/** Draws candidates that have one character of each alphabet. */
+/** Returns a source of pseudorandom candidates. `alphabets` has the possible characters for each position. */
 const drawTexts = ({ text, key }: Original, alphabets: readonly string[]): Candidates =>
   createTextShape(text, alphabets).draw(bytes => key.random(text, bytes))
 
@@ -261,10 +288,13 @@ function pickWidenedIfNeeded(original: Original, shape: Shape, listAlphabets: (t
   return pickFromShape(original, createTextShape(widened, listAlphabets(widened)))
 }
 
-/** Each candidate from FF1 takes 0.1 ms. A key that needs more than this many gets the first, and may hash to another partition. */
+/**
+ * Each candidate from FF1, the format-preserving cipher, takes 0.1 ms. If a key is expected to need more candidates than this,
+ * its partition is ignored, so its pseudonym may hash to another one.
+ */
 const ff1OddsMax = 1_000
 
-function pickFromShape(original: Original, shape: Shape, isDistinct = original.domain.isDistinct): string {
+function pickFromShape(original: Original, shape: Shape, { isDistinct }: Pick<Domain, 'isDistinct'> = original.domain): string {
   const { text, key, target } = original
   const isTooSlow = target.odds > ff1OddsMax && usesFf1(shape, isDistinct)
   return findFitting(createCandidates(shape, text, key, isDistinct), original, isTooSlow ? anyPartition : target)

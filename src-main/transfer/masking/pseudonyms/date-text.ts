@@ -1,19 +1,24 @@
-// Pseudonyms for dates and times that are text. They keep their format. dates.ts explains when a time is shifted or moved.
+// Creates pseudonyms for dates and times that are text, in the format of the original. There are two ways to replace a time:
+// - An event time is shifted by `shiftDays`, like all other event times, so that their order is kept. With -35 days,
+// `2026-03-09T10:15Z` becomes `2026-02-02T10:15Z`.
+// - Any other time, such as a birthday, is moved to an unrelated time nearby. `9 Mar 1984` may become `27 Aug 1985`.
 import { dayMs } from '../../../shared/time/time-units.ts'
 import { isEventDay, isNearTimestamp, isSupportedDay, moveDay, moveUnlessZero, secondsPerDay } from './dates.ts'
 import type { LeafType } from './domain.ts'
 import type { DomainKey } from './keyed.ts'
 
+const monthAbbreviationChars = 3
 const months = 'January February March April May June July August September October November December'.split(' ')
+const abbreviateMonth = (month: string): string => month.slice(0, monthAbbreviationChars)
 const weekdays = 'Sun Mon Tue Wed Thu Fri Sat'.split(' ')
 
-const monthNameSource = `(?<monthName>${[...months, ...months.map(month => month.slice(0, 3))].join('|')})`
+const monthNameSource = `(?<monthName>${[...months, ...months.map(abbreviateMonth)].join('|')})`
 const optionalWeekday = `(?:(?<weekday>${weekdays.join('|')}),? )?`
-const clock = String.raw`(?<hour>[01]\d|2[0-3]):(?<minute>[0-5]\d)(?::(?<second>[0-5]\d)(?:[.,](?<fraction>\d{1,9}))?)?`
+const clockSource = String.raw`(?<hour>[01]\d|2[0-3]):(?<minute>[0-5]\d)(?::(?<second>[0-5]\d)(?:[.,](?<fraction>\d{1,9}))?)?`
 const optionalZone = String.raw`(?: ?(?:Z|GMT|UTC|[+-]\d\d(?::?\d\d)?)(?:\[[A-Z][a-z]+/[A-Za-z_]+\])?)?`
-const optionalTime = `(?:(?:T|,? )${clock}${optionalZone})?`
+const optionalTime = `(?:(?:T|,? )${clockSource}${optionalZone})?`
 
-/** The first format that gives a valid date counts. */
+/** A text is read in the first of these formats that gives a valid date. The flag `d` records where each group matched. */
 const formats = [
   // 1984-03-09
   String.raw`(?<year>\d{4})[-/.](?<month>\d\d)[-/.](?<day>\d\d)${optionalTime}`,
@@ -28,29 +33,32 @@ const formats = [
   // 1984-03
   String.raw`(?<year>(?:19|20)\d\d)-(?<month>\d\d)`,
   // 10:15:30Z
-  clock + optionalZone,
+  clockSource + optionalZone,
 ].map(source => new RegExp(`^${source}$`, 'd'))
 /** `19840309`, which could be any number unless its field is known to hold dates. */
 const compactFormats = [/^(?<year>(?:19|20)\d\d)(?<month>\d\d)(?<day>\d\d)$/d]
 /** Each of `formats` starts like this, which rules out most texts with a single test. */
 const dateStart = /^(?:\d{1,4}[-/.: ]|[A-Z][a-z]{2,8},? )/
+/** The shortest format is `10:15`. */
+const dateCharsMin = 5
 const dateCharsMax = 80
+const secondsPerHour = 3_600
 
-/** The named groups of a format. */
+/** The named groups that a format has matched, such as `{ year: '1984', month: '03', day: '09' }`. */
 type DateParts = Partial<Record<string, string>>
 
 /** Replaces a date or time in its own format. An event time is shifted unless `shiftDays` is 0. Undefined for any other text. */
 export function moveDateText(text: string, key: DomainKey, isDateField: boolean, shiftDays: number): string | undefined {
-  if (text.length < 5 || text.length > dateCharsMax) return undefined
-  const shifted = shiftDays === 0 ? undefined : shiftIsoTime(text, shiftDays)
-  if (shifted !== undefined) return shifted
+  if (text.length < dateCharsMin || text.length > dateCharsMax) return undefined
+  const shiftedText = shiftDays === 0 ? undefined : shiftIsoTime(text, shiftDays)
+  if (shiftedText !== undefined) return shiftedText
   const startsLikeDate = dateStart.test(text)
   if (!startsLikeDate && !isDateField) return undefined
   for (const format of startsLikeDate ? formats : compactFormats) {
     const match = format.exec(text)
     if (match === null) continue
-    const moved = moveParts(text, match.groups ?? {}, key, shiftDays)
-    if (moved !== undefined) return replaceParts(match, moved)
+    const movedParts = moveParts(text, match.groups ?? {}, key, shiftDays)
+    if (movedParts !== undefined) return replaceParts(match, movedParts)
   }
   return undefined
 }
@@ -73,6 +81,7 @@ function replaceParts({ input, groups, indices }: RegExpExecArray, parts: DatePa
 const withoutCaptures = (source: string): string => source.replace(/\?<\w+>/g, '?:')
 const isoTime = new RegExp(withoutCaptures(String.raw`^\d{4}-\d\d-\d\d${optionalTime}$`))
 const isoDateChars = 10
+/** The arguments and the result of the last call of `shiftIsoDate`. */
 let lastShift = { date: '', shiftDays: 0, shiftedDate: undefined as string | undefined }
 
 /** The fast path for the usual event time. Only its date changes, which is mostly the same as in the previous call. */
@@ -93,7 +102,7 @@ function shiftIsoDate(date: string, shiftDays: number): string | undefined {
 /** Milliseconds, microseconds or nanoseconds since 1970. */
 const epochTimePattern = /^\d{13}(?:\d{3}){0,2}$/
 
-/** False if neither `findUnitNear` nor `isDateNear` accepts the value, whatever the timestamp is. */
+/** A quick check of whether a value can be a time near its record's timestamp. If it is false, so is the exact check. */
 export function mayBeTime(text: string, type: LeafType): boolean {
   if (type === 'days' || epochTimePattern.test(text)) return true
   return type === 'text' && dateStart.test(text) && /\d{4}/.test(text)
@@ -118,6 +127,7 @@ function parseDate({ year, month, monthName, day = '1' }: DateParts): Date | und
   return date.getUTCMonth() === monthIndex && isSupportedDay(date.getTime() / dayMs) ? date : undefined
 }
 
+/** Returns the parts of the shifted or moved date. Undefined if the parts are not a valid date. */
 function moveParts(text: string, parts: DateParts, key: DomainKey, shiftDays: number): DateParts | undefined {
   const { year, monthName, day = '1' } = parts
   if (year === undefined) return moveClockParts(parts, key)
@@ -128,32 +138,35 @@ function moveParts(text: string, parts: DateParts, key: DomainKey, shiftDays: nu
   const movedDay = isShifted ? epochDay + shiftDays : moveDay(epochDay, key)
   date.setTime(movedDay * dayMs)
 
-  // 03/09/1984 can be read in two ways, so the result must be valid in both. With dots, the day always comes first.
+  // In 03/09/1984, either number may be the month, so the new day is kept at 12 or below to be valid in both readings. A shifted
+  // date with dots is exempt: with dots, the day always comes first.
   const dayMayBeMonth = !text.startsWith(year) && monthName === undefined && Number(day) <= 12
   const isShiftedWithDots = isShifted && /^\d+\./.test(text)
   if (dayMayBeMonth && !isShiftedWithDots) date.setUTCDate(((date.getUTCDate() - 1) % 12) + 1)
 
+  const isAbbreviated = monthName?.length === monthAbbreviationChars
   const fullMonthName = months[date.getUTCMonth()]
   return {
     ...(isShifted ? parts : moveClockParts(parts, key)),
     year: String(date.getUTCFullYear()),
     month: String(date.getUTCMonth() + 1),
-    monthName: monthName?.length === 3 ? fullMonthName?.slice(0, 3) : fullMonthName,
+    monthName: isAbbreviated ? fullMonthName?.slice(0, monthAbbreviationChars) : fullMonthName,
     day: String(date.getUTCDate()),
     weekday: weekdays[date.getUTCDay()],
   }
 }
 
+/** Moves the time of day. Each group of three decimals is moved separately, so that trailing zeros are kept. */
 function moveClockParts({ hour, minute, second = '0', fraction = '' }: DateParts, key: DomainKey): DateParts {
   if (hour === undefined) return {}
-  const secondOfDay = Number(hour) * 3_600 + Number(minute) * 60 + Number(second)
-  const moved = moveUnlessZero(secondOfDay, secondsPerDay, key)
+  const secondOfDay = Number(hour) * secondsPerHour + Number(minute) * 60 + Number(second)
+  const movedSecond = moveUnlessZero(secondOfDay, secondsPerDay, key)
   const moveDecimals = (digits: string) =>
     String(moveUnlessZero(Number(digits), 10 ** digits.length, key)).padStart(digits.length, '0')
   return {
-    hour: String(Math.floor(moved / 3_600)),
-    minute: String(Math.floor(moved / 60) % 60),
-    second: String(moved % 60),
+    hour: String(Math.floor(movedSecond / secondsPerHour)),
+    minute: String(Math.floor(movedSecond / 60) % 60),
+    second: String(movedSecond % 60),
     fraction: fraction.replace(/\d{1,3}/g, moveDecimals),
   }
 }

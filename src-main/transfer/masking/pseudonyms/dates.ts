@@ -1,10 +1,13 @@
-// Pseudonyms for times that are numbers. An event time is shifted, by the same number of weeks as all others, so that their order holds.
-// Any other time, such as a birthday, is moved to an unrelated time nearby.
+// Creates pseudonyms for times that are numbers. There are two ways to replace a time:
+// - An event time is shifted, by the same number of weeks as all others, so that the order of events is kept.
+// - Any other time, such as a birthday, is moved to an unrelated time nearby. Days since 1970 are divided into blocks of 1,024,
+// and a day is moved within its block: day 5,181 (1984-03-09) becomes another day from 5,120 to 6,143.
+// `key` is a cryptographic key derived from the masking secret. `key.permutation(size, tweak)` shuffles the numbers below `size`.
 import { dayMs } from '../../../shared/time/time-units.ts'
 import type { DomainKey } from './keyed.ts'
 
 /** How many of each unit make a day. A `time-…` is a time of day, and the others count from 1970. */
-const timeUnits = {
+const unitsPerDayByUnit = {
   days: 1n,
   seconds: 86_400n,
   millis: 86_400_000n,
@@ -14,7 +17,7 @@ const timeUnits = {
   'time-micros': 86_400_000_000n,
   'time-nanos': 86_400_000_000_000n,
 } as const
-export type TimeUnit = keyof typeof timeUnits
+export type TimeUnit = keyof typeof unitsPerDayByUnit
 
 /** The units of Kafka Connect's and Debezium's logical types. */
 export const connectTimeUnits: ReadonlyMap<unknown, TimeUnit> = new Map([
@@ -34,13 +37,19 @@ export const secondsPerDay = 86_400
 /** A day is moved within its block of this many days. */
 const blockDays = 1_024
 
+/** A tweak only affects permutations of a million values or more, and those here are smaller. */
+const noTweak = ''
+/** 0001-01-01 and 9999-12-31, in days since 1970. */
+const firstSupportedDay = -719_162
+const lastSupportedDay = 2_932_896
+
 /** Whether a day since 1970 is in the years 1 to 9999, beyond which many programs reject a date. */
-export const isSupportedDay = (day: number): boolean => day >= -719_162 && day <= 2_932_896
+export const isSupportedDay = (day: number): boolean => day >= firstSupportedDay && day <= lastSupportedDay
 
 /** Returns another day of the same block, so that an adult stays an adult, and different days stay different. */
 export function moveDay(day: number, key: DomainKey): number {
   const blockStart = Math.floor(day / blockDays) * blockDays
-  const permute = key.permutation(blockDays, '')
+  const permute = key.permutation(blockDays, noTweak)
   let index = permute(day - blockStart)
   while (!isSupportedDay(blockStart + index)) index = permute(index)
   return blockStart + index
@@ -49,14 +58,14 @@ export function moveDay(day: number, key: DomainKey): number {
 /** Returns another number below `size`. Zero stays, because a date is often stored as midnight, and a time in whole seconds. */
 export function moveUnlessZero(value: number, size: number, key: DomainKey): number {
   if (value === 0) return 0
-  const permute = key.permutation(size - 1, '')
+  const permute = key.permutation(size - 1, noTweak)
   return 1 + permute(value - 1)
 }
 
 /** Moves the day, the second of the day and each group of three decimals. Undefined for a number that is not a time. */
 export function moveTime(text: string, unit: TimeUnit, key: DomainKey): string | undefined {
   if (!/^-?\d{1,19}$/.test(text)) return undefined
-  const unitsPerDay = timeUnits[unit]
+  const unitsPerDay = unitsPerDayByUnit[unit]
   const time = BigInt(text)
   const day = Number(divideRoundingDown(time, unitsPerDay))
   if (!isSupportedDay(day)) return undefined
@@ -67,32 +76,39 @@ export function moveTime(text: string, unit: TimeUnit, key: DomainKey): string |
   return fitsLong ? String(moved) : undefined
 }
 
-/** Dividing a bigint rounds towards zero, which would give the next day before 1970. */
+/** The `/` of bigints rounds towards zero, which would put a time before 1970 into the following day. */
 const divideRoundingDown = (dividend: bigint, divisor: bigint): bigint => dividend / divisor - (dividend % divisor < 0n ? 1n : 0n)
 
 function moveTimeOfDay(sinceMidnight: bigint, unitsPerDay: bigint, key: DomainKey): bigint {
-  let moved = 0n
-  let rest = sinceMidnight
+  let movedUnits = 0n
+  let remainingUnits = sinceMidnight
   let unitsPerStep = unitsPerDay
   // First the seconds, then the milliseconds, and so on down to the unit.
   for (let steps = secondsPerDay; unitsPerStep > 1n; steps = 1_000) {
     unitsPerStep /= BigInt(steps)
-    moved += BigInt(moveUnlessZero(Number(rest / unitsPerStep), steps, key)) * unitsPerStep
-    rest %= unitsPerStep
+    movedUnits += BigInt(moveUnlessZero(Number(remainingUnits / unitsPerStep), steps, key)) * unitsPerStep
+    remainingUnits %= unitsPerStep
   }
-  return moved
+  return movedUnits
 }
 
-/** Whether a day is between April 2009, where a block starts, and 2100. Earlier dates may well be birthdays, so they are not shifted. */
-export const isEventDay = (day: number): boolean => day >= 14 * blockDays && day < 47_482
+/** 2009-04-02. It is the start of a block, so that no earlier day is moved past it. */
+const firstEventDay = 14 * blockDays
+const firstDayOf2100 = 47_482
+
+/** Whether a day since 1970 may be that of an event. Earlier dates may well be birthdays, so they are not shifted. */
+export const isEventDay = (day: number): boolean => day >= firstEventDay && day < firstDayOf2100
 
 const shiftWeeksMin = 5
 const shiftWeeksMax = 156
 export const shiftMsMax = shiftWeeksMax * 7 * dayMs
 
-/** Whole weeks, so that weekdays, midnight and the alignment of windows hold. Brokers reject times in the future, so it is negative. */
+/**
+ * Derives the shift from the secret. It is a whole number of weeks, so that weekdays, midnight and the alignment of windows are
+ * kept. It is negative, because brokers reject timestamps in the future.
+ */
 export function deriveShiftDays(key: DomainKey): number {
-  const random = key.random('weeks', 4).readUInt32BE()
+  const random = key.random('weeks', Uint32Array.BYTES_PER_ELEMENT).readUInt32BE()
   const weeks = shiftWeeksMin + (random % (shiftWeeksMax - shiftWeeksMin + 1))
   return -7 * weeks
 }
@@ -105,30 +121,36 @@ export function shiftTime(text: string, unit: TimeUnit, shiftDays: number): stri
   if (!/^[1-9]\d{0,18}(?:\.\d{1,9})?$/.test(text)) return undefined
   const fractionAt = text.includes('.') ? text.indexOf('.') : text.length
   const time = BigInt(text.slice(0, fractionAt))
-  if (!isEventDay(Number(time / timeUnits[unit]))) return undefined
-  const shifted = time + BigInt(shiftDays) * timeUnits[unit]
+  if (!isEventDay(Number(time / unitsPerDayByUnit[unit]))) return undefined
+  const shifted = time + BigInt(shiftDays) * unitsPerDayByUnit[unit]
   return `${shifted}${text.slice(fractionAt)}`
 }
 
 export const isNearTimestamp = (timeMs: number, timestampMs: number): boolean => Math.abs(timeMs - timestampMs) < 30 * dayMs
 
-/** Seconds are missing, because too many other numbers look like them. */
+const epochMillisDigits = 13
+/** The unit of a current time, by its number of digits. Seconds are left out, because too many other numbers look like them. */
 const unitsByDigits: Partial<Record<number, TimeUnit>> = { 13: 'millis', 16: 'micros', 19: 'nanos' }
 
 /** Returns the unit in which a number is within 30 days of a record's timestamp. */
 export function findUnitNear(text: string, timestampMs: number): TimeUnit | undefined {
   const unit = unitsByDigits[text.length]
   if (unit === undefined || !/^\d+$/.test(text)) return undefined
-  const timeMs = Number(text.slice(0, 13))
+  const timeMs = Number(text.slice(0, epochMillisDigits))
   return isNearTimestamp(timeMs, timestampMs) ? unit : undefined
 }
+
+/** In seconds since 1970, this is 1973. */
+const guessedMagnitudeMin = 1e8
+/** In each unit, this is the year 2128. A larger number is taken to be in the next finer unit. */
+const magnitudeMax = { seconds: 5e9, millis: 5e12, micros: 5e15 }
 
 /** Guesses the unit of a number that is known to be a date. Undefined for a small number, which is valid whatever it means. */
 export function guessUnit(text: string): TimeUnit | undefined {
   const magnitude = Math.abs(Number(text))
-  if (Number.isNaN(magnitude) || magnitude < 1e8) return undefined
+  if (Number.isNaN(magnitude) || magnitude < guessedMagnitudeMin) return undefined
   const isMidnightInMillis = magnitude % dayMs === 0
-  if (magnitude < 5e9 && !isMidnightInMillis) return 'seconds'
-  if (magnitude < 5e12) return 'millis'
-  return magnitude < 5e15 ? 'micros' : 'nanos'
+  if (magnitude < magnitudeMax.seconds && !isMidnightInMillis) return 'seconds'
+  if (magnitude < magnitudeMax.millis) return 'millis'
+  return magnitude < magnitudeMax.micros ? 'micros' : 'nanos'
 }

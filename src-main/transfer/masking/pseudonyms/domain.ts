@@ -3,12 +3,15 @@ import type { PseudonymKind } from '../../../contract/views/masking.ts'
 import type { TimeUnit } from './dates.ts'
 import { isHexId } from './hex-ids.ts'
 
-/** What a field can hold. `hex` stands for bytes, and a unit for a time. */
+/** The type of a single value in a record. `hex` means bytes, written in hexadecimal. A time has its unit as its type. */
 export type LeafType = 'text' | 'number' | 'hex' | TimeUnit
 
 export const isTimeUnit = (type: LeafType): type is TimeUnit => type !== 'text' && type !== 'number' && type !== 'hex'
 
-/** The fields in which equal values get equal pseudonyms. */
+/**
+ * A group of fields in which equal values get equal pseudonyms. For example, if the key of `customers` and `value.customerId` of
+ * `orders` are in one domain, the two topics can still be joined after masking.
+ */
 export interface Domain {
   readonly name: string
   readonly kind: PseudonymKind
@@ -23,8 +26,10 @@ export interface Domain {
   /** For integers with a known range, such as months. */
   readonly range?: readonly [low: number, high: number] | undefined
   /**
-   * Set if its event times are shifted, and says how they are recognized. `by name`: every time in the field is one. `by value`: a time
-   * near the record's timestamp is one. `by schema`: only a logical type shows one, which also counts in the other two cases.
+   * Set if the domain's event times are all shifted by the same number of weeks. It says how event times are recognized:
+   * - `by schema`: only by a logical type, such as Avro's `timestamp-millis`. A logical type also counts in the other two cases.
+   * - `by name`: the field has a name such as `createdAt`, so every time in it is an event time.
+   * - `by value`: a time is an event time if it is near the timestamp of its record.
    */
   readonly eventTimes?: 'by name' | 'by value' | 'by schema' | undefined
 }
@@ -32,19 +37,26 @@ export interface Domain {
 export const emailDomain: Domain = { name: 'email addresses', kind: 'email', isDistinct: true }
 export const hexIdDomain: Domain = { name: 'hexadecimal ids', kind: 'id', isDistinct: true }
 
-const isEmailAddress = (text: string): boolean => text.length <= 320 && text.includes('@') && /^[^\s@]+@[^\s@]+$/.test(text)
+const emailCharsMax = 320
+/** Shorter bytes, and numbers such as 12e30, only look like hexadecimal ids. */
+const nonTextIdCharsMin = 24
 
-/** Email addresses, UUIDs and hashes are never equal by chance, so they are joined in all fields and all runs. */
+const isEmailAddress = (text: string): boolean =>
+  text.length <= emailCharsMax && text.includes('@') && /^[^\s@]+@[^\s@]+$/.test(text)
+
+/**
+ * Returns the domain of a value, which is usually that of its field. Email addresses, UUIDs and hashes are never equal by chance,
+ * so they have domains of their own, which span all fields and all runs.
+ */
 export function findValueDomain(text: string, type: LeafType, fieldDomain: Domain): Domain {
   if (type === 'text' && isEmailAddress(text)) return emailDomain
-  // Shorter bytes and numbers such as 1.2e30 only look like ids.
-  const mayBeId = type === 'text' || text.length >= 24
+  const mayBeId = type === 'text' || text.length >= nonTextIdCharsMin
   return mayBeId && isHexId(text) ? hexIdDomain : fieldDomain
 }
 
 /** A value may be a key, so its pseudonym must hash to the same partitions. */
 export interface PartitionTarget {
-  /** One of this many candidates fits. */
+  /** On average, one of this many candidate pseudonyms fits: 6 for a key of a topic with 6 partitions, and 1 if any fits. */
   readonly odds: number
   fits(candidate: string): boolean
 }
@@ -53,5 +65,5 @@ export const anyPartition: PartitionTarget = { odds: 1, fits: () => true }
 
 export type FindPartitionTarget = (text: string, type: LeafType) => PartitionTarget
 
-/** By name, for the domains that keys belong to. */
+/** Has an entry for each domain that record keys belong to, by the name of the domain. */
 export type PartitionTargets = ReadonlyMap<string, FindPartitionTarget>

@@ -18,7 +18,7 @@ export const isHexId = (text: string): boolean =>
 /** A UUID is recognized anywhere, and other ids between word boundaries or after `0x`. */
 const embeddedIdPattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<=^|[^\da-z]|\b0x)[\da-f]{16,}(?![\da-z])/gi
 
-/** Splits a text at the ids in it, which are the items with an odd index. Returns undefined if it has none. */
+/** Splits a text at its ids: `a/<id>/b` gives `['a/', '<id>', '/b']`, so the ids have odd indexes. Undefined if it has no ids. */
 export function splitAtHexIds(text: string): string[] | undefined {
   if (text.length < hexIdCharsMin) return undefined
   const pieces: string[] = []

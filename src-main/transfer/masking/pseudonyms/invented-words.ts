@@ -1,4 +1,7 @@
-// Readable pseudonyms for names, addresses and prose. Two values may get the same words, so these are not for ids.
+// Creates readable pseudonyms for names, addresses and prose. `Ada Lovelace` may become `Kamiron Tevilas`, and `12 Baker Street`
+// may become `87 Dolameth Lane`. Two values may get the same words, so these pseudonyms are not for ids.
+// Unusual characters, such as accents and quotes, may be what makes a consumer fail. `sampleClasses` returns one example of each
+// kind in the original, and these are inserted into the pseudonym.
 import type { PseudonymKind } from '../../../contract/views/masking.ts'
 import { sampleClasses } from './character-classes.ts'
 import type { DomainKey } from './keyed.ts'
@@ -6,8 +9,13 @@ import type { DomainKey } from './keyed.ts'
 const syllables = 'ba be da do fa fe ga ha jo ka ki la le li lo ma me mi mo na ne no pa ra re ri ro sa so ta te vi'.split(' ')
 const firstSyllables = syllables.map(syllable => syllable.charAt(0).toUpperCase() + syllable.slice(1))
 const endings = ['', 'n', 'l', 's', 'r', 'th', 'ck', 'm']
-const streets = ['Street', 'Road', 'Lane', 'Way']
-const fillers = 'lorem ipsum dolor sit amet elit sed do tempor ut labore et magna aliqua enim ad'.split(' ')
+const streetTypes = ['Street', 'Road', 'Lane', 'Way']
+const fillerWords = 'lorem ipsum dolor sit amet elit sed do tempor ut labore et magna aliqua enim ad'.split(' ')
+
+/** Enough for the choices in a name or an address. */
+const randomByteCount = 32
+/** The length of the shortest filler word, with its space. */
+const fillerWordCharsMin = 3
 
 const threeWordsPattern = /\p{L}{2} \S+ \p{L}{2}/u
 
@@ -18,7 +26,7 @@ export function inventWords(text: string, kind: PseudonymKind, key: DomainKey): 
     return /\p{L}{4}/u.test(text) ? inventStreetAddress(text, key) : undefined
   }
   if (kind === 'name' || kind === 'address') return inventName(text, key)
-  // The lengths of its words would give a sentence away, whatever its field is.
+  // Three words count as prose in any field. Replacing them letter by letter would reveal the length of each word.
   return kind === 'text' || threeWordsPattern.test(text) ? inventProse(text, key) : undefined
 }
 
@@ -44,24 +52,24 @@ class WordPicker {
 }
 
 function inventName(text: string, key: DomainKey): string {
-  const picker = new WordPicker(key.random(text, 32))
+  const picker = new WordPicker(key.random(text, randomByteCount))
   const firstName = picker.inventWord(sampleClasses(text))
   return text.includes(' ') ? `${firstName} ${picker.inventWord()}` : firstName
 }
 
 function inventStreetAddress(text: string, key: DomainKey): string {
-  const random = key.random(text, 32)
+  const random = key.random(text, randomByteCount)
   const picker = new WordPicker(random)
-  const houseNumber = 1 + (random[31] as number)
-  return `${houseNumber} ${picker.inventWord(sampleClasses(text))} ${picker.pick(streets)}`
+  const houseNumber = 1 + (random[randomByteCount - 1] as number)
+  return `${houseNumber} ${picker.inventWord(sampleClasses(text))} ${picker.pick(streetTypes)}`
 }
 
 /** Returns filler text of the same length. */
 function inventProse(text: string, key: DomainKey): string {
-  // With its space, the shortest word has three characters.
-  const picker = new WordPicker(key.random(text, Math.ceil(text.length / 3)))
+  const wordsMax = Math.ceil(text.length / fillerWordCharsMin)
+  const picker = new WordPicker(key.random(text, wordsMax))
   let filler = ''
-  while (filler.length < text.length) filler += `${picker.pick(fillers)} `
+  while (filler.length < text.length) filler += `${picker.pick(fillerWords)} `
   const unusualCharacters = sampleClasses(text)
   const words = filler.slice(0, text.length - unusualCharacters.length)
   return (words.slice(0, 1) + unusualCharacters + words.slice(1)).replace(/ $/, '.')

@@ -1,4 +1,7 @@
-// Derives pseudorandom bytes and permutations from the masking secret. FF1 is NIST's format-preserving encryption.
+// Derives pseudorandom bytes and permutations from the masking secret. Each domain, which is a group of fields that share their
+// pseudonyms, has its own key.
+// A permutation of fewer than a million values is a shuffled table: for size 4, `[2, 3, 1, 0]` maps 0 to 2, 1 to 3, and so on. A
+// larger one uses FF1, NIST's format-preserving encryption.
 import { createCipheriv, createHmac } from 'node:crypto'
 import { ctr } from '@noble/ciphers/aes.js'
 import { FF1 } from '@noble/ciphers/ff1.js'
@@ -20,6 +23,7 @@ type Mac = ReturnType<typeof hmac.create>
 /** Derives a key for each domain, so that the pseudonyms of one domain reveal nothing about another. */
 export class Keyring {
   readonly #secret: string
+  /** The shuffled tables, by the key of their domain and by size. */
   readonly #tables = new Map<Mac, Map<number, Uint32Array>>()
   #tableEntries = 0
 
@@ -28,33 +32,33 @@ export class Keyring {
   }
 
   domain(name: string): DomainKey {
-    const derived = createHmac('sha256', this.#secret).update(`brokerbench masking 2\n${name}`).digest()
-    const key = hmac.create(sha256, derived)
+    const derivedKey = createHmac('sha256', this.#secret).update(`brokerbench masking 2\n${name}`).digest()
+    const mac = hmac.create(sha256, derivedKey)
     let ff1Key: Buffer | undefined
     return {
-      random: (text, bytes) => randomBytes(key, `value ${text}`, bytes),
+      random: (text, bytes) => randomBytes(mac, `value ${text}`, bytes),
       permutation: (size, tweak) => {
         if (size < ff1SizeMin) {
-          const table = this.#getTable(key, size)
+          const table = this.#getTable(mac, size)
           return index => table[index] as number
         }
-        ff1Key ??= randomBytes(key, 'FF1', digestBytes)
+        ff1Key ??= randomBytes(mac, 'FF1', digestBytes)
         return createFf1Permutation(ff1Key, size, tweak)
       },
     }
   }
 
-  #getTable(key: Mac, size: number): Uint32Array {
-    const known = this.#tables.get(key)?.get(size)
-    if (known !== undefined) return known
+  #getTable(mac: Mac, size: number): Uint32Array {
+    const cachedTable = this.#tables.get(mac)?.get(size)
+    if (cachedTable !== undefined) return cachedTable
     if (this.#tableEntries + size > tableEntriesMax) {
       this.#tables.clear()
       this.#tableEntries = 0
     }
-    const table = shuffle(key, size)
-    const tablesBySize = this.#tables.get(key) ?? new Map<number, Uint32Array>()
+    const table = shuffle(mac, size)
+    const tablesBySize = this.#tables.get(mac) ?? new Map<number, Uint32Array>()
     tablesBySize.set(size, table)
-    this.#tables.set(key, tablesBySize)
+    this.#tables.set(mac, tablesBySize)
     this.#tableEntries += size
     return table
   }
@@ -70,13 +74,13 @@ export interface DomainKey {
 /** Reused for every digest. */
 let workingMac: Mac | undefined
 const counterStart = new Uint8Array(16)
-/** Node's cipher is faster, but takes longer to set up. */
+/** Keystreams up to this size come from the JavaScript cipher. Node's cipher is faster per byte, but takes longer to set up. */
 const shortStreamBytesMax = 128
 
 /** HMAC-SHA-256 of the text. If that is too short, it becomes the key of an AES-CTR keystream. */
-function randomBytes(key: Mac, text: string, bytes: number): Buffer {
+function randomBytes(mac: Mac, text: string, bytes: number): Buffer {
   const digest = Buffer.allocUnsafe(digestBytes)
-  workingMac = key._cloneInto(workingMac)
+  workingMac = mac._cloneInto(workingMac)
   workingMac.update(Buffer.from(text)).digestInto(digest)
   if (bytes <= digestBytes) return digest
   if (bytes > shortStreamBytesMax) return createCipheriv('aes-256-ctr', digest, counterStart).update(Buffer.alloc(bytes))
@@ -89,20 +93,21 @@ function randomBytes(key: Mac, text: string, bytes: number): Buffer {
 export const remainder = (dividend: number, divisor: number): number => dividend - Math.floor(dividend / divisor) * divisor
 
 /** Sattolo's shuffle, which yields a single cycle: no number keeps its value, and repeated steps reach all others. */
-function shuffle(key: Mac, size: number): Uint32Array {
+function shuffle(mac: Mac, size: number): Uint32Array {
   const bytesPerDraw = 6
-  const random = randomBytes(key, `table ${size}`, size * bytesPerDraw)
+  const random = randomBytes(mac, `table ${size}`, size * bytesPerDraw)
   const table = new Uint32Array(size)
   for (let at = 1; at < size; at += 1) {
-    const other = remainder(random.readUIntLE(at * bytesPerDraw, bytesPerDraw), at)
-    table[at] = table[other] as number
-    table[other] = at
+    const earlierAt = remainder(random.readUIntLE(at * bytesPerDraw, bytesPerDraw), at)
+    table[at] = table[earlierAt] as number
+    table[earlierAt] = at
   }
   return table
 }
 
 /** FF1 works on digits of one radix, so their range is slightly too large. Results beyond `size` are encrypted again (cycle walking). */
 function createFf1Permutation(key: Buffer, size: number, tweak: string): Permutation {
+  // Larger sizes get more digits, because FF1 limits the radix to 65,536.
   const digitCount = size < 2 ** 31 ? 2 : 4
   const radix = Math.floor(size ** (1 / digitCount)) + 1
   const cipher = FF1(radix, key, Buffer.from(`${size} ${tweak}`))

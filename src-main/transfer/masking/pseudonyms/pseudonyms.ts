@@ -1,3 +1,7 @@
+// Creates pseudonyms and caches them for each domain. A domain is a group of fields in which equal values get equal pseudonyms.
+// Times are a special case. An event time, such as `createdAt`, is shifted by the same number of days as all other event times.
+// Any other time, such as a birthday, gets an unrelated pseudonym. If a domain recognizes its event times `by value`, the same
+// text can be either: `2026-03-09` is an event time in a record of March 2026, but not in a record of a year later.
 import { createPseudonym, isZero } from './create-pseudonym.ts'
 import { isDateNear, mayBeTime } from './date-text.ts'
 import { deriveShiftDays, findUnitNear } from './dates.ts'
@@ -14,14 +18,17 @@ import {
 import { Keyring, type DomainKey } from './keyed.ts'
 import { PseudonymCache } from './pseudonym-cache.ts'
 
-/** Beyond this size, the caches start again. Their buffers may be twice as large. */
+/** Caches are cleared when together they exceed this size. Their buffers may be twice as large. */
 const cachedBytesMax = 16_777_216
+
+const noTimestamp = -1
 
 type Caches = Partial<Record<LeafType, PseudonymCache>>
 
 export interface DomainPseudonyms {
+  /** The domain's cryptographic key, which is derived from the masking secret. */
   readonly key: DomainKey
-  /** Set if keys belong to the domain. */
+  /** Finds the partitions that a pseudonym must hash to. It is set only if record keys belong to the domain. */
   readonly findTarget: FindPartitionTarget | undefined
   /** For the values whose pseudonym is the same in every record. */
   caches: Caches
@@ -35,7 +42,9 @@ export class Pseudonyms {
   readonly #keyring: Keyring
   readonly #targets: PartitionTargets
   readonly #domains = new Map<Domain, DomainPseudonyms>()
-  /** Keys are counted separately, so that cheaper pseudonyms don't evict them. */
+  /**
+   * The domains of record keys have their own budget. Their pseudonyms are expensive, and must not be evicted by cheaper ones.
+   */
   readonly #cachedBytes = { keys: 0, others: 0 }
 
   constructor(secret: string, targets: PartitionTargets) {
@@ -45,30 +54,30 @@ export class Pseudonyms {
   }
 
   /** `timestampMs` is that of the value's record. A time near it is taken to be an event time. */
-  get(text: string, givenType: LeafType, fieldDomain: Domain, timestampMs = -1): string {
-    const dependsOnTimestamp = fieldDomain.eventTimes === 'by value' && givenType !== 'hex' && mayBeTime(text, givenType)
+  get(text: string, declaredType: LeafType, fieldDomain: Domain, timestampMs = noTimestamp): string {
+    const dependsOnTimestamp = fieldDomain.eventTimes === 'by value' && declaredType !== 'hex' && mayBeTime(text, declaredType)
     const detectedUnit = dependsOnTimestamp ? findUnitNear(text, timestampMs) : undefined
-    const type = detectedUnit ?? givenType
-    const isRecentDate = dependsOnTimestamp && isDateNear(text, givenType, timestampMs)
+    const type = detectedUnit ?? declaredType
+    const isRecentDate = dependsOnTimestamp && isDateNear(text, declaredType, timestampMs)
 
-    const ofField = this.forDomain(fieldDomain)
+    const fieldPseudonyms = this.forDomain(fieldDomain)
     const isCacheable = !isRecentDate && fieldDomain.rarelyRepeats !== true
-    const caches = dependsOnTimestamp ? ofField.timeCaches : ofField.caches
+    const caches = dependsOnTimestamp ? fieldPseudonyms.timeCaches : fieldPseudonyms.caches
     const cache = isCacheable ? getCache(caches, type) : undefined
-    const cached = cache?.get(text)
-    if (cached !== undefined) return cached
+    const cachedPseudonym = cache?.get(text)
+    if (cachedPseudonym !== undefined) return cachedPseudonym
 
     const domain = findValueDomain(text, type, fieldDomain)
-    const { key, findTarget } = domain === fieldDomain ? ofField : this.forDomain(domain)
+    const { key, findTarget } = domain === fieldDomain ? fieldPseudonyms : this.forDomain(domain)
     const shiftDays = isEventTime(type, domain, isRecentDate) ? this.shiftDays : 0
     const target = findTarget?.(text, type) ?? anyPartition
     const pseudonym = createPseudonym({ text, type, domain, key, target, shiftDays, replaceHexId: this.#replaceHexId })
 
-    // A text that stays must not be found in the cache, where it would count as masked.
+    // Callers count every cache hit as a masked value. So a text that is its own pseudonym is not cached, unless it is a zero.
     const countsAsMasked = pseudonym !== text || isZero(text)
     if (cache !== undefined && countsAsMasked) {
       const addedBytes = cache.set(text, pseudonym)
-      this.#limitCaches(ofField, addedBytes)
+      this.#limitCaches(fieldPseudonyms, addedBytes)
     }
     return pseudonym
   }
@@ -79,29 +88,30 @@ export class Pseudonyms {
   }
 
   forDomain(domain: Domain): DomainPseudonyms {
-    const known = this.#domains.get(domain)
-    if (known !== undefined) return known
-    const created = {
+    const existingEntry = this.#domains.get(domain)
+    if (existingEntry !== undefined) return existingEntry
+    const newEntry = {
       key: this.#keyring.domain(domain.name),
       findTarget: this.#targets.get(domain.name),
       caches: {},
       timeCaches: {},
     }
-    this.#domains.set(domain, created)
-    return created
+    this.#domains.set(domain, newEntry)
+    return newEntry
   }
 
   readonly #replaceHexId = (id: string): string => this.get(id, 'text', hexIdDomain)
 
-  #limitCaches(grown: DomainPseudonyms, addedBytes: number): void {
-    const budget = chooseBudget(grown)
+  /** Charges the bytes to the budget of the domain. If that exceeds the budget, all caches that share it are cleared. */
+  #limitCaches(grownDomain: DomainPseudonyms, addedBytes: number): void {
+    const budget = chooseBudget(grownDomain)
     this.#cachedBytes[budget] += addedBytes
     if (this.#cachedBytes[budget] <= cachedBytesMax) return
     this.#cachedBytes[budget] = 0
-    for (const other of this.#domains.values()) {
-      if (chooseBudget(other) !== budget) continue
-      other.caches = {}
-      other.timeCaches = {}
+    for (const domainPseudonyms of this.#domains.values()) {
+      if (chooseBudget(domainPseudonyms) !== budget) continue
+      domainPseudonyms.caches = {}
+      domainPseudonyms.timeCaches = {}
     }
   }
 }
@@ -116,5 +126,6 @@ function getCache(caches: Caches, type: LeafType): PseudonymCache {
 /** Whoever guesses the shift learns all shifted dates. So only event times are shifted, since any other date may be a birthday. */
 function isEventTime(type: LeafType, { eventTimes }: Domain, isRecentDate: boolean): boolean {
   if (eventTimes === undefined) return false
-  return isRecentDate || eventTimes === 'by name' || (type !== 'days' && isTimeUnit(type))
+  const hasTimeOfDay = type !== 'days' && isTimeUnit(type)
+  return isRecentDate || eventTimes === 'by name' || hasTimeOfDay
 }

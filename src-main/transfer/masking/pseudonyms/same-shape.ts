@@ -1,12 +1,18 @@
+// A shape is the set of texts that look like an original, and from which its pseudonym is chosen. A text shape has an alphabet, a
+// string of possible characters, for each position: `A-7` has `A…Z`, `-` and `0…9`, so its size is 260. A range shape is a range
+// of numbers: the shape of `4711` is 1000 to 9999.
+// Candidates for the pseudonym are chosen in one of two ways. Permuting applies a secret permutation to the original's index in
+// the shape, so different originals get different candidates. Drawing builds a candidate from pseudorandom bytes. It works for
+// any size, but two originals may get the same candidate.
 import { firstNonAscii, isDigitCode, isLowercaseCode, isUppercaseCode } from '../ascii.ts'
 import { ff1SizeMin, remainder, type DomainKey } from './keyed.ts'
 
 /** The set of texts that look like a given one, and from which its pseudonym is chosen. */
 export interface Shape {
   readonly size: number
-  /** Tells shapes of the same size apart. */
+  /** Tells shapes of the same size apart, so that they get different permutations. */
   name(): string
-  /** The index of the given text. Exact only if `size` is below 2^53. */
+  /** The index of the original among the texts of the shape. It is exact only if `size` is below 2^53. */
   index(): number
   textAt(index: number): string
   /** Draws a text from pseudorandom bytes. Later candidates differ only at the end. */
@@ -19,14 +25,18 @@ export type Candidates = () => string
 /** A shuffled table of this size is cheap enough for any field. */
 const smallSizeMax = 20_000
 
-/** Whether pseudonyms come from FF1, which takes about twenty times as long as a draw. */
+/** Whether candidates are permuted with FF1, a format-preserving cipher. That takes about twenty times as long as drawing. */
 export const usesFf1 = ({ size }: Shape, isDistinct: boolean): boolean =>
   isDistinct && size >= ff1SizeMin && size <= Number.MAX_SAFE_INTEGER
 
-/** With `isDistinct`, no two texts get the same candidates, unless the shape is so large that collisions are improbable. */
+/**
+ * Permutes or draws the candidates. `isDistinct` means that different originals need different pseudonyms. Candidates are then
+ * drawn only from shapes that are so large that collisions are improbable.
+ */
 export function createCandidates(shape: Shape, text: string, key: DomainKey, isDistinct: boolean): Candidates {
   const permutedSizeMax = isDistinct ? Number.MAX_SAFE_INTEGER : smallSizeMax
   if (shape.size > permutedSizeMax) return shape.draw(bytes => key.random(text, bytes))
+  // Only FF1 takes a tweak. Smaller shapes are permuted with a shuffled table.
   const tweak = shape.size < ff1SizeMin ? '' : shape.name()
   const permute = key.permutation(shape.size, tweak)
   let index = shape.index()
@@ -35,6 +45,9 @@ export function createCandidates(shape: Shape, text: string, key: DomainKey, isD
     return shape.textAt(index)
   }
 }
+
+/** A draw uses far more bytes than the size of its range needs, so that all remainders are about equally likely. */
+const surplusRandomBytes = 8
 
 /** The integers from `low` to `high`, inclusive. */
 export function createRangeShape(value: bigint, low: bigint, high: bigint, format: (value: bigint) => string = String): Shape {
@@ -45,8 +58,7 @@ export function createRangeShape(value: bigint, low: bigint, high: bigint, forma
     index: () => Number(value - low),
     textAt: index => format(low + BigInt(index)),
     draw(random) {
-      // Far more bytes than the size needs, so that all remainders are about equally likely.
-      const length = String(size).length + 8
+      const length = String(size).length + surplusRandomBytes
       let counter = BigInt(`0x${random(length).toString('hex', 0, length)}`)
       return () => {
         const candidate = format(low + (counter % size))
@@ -64,7 +76,10 @@ const negativeTypeLimits = typeLimits.map(limit => limit + 1n)
 /** Latitudes and longitudes stay valid. */
 const degreeLimits = [90n, 180n]
 
-/** Returns the range of the numbers that have as many digits as this one, and lie between the same two limits. */
+/**
+ * Returns the range of the numbers that have as many digits as this one, and lie between the same two limits. For 200 and
+ * `typeLimits`, that is 128 to 255.
+ */
 function findBounds(magnitude: bigint, limits: readonly bigint[]): readonly [low: bigint, high: bigint] {
   let end = 10n
   while (end <= magnitude) end *= 10n
@@ -104,8 +119,9 @@ function createDecimalShape(text: string): Shape | undefined {
 const digits = '0123456789'
 export const lowercase = 'abcdefghijklmnopqrstuvwxyz'
 const uppercase = lowercase.toUpperCase()
+const hexLetterCount = 6
 const hexDigits = `${digits}abcdef`
-/** The candidates of a draw count through the last characters, until these have this many combinations. */
+/** Drawn candidates use their last characters as a counter. It has enough characters for this many combinations, if possible. */
 const counterSizeMin = 2 ** 24
 
 /** `alphabets` has the possible characters for each position of the text. */
@@ -116,12 +132,15 @@ export function createTextShape(text: string, alphabets: readonly string[]): Sha
     size,
     name: () => alphabets.map(alphabet => alphabet.at(-1)).join(''),
     index: () => alphabets.reduce((sum, alphabet, at) => sum * alphabet.length + alphabet.indexOf(text.charAt(at)), 0),
-    textAt: index => spell(alphabets, 0, index),
+    textAt: index => formatIndex(alphabets, 0, index),
     draw: random => drawCandidates(alphabets, random(alphabets.length)),
   }
 }
 
-/** Each byte picks one character. The front is the same in all candidates, and the last characters count upwards. */
+/**
+ * Each byte picks the character at its position. From one candidate to the next, the front stays the same, and the characters
+ * from `counterAt` on count upwards like an odometer: `kqxa-0719`, `kqxa-0720`, and so on.
+ */
 function drawCandidates(alphabets: readonly string[], bytes: Buffer): Candidates {
   let counterAt = alphabets.length
   let counter = 0
@@ -139,20 +158,20 @@ function drawCandidates(alphabets: readonly string[], bytes: Buffer): Candidates
   }
   const front = bytes.toString('latin1', 0, counterAt)
   return () => {
-    const candidate = front + spell(alphabets, counterAt, counter)
+    const candidate = front + formatIndex(alphabets, counterAt, counter)
     counter += 1
     return candidate
   }
 }
 
-/** Writes an index as a number whose digits come from the alphabets at `from` and after. */
-function spell(alphabets: readonly string[], from: number, index: number): string {
+/** Writes an index as a number whose digits come from the alphabets at `from` and after. With `a…z` and `0…9`, 12 is `b2`. */
+function formatIndex(alphabets: readonly string[], from: number, index: number): string {
   let text = ''
-  for (let at = alphabets.length - 1, rest = index; at >= from; at -= 1) {
+  for (let at = alphabets.length - 1, remainingIndex = index; at >= from; at -= 1) {
     const alphabet = alphabets[at] as string
-    const digit = remainder(rest, alphabet.length)
+    const digit = remainder(remainingIndex, alphabet.length)
     text = alphabet.charAt(digit) + text
-    rest = (rest - digit) / alphabet.length
+    remainingIndex = (remainingIndex - digit) / alphabet.length
   }
   return text
 }
@@ -174,7 +193,7 @@ export function listPlainAlphabets(text: string): string[] {
 export const listShortHexAlphabets = (text: string): string[] =>
   listPlainAlphabets(text).map((alphabet, at) => {
     if (text.charAt(at) === 'x') return 'x'
-    return alphabet === lowercase || alphabet === uppercase ? alphabet.slice(0, 6) : alphabet
+    return alphabet === lowercase || alphabet === uppercase ? alphabet.slice(0, hexLetterCount) : alphabet
   })
 
 /** A phone number or postcode neither gains nor loses its leading zero. */
@@ -187,6 +206,7 @@ function chooseDigits(text: string, at: number): string {
 
 export const dashedUuidPattern = /^[\da-f]{8}-[\da-f]{4}-[\da-f]{4}-[\da-f]{4}-[\da-f]{12}$/i
 
+const uuidChars = 36
 const uuidVersionAt = 14
 const uuidVariantAt = 19
 
@@ -196,7 +216,7 @@ export function listHexAlphabets(text: string): string[] {
   const alphabet = isUpper ? hexDigits.toUpperCase() : hexDigits
   const alphabets: string[] = []
   for (const character of text) alphabets.push(character === '-' || character === ':' ? character : alphabet)
-  if (text.length !== 36 || !dashedUuidPattern.test(text)) return alphabets
+  if (text.length !== uuidChars || !dashedUuidPattern.test(text)) return alphabets
   alphabets[uuidVersionAt] = text.charAt(uuidVersionAt)
   const hasStandardVariant = '89abAB'.includes(text.charAt(uuidVariantAt))
   if (hasStandardVariant) alphabets[uuidVariantAt] = isUpper ? '89AB' : '89ab'

@@ -1,3 +1,7 @@
+// A masked key must hash to the same partition as its original. To find such a pseudonym, masking has to know how a value becomes
+// the bytes of a key (the key's form), and which hash function the producer uses. This file learns both from sampled keys.
+// Example: for keys such as `{"id":42}`, the form has the type `number`, and its `serialize('97')` returns `{"id":97}`.
+// A domain is a group of fields in which equal values get equal pseudonyms.
 import { withoutWindow } from '../../../formats/decoders/streams/streams-key.ts'
 import type { Domains } from '../domains.ts'
 import { detectKeyHashes, identifyForm, type KeyedTopic, type KeyForm } from '../key-partitioning.ts'
@@ -10,12 +14,12 @@ import type { TopicSurvey } from './survey.ts'
 /** Learns from the surveyed keys of a topic how they are serialized and hashed. */
 export function describeKeys(survey: TopicSurvey, domains: Domains): KeyedTopic {
   const { keys, partitionCount } = survey
-  const described = keys.map(record => describeKey(survey, record, domains))
-  const isUsualForm = (formId: string) => described.filter(key => key.formId === formId).length > described.length / 2
+  const describedKeys = keys.map(record => describeKey(survey, record, domains))
+  const isMajorityForm = (formId: string) => describedKeys.filter(key => key.formId === formId).length > describedKeys.length / 2
   const hashedKeys = keys.map(({ key, partition }) => ({ key: withoutWindow(key as Uint8Array), partition }))
   return {
-    domains: [...new Set(described.flatMap(key => key.domains))],
-    form: described.find(({ formId }) => formId !== undefined && isUsualForm(formId))?.form,
+    domains: [...new Set(describedKeys.flatMap(key => key.domains))],
+    form: describedKeys.find(({ formId }) => formId !== undefined && isMajorityForm(formId))?.form,
     hashes: detectKeyHashes(hashedKeys, partitionCount),
     partitionCount,
   }
@@ -26,12 +30,14 @@ interface DescribedKey {
   readonly domains: readonly string[]
   /** Set if the key has exactly one masked value, which is not a time. */
   readonly form?: KeyForm
+  /** Equal for keys that have the same form. */
   readonly formId?: string
 }
 
 function describeKey(survey: TopicSurvey, record: RecordParts, allDomains: Domains): DescribedKey {
   const domains: string[] = []
   const types: LeafType[] = []
+  // This pass only collects the masked values. Returning undefined leaves each of them unchanged.
   rewriteKey(survey, record, (node, text, type) => {
     domains.push(findValueDomain(text, type, allDomains.get(node)).name)
     types.push(type)

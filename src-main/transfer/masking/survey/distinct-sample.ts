@@ -1,3 +1,6 @@
+// Samples the distinct values of fields in bounded memory, so that their number and the overlap of two fields can be estimated.
+// A sample keeps the hashes that are below its limit. At first that is all of them, and halving the limit drops about half.
+// Example: a sample with 1,000 hashes, whose limit has been halved twice, stands for about 4,000 distinct values.
 /** A 53-bit hash that only has to spread values evenly. It never leaves the process. */
 export function hashValue(bytes: Buffer, from: number, to: number): number {
   let low = 0x811c9dc5 | 0
@@ -10,25 +13,25 @@ export function hashValue(bytes: Buffer, from: number, to: number): number {
   return (Math.imul(high ^ (high >>> 16), 0x45d9f3b) >>> 11) * 2 ** 32 + (low >>> 0)
 }
 
-const hashCount = 2 ** 53
-const noSlots = new Float64Array(1)
+const possibleHashes = 2 ** 53
+const emptyTable = new Float64Array(1)
 
 /** A sample of distinct values. All fields choose by the same hash, so equal values are in both samples or in neither. */
 export class DistinctSample {
   /** In the order of their arrival. */
   hashes: number[] = []
   /** The sample has the values whose hash is below this limit. */
-  limit = hashCount
+  limit = possibleHashes
   /** A hash table, because a Set would allocate an object for each hash. A slot holds a hash plus one, or 0 if it is empty. */
-  #slots = noSlots
+  #slots = emptyTable
 
   /** The estimated number of distinct values. */
   get count(): number {
-    return this.hashes.length * (hashCount / this.limit)
+    return this.hashes.length * (possibleHashes / this.limit)
   }
 
   get isExact(): boolean {
-    return this.limit === hashCount
+    return this.limit === possibleHashes
   }
 
   has(hash: number): boolean {
@@ -44,12 +47,14 @@ export class DistinctSample {
     return true
   }
 
+  /** Lowers the limit, and drops the hashes that are no longer below it. */
   shrink(limit = this.limit / 2): void {
     this.limit = limit
     this.hashes = this.hashes.filter(hash => hash < limit)
     this.#rebuild()
   }
 
+  /** Returns the slot that holds the hash, or else the empty slot where it belongs. Uses Fibonacci hashing and linear probing. */
   #findSlot(hash: number): number {
     const slots = this.#slots
     const mask = slots.length - 1
@@ -58,6 +63,7 @@ export class DistinctSample {
     return slot
   }
 
+  /** Creates a table that is less than half full, and whose size is a power of two. */
   #rebuild(): void {
     this.#slots = new Float64Array(2 ** Math.ceil(Math.log2(this.hashes.length * 2 + 4)))
     for (const hash of this.hashes) this.#slots[this.#findSlot(hash)] = hash + 1
@@ -70,21 +76,21 @@ const hashesMax = 500_000
 /** Limits the memory of all samples of distinct values, by thinning out the largest. */
 export class DistinctValueBudget {
   readonly #samples = new Set<DistinctSample>()
-  #hashes = 0
+  #totalHashes = 0
 
   /** Must be called whenever a sample has gained a hash. */
   noteGrowth(sample: DistinctSample): void {
     if (sample.hashes.length === 1) this.#samples.add(sample)
-    this.#hashes += 1
-    if (this.#hashes > hashesMax) this.#shrinkLargest()
+    this.#totalHashes += 1
+    if (this.#totalHashes > hashesMax) this.#shrinkLargest()
   }
 
   #shrinkLargest(): void {
-    const average = this.#hashes / this.#samples.size
-    this.#hashes = 0
+    const average = this.#totalHashes / this.#samples.size
+    this.#totalHashes = 0
     for (const sample of this.#samples) {
       if (sample.hashes.length >= average) sample.shrink()
-      this.#hashes += sample.hashes.length
+      this.#totalHashes += sample.hashes.length
     }
   }
 }

@@ -1,3 +1,13 @@
+// The tree of a topic's fields. Masking walks the records twice: the survey builds the tree, and the second pass masks the
+// values.
+// A node has these kinds of children, shown for `{"items": [7], "visits": {"ada": 3}}`:
+// - A member is a named field of an object: `value.items`. An element stands for all items of an array: `value.items[]`.
+// - An entry stands for all values of a map (`value.visits.*`), and an entry key for all its keys (`ada`), which are masked as
+// data.
+// Plain JSON, which has no schema, doesn't say whether a property name is a field name or a map key. A name is reviewed if it
+// comes from a schema, is written in a rule, or was confirmed by the user. For the unreviewed names, `decideNames` guesses after
+// the survey.
+// A rule is pending at a node if the start of its path has matched so far: `value.user.email` is pending at `value.user`.
 import { detachString } from '../detach-string.ts'
 import type { Splices } from '../formats/splices.ts'
 import type { Domain, LeafType } from '../pseudonyms/domain.ts'
@@ -21,7 +31,10 @@ export type AsciiType = Extract<LeafType, 'text' | 'number'>
 export interface FieldVisitor {
   /** Returns the replacement, or undefined to keep the value. May throw Unmaskable. */
   visitValue(node: FieldNode, text: string, type: LeafType, constraint?: Constraint): string | undefined
-  /** Visits a choice, which is a boolean or an enum. Returns true to replace it by `first`: with so few values, any other pseudonym could be guessed. */
+  /**
+   * Visits a choice, which is a boolean or an enum. Returns true to replace it by `first`, the first of its possible values. With
+   * so few values, the original of any other pseudonym could be guessed.
+   */
   visitChoice(node: FieldNode, text: string, first: string): boolean
   /**
    * The fast path for a value in ASCII without quotes, backslashes and controls. Returns true if it has done all that `visitValue` would do,
@@ -39,12 +52,13 @@ export interface FieldVisitor {
 /** What is masked where no rule applies. */
 type DefaultMasking = 'everything' | 'private fields' | 'nothing'
 
-/** Beyond these limits, further names are treated as map keys. */
+/** Once a tree or an object reaches one of these limits, further names are treated as map keys. */
 const nodesMax = 100_000
 /** The fields of schemas are added only up to this many nodes, because reused types multiply. */
 export const declaredNodesMax = 10_000
 const membersMax = 5_000
 const jsonMembersMax = 2_000
+/** The sizes of a node's `mapKeyCounts` and `replacedNames` are limited to these. */
 const countedMapKeysMax = 200
 const replacedNamesMax = 100
 const nameCharsMax = 200
@@ -66,12 +80,15 @@ export class FieldTree {
   readonly topic: string
   readonly masks: DefaultMasking
   readonly root: FieldNode
+  /** The visitor of the current walk, which `visit` sets. */
   visitor!: FieldVisitor
   /** In masked objects of plain JSON, only these names stay. Undefined if nobody has reviewed the names. */
   readonly confirmedNames: ReadonlySet<string> | undefined
   /** While true, names in JSON are only counted. `decideNames` then decides which of them are map keys. */
   isSurveying = true
-  /** Set while records outside of the selection are surveyed. */
+  /**
+   * True while the survey reads extra records of the topic, which only help to classify names and values, and are not written.
+   */
   isSampling = false
   /** While it is set, the walkers add the unreviewed names of the current record. */
   recordNames: Set<string> | undefined
@@ -88,8 +105,8 @@ export class FieldTree {
     this.topic = topic
     this.masks = masks
     this.confirmedNames = confirmedNames
-    const pending = rules.flatMap(startMatching)
-    this.root = new FieldNode(this, '', pending, undefined)
+    const pendingRules = rules.flatMap(startMatching)
+    this.root = new FieldNode(this, '', pendingRules, undefined)
   }
 
   listNodes(): FieldNode[] {
@@ -118,7 +135,7 @@ export class FieldTree {
 export interface FieldTally {
   masked: number
   kept: number
-  /** Judges the kept values. */
+  /** The statistics of the kept values, which show whether they look private. */
   readonly stats: SurveyedFieldStats
   /** Set if every value of the field gets the pseudonym of its domain. */
   readonly pseudonyms: DomainPseudonyms | undefined
@@ -138,17 +155,19 @@ export class FieldNode {
   readonly members = new Map<string, FieldNode>()
   readonly stats = new SurveyedFieldStats()
   isMasked: boolean
-  /** The name of a member, and its JSON. */
+  /** The name of a member. It is empty for other kinds of nodes. */
   name = ''
+  /** The name as a JSON string in UTF-8, to compare with the bytes of a record. */
   quotedName: Uint8Array = noName
   /** False for a name in plain JSON that no rule mentions and nobody has confirmed. It may be data. */
   isReviewed = true
-  /** Set for an unreviewed name. */
+  /** Counts the records that have this member's name. It is set only for an unreviewed name. */
   nameCount: NameCount | undefined
-  /** Set for an unreviewed name that stays although nothing shows it to be a field name. */
+  /** True for an unreviewed name that is kept, although nothing shows that it is a field name. */
   isDoubtful = false
-  /** Set for an unreviewed name that would count as data if fewer records had it. */
+  /** True for an unreviewed name that looks like data, and is kept only because most records have it. */
   staysAsShared = false
+  /** True if the field occurred only in the extra records; see `FieldTree.isSampling`. */
   isOnlyInSample: boolean
   /** Set for a JSON object with more names than are tracked. */
   isFull = false
@@ -158,25 +177,28 @@ export class FieldNode {
   readonly mapKeyCounts = new Map<string, number>()
   /** The map keys that stay because most objects have them, as with status codes. Their values are still entries of a map. */
   readonly sharedMapKeys = new Set<string>()
-  /** The member that came first in this JSON object last time, and the one that followed this member. */
+  /**
+   * Lets the JSON walker predict the next name: the member that came first in this object last time, and the one after this
+   * member.
+   */
   firstMember: FieldNode | undefined
   nextMember: FieldNode | undefined
   /** What the second pass has written. */
   tally: FieldTally | undefined
-  /** Set for the keys of a map, which have the path of the map itself. */
+  /** True for the node of a map's keys, which has the same path as the map itself. */
   isEntryKey = false
-  /** Assigned when the first value is masked. */
+  /** The group of fields with which this one shares its pseudonyms. It is assigned when the first value is masked. */
   domain: Domain | undefined
   /** The children that have no name of their own: array elements, map keys and values, and the payload of Connect's envelope. */
   readonly inner: Partial<Record<'element' | 'entryKey' | 'entry' | 'payload', FieldNode>> = {}
-  readonly #pending: readonly PendingRule[]
+  readonly #pendingRules: readonly PendingRule[]
 
-  constructor(tree: FieldTree, path: string, pending: readonly PendingRule[], rule: FieldRule | undefined) {
+  constructor(tree: FieldTree, path: string, pendingRules: readonly PendingRule[], rule: FieldRule | undefined) {
     this.tree = tree
     this.path = path
     this.rule = rule
-    this.#pending = pending
-    this.hasMaskRuleInside = pending.some(({ rule }) => !rule.isKept)
+    this.#pendingRules = pendingRules
+    this.hasMaskRuleInside = pendingRules.some(({ rule }) => !rule.isKept)
     this.isMasked = rule === undefined ? isMaskedByDefault(tree.masks, path) : !rule.isKept
     this.isOnlyInSample = tree.isSampling
     tree.nodeCount += 1
@@ -192,23 +214,30 @@ export class FieldNode {
     return this.hasMaskRuleInside && !this.isMasked
   }
 
-  /** The field with a name that a schema declares, or that is known not to be data. */
+  /**
+   * Returns the member for a name that a schema declares, or that is known not to be data. Creates it, and marks it as reviewed.
+   */
   member(name: string): FieldNode {
-    const known = this.members.get(name)
-    if (known === undefined) return this.#hasRoom(name, membersMax) ? this.#addMember(name, true) : this.#anyEntry()
-    known.isReviewed = true
-    return known
+    const existingMember = this.members.get(name)
+    if (existingMember !== undefined) {
+      existingMember.isReviewed = true
+      return existingMember
+    }
+    return this.#hasRoom(name, membersMax) ? this.#addMember(name, { isReviewed: true }) : this.#getEntryNode()
   }
 
-  /** The field with this name in a JSON object without a schema. Undefined if the name is a map key. */
+  /**
+   * Returns the member for a name in plain JSON, or undefined if the name is a map key. An unreviewed name gets a new member only
+   * during the survey, or if a rule matches it.
+   */
   jsonMember(name: string): FieldNode | undefined {
-    const known = this.members.get(name)
-    if (known !== undefined) return known
-    const isReviewed = this.#isReviewed(name)
-    if (this.isNamedByRule(name)) return this.#addMember(name, isReviewed)
-    if (isReviewed && this.#hasRoom(name, membersMax)) return this.#addMember(name, true)
+    const existingMember = this.members.get(name)
+    if (existingMember !== undefined) return existingMember
+    const isReviewed = this.#isNameReviewed(name)
+    if (this.isNamedByRule(name)) return this.#addMember(name, { isReviewed })
+    if (isReviewed && this.#hasRoom(name, membersMax)) return this.#addMember(name, { isReviewed: true })
     if (!this.tree.isSurveying) return undefined
-    if (!isClearlyData(name) && this.#hasRoom(name, jsonMembersMax)) return this.#addMember(name, false)
+    if (!isClearlyData(name) && this.#hasRoom(name, jsonMembersMax)) return this.#addMember(name, { isReviewed: false })
     this.#surveyMapKey(name)
     return undefined
   }
@@ -226,12 +255,15 @@ export class FieldNode {
     this.nameCount?.see(this.tree.surveyedRecords)
   }
 
-  /** When the entries of a map are merged, returns the member of this node into which `other` is merged. */
-  adopt(name: string, other: FieldNode): FieldNode {
+  /**
+   * Used when an object turns out to be a map, so that its members are merged into one entry. `source` is a field of such a
+   * member. Returns the child of this node that it is merged into.
+   */
+  adopt(name: string, source: FieldNode): FieldNode {
     const isNew = !this.members.has(name)
-    if (isNew && this.members.size >= membersMax && !this.isNamedByRule(name)) return this.#anyEntry()
-    const member = this.members.get(name) ?? this.#addMember(name, other.isReviewed)
-    member.isOnlyInSample = other.isOnlyInSample && (isNew || member.isOnlyInSample)
+    if (isNew && this.members.size >= membersMax && !this.isNamedByRule(name)) return this.#getEntryNode()
+    const member = this.members.get(name) ?? this.#addMember(name, { isReviewed: source.isReviewed })
+    member.isOnlyInSample = source.isOnlyInSample && (isNew || member.isOnlyInSample)
     return member
   }
 
@@ -245,12 +277,13 @@ export class FieldNode {
     if (this.replacedNames.size < replacedNamesMax) this.replacedNames.set(detachString(name.slice(0, nameCharsMax)), reason)
   }
 
-  /** The value of a map's entry. Its key is visited as a value of `entryKey()`. */
+  /** Returns the node for the value of a map's entry. All entries share one node, unless a rule names their key. */
   entry(key: string): FieldNode {
-    if (!this.isNamedByRule(key)) return this.#anyEntry()
-    return this.members.get(key) ?? this.#addMember(key, this.#isReviewed(key))
+    if (!this.isNamedByRule(key)) return this.#getEntryNode()
+    return this.members.get(key) ?? this.#addMember(key, { isReviewed: this.#isNameReviewed(key) })
   }
 
+  /** Returns the node for the keys of this map. */
   entryKey(): FieldNode {
     if (this.inner.entryKey === undefined) {
       this.inner.entryKey = new FieldNode(this.tree, this.path, [], this.rule)
@@ -260,13 +293,15 @@ export class FieldNode {
   }
 
   element(): FieldNode {
-    this.inner.element ??= new FieldNode(this.tree, `${this.path}[]`, this.#pending, this.rule)
+    this.inner.element ??= new FieldNode(this.tree, `${this.path}[]`, this.#pendingRules, this.rule)
     return this.inner.element
   }
 
-  /** Rules name the fields of Connect's envelope with or without `payload`. */
+  /**
+   * Returns the node for the `payload` in Kafka Connect's JSON envelope. A rule may name its fields with or without `payload.`.
+   */
   payload(): FieldNode {
-    this.inner.payload ??= this.#createChild('payload', this.path, this.#pending)
+    this.inner.payload ??= this.#createChild('payload', this.path, this.#pendingRules)
     return this.inner.payload
   }
 
@@ -283,15 +318,16 @@ export class FieldNode {
     return this.tree.visitor.visitChoice(this, text, first)
   }
 
+  /** Whether the next step of a pending rule matches this name, other than by the wildcard `*`. */
   isNamedByRule(name: string): boolean {
-    if (this.#pending.length === 0) return false
+    if (this.#pendingRules.length === 0) return false
     const normalized = normalizeName(name)
-    return this.#pending.some(pending => !pending.rest.startsWith('*') && advanceRule(pending, normalized) !== undefined)
+    return this.#pendingRules.some(pending => !pending.rest.startsWith('*') && advanceRule(pending, normalized) !== undefined)
   }
 
   /** Whether a rule such as `value.visits.*` masks all members, which declares this to be a map. */
   isDeclaredMap(): boolean {
-    return this.isMasked && this.#pending.some(({ rule, rest }) => rest === '*' && !rule.isKept)
+    return this.isMasked && this.#pendingRules.some(({ rule, rest }) => rest === '*' && !rule.isKept)
   }
 
   listChildren(): FieldNode[] {
@@ -308,10 +344,13 @@ export class FieldNode {
     if (this.expectsFields) throw new Unmaskable('has a single value where a rule expects fields')
   }
 
-  /** Whether the user has confirmed the name, or written all of it in a rule. A rule also matches longer names, which don't count. */
-  #isReviewed(name: string): boolean {
+  /**
+   * Whether the user has confirmed the name, or written all of it in a rule. The rule `value.user` also matches the flattened
+   * name `user.email`, but doesn't make that name reviewed.
+   */
+  #isNameReviewed(name: string): boolean {
     if (this.tree.confirmedNames?.has(name) === true && !this.isDeclaredMap()) return true
-    return this.#pending.some(({ rest }) => `${rest}.`.startsWith(`${normalizeName(name)}.`))
+    return this.#pendingRules.some(({ rest }) => `${rest}.`.startsWith(`${normalizeName(name)}.`))
   }
 
   #hasRoom(name: string, limit: number): boolean {
@@ -319,7 +358,7 @@ export class FieldNode {
     return isWithinLimits || this.isNamedByRule(name)
   }
 
-  #addMember(nameInRecord: string, isReviewed: boolean): FieldNode {
+  #addMember(nameInRecord: string, { isReviewed }: { isReviewed: boolean }): FieldNode {
     const name = detachString(nameInRecord)
     const node = this.#createChild(name, this.path === '' ? name : `${this.path}.${name}`)
     node.name = name
@@ -330,20 +369,20 @@ export class FieldNode {
     return node
   }
 
-  #anyEntry(): FieldNode {
+  #getEntryNode(): FieldNode {
     this.inner.entry ??= this.#createChild('*', `${this.path}.*`)
     return this.inner.entry
   }
 
-  /** `skippingRules` are passed on to the child without having to match its name. */
-  #createChild(name: string, path: string, skippingRules: readonly PendingRule[] = []): FieldNode {
-    const advanced = this.#pending.flatMap(pending => advanceRule(pending, normalizeName(name)) ?? [])
-    const matched = advanced.filter(({ rest }) => rest === '').map(({ rule }) => rule)
-    const stillPending = advanced.filter(({ rest }) => rest !== '')
-    for (const rule of matched) rule.onMatch()
+  /** `inheritedRules` are passed on to the child without having to match its name. */
+  #createChild(name: string, path: string, inheritedRules: readonly PendingRule[] = []): FieldNode {
+    const advancedRules = this.#pendingRules.flatMap(pending => advanceRule(pending, normalizeName(name)) ?? [])
+    const matchedRules = advancedRules.filter(({ rest }) => rest === '').map(({ rule }) => rule)
+    const stillPending = advancedRules.filter(({ rest }) => rest !== '')
+    for (const rule of matchedRules) rule.onMatch()
     // A field that is both masked and kept is masked.
-    const ownRule = matched.findLast(rule => !rule.isKept) ?? matched.at(-1)
-    return new FieldNode(this.tree, path, [...stillPending, ...skippingRules], ownRule ?? this.rule)
+    const ownRule = matchedRules.findLast(rule => !rule.isKept) ?? matchedRules.at(-1)
+    return new FieldNode(this.tree, path, [...stillPending, ...inheritedRules], ownRule ?? this.rule)
   }
 }
 

@@ -1,9 +1,12 @@
-// Matches the paths of rules against fields, one name at a time, as the tree of fields grows.
+// Matches the paths of masking rules against fields, one name at a time, as the tree of fields grows.
+// Example: the rule `value.user.email` starts with its whole path remaining. After the name `value`, `user.email` remains. After
+// `user` and `email`, nothing remains, so the rule applies to that field.
 import type { PseudonymKind } from '../../../contract/views/masking.ts'
 import { everyMember, tryParsePath } from '../../../shared/fields/field-path.ts'
 
 export interface FieldRule {
   readonly field: string
+  /** True for a rule that keeps its field, and false for one that masks it. */
   readonly isKept: boolean
   readonly kind?: PseudonymKind | null
   readonly domain?: string | undefined
@@ -16,6 +19,7 @@ export interface FieldRule {
 /** A rule, with the part of its path that remains to be matched. */
 export interface PendingRule {
   readonly rule: FieldRule
+  /** Empty once the whole path has matched. */
   readonly rest: string
 }
 
@@ -34,6 +38,7 @@ export const startMatching = (rule: FieldRule): PendingRule[] => listDottedPaths
  */
 function listDottedPaths(field: string): readonly string[] {
   const steps = tryParsePath(field)
+  // For an invalid path, the parser returns the position of the error.
   if (typeof steps === 'number') return [normalizeName(field)]
   const names = steps.map(step => (step === everyMember ? '*' : step)).filter(step => typeof step === 'string')
   return [...new Set([normalizeName(field), normalizeName(names.join('.'))])]

@@ -1,3 +1,6 @@
+// Statistics about the values of one field. Masking uses them to decide whether the field looks private, whether it holds the
+// same ids as another field, and whether a JSON object is a map.
+// Judging a value means checking it for a privacy sign, such as the form of an email address. A choice is a boolean or an enum.
 import { quote } from '../../../formats/json/json-bytes.ts'
 import { digitNine, digitZero, dot, hyphen, isDigitCode, letterF, letterN, letterT } from '../ascii.ts'
 import { detachString } from '../detach-string.ts'
@@ -9,23 +12,29 @@ import type { PrivacySign } from './private-fields.ts'
 import { findSignInValue } from './private-values.ts'
 
 /** Scratch space for the UTF-8 of one value. */
-const encoded = Buffer.allocUnsafeSlow(16_384)
+const scratch = Buffer.allocUnsafeSlow(16_384)
 
+/** The number of values that are listed for a field that looks safe to keep. */
 export const safeValuesMax = 50
 const examplesMax = 3
 const exampleChars = 200
+/** A number that exceeds the previous one by at most this much may come from a counter. */
+const smallStepMax = 100
+const utf8BytesPerCharMax = 3
 
-/** The JSON type of a member that has only been null, or has had several types. Any other type is named by a byte that it starts with. */
+/** The JSON type of a member that has only been null so far. */
 export const noJsonType = 0
+/** The JSON type of a member that has had several types. */
 const mixedJsonTypes = -1
 
+/** Identifies the JSON type of a value by a byte: `{`, `[`, `"`, `t` for both booleans, and `0` for all numbers. */
 function toJsonType(firstByte: number): number {
   if (firstByte === letterF) return letterT
   const isNumber = firstByte <= digitNine && firstByte !== quote
   return isNumber ? digitZero : firstByte
 }
 
-/** The counts that are added up when two positions are merged. */
+/** The counts that are added up when the statistics of two fields are merged. */
 const summedCounts = [
   'objects',
   'occurrences',
@@ -38,7 +47,7 @@ const summedCounts = [
   'hexVetoes',
 ] as const
 
-/** What the passes over a topic have seen at one position. */
+/** What the passes over a topic have seen in one field. */
 export class SurveyedFieldStats {
   /** The number of non-empty JSON objects here, and the most members that one of them had. */
   objects = 0
@@ -47,17 +56,23 @@ export class SurveyedFieldStats {
   occurrences = 0
   jsonType = noJsonType
 
-  /** How many records had a value here, and the number of the last one. */
+  /** How many records had a value here. */
   records = 0
+  /** The sequence number of the last of those records, so that no record is counted twice. */
   lastRecord = -1
-  /** The number of booleans and enums is `choices`, and that of all other values is `values`. */
+  /** The number of values, not counting booleans and enums. */
   values = 0
+  /** The number of booleans and enums. */
   choices = 0
-  /** Values that two unrelated fields may well have in common: small numbers, decimals, times and one or two letters. */
+  /**
+   * The number of values that unrelated fields may well have in common: small numbers, decimals, times and one or two letters.
+   */
   commonplace = 0
+  /** Whether a schema limits the values, so that their pseudonyms must not be longer. */
   isBounded = false
-  /** Of the texts in the first records: how many suggest a hexadecimal field, and how many others have letters. */
+  /** How many texts in the first records suggest a hexadecimal field, as `3fa9` does. */
   hexHints = 0
+  /** How many other texts in the first records have letters, as `AB123` does. */
   hexVetoes = 0
   /** Whether a schema declares a value here. */
   isDeclared = false
@@ -65,14 +80,16 @@ export class SurveyedFieldStats {
   readonly examples: string[] = []
   /** The values that looked safe when they were surveyed. One more than `safeValuesMax` shows that there are others. */
   readonly safeValues = new Set<string>()
-  /** The range of the integers, or of the numbers that ids end in, and how often they increased by a small step. */
+  /** The range of the numbers that values end in, such as 1044 in `C-1044`. */
   lowest = Infinity
   highest = -Infinity
+  /** How often that number increased by at most `smallStepMax` from one value to the next. */
   smallSteps = 0
   #lastNumber = Number.NaN
   /** Of the `judged` values, how many showed each sign of being private. */
   readonly signs = new Map<PrivacySign, number>()
   judged = 0
+  /** The last judged value and its result, because consecutive values are often equal. */
   #lastJudged = ''
   #lastSign: PrivacySign | undefined
 
@@ -91,7 +108,8 @@ export class SurveyedFieldStats {
 
   /** Returns true if the sample of distinct values grew. */
   addValue(text: string, type: LeafType): boolean {
-    const bytes = text.length * 3 > encoded.length ? Buffer.allocUnsafe(text.length * 3) : encoded
+    const bytes =
+      text.length * utf8BytesPerCharMax > scratch.length ? Buffer.allocUnsafe(text.length * utf8BytesPerCharMax) : scratch
     return this.addBytes(bytes, 0, writeText(text, bytes, 0), type, text.length)
   }
 
@@ -101,7 +119,7 @@ export class SurveyedFieldStats {
     const number = readTrailingNumber(bytes, from, to)
     if (isCommonplace(bytes, from, to, type, length)) this.commonplace += 1
     const step = number - this.#lastNumber
-    if (step > 0 && step <= 100 && !isDate(bytes, from, to)) this.smallSteps += 1
+    if (step > 0 && step <= smallStepMax && !isDate(bytes, from, to)) this.smallSteps += 1
     if (number < this.lowest) this.lowest = number
     if (number > this.highest) this.highest = number
     this.#lastNumber = number
@@ -132,13 +150,13 @@ export class SurveyedFieldStats {
     if (sign !== undefined) this.signs.set(sign, (this.signs.get(sign) ?? 0) + 1)
   }
 
-  /** What the judged values look like, if they look private. */
+  /** Returns the first privacy sign that a large enough share of the judged values showed. */
   findValueSign(): PrivacySign | undefined {
     for (const [sign, count] of this.signs) if (count > this.judged * (sign.share ?? 0)) return sign
     return undefined
   }
 
-  /** Adds the counts of another position, which turned out to be an entry of the same map. */
+  /** Adds the statistics of another field, which turned out to be an entry of the same map. */
   merge(other: SurveyedFieldStats): void {
     for (const name of summedCounts) this[name] += other[name]
     this.membersMax = Math.max(this.membersMax, other.membersMax)
@@ -154,21 +172,31 @@ export class SurveyedFieldStats {
   }
 }
 
+const smallNumberCharsMax = 6
+const shortTextCharsMax = 2
+
+/** Whether two unrelated fields may well both have this value. */
 function isCommonplace(bytes: Buffer, from: number, to: number, type: LeafType, length: number): boolean {
-  if (type === 'number') return length <= 6 || hasPoint(bytes, from, to)
-  if (length <= 2 || isTimeUnit(type) || isDate(bytes, from, to)) return true
-  const mayBeSmallNumber = length <= 6 && (bytes[from] as number) <= digitNine
+  if (type === 'number') return length <= smallNumberCharsMax || hasDecimalPoint(bytes, from, to)
+  if (length <= shortTextCharsMax || isTimeUnit(type) || isDate(bytes, from, to)) return true
+  const mayBeSmallNumber = length <= smallNumberCharsMax && (bytes[from] as number) <= digitNine
   return mayBeSmallNumber && !Number.isNaN(Number(bytes.toString('utf8', from, to)))
 }
 
-function hasPoint(bytes: Buffer, from: number, to: number): boolean {
+function hasDecimalPoint(bytes: Buffer, from: number, to: number): boolean {
   for (let at = from; at < to; at += 1) if (bytes[at] === dot) return true
   return false
 }
 
+const yearChars = 'YYYY'.length
+const yearAndMonthChars = 'YYYY-MM'.length
+
 /** Whether a text starts like `2026-03-`. */
 const isDate = (bytes: Buffer, from: number, to: number): boolean =>
-  to - from > 7 && bytes[from + 4] === hyphen && bytes[from + 7] === hyphen && countTrailingDigits(bytes, from, from + 4) === 4
+  to - from > yearAndMonthChars &&
+  bytes[from + yearChars] === hyphen &&
+  bytes[from + yearAndMonthChars] === hyphen &&
+  countTrailingDigits(bytes, from, from + yearChars) === yearChars
 
 /** A double holds this many digits exactly. */
 const exactDigitsMax = 15

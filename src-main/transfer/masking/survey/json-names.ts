@@ -1,3 +1,11 @@
+// Decides which property names in plain JSON are field names, which are kept, and which are data, which is masked. In `{"visits":
+// {"ada": 3, "bob": 1}}`, `visits` is a field name, but `ada` and `bob` are data: the keys of a map.
+// No statistic can prove this, so the result is only a proposal. The names that the user confirms take its place. Terms:
+// - A member is the node for one name in an object. It is unreviewed if no schema, rule or confirmation mentions its name.
+// - A name is shared if most records have it. A shared name is taken to be a field name, and the others are judged by their form.
+// - A field word is the last word of a name that every object has: `customerId` makes `id` one, so `orderId` looks like a field
+// too.
+// - A compound name has a dot, a space or the like, as in `http.method` and `Ada Lovelace`.
 import type { NameGroup } from '../../../contract/views/masking.ts'
 import type { FieldNode } from './field-node.ts'
 import { noJsonType } from './field-stats.ts'
@@ -11,23 +19,19 @@ import {
   looksLikeData,
 } from './name-forms.ts'
 
-/*
- * Plain JSON doesn't tell field names from data, such as user names in a map, and no statistic can. A name that most records share is
- * taken to be a field name, and the others are judged by their form. This is only a proposal: users review it, and the names that they
- * confirm take its place.
- */
-
-/** What an interrupted run had decided: the paths of the names that stay, or, in the later 0.2.0, only those of the maps. */
+/** What an interrupted run had decided. A resumed run must decide in the same way. */
 interface EarlierNames {
+  /** The paths of the names that were kept. Undefined if the run stored only its maps, as later builds of 0.2.0 do. */
   readonly fields: ReadonlySet<string> | undefined
+  /** The paths of the objects that were treated as maps. */
   readonly maps: ReadonlySet<string>
 }
 
 /** Decides which of the surveyed names stay. The others become map keys, and what was seen under them is merged. */
 export function decideNames(root: FieldNode, earlier: EarlierNames | undefined): void {
-  const words = new Set<string>()
-  collectWords(root, words)
-  decideObject(root, { words, earlier, fieldText: '' })
+  const fieldWords = new Set<string>()
+  collectFieldWords(root, fieldWords)
+  decideObject(root, { fieldWords, earlier, nearbyFieldNames: '' })
   root.tree.isSurveying = false
 }
 
@@ -51,35 +55,45 @@ function isShared(name: string, occurrences: number, node: FieldNode): boolean {
   return (isInMostRecords || isInMostObjects) && !isPrivateName(name) && !isHugeMap(node)
 }
 
-/** Collects the last words of the names that every object has. They identify fields elsewhere, such as the changed columns of a row. */
-function collectWords(node: FieldNode, words: Set<string>): void {
-  const varying = findVarying(node, words)
+/**
+ * Adds the field words of this node and its descendants to `fieldWords`. They identify field names in objects whose names vary,
+ * such as an object with only the changed columns of a row.
+ */
+function collectFieldWords(node: FieldNode, fieldWords: Set<string>): void {
+  const likelyMapKeys = findLikelyMapKeys(node, fieldWords)
   for (const member of node.members.values()) {
-    if (varying.has(member) || looksLikeData(member.name) || isCompoundName(member.name)) continue
-    if (node.stats.objects > 1 && isInEveryObject(member, node)) words.add(findLastWord(member.name))
-    collectWords(member, words)
+    if (likelyMapKeys.has(member) || looksLikeData(member.name) || isCompoundName(member.name)) continue
+    if (node.stats.objects > 1 && isInEveryObject(member, node)) fieldWords.add(findLastWord(member.name))
+    collectFieldWords(member, fieldWords)
   }
-  for (const child of Object.values(node.inner)) collectWords(child, words)
+  for (const child of Object.values(node.inner)) collectFieldWords(child, fieldWords)
 }
 
-const isKnownWord = (name: string, words: ReadonlySet<string>): boolean => isCommonName(name) || words.has(findLastWord(name))
+const endsInFieldWord = (name: string, fieldWords: ReadonlySet<string>): boolean =>
+  isCommonName(name) || fieldWords.has(findLastWord(name))
 
-/** Finds the names that take turns like the keys of a map: there are more of them than any one object has, and their values are alike. */
-function findVarying(node: FieldNode, words: ReadonlySet<string>): Set<FieldNode> {
+/**
+ * Finds the members whose names vary like the keys of a map: there are more of them than any one object has, and their values are
+ * alike. For example, `{"ada": 3}`, `{"bob": 1}` and `{"cy": 2}` have three names in all, but only one each.
+ */
+function findLikelyMapKeys(node: FieldNode, fieldWords: ReadonlySet<string>): Set<FieldNode> {
   const { stats, inner, isFull } = node
-  const unknown = listUnreviewed(node).filter(({ name }) => isCompoundName(name) || !isKnownWord(name, words))
-  if (isHugeMap(node)) return new Set(unknown)
-  const optional = unknown.filter(member => !isInEveryObject(member, node))
-  const outnumberMembers = optional.length > stats.membersMax
-  const takeTurns = outnumberMembers && (isFull || areAlike(optional) || rarelyRecur(node, optional))
+  const unfamiliarMembers = listUnreviewed(node).filter(({ name }) => isCompoundName(name) || !endsInFieldWord(name, fieldWords))
+  if (isHugeMap(node)) return new Set(unfamiliarMembers)
+  const optionalMembers = unfamiliarMembers.filter(member => !isInEveryObject(member, node))
+  const exceedLargestObject = optionalMembers.length > stats.membersMax
+  const varyLikeMapKeys = exceedLargestObject && (isFull || areAlike(optionalMembers) || rarelyRecur(node, optionalMembers))
   // Beside map keys, an unknown name with the same kind of value looks like a map key too.
-  const hasMapKeys = takeTurns || inner.entry !== undefined
-  const values = [...node.members.values(), ...(inner.entry === undefined ? [] : [inner.entry])]
-  if (hasMapKeys && areAlike(values)) return new Set(unknown)
-  return new Set(takeTurns ? optional : [])
+  const hasMapKeys = varyLikeMapKeys || inner.entry !== undefined
+  const valueNodes = [...node.members.values(), ...(inner.entry === undefined ? [] : [inner.entry])]
+  if (hasMapKeys && areAlike(valueNodes)) return new Set(unfamiliarMembers)
+  return new Set(varyLikeMapKeys ? optionalMembers : [])
 }
 
-/** Objects with different required fields are not alike. That tells a map from a wrapper whose one name is the type of an event. */
+/**
+ * Whether the members have the same JSON type and, if they are objects, the same required fields. The second condition tells a
+ * map from a wrapper whose one name is the type of an event, as in `{"Created": {…}}` and `{"Shipped": {…}}`.
+ */
 function areAlike(members: readonly FieldNode[]): boolean {
   const types = members.map(member => member.stats.jsonType).filter(type => type !== noJsonType)
   const objects = members.map(member => member.inner.element ?? member).filter(value => value.stats.objects > 1)
@@ -95,8 +109,8 @@ function joinRequiredNames(object: FieldNode): string {
 /** Objects that have no name in common, and whose names are mostly unique, are maps whatever their values are. */
 function rarelyRecur(node: FieldNode, candidates: readonly FieldNode[]): boolean {
   const members = [...node.members.values()]
-  const unique = candidates.filter(member => member.stats.occurrences === 1)
-  return unique.length > members.length / 2 && !members.some(member => isInEveryObject(member, node))
+  const uniqueMembers = candidates.filter(member => member.stats.occurrences === 1)
+  return uniqueMembers.length > members.length / 2 && !members.some(member => isInEveryObject(member, node))
 }
 
 /** The last pattern matches all remaining scripts except Latin, in which topics of any language have field names. */
@@ -104,22 +118,23 @@ const scripts = [/\p{sc=Cyrillic}/u, /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]
 
 interface NameContext {
   /** The last words of the names that every object has. */
-  readonly words: ReadonlySet<string>
+  readonly fieldWords: ReadonlySet<string>
   readonly earlier: EarlierNames | undefined
   /** The field names in and around the object, joined. A rarer name in another script than these is data. */
-  readonly fieldText: string
+  readonly nearbyFieldNames: string
 }
 
-function decideObject(node: FieldNode, outer: NameContext): void {
-  const unreviewed = listUnreviewed(node)
-  const shared = new Set(unreviewed.filter(member => isShared(member.name, member.stats.occurrences, node)))
-  const required = mayBeMap(node) ? [] : unreviewed.filter(member => isInEveryObject(member, node))
+/** Decides the names of one object, and then those of the objects inside it. Updates the nodes. */
+function decideObject(node: FieldNode, outerContext: NameContext): void {
+  const unreviewedMembers = listUnreviewed(node)
+  const sharedMembers = new Set(unreviewedMembers.filter(member => isShared(member.name, member.stats.occurrences, node)))
+  const requiredMembers = mayBeMap(node) ? [] : unreviewedMembers.filter(member => isInEveryObject(member, node))
   const ownName = isNested(node) ? node.name : ''
-  const fieldNames = [...required, ...shared].map(member => member.name)
-  const context = { ...outer, fieldText: outer.fieldText + ownName + fieldNames.join('') }
+  const fieldNames = [...requiredMembers, ...sharedMembers].map(member => member.name)
+  const context = { ...outerContext, nearbyFieldNames: outerContext.nearbyFieldNames + ownName + fieldNames.join('') }
   keepSharedMapKeys(node, context)
-  decideMembers(node, shared, context)
-  // From here on, the second pass counts the names that it writes.
+  decideMembers(node, sharedMembers, context)
+  // These are reset for the second pass, which counts the names that it writes.
   node.stats.occurrences = 0
   node.firstMember = undefined
   node.nextMember = undefined
@@ -129,13 +144,16 @@ function decideObject(node: FieldNode, outer: NameContext): void {
 /** False for the key, the value and the headers themselves. */
 const isNested = (node: FieldNode): boolean => node.path.includes('.')
 
+/** A nested object may be a map if all its values are alike. */
 const mayBeMap = (node: FieldNode): boolean => isNested(node) && areAlike([...node.members.values()])
 
+/** Once the user has reviewed the names of a topic, a masked object keeps only the confirmed ones. */
 const needsConfirmation = (node: FieldNode): boolean => node.isMasked && node.tree.confirmedNames !== undefined
 
 /** A name such as `200` or `404` was surveyed as a map key, but stays if most records have it. */
 function keepSharedMapKeys(node: FieldNode, { earlier }: NameContext): void {
-  if (!node.isMasked && node.tree.masks !== 'private fields') return
+  const mayBeMasked = node.isMasked || node.tree.masks === 'private fields'
+  if (!mayBeMasked) return
   const isKnownMap = node.isDeclaredMap() || earlier?.maps.has(node.path) === true
   for (const [name, count] of node.mapKeyCounts) {
     const stayedEarlier = earlier?.fields?.has(`${node.path}.${name}`)
@@ -155,30 +173,35 @@ interface NameEvidence {
   /** Most records have it. */
   readonly isShared: boolean
   /** It ends in a word that field names end in. */
-  readonly isKnown: boolean
+  readonly hasFieldWord: boolean
   /** A rule or an interrupted run says that its object is a map. */
   readonly isInKnownMap: boolean
   readonly looksLikeMapKey: boolean
+  /** It may be the name of a person; see `looksPersonal`. */
   readonly isPersonal: boolean
   /** It is not in Latin script, although field names around it are. */
   readonly mixesScripts: boolean
 }
 
-function decideMembers(node: FieldNode, shared: ReadonlySet<FieldNode>, { words, earlier, fieldText }: NameContext): void {
-  // Both must be found before any member is moved.
+function decideMembers(
+  node: FieldNode,
+  sharedMembers: ReadonlySet<FieldNode>,
+  { fieldWords, earlier, nearbyFieldNames }: NameContext,
+): void {
+  // Both are computed before the loop, because the loop removes the members that become map keys.
   const isMapLike = mayBeMap(node)
-  const varying = findVarying(node, words)
+  const likelyMapKeys = findLikelyMapKeys(node, fieldWords)
   for (const member of listUnreviewed(node)) {
     const { name } = member
     if (node.isNamedByRule(name)) continue
-    const isKnown = isKnownWord(name, words)
+    const hasFieldWord = endsInFieldWord(name, fieldWords)
     const evidence: NameEvidence = {
-      isShared: shared.has(member),
-      isKnown,
-      isInKnownMap: node.isDeclaredMap() || (earlier?.maps.has(node.path) === true && !isKnown),
-      looksLikeMapKey: varying.has(member) || looksLikeData(name) || (isCompoundName(name) && !isKnown),
-      isPersonal: looksPersonal(name, node, fieldText),
-      mixesScripts: findScript(name) !== undefined && /[a-z]/i.test(fieldText),
+      isShared: sharedMembers.has(member),
+      hasFieldWord,
+      isInKnownMap: node.isDeclaredMap() || (earlier?.maps.has(node.path) === true && !hasFieldWord),
+      looksLikeMapKey: likelyMapKeys.has(member) || looksLikeData(name) || (isCompoundName(name) && !hasFieldWord),
+      isPersonal: looksPersonal(name, node, nearbyFieldNames),
+      mixesScripts: findScript(name) !== undefined && /[a-z]/i.test(nearbyFieldNames),
     }
     member.staysAsShared = evidence.isShared && (evidence.looksLikeMapKey || evidence.isPersonal || evidence.mixesScripts)
     member.isDoubtful = needsReview(member, node, evidence, isMapLike)
@@ -186,11 +209,17 @@ function decideMembers(node: FieldNode, shared: ReadonlySet<FieldNode>, { words,
   }
 }
 
-function needsReview(member: FieldNode, node: FieldNode, { isKnown, mixesScripts }: NameEvidence, isMapLike: boolean): boolean {
-  if (member.staysAsShared || mixesScripts || isUnqualified(member.name)) return true
+/** Whether the name is doubtful, so that the user should check it if it is kept. */
+function needsReview(
+  member: FieldNode,
+  node: FieldNode,
+  { hasFieldWord, mixesScripts }: NameEvidence,
+  isMapLike: boolean,
+): boolean {
+  if (member.staysAsShared || mixesScripts || isUnusualCompound(member.name)) return true
   if (isMapLike && !isCommonName(member.name)) return true
   const isRequired = node.stats.objects > 1 && isInEveryObject(member, node)
-  return !isKnown && !isRequired
+  return !hasFieldWord && !isRequired
 }
 
 function isDataName(node: FieldNode, evidence: NameEvidence): boolean {
@@ -201,7 +230,8 @@ function isDataName(node: FieldNode, evidence: NameEvidence): boolean {
 
 function keepOrReplaceName(member: FieldNode, node: FieldNode, evidence: NameEvidence, earlier: EarlierNames | undefined): void {
   const { name } = member
-  // In an object that is not masked, the name is only listed: as a map key, it could no longer show its value to be private.
+  // In an object that is not masked, a personal name is listed as data, but remains a member. As a map key, it would no longer be
+  // part of the path, which is one of the signs that a value is private.
   if (evidence.isPersonal && !evidence.isShared && !node.isMasked) node.replacedNames.set(name, 'data')
 
   const isData = isDataName(node, evidence)
@@ -214,13 +244,18 @@ function keepOrReplaceName(member: FieldNode, node: FieldNode, evidence: NameEvi
 
 const findScript = (name: string): RegExp | undefined => scripts.find(script => script.test(name))
 
-const isUnqualified = (name: string): boolean => isCompoundName(name) && !isQualifiedName(name)
+/** True for `Ada Lovelace`, but not for `http.method`, whose first and last words are typical of fields. */
+const isUnusualCompound = (name: string): boolean => isCompoundName(name) && !isQualifiedName(name)
 
-function looksPersonal(name: string, node: FieldNode, fieldText: string): boolean {
+/**
+ * Whether a name equals a masked value of its record, is in another script than the field names around it, or has the form of
+ * `Ada Lovelace`.
+ */
+function looksPersonal(name: string, node: FieldNode, nearbyFieldNames: string): boolean {
   if (node.tree.repeatedNames.has(name)) return true
   const script = findScript(name)
-  const isInForeignScript = script !== undefined && fieldText !== '' && !script.test(fieldText)
-  return isInForeignScript || (isUnqualified(name) && !hasFieldEnding(name))
+  const isInForeignScript = script !== undefined && nearbyFieldNames !== '' && !script.test(nearbyFieldNames)
+  return isInForeignScript || (isUnusualCompound(name) && !hasFieldEnding(name))
 }
 
 /** Turns a member into a map key and its entry. */
@@ -229,7 +264,7 @@ function moveToEntries(node: FieldNode, member: FieldNode, reason: 'data' | 'unc
   node.members.delete(name)
   node.replacedNames.set(name, reason)
   const { stats } = node.entryKey()
-  // Joins depend only on the selected records.
+  // Names from the extra sample of the topic don't count as values: only the selected records decide which fields are joined.
   if (!member.isOnlyInSample) {
     stats.addValue(name, 'text')
     stats.addExample(name)
@@ -238,6 +273,7 @@ function moveToEntries(node: FieldNode, member: FieldNode, reason: 'data' | 'unc
   merge(node.entry(name), member)
 }
 
+/** Adds everything that the survey has seen in and below `source` to `target`. */
 function merge(target: FieldNode, source: FieldNode): void {
   target.stats.merge(source.stats)
   target.isFull ||= source.isFull
@@ -255,18 +291,18 @@ const dataNamesMax = 20
 
 /** Lists each name in these objects once for each decision. What most needs a review comes first. */
 export function listNames(objects: readonly FieldNode[]): NameGroup[] {
-  const listed: ListedNames = { kept: new Set(), replaced: new Set() }
+  const listedNames: ListedNames = { kept: new Set(), replaced: new Set() }
   const certainNames = objects.flatMap(node => listKeptNames(node, { isDoubtful: false }))
-  const fields = createGroup('field', null, certainNames, listed)
-  const doubtful = objects.flatMap(node => {
+  const fieldGroups = createGroup('field', null, certainNames, listedNames)
+  const doubtfulGroups = objects.flatMap(node => {
     const names = [...listKeptNames(node, { isDoubtful: true }), ...node.sharedMapKeys]
-    return createGroup('doubtful', node.path, names, listed)
+    return createGroup('doubtful', node.path, names, listedNames)
   })
-  const unconfirmed = objects.flatMap(node =>
-    createGroup('unconfirmed', node.path, listReplacedNames(node, 'unconfirmed'), listed),
+  const unconfirmedGroups = objects.flatMap(node =>
+    createGroup('unconfirmed', node.path, listReplacedNames(node, 'unconfirmed'), listedNames),
   )
-  const data = objects.flatMap(node => createGroup('data', node.path, listReplacedNames(node, 'data'), listed))
-  return [...doubtful, ...unconfirmed, ...data, ...fields]
+  const dataGroups = objects.flatMap(node => createGroup('data', node.path, listReplacedNames(node, 'data'), listedNames))
+  return [...doubtfulGroups, ...unconfirmedGroups, ...dataGroups, ...fieldGroups]
 }
 
 /** The names that are in a group already. */
@@ -279,13 +315,13 @@ function createGroup(kind: NameGroup['kind'], object: string | null, names: read
   const newNames = [...new Set(names)].filter(name => !alreadyListed.has(name))
   if (newNames.length === 0) return []
   for (const name of newNames) alreadyListed.add(name)
-  const shown = kind === 'data' ? newNames.slice(0, dataNamesMax) : newNames
-  return [{ kind, isKept, object, names: shown, hasMore: shown.length < newNames.length }]
+  const shownNames = kind === 'data' ? newNames.slice(0, dataNamesMax) : newNames
+  return [{ kind, isKept, object, names: shownNames, hasMore: shownNames.length < newNames.length }]
 }
 
 function listKeptNames(node: FieldNode, { isDoubtful }: { isDoubtful: boolean }): string[] {
-  const kept = listUnreviewed(node).filter(member => !node.replacedNames.has(member.name))
-  return kept.filter(member => member.isDoubtful === isDoubtful).map(member => member.name)
+  const keptMembers = listUnreviewed(node).filter(member => !node.replacedNames.has(member.name))
+  return keptMembers.filter(member => member.isDoubtful === isDoubtful).map(member => member.name)
 }
 
 const listReplacedNames = ({ replacedNames }: FieldNode, reason: 'data' | 'unconfirmed'): string[] =>

@@ -1,3 +1,7 @@
+// Converts two kinds of schemas to the `JsonType` that guides the masking of a JSON value: JSON Schemas, and the schema in the
+// envelope of Kafka Connect's `JsonConverter`.
+// A JSON Schema may also limit a value, and its pseudonym must then stay valid. A `Constraint` checks a pseudonym, and can
+// generate another one: for `{"minimum": 18, "maximum": 65}`, it rejects 87 and generates a number from 18 to 65.
 import { validate, type Schema } from '@cfworker/json-schema'
 import RandExp from 'randexp'
 import type { JsonSchemaNode, ResolvedJsonSchema } from '../../../formats/decoders/schemas/resolve-json-schema.ts'
@@ -33,7 +37,10 @@ interface ConnectSchema {
 
 const connectKeywords = new Set('type optional name version doc parameters default field fields items keys values'.split(' '))
 const connectTypes = /^(?:int(?:8|16|32|64)|float(?:32|64)?|double|boolean|string|bytes|array|map|struct)$/
-/** Pseudonyms fit every integer type that the original fits, so this only keeps short keys from being widened. */
+/**
+ * The constraint for 8-bit and 16-bit integers. It accepts everything, because a pseudonym fits every integer type that its
+ * original fits. Having a constraint at all keeps masking from making short keys longer.
+ */
 export const smallInteger: Constraint = { accepts: () => true, generate: () => undefined }
 const connectDepthMax = 100
 
@@ -44,24 +51,24 @@ export function parseConnectSchema(json: unknown, depth = 0): JsonType | undefin
   if (typeof type !== 'string' || !connectTypes.test(type) || !Array.isArray(fields)) return undefined
   if (Object.keys(json).some(keyword => !connectKeywords.has(keyword))) return undefined
   const innerTypes = new Map<unknown, JsonType>()
-  for (const inner of [...(fields as unknown[]), items, keys, values]) {
-    if (inner === undefined) continue
-    const innerType = parseConnectSchema(inner, depth + 1)
+  for (const innerSchema of [...(fields as unknown[]), items, keys, values]) {
+    if (innerSchema === undefined) continue
+    const innerType = parseConnectSchema(innerSchema, depth + 1)
     if (innerType === undefined) return undefined
-    innerTypes.set(inner, innerType)
+    innerTypes.set(innerSchema, innerType)
   }
   const fieldTypes = new Map((fields as ConnectSchema[]).map(schema => [schema.field, innerTypes.get(schema)]))
   // A map whose keys are not strings is an array of pairs.
-  const pair: JsonType = { field: () => undefined, item: index => innerTypes.get(index === 0 ? keys : values) }
-  const allowed = name === 'io.debezium.data.Enum' ? parameters?.allowed : undefined
+  const pairType: JsonType = { field: () => undefined, item: index => innerTypes.get(index === 0 ? keys : values) }
+  const enumSymbols = name === 'io.debezium.data.Enum' ? parameters?.allowed : undefined
   const scale = name === 'org.apache.kafka.connect.data.Decimal' ? Number(parameters?.scale) || 0 : undefined
   return {
     field: fieldName => fieldTypes.get(fieldName),
     entries: innerTypes.get(values),
-    item: () => (type === 'map' ? pair : innerTypes.get(items)),
+    item: () => (type === 'map' ? pairType : innerTypes.get(items)),
     unit: connectTimeUnits.get(name),
     bytes: type === 'bytes' ? { scale } : undefined,
-    symbols: typeof allowed === 'string' ? allowed.split(',').map(symbol => JSON.stringify(symbol)) : undefined,
+    symbols: typeof enumSymbols === 'string' ? enumSymbols.split(',').map(symbol => JSON.stringify(symbol)) : undefined,
     findConstraint: () => (type === 'int8' || type === 'int16' ? smallInteger : undefined),
   }
 }
@@ -75,26 +82,28 @@ export function getJsonSchemaType(schema: ResolvedJsonSchema): JsonType {
 
 const limitKeywords = 'minimum maximum exclusiveMinimum exclusiveMaximum multipleOf pattern format minLength maxLength'.split(' ')
 
-/** `nodes` are the subschemas for one position, one from each alternative of its parents. */
+/** Creates the type of one position in a value. There are several `nodes` if its parents have alternatives, as with `anyOf`. */
 function createType(schema: ResolvedJsonSchema, nodes: readonly JsonSchemaNode[]): JsonType {
-  const parts = flatten(schema, nodes)
-  const declaredNames = new Set(parts.flatMap(part => Object.keys(part.properties ?? {})))
-  const tupleLength = Math.max(0, ...parts.map(part => listTupleSchemas(part).length))
-  const symbols = parts.flatMap(part => part.enum ?? []).filter(symbol => symbol !== null)
-  const hasLimits = parts.some(part => part.const !== undefined || limitKeywords.some(keyword => keyword in part))
+  const subschemas = flatten(schema, nodes)
+  const declaredNames = new Set(subschemas.flatMap(subschema => Object.keys(subschema.properties ?? {})))
+  const tupleLength = Math.max(0, ...subschemas.map(subschema => listTupleSchemas(subschema).length))
+  const symbols = subschemas.flatMap(subschema => subschema.enum ?? []).filter(symbol => symbol !== null)
+  const hasLimits = subschemas.some(
+    subschema => subschema.const !== undefined || limitKeywords.some(keyword => keyword in subschema),
+  )
 
   // The inner types are created on first use, because a schema may contain itself.
   const fields = new Map<string, JsonType | undefined>()
   const items = new Map<number, JsonType | undefined>()
   let entries: { readonly type: JsonType | undefined } | undefined
-  const createInnerType = (findSubschema: (part: Schema) => JsonSchemaNode | undefined) => {
-    const subschemas = parts.flatMap(part => findSubschema(part) ?? [])
-    return subschemas.length === 0 ? undefined : createType(schema, subschemas)
+  const createInnerType = (findSubschema: (subschema: Schema) => JsonSchemaNode | undefined) => {
+    const innerSchemas = subschemas.flatMap(subschema => findSubschema(subschema) ?? [])
+    return innerSchemas.length === 0 ? undefined : createType(schema, innerSchemas)
   }
   return {
     field(name) {
       if (declaredNames.has(name) && !fields.has(name)) {
-        const fieldType = createInnerType(part => part.properties?.[name])
+        const fieldType = createInnerType(subschema => subschema.properties?.[name])
         fields.set(name, fieldType)
       }
       return fields.get(name)
@@ -107,7 +116,7 @@ function createType(schema: ResolvedJsonSchema, nodes: readonly JsonSchemaNode[]
       // All items after a tuple have the same type.
       const position = Math.min(index, tupleLength)
       if (!items.has(position)) {
-        const itemType = createInnerType(part => findItemSchema(part, position))
+        const itemType = createInnerType(subschema => findItemSchema(subschema, position))
         items.set(position, itemType)
       }
       return items.get(position)
@@ -117,11 +126,11 @@ function createType(schema: ResolvedJsonSchema, nodes: readonly JsonSchemaNode[]
   }
 }
 
-const listTupleSchemas = (part: Schema): readonly JsonSchemaNode[] =>
-  part.prefixItems ?? (Array.isArray(part.items) ? part.items : [])
+const listTupleSchemas = (subschema: Schema): readonly JsonSchemaNode[] =>
+  subschema.prefixItems ?? (Array.isArray(subschema.items) ? subschema.items : [])
 
-const findItemSchema = (part: Schema, index: number): JsonSchemaNode | undefined =>
-  listTupleSchemas(part)[index] ?? (Array.isArray(part.items) ? undefined : part.items)
+const findItemSchema = (subschema: Schema, index: number): JsonSchemaNode | undefined =>
+  listTupleSchemas(subschema)[index] ?? (Array.isArray(subschema.items) ? undefined : subschema.items)
 
 const findEntrySchema = ({ additionalProperties, patternProperties = {} }: Schema): JsonSchemaNode | undefined =>
   typeof additionalProperties === 'object' ? additionalProperties : Object.values(patternProperties)[0]
@@ -135,51 +144,61 @@ function createConstraint(
 ): Constraint {
   const isValid = (node: JsonSchemaNode, text: string) =>
     validate(isText ? text : Number(text), node, schema.draft, schema.parts).valid
-  const satisfied = nodes.filter(node => isValid(node, original))
+  const satisfiedNodes = nodes.filter(node => isValid(node, original))
   return {
-    accepts: candidate => satisfied.every(node => isValid(node, candidate)),
-    generate: random => generateValue(flatten(schema, satisfied), isText ? original.length : undefined, random),
+    accepts: candidate => satisfiedNodes.every(node => isValid(node, candidate)),
+    generate: random => generateValue(flatten(schema, satisfiedNodes), isText ? original.length : undefined, random),
   }
 }
 
-/** Follows references and combinations. */
-function flatten({ parts }: ResolvedJsonSchema, nodes: readonly JsonSchemaNode[]): Schema[] {
-  const all = new Set(nodes)
+/** Returns the nodes, and all subschemas that they reach through `$ref`, `allOf`, `anyOf` and `oneOf`. */
+function flatten({ parts: schemasByUri }: ResolvedJsonSchema, nodes: readonly JsonSchemaNode[]): Schema[] {
+  const reachedNodes = new Set(nodes)
   // The loop also visits the nodes that it adds.
-  for (const node of all) {
+  for (const node of reachedNodes) {
     if (typeof node !== 'object') continue
-    const referenced = node.$ref === undefined ? [] : (parts[node.__absolute_ref__ ?? node.$ref] ?? [])
-    for (const other of [referenced, node.allOf ?? [], node.anyOf ?? [], node.oneOf ?? []].flat()) all.add(other)
+    const referenced = node.$ref === undefined ? [] : (schemasByUri[node.__absolute_ref__ ?? node.$ref] ?? [])
+    for (const linkedNode of [referenced, node.allOf ?? [], node.anyOf ?? [], node.oneOf ?? []].flat())
+      reachedNodes.add(linkedNode)
   }
-  return [...all].filter(node => typeof node === 'object')
+  return [...reachedNodes].filter(node => typeof node === 'object')
 }
+
+const bytesPerDraw = 4
+const generatedCharsMax = 1_000
+/** How often `*` and `+` in a pattern repeat at most. */
+const repetitionsMax = 100
 
 /** Returns an integer from `low` to `high`, inclusive. */
 type DrawInteger = (low: number, high: number) => number
 
 /** Generates text if `textLength` is given, and otherwise a number. */
-function generateValue(parts: readonly Schema[], textLength: number | undefined, random: Buffer): string | undefined {
-  const constants = parts.flatMap(part => (part.const === undefined ? [] : [String(part.const)]))
+function generateValue(subschemas: readonly Schema[], textLength: number | undefined, random: Buffer): string | undefined {
+  const constants = subschemas.flatMap(subschema => (subschema.const === undefined ? [] : [String(subschema.const)]))
   if (constants.length > 0) return constants[random.readUInt32LE() % constants.length]
-  const merged = Object.assign({}, ...parts) as Schema
+  const merged = Object.assign({}, ...subschemas) as Schema
   let position = 0
   const drawInteger: DrawInteger = (low, high) => {
-    position += 4
-    const drawn = random.readUInt32LE(position % (random.length - 3))
+    position += bytesPerDraw
+    // The position wraps around when the random bytes are used up.
+    const drawn = random.readUInt32LE(position % (random.length - bytesPerDraw + 1))
     return low + (drawn % (high - low + 1))
   }
   return textLength === undefined ? generateNumber(merged, drawInteger) : generateText(merged, textLength, drawInteger)
 }
 
 function generateText({ pattern }: Schema, length: number, drawInteger: DrawInteger): string {
-  const generator = new RandExp(pattern ?? `[a-z]{${Math.min(length, 1_000)}}`)
-  generator.max = Math.max(1, Math.min(length, 100))
+  const generator = new RandExp(pattern ?? `[a-z]{${Math.min(length, generatedCharsMax)}}`)
+  generator.max = Math.max(1, Math.min(length, repetitionsMax))
   generator.randInt = drawInteger
   return generator.gen()
 }
 
 /** The size of a range that the schema leaves open. */
 const openRangeSize = 1_000
+/** A range up to this size, such as 0 to 1, has too few integers. It gets decimals if the schema allows them. */
+const decimalRangeMax = 2
+const decimalStep = 0.001
 
 function generateNumber(schema: Schema, drawInteger: DrawInteger): string {
   const isNumber = (limit: unknown) => typeof limit === 'number'
@@ -187,8 +206,9 @@ function generateNumber(schema: Schema, drawInteger: DrawInteger): string {
   const maximum = [schema.maximum, schema.exclusiveMaximum].find(isNumber)
   const high = maximum ?? (minimum ?? 0) + openRangeSize
   const low = minimum ?? high - openRangeSize
-  const usesIntegers = high - (minimum ?? 0) > 2 || [schema.type].flat().includes('integer')
-  const step = schema.multipleOf ?? (usesIntegers ? 1 : 0.001)
+  const isWideRange = high - (minimum ?? 0) > decimalRangeMax
+  const usesIntegers = isWideRange || [schema.type].flat().includes('integer')
+  const step = schema.multipleOf ?? (usesIntegers ? 1 : decimalStep)
   const steps = drawInteger(Math.ceil(low / step), Math.floor(high / step))
   // Removes the error of binary fractions, as in 3 * 0.1.
   return String(Number((steps * step).toPrecision(15)))

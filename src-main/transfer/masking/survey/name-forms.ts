@@ -1,4 +1,5 @@
-// Tells by its form whether a name in plain JSON is a field name, or data such as the key of a map.
+// Tells by its form whether a property name in plain JSON is a field name, or data such as the key of a map.
+// `customerId` and `http.method` look like field names. `ada@example.com`, `4711`, `@ada` and `report.pdf` look like data.
 import { splitAtHexIds } from '../pseudonyms/hex-ids.ts'
 import { endingIn, findSignInName, personWords, toFieldWords } from './private-fields.ts'
 import { findSignInValue, freeTextSign } from './private-values.ts'
@@ -9,6 +10,7 @@ const hashName = /^(?=.*\d)[\da-f-]{16,}$/iu
 /** GitHub's `+1` and `-1`, and the `$` and `_` of converted XML. */
 const symbolicFieldName = /^(?:[+-]1|[$_])$/
 
+/** Whether a name is an email address, a hash, or has no letters. */
 export function isClearlyData(name: string): boolean {
   const hasFormOfData = emailAddressName.test(name) || nameWithoutLetters.test(name) || hashName.test(name)
   return hasFormOfData && !symbolicFieldName.test(name)
@@ -20,21 +22,24 @@ export function isPrivateName(name: string): boolean {
   return splitAtHexIds(name) !== undefined || (sign !== undefined && sign !== freeTextSign)
 }
 
-const dataNames = [
-  // Handles and channels, but not the keywords of JSON-LD, OData, Logstash, Serilog and converted XML.
+const dataNamePatterns = [
+  // Handles and channels (`@ada`, `#general`), but not the keywords of JSON-LD, OData, Logstash, Serilog and converted XML
+  // (`@type`).
   /^[@#](?!(?:id|type|context|graph|value|language|class|timestamp|version|metadata|odata\.\w+|xmlns|text|[tmlx]|mt)$)/,
-  // Handles with a dollar sign, but not the keywords of MongoDB, JSON Schema, Json.NET and analytics.
+  // Handles with a dollar sign (`$ada`), but not the keywords of MongoDB, JSON Schema, Json.NET and analytics (`$oid`, `$ref`).
   /^\$(?!(?:(?:\w+_)?(?:o?id|uuid|type|date|time|timestamp|url|name|version)|number[A-Z]\w+|binary|regex|regularExpression|options|m(?:in|ax)Key|code|db|v|(?:un)?set|inc|push|pull|and|or|in|eq|ne|[gl]te?|ref|schema|defs|comment|values?)$)./,
   // Paths, URLs and files.
   /[/\\]|\.(?:pem|crt|key|pub|txt|log|md|csv|json|xml|ya?ml|html?|pdf|docx?|xlsx?|png|jpe?g|gif|mp[34]|zip|gz)$/i,
-  // Ids have a long number that is not part of a standard's name, or digits in several places.
+  // Ids: three digits (`user123`) unless they name a standard (`sha256`), letters between digits (`a1b2`), or a phone prefix
+  // (`+44`).
   /(?<!\d|(?:sha|aes|iso|rfc)[-_]?|(?:^|[^a-z])x(?=509))\d{3}|\d[a-z]+\d|^\+\d\d/i,
 ]
 
 /** Whether a name in JSON is a handle, an address, a file name or an id. */
-export const looksLikeData = (name: string): boolean => isClearlyData(name) || dataNames.some(pattern => pattern.test(name))
+export const looksLikeData = (name: string): boolean =>
+  isClearlyData(name) || dataNamePatterns.some(pattern => pattern.test(name))
 
-/** Java's classes, OData's annotations and Matrix's events. */
+/** Dotted names that are not data: Java classes (`com.acme.Order`), OData annotations and Matrix events (`m.room.message`). */
 const namespacedName = /^(?:com|org|io|net)\.\w+\.|^(?:@odata|m\.room)\./
 
 /** Whether a name has a dot, a space or the like. `ada.lovelace` and `Ada Lovelace` have the same form as `http.method` and `First Name`. */
@@ -48,28 +53,33 @@ export function findLastWord(name: string): string {
   return word.toLowerCase()
 }
 
-const commonWords = new Set(
+const commonLastWords = new Set(
   `id ids key name type kind value values status state version code at time timestamp date url uri path method host port level count
   total amount price currency quantity size reason error result data title description source target number text class duration
   string int long float double boolean bytes array map items metadata enabled created updated modified changes`.split(/\s+/),
 )
 
-/** Whether a name ends like many field names do, or is one of MongoDB's wrappers. */
+/**
+ * Whether a name ends like many field names do (`orderId`), is a MongoDB wrapper (`$oid`), or names something private (`email`).
+ */
 export const isCommonName = (name: string): boolean =>
-  commonWords.has(findLastWord(name)) || /^\$[a-z]\w+$/.test(name) || findSignInName(`value.${name}`) !== undefined
+  commonLastWords.has(findLastWord(name)) || /^\$[a-z]\w+$/.test(name) || findSignInName(`value.${name}`) !== undefined
 
-const qualifiers =
+const commonFirstWords =
   `${personWords}|first|last|middle|full|home|billing|shipping|account|order|items?|product|unit|total|event|error|request|
 response|source|target|service|server|host|http|url|db|net|rpc|k8s|cloud|log|trace|span|kafka|messaging|process|thread|device|os|app|file|
 browser|container|agent|peer|destination|exception|session|transaction|tenant|group|payment|invoice`.replaceAll('\n', '')
-const qualifiedName = new RegExp(String.raw`^(?:${qualifiers})[^\p{L}]`, 'iu')
+const qualifiedName = new RegExp(String.raw`^(?:${commonFirstWords})[^\p{L}]`, 'iu')
 
-/** Whether both ends of a compound name are typical of fields, as in `http.method`. Its last word alone may be a surname or `Street`. */
+/**
+ * Whether both the first and the last word of a compound name are typical of fields, as in `http.method`. The last word alone is
+ * not enough, because it may also be a surname, as in `Ada Price`.
+ */
 export const isQualifiedName = (name: string): boolean => qualifiedName.test(name) && isCommonName(name)
 
-/** These words end no personal name or address. */
+/** No personal name or postal address ends in one of these words. */
 const fieldEnding = /^(?:u?u?ids?|name|type|status|version|timestamp|time|date|at|url|count|amount|code|number|email|phone)$/
-/** After a single dot, any word may end a handle or a domain. */
+/** Matches `ada.name` and `example.at`. After a single dot, any word may be the end of a handle or a domain. */
 const handleOrDomain = /^[^.]+\.[a-z]+$/
 
 export const hasFieldEnding = (name: string): boolean => !handleOrDomain.test(name) && fieldEnding.test(findLastWord(name))
@@ -79,7 +89,10 @@ const selectorName = endingIn(
   '(?:type|object|kind|event|action|status|state|reason|interval|visibility|flow|scope|field|column|permission)s?',
 )
 
-/** Whether it is harmless that a name equals a masked value of `field`. Otherwise the name would give that value away. */
+/**
+ * Whether it is harmless to keep a property name that equals a masked value of `field` in the same record. Usually it is not: in
+ * `{"user": "ada", "visits": {"ada": 3}}`, the name `ada` would reveal the masked user.
+ */
 export function mayRepeatValue(name: string, field: string): boolean {
   const isCommonWord = findLastWord(name) === name.toLowerCase() && isCommonName(name)
   const isNameOfField = field.replace(/\[\]$/, '').endsWith(`.${name}`)

@@ -15,9 +15,13 @@ export interface PrivacySign {
 export const personWords =
   'customer|user|client|patient|member|employee|person|buyer|owner|recipient|sender|contact|holder|passenger|author'
 
-/** Creates a pattern for the result of `toWords` that matches its last words, which a number may follow. */
+/**
+ * Creates a pattern that matches the last words in a result of `toWords`, optionally followed by a number. For example,
+ * `endingIn('phone')` matches `value home phone` and `value phone 2`.
+ */
 export const endingIn = (alternatives: string): RegExp => new RegExp(`(?:^| )(?:${alternatives})(?: \\d+)?$`)
 
+/** Creates a sign that also applies to all fields inside of the named one. */
 const signWithParts = (kind: PseudonymKind, what: string): PrivacySign => ({ kind, what, coversParts: true })
 
 /** Matched against the end of a path, in lower case and with spaces between its words. The first match counts. */
@@ -59,7 +63,10 @@ export const toWords = (field: string): string =>
     .replace(/[^a-z\d]+/g, ' ')
     .trim()
 
-/** Judges the name of a field, and then those of the fields that contain it. */
+/**
+ * Returns why the path of a field suggests that it is private, if it does. The field's own name is checked first, and then the
+ * names of its parents: `value.address.city` is private because of `address`.
+ */
 export function findSignInName(field: string): PrivacySign | undefined {
   // MongoDB's wrappers, such as `$numberLong`, only name a type.
   const steps = field.split('.').filter(step => !step.startsWith('$'))
@@ -77,31 +84,34 @@ export const withoutTypeWrapper = (field: string): string => field.replace(/\.\$
 
 export const toFieldWords = (field: string): string => toWords(withoutTypeWrapper(field))
 
-const idName = endingIn(`u?u?ids?|keys?|ref|reference|code|number|no|nr|sku|account|${personWords}`)
+const idNamePattern = endingIn(`u?u?ids?|keys?|ref|reference|code|number|no|nr|sku|account|${personWords}`)
 /** Fields that get a date as their pseudonym. */
-const dateName = endingIn('at|time|timestamp|ts(?: [mun]s)?|date')
+const dateNamePattern = endingIn('at|time|timestamp|ts(?: [mun]s)?|date')
 
 /** Fields whose times are shifted, if times are. */
-const eventTimeName = endingIn(
+const eventTimeNamePattern = endingIn(
   'at|on|(?:time|timestamp|date|ts|epoch)(?: unix)?(?: [mun]s| millis| micros| nanos?| seconds| utc)?|created|updated|modified|expires|start|end|since|until',
 )
 
-export const hasTimeName = (field: string): boolean => eventTimeName.test(toFieldWords(field))
+export const hasTimeName = (field: string): boolean => eventTimeNamePattern.test(toFieldWords(field))
 
-/** A shift can be guessed, so a date that identifies a person must not have it. `PID-7` is the date of birth in HL7. */
+/**
+ * Whether a field is a date of birth, in several languages or as HL7's `PID-7`. Such a date must not be shifted along with the
+ * event times, because that shift can be guessed.
+ */
 export const hasBirthName = (field: string): boolean =>
   /birth|\b(?:born|dob|bday|pid 7)\b|geb[ou]|naissance|nacimiento|nascita|nascimento/.test(toWords(field))
 
-export const hasIdName = (field: string): boolean => idName.test(toFieldWords(field))
+export const hasIdName = (field: string): boolean => idNamePattern.test(toFieldWords(field))
 
 /** Chooses the kind of pseudonym by the name of a field. */
 export function choosePseudonymKind(field: string): PseudonymKind {
   const sign = findSignInName(field)
   if (sign !== undefined) return sign.kind
-  return field.endsWith('$date') || dateName.test(toFieldWords(field)) ? 'date' : 'id'
+  return field.endsWith('$date') || dateNamePattern.test(toFieldWords(field)) ? 'date' : 'id'
 }
 
-const ranges: readonly (readonly [RegExp, readonly [number, number]])[] = [
+const rangesByName: readonly (readonly [RegExp, readonly [number, number]])[] = [
   [/\.year$/i, [1_930, 2_029]],
   [/\.month$/i, [1, 12]],
   [/\.day(?:_?of_?month)?$/i, [1, 28]],
@@ -113,7 +123,7 @@ const ranges: readonly (readonly [RegExp, readonly [number, number]])[] = [
 
 /** Returns the valid integers for a part of a date or a location. */
 export const findValidRange = (field: string): readonly [low: number, high: number] | undefined =>
-  ranges.find(([pattern]) => pattern.test(field))?.[1]
+  rangesByName.find(([pattern]) => pattern.test(field))?.[1]
 
 /** The metadata of Debezium, CloudEvents, Spring, Kafka Connect and HL7, which applications need in order to dispatch a record. */
 const envelopeFields = [

@@ -24,7 +24,11 @@ interface ValueRule {
   readonly confirm?: (text: string) => boolean
 }
 
-/** One value is enough for a distinctive pattern, while a tenth of all numbers have a valid check digit by chance. */
+/**
+ * The first rule that matches a value gives its sign. `share` is the fraction of a field's values that must match before the
+ * field counts as private. Without it, one value is enough. Card numbers need it, for example, because a tenth of all numbers
+ * have a valid check digit by chance.
+ */
 const valueRules: readonly ValueRule[] = [
   {
     sign: { kind: 'text', what: 'passwords' },
@@ -49,7 +53,10 @@ const valueRules: readonly ValueRule[] = [
   { sign: freeTextSign, pattern: /^(?:\S+ ){5}/ },
 ]
 
-/** Every text that one of `valueRules` matches also matches this, which rules out most values with a single test. */
+/**
+ * A prefilter that rules out most values with a single test. Every text that one of `valueRules` matches has one of `@`, space,
+ * `=` and `%`, has digits as in `12345678`, `1-23-` or `1.2.`, or starts with `+`, `(` or the `e` of a JWT.
+ */
 const mayBePrivate = /[@ =%]|\d(?:\d{7}|-\d\d-|\.\d+\.)|^[+e(]/
 const privateCharsMin = 6
 const judgedCharsMax = 2_000
@@ -60,6 +67,10 @@ export function findSignInValue(value: string): PrivacySign | undefined {
   return valueRules.find(({ pattern, confirm }) => pattern.test(text) && confirm?.(text) !== false)?.sign
 }
 
+/** As in `mayBePrivate`: eight digits in a row, or the two hyphens or dots of a social security number or an IP address. */
+const privateDigitsMin = 8
+const privateSeparatorsMin = 2
+
 /** Tests ASCII bytes like `mayBePrivate`, without decoding them. It may be true where the pattern is not, but never the reverse. */
 export function mayHoldPrivate(bytes: Uint8Array, from: number, to: number): boolean {
   if (to - from < privateCharsMin) return false
@@ -69,9 +80,9 @@ export function mayHoldPrivate(bytes: Uint8Array, from: number, to: number): boo
     const byte = bytes[at] as number
     digitsInRow = isDigitCode(byte) ? digitsInRow + 1 : 0
     if (byte === hyphen || byte === dot) separators += 1
-    if (digitsInRow === 8 || separators === 2) return true
+    if (digitsInRow === privateDigitsMin || separators === privateSeparatorsMin) return true
     if (byte === atSign || byte === space || byte === equalsSign || byte === percentSign) return true
   }
-  const first = bytes[from]
-  return first === plusSign || first === letterE || first === openParenthesis
+  const firstByte = bytes[from]
+  return firstByte === plusSign || firstByte === letterE || firstByte === openParenthesis
 }

@@ -1,4 +1,8 @@
-// Recognizes the values that are safe to keep, such as enums, standard codes and envelope metadata.
+// Recognizes the values that are safe to keep when everything else is masked. There are four kinds:
+// - Enums in text: `status: "PAID"` is kept if the field has few different values, and at least five records have this one.
+// - Choices, which are booleans and the enums of a schema, if their name is harmless: `active` is, but `smoker` is not.
+// - Standard codes, such as `currency: "EUR"`.
+// - Envelope metadata, which frameworks add to a record, such as Debezium's `op` or Spring's `__TypeId__` header.
 import type { SafeValues } from '../../../contract/views/masking.ts'
 import { detachString } from '../detach-string.ts'
 import type { FieldNode } from './field-node.ts'
@@ -9,7 +13,9 @@ import { findSignInValue } from './private-values.ts'
 /** Statistics cannot tell an enum from a person's name that repeats, so the name of the field has to suggest one. */
 const enumName =
   /\b(?:(?:status|state|type|kind|op|operation|action|level|severity|priority|currency|method|mode|phase|version|xmlns)(?: code)?|event(?: name)?)$/
-/** Any other boolean or symbol of a schema may describe a person, as `smoker` does, and no list of such names is complete. */
+/**
+ * The harmless names of booleans and schema enums. It is an allowlist, because no list of the personal ones would be complete.
+ */
 const choiceNames =
   `active|enabled|deleted|archived|valid|verified|test|live ?mode|debug|dry run|retry|retryable|success|successful|ok|
 failed|error|done|completed?|finished|final|last|more|new|default|primary|required|optional|public|private|visible|hidden|draft|locked|
@@ -29,14 +35,15 @@ const standardCodes: readonly (readonly [name: RegExp, codes: RegExp])[] = [
   [/^stage$/, /^(?:RequestReceived|ResponseStarted|ResponseComplete|Panic)$/],
 ]
 
-/** A value must be in this many records, and its field may have this many different values. */
+/** To count as an enum's symbol, a value must be in at least this many records. */
 const repeatsMin = 5
+/** A field with more different values than this is not an enum. */
 const valuesMax = 30
 const valueCharsMax = 120
 
 const classNamePattern = /^(?:[a-z]\w*\.){2,}[A-Z][\w$]*$/
 const mediaTypePattern = /^(?:application|text|avro)\/[a-z\d.+-]+(?:; ?charset=[\w-]+)?$/i
-/** Tokens mix cases and digits in ways that words don't. */
+/** Matches one word of a symbol, such as `paid`, `PAID`, `OrderCreatedV2` or `404`, but not a random token such as `x7Kq2`. */
 const wordPattern = /^(?:(?:[a-z]{1,20}|[A-Z]{1,20}(?![a-z])|[A-Z]{1,5}[a-z]{2,20})(?:[A-Z][a-z]{1,20})*(?:V?\d{1,2})?|\d{0,5})$/
 
 /** Such as `2`, `1.0.3` or `2.5.0.Final`. */
@@ -57,7 +64,10 @@ const mayBeAddressState = (path: string, text: string): boolean =>
 
 const isTypeName = (text: string): boolean => mediaTypePattern.test(text) || (classNamePattern.test(text) && isSymbol(text))
 
-/** Finds the columns that look like enums. They may just as well hold surnames, so they are only suggested. */
+/**
+ * Finds the columns of delimited text, such as CSV, that look like enums. They may just as well hold surnames, so they are only
+ * suggested to the user.
+ */
 export class EnumColumns {
   readonly #counts = new Map<FieldNode, Map<string, number>>()
 
@@ -69,32 +79,34 @@ export class EnumColumns {
     this.#counts.set(node, counts)
   }
 
-  /** One rare value rules a column out: it may be a name that a stray delimiter has moved there. */
+  /**
+   * Whether a column looks like an enum. One rare value rules it out: that may be a name which a stray delimiter has moved there.
+   */
   has(node: FieldNode): boolean {
     if (!/^value\.column\d+$/.test(node.path)) return false
     const counts = [...(this.#counts.get(node) ?? [])]
     const countedValues = counts.reduce((sum, [, count]) => sum + count, 0)
-    return (
-      countedValues === node.stats.values && counts.every(([text, count]) => count >= repeatsMin && enumColumnValue.test(text))
-    )
+    const hasCountedAll = countedValues === node.stats.values
+    return hasCountedAll && counts.every(([text, count]) => count >= repeatsMin && enumColumnValue.test(text))
   }
 }
 
 /** What the path of a field says about keeping its values, and which values it has had. */
-interface Candidate {
+interface FieldProfile {
   /** The standard codes for a field of this name. */
   readonly codes: RegExp | undefined
   readonly isEnvelope: boolean
   readonly mayBeEnum: boolean
   readonly isSafeChoice: boolean
   /** For each value, the number of records that have it and the last of them. */
-  readonly counts: Map<string, { records: number; last: number }>
+  readonly counts: Map<string, { records: number; lastRecord: number }>
 }
 
 /** Decides which values of a topic `--keep-safe` keeps, and which fields `mask` suggests. */
 export class SafeFields {
-  readonly #byPath = new Map<string, Candidate>()
+  readonly #profilesByPath = new Map<string, FieldProfile>()
 
+  /** Counts a value during the survey, and notes it in the field's statistics if it looks safe. `record` numbers its record. */
   count(node: FieldNode, text: string, record: number): void {
     if (!this.mayKeep(node)) return
     this.#countRecord(node, text, record)
@@ -123,38 +135,40 @@ export class SafeFields {
   }
 
   #countRecord(node: FieldNode, text: string, record: number): void {
-    const { mayBeEnum, counts } = this.#describe(node)
+    const { mayBeEnum, counts } = this.#getProfile(node)
     if (!mayBeEnum || node.isEntryKey || counts.size > valuesMax) return
     const count = counts.get(text)
     if (count === undefined) {
-      counts.set(detachString(text.slice(0, valueCharsMax + 1)), { records: 1, last: record })
-    } else if (count.last !== record) {
+      // A value that is too long is truncated, but remains too long to be kept.
+      counts.set(detachString(text.slice(0, valueCharsMax + 1)), { records: 1, lastRecord: record })
+    } else if (count.lastRecord !== record) {
       count.records += 1
-      count.last = record
+      count.lastRecord = record
     }
   }
 
   /** False if no value of the field is counted or kept. */
   mayKeep(node: FieldNode): boolean {
-    const { codes, mayBeEnum, isSafeChoice } = this.#describe(node)
+    const { codes, mayBeEnum, isSafeChoice } = this.#getProfile(node)
     return mayBeEnum || isSafeChoice || codes !== undefined
   }
 
   /** Whether a boolean, or a symbol that a schema lists, is safe. */
   keepsChoice(node: FieldNode): boolean {
-    return this.#describe(node).isSafeChoice
+    return this.#getProfile(node).isSafeChoice
   }
 
+  /** Whether this value of the field is safe to keep, judging by the counts so far. */
   keeps(node: FieldNode, text: string): boolean {
     if (node.isEntryKey || text.length > valueCharsMax) return false
     if (text === 'true' || text === 'false') return this.keepsChoice(node)
     if (mayBeAddressState(node.path, text)) return false
-    const { codes, isEnvelope, mayBeEnum, counts } = this.#describe(node)
+    const { codes, isEnvelope, mayBeEnum, counts } = this.#getProfile(node)
     if (codes?.test(text) === true) return true
     if (!mayBeEnum) return false
     // `source` is metadata only in a record of Debezium, which names its connector there.
-    if (node.path.startsWith('value.source.') && !this.#byPath.has('value.source.connector')) return false
-    // Types and positions describe the record instead of its subject, so a rare one is safe too.
+    if (node.path.startsWith('value.source.') && !this.#profilesByPath.has('value.source.connector')) return false
+    // Class names, media types, partitions and offsets say nothing about a person, so even a rare one is safe.
     if (isEnvelope && isTypeName(text)) return true
     if (isEnvelope && /^header\..*(?:partition|offset)$/.test(node.path)) return /^\d{1,12}$/.test(text)
     const records = counts.get(text)?.records ?? 0
@@ -165,22 +179,22 @@ export class SafeFields {
   explain(node: FieldNode): string | null {
     const { values, choices, examples } = node.stats
     if (values === 0) return choices > 0 && this.keepsChoice(node) ? 'it is a boolean or an enum' : null
-    const { isEnvelope, counts } = this.#describe(node)
+    const { isEnvelope, counts } = this.#getProfile(node)
     if (![...examples, ...counts.keys()].some(text => this.keeps(node, text))) return null
     return isEnvelope ? 'it is envelope metadata' : 'it looks like an enum'
   }
 
-  #describe({ path }: FieldNode): Candidate {
-    const known = this.#byPath.get(path)
-    if (known !== undefined) return known
-    const candidate = createCandidate(path)
-    this.#byPath.set(path, candidate)
-    return candidate
+  #getProfile({ path }: FieldNode): FieldProfile {
+    const cachedProfile = this.#profilesByPath.get(path)
+    if (cachedProfile !== undefined) return cachedProfile
+    const profile = createProfile(path)
+    this.#profilesByPath.set(path, profile)
+    return profile
   }
 }
 
-function createCandidate(path: string): Candidate {
-  // A time that stayed would give the shift of all others away.
+function createProfile(path: string): FieldProfile {
+  // Times are never kept: comparing one with the masked times would reveal by how much those were shifted.
   const isTime = hasTimeName(path) && !path.endsWith('type')
   const isEnvelope = isEnvelopeField(path) && !isTime
   const isPrivate = sensitiveName.test(toWords(path)) || findSignInName(path) !== undefined

@@ -1,3 +1,9 @@
+// The survey is the first of masking's two passes over a topic. It builds the tree of fields, and collects statistics for each.
+// The selection is the records that will be masked; they are passed to `add`. If it is small, `addSample` adds other records of
+// the topic. These only help to tell field names from data, and to find safe values, which are values such as enums that can be
+// kept.
+// The first records of the selection are examined in detail. For example, if `key` and `value.customerId` are equal in them,
+// `equalCounts` shows that, so that both fields can get the same pseudonyms.
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../../contract/masking.ts'
 import type { SchemaSources } from '../../../formats/decoders/decoding.ts'
 import { isSearchable } from '../copies.ts'
@@ -15,9 +21,11 @@ import { EnumColumns, SafeFields } from './safe-fields.ts'
 
 /** In this many records of a topic, all fields are examined and compared with each other. */
 const detailedRecordsMax = 1_000
+/** Within one record, about this many values are compared with each other. */
 const comparedValuesMax = 500
+/** This many keys are kept, to learn how keys are serialized and hashed. */
 const keysMax = 200
-/** A sample of the whole topic could not outweigh a selection of this many records. */
+/** A selection of this many records needs no sample, because a sample would hardly change its statistics. */
 const sampledSelectionMax = 10_000
 
 export interface SurveyOptions {
@@ -50,34 +58,42 @@ export class TopicSurvey implements FieldVisitor {
   readonly #fieldByValue = new Map<string, FieldNode>()
   /** The masked texts of the current record in lower case, with their fields. */
   #maskedTexts: (readonly [string, FieldNode])[] = []
-  /** Whether every value is checked for being private, because the survey decides what to mask. */
-  readonly #judgesAll: boolean
+  /**
+   * Whether the survey itself decides which fields to mask. It then checks every value for being private, not only the first
+   * ones.
+   */
+  readonly #masksPrivateFields: boolean
   /** The partitions and offsets of the first records, so that the sample does not count them again. */
-  readonly #selected = new Set<string>()
+  readonly #selectedPositions = new Set<string>()
 
   constructor(name: string, partitionCount: number, { masking, schemas, budget }: SurveyOptions) {
     this.name = name
     this.partitionCount = partitionCount
     this.parts = new TopicParts(name, schemas)
     this.#budget = budget
-    this.tree = new FieldTree(name, this.#listFieldRules(masking), chooseDefault(masking), findConfirmedNames(masking, name))
-    this.#judgesAll = this.tree.masks === 'private fields'
-    this.safe = masking.keepSafe === true || this.#judgesAll ? new SafeFields() : undefined
+    this.tree = new FieldTree(
+      name,
+      this.#listFieldRules(masking),
+      chooseDefaultMasking(masking),
+      findConfirmedNames(masking, name),
+    )
+    this.#masksPrivateFields = this.tree.masks === 'private fields'
+    this.safe = masking.keepSafe === true || this.#masksPrivateFields ? new SafeFields() : undefined
   }
 
   #listFieldRules({ rules, keep = [] }: Masking): FieldRule[] {
     const applies = (rule: MaskRule | KeepRule) => appliesTo(rule, this.name)
-    const track = (rule: MaskRule | KeepRule) => ({
+    const toTrackedRule = (rule: MaskRule | KeepRule) => ({
       field: rule.field,
       onMatch: () => {
         this.matchedRules.add(rule)
       },
     })
-    const masked = rules
+    const maskRules = rules
       .filter(applies)
-      .map(rule => ({ ...track(rule), isKept: false, kind: rule.as, domain: rule.domain, isShared: rule.topic === null }))
-    const kept = keep.filter(applies).map(rule => ({ ...track(rule), isKept: true }))
-    return [...masked, ...kept]
+      .map(rule => ({ ...toTrackedRule(rule), isKept: false, kind: rule.as, domain: rule.domain, isShared: rule.topic === null }))
+    const keepRules = keep.filter(applies).map(rule => ({ ...toTrackedRule(rule), isKept: true }))
+    return [...maskRules, ...keepRules]
   }
 
   /** The schemas of the records must have been loaded with `parts.decoding.prepare`. */
@@ -92,7 +108,8 @@ export class TopicSurvey implements FieldVisitor {
   #addRecord(record: SurveyedRecord, root: FieldNode): void {
     if (record.key !== null && this.keys.length < keysMax) this.keys.push({ ...copyRecord(record), value: null })
     if (this.records < sampledSelectionMax) {
-      this.#selected.add(formatPosition(record))
+      this.#selectedPositions.add(formatPosition(record))
+      // This makes the walk collect the record's unreviewed property names for `#findRepeatedNames`.
       this.tree.recordNames = new Set()
     }
     const failure = this.#walk(record, root)
@@ -102,7 +119,7 @@ export class TopicSurvey implements FieldVisitor {
     this.records += 1
   }
 
-  /** Notes the names in the current record that equal one of its masked values. */
+  /** Notes the property names in the current record that equal one of its masked values, and would therefore reveal it. */
   #findRepeatedNames(recordNames: ReadonlySet<string>): void {
     const byLowerCase = new Map(Array.from(recordNames, name => [name.toLowerCase(), name]))
     for (const [text, { path }] of this.#maskedTexts) {
@@ -117,7 +134,7 @@ export class TopicSurvey implements FieldVisitor {
   needsSample(): boolean {
     if (this.records >= sampledSelectionMax) return false
     if (this.safe !== undefined || this.unread.all().length > 0) return true
-    return this.tree.listNodes().some(node => (node.isMasked || this.#judgesAll) && node.stats.objects > 0)
+    return this.tree.listNodes().some(node => (node.isMasked || this.#masksPrivateFields) && node.stats.objects > 0)
   }
 
   /** Counts the names and the safe values in other records of the topic. Call it after the last `add`. */
@@ -132,13 +149,13 @@ export class TopicSurvey implements FieldVisitor {
         safe?.countChoice(node, text)
         return false
       },
-      // A value needs to be decoded only if it is counted.
+      // Returning true skips the value without decoding it. Only the fields that may have safe values are decoded.
       visitAscii: node => safe?.mayKeep(node) !== true,
       visitOpaque: () => undefined,
     }
     tree.isSampling = true
     tree.visit(safeValueCounter, root => {
-      for (const record of records) if (!this.#selected.has(formatPosition(record))) this.#walk(record, root)
+      for (const record of records) if (!this.#selectedPositions.has(formatPosition(record))) this.#walk(record, root)
     })
     tree.isSampling = false
   }
@@ -156,7 +173,7 @@ export class TopicSurvey implements FieldVisitor {
   finish(earlier?: MaskingState): void {
     const earlierNames = earlier && { maps: new Set(earlier.maps), fields: earlier.fields && new Set(earlier.fields) }
     decideNames(this.tree.root, earlierNames)
-    if (!this.#judgesAll) return
+    if (!this.#masksPrivateFields) return
     for (const node of this.tree.root.descendants())
       if (node.rule === undefined && node.stats.findValueSign() !== undefined) node.isMasked = true
   }
@@ -168,7 +185,7 @@ export class TopicSurvey implements FieldVisitor {
     if (this.tree.recordNames && node.mayHoldMasked && !node.isEntryKey) this.#maskedTexts.push([text.toLowerCase(), node])
 
     const isDetailed = this.records < detailedRecordsMax
-    if (isDetailed || this.#judgesAll) stats.judge(text)
+    if (isDetailed || this.#masksPrivateFields) stats.judge(text)
     if (isDetailed && type === 'text') stats.countHex(text)
     if (!isDetailed && !mayNeedDomain(node)) return
 
@@ -181,10 +198,10 @@ export class TopicSurvey implements FieldVisitor {
     if (isFirstInRecord) this.#compareWithinRecord(node, text)
   }
 
-  /** Handles a value of which `visitValue` would only update the statistics. */
+  /** The fast path: updates the statistics without decoding the value. Returns false if the value needs `visitValue` instead. */
   visitAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType): boolean {
     if (this.records < detailedRecordsMax) return false
-    if (this.#judgesAll && mayHoldPrivate(bytes, from, to)) return false
+    if (this.#masksPrivateFields && mayHoldPrivate(bytes, from, to)) return false
     const { stats } = node
     if (mayNeedDomain(node)) {
       const needsText = this.tree.recordNames !== undefined || this.safe?.mayKeep(node) === true
@@ -192,7 +209,7 @@ export class TopicSurvey implements FieldVisitor {
       const hasGrown = stats.addBytes(bytes, from, to, type)
       if (hasGrown) this.#budget.noteGrowth(stats.distinct)
     }
-    if (this.#judgesAll) stats.judged += 1
+    if (this.#masksPrivateFields) stats.judged += 1
     return true
   }
 
@@ -205,7 +222,9 @@ export class TopicSurvey implements FieldVisitor {
 
   visitOpaque(): void {}
 
-  /** Returns true for the first value of a field in a record. */
+  /**
+   * Adds an example, and counts the current record once for the field. Returns true for the field's first value in this record.
+   */
   #countRecord({ stats }: FieldNode, text: string): boolean {
     stats.addExample(text)
     if (stats.lastRecord === this.records) return false
@@ -217,21 +236,24 @@ export class TopicSurvey implements FieldVisitor {
   /** Counts the value in `equalCounts` if an earlier field of the current record has it too. */
   #compareWithinRecord(node: FieldNode, text: string): void {
     if (this.#fieldByValue.size > comparedValuesMax) return
-    const other = this.#fieldByValue.get(text)
-    if (other === undefined) {
+    const earlierNode = this.#fieldByValue.get(text)
+    if (earlierNode === undefined) {
       this.#fieldByValue.set(text, node)
       return
     }
     const counts = this.equalCounts.get(node) ?? new Map<FieldNode, number>()
-    counts.set(other, (counts.get(other) ?? 0) + 1)
+    counts.set(earlierNode, (counts.get(earlierNode) ?? 0) + 1)
     this.equalCounts.set(node, counts)
   }
 }
 
-/** Whether a field is masked, or may turn out to be because it has values that look private. */
+/**
+ * Whether a field is masked, or may turn out to be because it has values that look private. Only such a field needs the
+ * statistics that decide its domain, which is the group of fields that it shares its pseudonyms with.
+ */
 const mayNeedDomain = ({ isMasked, stats }: FieldNode): boolean => isMasked || stats.signs.size > 0
 
-function chooseDefault({ anonymize, proposed }: Masking): FieldTree['masks'] {
+function chooseDefaultMasking({ anonymize, proposed }: Masking): FieldTree['masks'] {
   if (anonymize) return 'everything'
   return proposed ? 'private fields' : 'nothing'
 }

@@ -1,3 +1,5 @@
+// The table of contents of a bundle, which is a ZIP archive with a slice of a cluster. The records are stored in pieces: archive
+// entries that each hold consecutive record batches of one partition.
 import { z } from 'zod'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { type SliceContents, sliceContents } from '../../../contract/slice-contents.ts'
@@ -25,21 +27,24 @@ export const tableOfContents = sliceContents.extend({ pieces: z.array(piece).max
 export type BundlePiece = z.output<typeof piece>
 export type TableOfContents = z.output<typeof tableOfContents>
 
-/** An object of only scalars that describes a partition or a piece. Strings have no raw line breaks, so it can't match inside one. */
-const rowObject = /\{\n +"(?:from|path|topic)":.*\n(?: +".*\n)+ +\}/g
+/**
+ * Matches a partition or a piece in the indented JSON: an object of only scalars whose first key is `from`, `path` or `topic`. It
+ * cannot match inside a string, because JSON strings have no raw line breaks.
+ */
+const flatObjectPattern = /\{\n +"(?:from|path|topic)":.*\n(?: +".*\n)+ +\}/g
 
 /** Formats the table as indented JSON, with only one line per piece and partition, since there may be thousands. */
 export function formatContents(contents: SliceContents, pieces: readonly BundlePiece[]): string {
   const text = JSON.stringify({ format: bundleFormat, ...contents, pieces }, null, 2)
-  return `${text.replace(rowObject, row => row.replace(/\n +/g, ' '))}\n`
+  return `${text.replace(flatObjectPattern, row => row.replace(/\n +/g, ' '))}\n`
 }
 
-const ratioMax = 500
+const compressionRatioMax = 500
 export const unpackedBytesAlwaysAllowed = 67_108_864
 
 /** Guards against zip bombs: whether a file of this size is allowed to expand to `unpackedBytes`. */
 export const mayUnpackTo = (fileBytes: number, unpackedBytes: number): boolean =>
-  unpackedBytes <= Math.max(unpackedBytesAlwaysAllowed, ratioMax * fileBytes)
+  unpackedBytes <= Math.max(unpackedBytesAlwaysAllowed, compressionRatioMax * fileBytes)
 
 export const sumPieceBytes = (pieces: readonly BundlePiece[]): number => pieces.reduce((sum, it) => sum + it.bytes, 0)
 
@@ -47,8 +52,8 @@ export const sumPieceBytes = (pieces: readonly BundlePiece[]): number => pieces.
 export function piecesByPartition<T extends BundlePiece>(
   pieces: readonly T[],
 ): (topic: string, partition: number) => readonly T[] {
-  const found = groupedBy(pieces, it => `${it.topic}/${it.partition}`)
-  return (topic, partition) => found.get(`${topic}/${partition}`) ?? []
+  const piecesByKey = groupedBy(pieces, it => `${it.topic}/${it.partition}`)
+  return (topic, partition) => piecesByKey.get(`${topic}/${partition}`) ?? []
 }
 
 /** Cross-checks a table that has passed schema validation, and describes the first inconsistency. */

@@ -1,3 +1,6 @@
+// Converts between a saved connection and its draft, which is what the fields of the connection dialog contain, and validates it.
+// Stored secrets never reach the UI. So the draft of a secret has only newly typed `text`, and `isForgotten`, which is true if
+// the user has asked to delete the stored one. `storedSecrets` says which secrets exist.
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { type ConnectionSecurity, type ConnectionView, listTokenFiles } from '../../../../src-main/contract/views/app.ts'
 import { tunnelSecretNames } from '../../../../src-main/contract/views/tunnels.ts'
@@ -11,6 +14,7 @@ import {
   createServiceDraft,
   buildServiceSettings,
   validateServices,
+  type Service,
   services,
   serviceSecrets,
 } from './service-draft.ts'
@@ -36,7 +40,7 @@ import {
 } from '../security/sasl-draft.ts'
 import { texts } from '../texts.ts'
 
-const { signIn, tls } = dialogTexts
+const { signIn: saslTexts, tls: tlsTexts } = dialogTexts
 
 export type Protocol = ConnectionSecurity['protocol']
 
@@ -121,7 +125,7 @@ export function createConnectionDraft(view: ConnectionView): ConnectionDraft {
     serverName: security?.serverName ?? '',
     verify: security?.verify ?? true,
     verifyName: security?.verifyName ?? true,
-    // A saved connection without AWS settings has always meant a profile.
+    // A connection that was saved without AWS settings uses a profile. Saved settings override this in `createSaslDraft`.
     ...(security?.mechanism === 'AWS_MSK_IAM' ? { awsCredentials: 'profile' } : {}),
     ...createSaslDraft(security ?? {}),
     savedTokenFrom,
@@ -152,25 +156,27 @@ const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
 /** Returns the validation errors by field. Secrets that are already stored don't have to be entered again. */
 export function validateDraft(draft: ConnectionDraft, storedSecrets: ConnectionView['secretsKept'] | undefined): DraftProblems {
   const problems: { [Field in DraftField]?: string } = {}
-  const bootstrap = validateBootstrap(draft.bootstrap)
-  if (bootstrap !== undefined) problems.bootstrap = bootstrap
+  const bootstrapProblem = validateBootstrap(draft.bootstrap)
+  if (bootstrapProblem !== undefined) problems.bootstrap = bootstrapProblem
   if (draftUsesSasl(draft) && needsPassword(draft)) {
-    const { user, password } = credentialLabels(draft.mechanism)
-    if (draft.username === '') problems.username = signIn.required(user)
+    const { user: userLabel, password: passwordLabel } = credentialLabels(draft.mechanism)
+    if (draft.username === '') problems.username = saslTexts.required(userLabel)
     const isStored = storedSecrets?.password === true && !draft.password.isForgotten
-    if (draft.password.text === '' && !isStored) problems.password = signIn.required(password)
+    if (draft.password.text === '' && !isStored) problems.password = saslTexts.required(passwordLabel)
   }
-  if (draftUsesSasl(draft)) Object.assign(problems, validateSasl(draft, storedSecrets?.oauthSecret === true))
-  if (draftUsesTls(draft)) Object.assign(problems, validatePem(draft, storedSecrets?.key === true && !draft.keyPem.isForgotten))
+  const isOauthSecretStored = storedSecrets?.oauthSecret === true
+  const isKeyStored = storedSecrets?.key === true && !draft.keyPem.isForgotten
+  if (draftUsesSasl(draft)) Object.assign(problems, validateSasl(draft, isOauthSecretStored))
+  if (draftUsesTls(draft)) Object.assign(problems, validatePem(draft, isKeyStored))
   return { ...problems, ...validateTunnel(draft), ...validateServices(draft, storedSecrets) }
 }
 
 /** Returns the labels of the two credential fields, which depend on the SASL mechanism. */
 export function credentialLabels(mechanism: Mechanism): { readonly user: string; readonly password: string } {
-  if (mechanism === 'OAUTHBEARER') return { user: signIn.clientId, password: signIn.clientSecret }
+  if (mechanism === 'OAUTHBEARER') return { user: saslTexts.clientId, password: saslTexts.clientSecret }
   return mechanism === 'AWS_MSK_IAM'
-    ? { user: signIn.accessKey, password: signIn.secretAccessKey }
-    : { user: signIn.user, password: signIn.password }
+    ? { user: saslTexts.accessKey, password: saslTexts.secretAccessKey }
+    : { user: saslTexts.user, password: saslTexts.password }
 }
 
 const isEncrypted = (pem: string): boolean => /BEGIN ENCRYPTED PRIVATE KEY|Proc-Type:\s*4,ENCRYPTED/.test(pem)
@@ -179,21 +185,21 @@ export const needsKeyPassword = (draft: ConnectionDraft): boolean => draftUsesTl
 function validateBootstrap(text: string): string | undefined {
   const addresses = parseAddresses(text)
   if (addresses.length === 0) return texts.bootstrapMissing
-  const bad = addresses.find(address => {
+  const invalidAddress = addresses.find(address => {
     const port = Number(hostAndPort.exec(address)?.groups?.['port'] ?? 0)
     return port < 1 || port > 65_535
   })
-  return bad === undefined ? undefined : texts.bootstrapError(bad)
+  return invalidAddress === undefined ? undefined : texts.bootstrapError(invalidAddress)
 }
 
 function validatePem(draft: ConnectionDraft, isKeyStored: boolean): DraftProblems {
   const problems: { [Field in DraftField]?: string } = {}
-  const text = tls.notPem
-  if (draft.caPem !== '' && !pemStart.test(draft.caPem)) problems.caPem = text
-  if (draft.certificatePem !== '' && !pemStart.test(draft.certificatePem)) problems.certificatePem = text
-  if (draft.keyPem.text !== '' && !pemStart.test(draft.keyPem.text)) problems.keyPem = text
-  else if (draft.certificatePem !== '' && draft.keyPem.text === '' && !isKeyStored) problems.keyPem = tls.keyMissing
-  if (needsKeyPassword(draft) && draft.keyPassword === '') problems.keyPassword = tls.keyPasswordMissing
+  const notPemMessage = tlsTexts.notPem
+  if (draft.caPem !== '' && !pemStart.test(draft.caPem)) problems.caPem = notPemMessage
+  if (draft.certificatePem !== '' && !pemStart.test(draft.certificatePem)) problems.certificatePem = notPemMessage
+  if (draft.keyPem.text !== '' && !pemStart.test(draft.keyPem.text)) problems.keyPem = notPemMessage
+  else if (draft.certificatePem !== '' && draft.keyPem.text === '' && !isKeyStored) problems.keyPem = tlsTexts.keyMissing
+  if (needsKeyPassword(draft) && draft.keyPassword === '') problems.keyPassword = tlsTexts.keyPasswordMissing
   return problems
 }
 
@@ -204,10 +210,11 @@ function buildSecurity(draft: ConnectionDraft): SecurityInput | null {
   if (draft.protocol === 'plaintext') return null
   const isTls = draftUsesTls(draft)
   const isSasl = draftUsesSasl(draft)
+  const usesUsername = isSasl && (needsPassword(draft) || hasOptionalClient(draft))
   return {
     protocol: draft.protocol,
     mechanism: isSasl ? draft.mechanism : null,
-    username: isSasl && (needsPassword(draft) || hasOptionalClient(draft)) && draft.username !== '' ? draft.username : null,
+    username: usesUsername && draft.username !== '' ? draft.username : null,
     caPem: isTls ? orNull(draft.caPem) : null,
     certificatePem: isTls ? orNull(draft.certificatePem) : null,
     serverName: isTls ? orNull(draft.serverName.trim()) : null,
@@ -217,20 +224,24 @@ function buildSecurity(draft: ConnectionDraft): SecurityInput | null {
   }
 }
 
-/** Returns only the secrets that changed; null deletes one. Secrets that the selected protocol does not use are omitted. */
-export function buildSecrets(draft: ConnectionDraft): SecretsInput | null {
-  const secrets: { [Name in keyof SecretsInput]: SecretsInput[Name] } = {}
-  const isUsed: Partial<Record<DraftField, boolean>> = {
+/** Says for each secret whether the selected settings use it. */
+function findUsedSecrets(draft: ConnectionDraft): Partial<Record<DraftField, boolean>> {
+  const hasUrl = (service: Service) => draft[`${service}Url`].trim() !== ''
+  return {
     password: draftUsesSasl(draft) && acceptsPassword(draft),
     oauthSecret: draftUsesSasl(draft) && draft.mechanism === 'OAUTHBEARER' && usesOauthSecret(draft.tokenFrom),
     keyPem: draftUsesTls(draft),
-    ...Object.fromEntries(
-      services.flatMap(it => serviceSecrets(it).map(name => [name, draft[`${it}Url`].trim() !== ''] as const)),
-    ),
-    registryClientSecret: draft.registryUrl.trim() !== '' && draft.registryTokenUrl.trim() !== '',
+    ...Object.fromEntries(services.flatMap(service => serviceSecrets(service).map(name => [name, hasUrl(service)] as const))),
+    registryClientSecret: hasUrl('registry') && draft.registryTokenUrl.trim() !== '',
     sessionToken: draft.mechanism === 'AWS_MSK_IAM' && draft.awsCredentials === 'keys',
     ...Object.fromEntries(listUsedTunnelSecrets(draft).map(name => [name, true])),
   }
+}
+
+/** Returns only the secrets that changed; null deletes one. Secrets that the selected protocol does not use are omitted. */
+export function buildSecrets(draft: ConnectionDraft): SecretsInput | null {
+  const secrets: { [Name in keyof SecretsInput]: SecretsInput[Name] } = {}
+  const usedSecrets = findUsedSecrets(draft)
   for (const name of [
     'password',
     'keyPem',
@@ -241,18 +252,22 @@ export function buildSecrets(draft: ConnectionDraft): SecretsInput | null {
     ...tunnelSecretNames,
   ] as const) {
     const { text, isForgotten } = draft[name]
-    if (text !== '' && isUsed[name]) secrets[name] = text
+    if (text !== '' && usedSecrets[name]) secrets[name] = text
     else if (isForgotten) secrets[name] = null
   }
-  if (draft.savedTokenFrom !== null && usesOauthSecret(draft.savedTokenFrom) && draft.savedTokenFrom !== draft.tokenFrom)
-    secrets.oauthSecret ??= null
+  // The stored OAuth secret belongs to the saved token source. If the source changes, the secret is deleted unless it is replaced.
+  const isOauthSecretObsolete =
+    draft.savedTokenFrom !== null && usesOauthSecret(draft.savedTokenFrom) && draft.savedTokenFrom !== draft.tokenFrom
+  if (isOauthSecretObsolete) secrets.oauthSecret ??= null
   if (typeof secrets.keyPem === 'string' && needsKeyPassword(draft)) secrets.keyPassword = draft.keyPassword
   return Object.keys(secrets).length === 0 ? null : secrets
 }
 
+const nameCharsMax = 100
+
 /** The name defaults to the first bootstrap address. */
 const chooseName = (draft: ConnectionDraft): string =>
-  (draft.name.trim() || (parseAddresses(draft.bootstrap)[0] ?? '')).slice(0, 100)
+  (draft.name.trim() || (parseAddresses(draft.bootstrap)[0] ?? '')).slice(0, nameCharsMax)
 
 const buildServices = (draft: ConnectionDraft) => ({
   registry: buildServiceSettings('registry', draft),
@@ -277,10 +292,10 @@ export function buildUpdateInput(draft: ConnectionDraft, view: ConnectionView): 
   const secrets = buildSecrets(draft)
   const appearance = { connection: view.id, name: chooseName(draft), colour: draft.colour }
   if (view.kind === 'directory') return appearance
-  const shared = { ...appearance, ...buildServices(draft), ...(secrets === null ? {} : { secrets }) }
-  if (view.kind === 'local') return shared
+  const commonFields = { ...appearance, ...buildServices(draft), ...(secrets === null ? {} : { secrets }) }
+  if (view.kind === 'local') return commonFields
   return {
-    ...shared,
+    ...commonFields,
     bootstrap: parseAddresses(draft.bootstrap),
     security: buildSecurity(draft),
     route: buildTunnelOptions(draft),

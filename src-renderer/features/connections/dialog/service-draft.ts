@@ -1,3 +1,7 @@
+// The part of the connection dialog's draft (its raw input) for services that are reached over HTTP: the schema registry, Kafka
+// Connect and the AWS Glue Schema Registry.
+// The first two have the same fields, whose names start with the service: `registryUrl` and `connectUrl`, `registryCaPem` and
+// `connectCaPem`. The draft of a secret has only newly typed `text`, and `isForgotten`, which asks to delete the stored secret.
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import type { ConnectionView, RegistrySettings, GlueSettings } from '../../../../src-main/contract/views/app.ts'
 import { dialogTexts } from './dialog-texts.ts'
@@ -33,10 +37,11 @@ export function buildGlueSettings({
 function validateGlue(draft: GlueDraft): Partial<Record<keyof GlueDraft, string>> {
   const glue = buildGlueSettings(draft)
   if (glue === null) return {}
-  const isEndpoint = glue.endpoint === null || /^https?:\/\/[^\s/?#@,]+\/?$/.test(glue.endpoint)
+  const isEndpointValid = glue.endpoint === null || /^https?:\/\/[^\s/?#@,]+\/?$/.test(glue.endpoint)
+  const isRegionValid = /^[a-z0-9-]{1,50}$/.test(glue.region)
   return {
-    ...(/^[a-z0-9-]{1,50}$/.test(glue.region) ? {} : { glueRegion: dialogTexts.glue.regionError }),
-    ...(isEndpoint ? {} : { glueEndpoint: dialogTexts.glue.endpointError }),
+    ...(isRegionValid ? {} : { glueRegion: dialogTexts.glue.regionError }),
+    ...(isEndpointValid ? {} : { glueEndpoint: dialogTexts.glue.endpointError }),
   }
 }
 
@@ -137,6 +142,10 @@ export function buildServiceSettings(service: Service, draft: AllServicesDraft):
 
 type StoredSecrets = ConnectionView['secretsKept'] | undefined
 
+/**
+ * Whether the connection has this secret stored. A private key is listed as `registryKey`, although its field is
+ * `registryKeyPem`.
+ */
 export const isStored = (storedSecrets: StoredSecrets, service: Service, part: SecretPart): boolean =>
   storedSecrets?.[`${service}${part === 'KeyPem' ? 'Key' : part}`] === true
 
@@ -147,23 +156,25 @@ export const validateServices = (draft: AllServicesDraft, storedSecrets: StoredS
   ...validateGlue(draft),
 })
 
+/** An HTTP(S) URL without credentials, query or fragment. Only that of a service may have a path. */
+const serviceUrlPattern = /^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/
+const proxyUrlPattern = /^https?:\/\/[^\s/?#@]+\/?$/
 const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
 
 function validateService(service: Service, draft: AllServicesDraft, storedSecrets: StoredSecrets): ServiceProblems {
   const problems: ServiceProblems = {}
   const urls = parseUrls(draft[`${service}Url`])
   if (urls.length === 0) return problems
-  if (!urls.every(url => /^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/.test(url)))
-    problems[`${service}Url`] = dialogTexts.service.addressError
+  if (!urls.every(url => serviceUrlPattern.test(url))) problems[`${service}Url`] = dialogTexts.service.addressError
   for (const field of [`${service}CaPem`, `${service}CertificatePem`] as const)
     if (draft[field] !== '' && !pemStart.test(draft[field])) problems[field] = dialogTexts.tls.notPem
-  const key = draft[`${service}KeyPem`]
-  const isKeyStored = isStored(storedSecrets, service, 'KeyPem') && !key.isForgotten
-  if (key.text !== '' && !pemStart.test(key.text)) problems[`${service}KeyPem`] = dialogTexts.tls.notPem
-  else if (draft[`${service}CertificatePem`] !== '' && key.text === '' && !isKeyStored)
+  const privateKey = draft[`${service}KeyPem`]
+  const isKeyStored = isStored(storedSecrets, service, 'KeyPem') && !privateKey.isForgotten
+  if (privateKey.text !== '' && !pemStart.test(privateKey.text)) problems[`${service}KeyPem`] = dialogTexts.tls.notPem
+  else if (draft[`${service}CertificatePem`] !== '' && privateKey.text === '' && !isKeyStored)
     problems[`${service}KeyPem`] = dialogTexts.tls.keyMissing
-  const proxy = draft[`${service}ProxyUrl`].trim()
-  if (proxy !== '' && !/^https?:\/\/[^\s/?#@]+\/?$/.test(proxy)) problems[`${service}ProxyUrl`] = dialogTexts.service.proxyError
+  const proxyUrl = draft[`${service}ProxyUrl`].trim()
+  if (proxyUrl !== '' && !proxyUrlPattern.test(proxyUrl)) problems[`${service}ProxyUrl`] = dialogTexts.service.proxyError
   return problems
 }
 

@@ -1,3 +1,6 @@
+// The part of the connection dialog's draft (its raw input) for tunnels and address mappings.
+// A hop is one of the hosts of an SSH tunnel: the `server`, or the optional `jump` host through which the server is reached.
+// A mapping redirects an address that a broker advertises to one that is reachable, as in `kafka-1:9092=localhost:19092`.
 import { isAddressMapping, kubernetesName, mappingsMax, sshDestination } from '../../../../src-main/shared/text/tunnel-text.ts'
 import type {
   TunnelSuggestion,
@@ -7,7 +10,7 @@ import type {
   SshHost,
 } from '../../../../src-main/contract/views/tunnels.ts'
 import { noSecret, type SecretDraft } from './secret-draft.ts'
-import { tunnelTexts as words } from './tunnel-texts.ts'
+import { tunnelTexts } from './tunnel-texts.ts'
 
 export interface SshHostDraft {
   readonly address: string
@@ -42,6 +45,7 @@ const socksPort = 1080
 const formatAddress = ({ host, port }: Pick<SshHost, 'host' | 'port'>, defaultPort: number): string =>
   `${host.includes(':') ? `[${host}]` : host}${port === defaultPort ? '' : `:${port}`}`
 
+/** Matches `host`, `host:22` and `[::1]:22`. */
 const addressPattern = /^(?:\[(?<ipv6>[\dA-Fa-f:.]+)\]|(?<name>[^\s:,/@[\]]{1,253}))(?::(?<port>\d{1,5}))?$/
 
 function parseAddress(text: string, defaultPort: number): Pick<SshHost, 'host' | 'port'> | undefined {
@@ -59,14 +63,14 @@ const createHostDraft = (host: SshHost | null | undefined): SshHostDraft => ({
   fingerprint: host?.fingerprint ?? null,
 })
 
-export function createTunnelDraft(route: TunnelOptions | null | undefined): TunnelDraft {
-  const tunnel = route?.tunnel
+export function createTunnelDraft(options: TunnelOptions | null | undefined): TunnelDraft {
+  const tunnel = options?.tunnel
   const ssh = tunnel?.kind === 'ssh' ? tunnel : undefined
   const socks = tunnel?.kind === 'socks' ? tunnel : undefined
   const kubectl = tunnel?.kind === 'kubectl' ? tunnel : undefined
   return {
     tunnel: tunnel?.kind ?? 'none',
-    mappings: route?.mappings.join('\n') ?? '',
+    mappings: options?.mappings.join('\n') ?? '',
     sshDestination: tunnel?.kind === 'openssh' ? tunnel.destination : '',
     server: createHostDraft(ssh?.server),
     jump: createHostDraft(ssh?.jump),
@@ -83,18 +87,19 @@ export function createTunnelDraft(route: TunnelOptions | null | undefined): Tunn
   }
 }
 
+/** Splits the text at line breaks and commas, and removes the spaces around `=`. */
 const parseMappings = (text: string): string[] =>
   text
     .split(/[\s,]*[\n,][\s,]*/)
     .map(line => line.trim().replace(/\s?=\s?/, '='))
     .filter(line => line !== '')
 
-/** People paste the whole command. */
+/** Removes a leading `ssh`, because people paste the whole command. */
 const parseDestination = (text: string): string => text.trim().replace(/^ssh\s+/, '')
 const orNull = (text: string): string | null => text.trim() || null
 export const hasJumpHost = (draft: TunnelDraft): boolean => draft.jump.address.trim() !== ''
 
-function usedHops(draft: TunnelDraft): readonly SshHop[] {
+function listUsedHops(draft: TunnelDraft): readonly SshHop[] {
   if (draft.tunnel !== 'ssh') return []
   return hasJumpHost(draft) ? ['server', 'jump'] : ['server']
 }
@@ -123,13 +128,13 @@ function buildTunnel(draft: TunnelDraft): TunnelOptions['tunnel'] {
 }
 
 export function buildTunnelOptions(draft: TunnelDraft): TunnelOptions | null {
-  const route = { mappings: parseMappings(draft.mappings), tunnel: buildTunnel(draft) }
-  return route.mappings.length === 0 && route.tunnel === null ? null : route
+  const options = { mappings: parseMappings(draft.mappings), tunnel: buildTunnel(draft) }
+  return options.mappings.length === 0 && options.tunnel === null ? null : options
 }
 
 export function listUsedTunnelSecrets(draft: TunnelDraft): readonly TunnelSecretName[] {
   if (draft.tunnel === 'socks') return ['socksPassword']
-  return usedHops(draft).flatMap(hop => {
+  return listUsedHops(draft).flatMap(hop => {
     const { signIn } = draft[hop]
     return signIn === 'agent' ? [] : [secretNamesByHop[hop][signIn === 'key' ? 'passphrase' : 'password']]
   })
@@ -138,28 +143,31 @@ export function listUsedTunnelSecrets(draft: TunnelDraft): readonly TunnelSecret
 export function validateTunnel(draft: TunnelDraft): TunnelProblems {
   const problems: TunnelProblems = {}
   const mappings = parseMappings(draft.mappings)
-  const bad = mappings.find(it => !isAddressMapping(it))
-  if (bad !== undefined) problems.mappings = words.mappingError(bad)
-  else if (mappings.length > mappingsMax) problems.mappings = words.tooManyMappings(mappingsMax)
+  const invalidMapping = mappings.find(it => !isAddressMapping(it))
+  if (invalidMapping !== undefined) problems.mappings = tunnelTexts.mappingError(invalidMapping)
+  else if (mappings.length > mappingsMax) problems.mappings = tunnelTexts.tooManyMappings(mappingsMax)
   if (draft.tunnel === 'openssh' && !sshDestination.test(parseDestination(draft.sshDestination)))
-    problems.sshDestination = words.destinationError
+    problems.sshDestination = tunnelTexts.destinationError
   if (draft.tunnel === 'socks' && parseAddress(draft.socksAddress, socksPort) === undefined)
-    problems.socksAddress = words.addressError
+    problems.socksAddress = tunnelTexts.addressError
   const namespace = draft.tunnel === 'kubectl' ? orNull(draft.kubeNamespace) : null
-  if (namespace !== null && !kubernetesName.test(namespace)) problems.kubeNamespace = words.namespaceError
-  for (const hop of usedHops(draft)) {
+  if (namespace !== null && !kubernetesName.test(namespace)) problems.kubeNamespace = tunnelTexts.namespaceError
+  for (const hop of listUsedHops(draft)) {
     const { address, username, signIn, keyFile } = draft[hop]
-    if (parseAddress(address, sshPort) === undefined) problems[`${hop}.address`] = words.addressError
-    if (username.trim() === '') problems[`${hop}.username`] = words.userMissing
-    if (signIn === 'key' && keyFile.trim() === '') problems[`${hop}.keyFile`] = words.keyFileMissing
+    if (parseAddress(address, sshPort) === undefined) problems[`${hop}.address`] = tunnelTexts.addressError
+    if (username.trim() === '') problems[`${hop}.username`] = tunnelTexts.userMissing
+    if (signIn === 'key' && keyFile.trim() === '') problems[`${hop}.keyFile`] = tunnelTexts.keyFileMissing
   }
   return problems
 }
 
 /** Applies a fix suggested by the connection test. New mappings replace existing ones for the same advertised address. */
-export function applyTunnelSuggestion<D extends TunnelDraft>(draft: D, offer: TunnelSuggestion): D {
-  if (offer.kind === 'host-key') return { ...draft, [offer.hop]: { ...draft[offer.hop], fingerprint: offer.fingerprint } }
-  const advertised = (mapping: string) => mapping.toLowerCase().split('=')[0]
-  const kept = parseMappings(draft.mappings).filter(old => !offer.mappings.some(it => advertised(it) === advertised(old)))
-  return { ...draft, mappings: [...kept, ...offer.mappings].join('\n') }
+export function applyTunnelSuggestion<D extends TunnelDraft>(draft: D, suggestion: TunnelSuggestion): D {
+  if (suggestion.kind === 'host-key')
+    return { ...draft, [suggestion.hop]: { ...draft[suggestion.hop], fingerprint: suggestion.fingerprint } }
+  const readAdvertisedAddress = (mapping: string) => mapping.toLowerCase().split('=')[0]
+  const keptMappings = parseMappings(draft.mappings).filter(
+    oldMapping => !suggestion.mappings.some(it => readAdvertisedAddress(it) === readAdvertisedAddress(oldMapping)),
+  )
+  return { ...draft, mappings: [...keptMappings, ...suggestion.mappings].join('\n') }
 }

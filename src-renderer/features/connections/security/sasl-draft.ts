@@ -4,8 +4,6 @@ import { noSecret } from '../dialog/secret-draft.ts'
 import { buildKerberosSettings, createKerberosDraft, type KerberosDraft, validateKerberos } from './kerberos-draft.ts'
 import { buildOauthSettings, createOauthDraft, type OauthDraft, validateOauth } from './oauth-draft.ts'
 
-const words = dialogTexts.signIn
-
 export type Mechanism = NonNullable<ConnectionSecurity['mechanism']>
 
 /** The raw input for SASL, except the user and the password. */
@@ -31,9 +29,9 @@ export const blankSaslDraft: SaslDraft = {
 
 export const usesAwsProfile = (source: string): boolean => source === 'profile' || source === 'default'
 
-type Stored = Pick<ConnectionSecurity, 'oauth' | 'aws' | 'kerberos'>
+type MechanismSettings = Pick<ConnectionSecurity, 'oauth' | 'aws' | 'kerberos'>
 
-export function createSaslDraft({ oauth, aws, kerberos }: Stored): Partial<SaslDraft> {
+export function createSaslDraft({ oauth, aws, kerberos }: MechanismSettings): Partial<SaslDraft> {
   return {
     ...(oauth ? createOauthDraft(oauth) : {}),
     ...(aws ? { awsCredentials: aws.credentials, awsProfile: aws.profile ?? '', awsRegion: aws.region ?? '' } : {}),
@@ -42,7 +40,7 @@ export function createSaslDraft({ oauth, aws, kerberos }: Stored): Partial<SaslD
 }
 
 /** Builds the selected mechanism's settings, excluding user and password. */
-export function buildSaslSettings(draft: SaslDraft): Stored {
+export function buildSaslSettings(draft: SaslDraft): MechanismSettings {
   if (draft.mechanism === 'GSSAPI') return { kerberos: buildKerberosSettings(draft) }
   if (draft.mechanism === 'AWS_MSK_IAM')
     return {
@@ -76,5 +74,5 @@ export function validateSasl(draft: SaslDraft, isOauthSecretStored: boolean): Pa
   if (draft.mechanism === 'GSSAPI') return validateKerberos(draft)
   if (draft.mechanism === 'OAUTHBEARER') return validateOauth(draft, isOauthSecretStored)
   const isRegionInvalid = draft.awsRegion !== '' && !/^[a-z0-9-]+$/.test(draft.awsRegion.trim())
-  return draft.mechanism === 'AWS_MSK_IAM' && isRegionInvalid ? { awsRegion: words.regionError } : {}
+  return draft.mechanism === 'AWS_MSK_IAM' && isRegionInvalid ? { awsRegion: dialogTexts.signIn.regionError } : {}
 }

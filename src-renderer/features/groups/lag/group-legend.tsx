@@ -12,15 +12,17 @@ import { useLegendOrder } from './legend-order.ts'
 import type { LagLine } from './use-lag-lines.ts'
 import styles from './lag.module.css'
 
-const words = texts.lagPage
-/** Two lines of the narrowest legend. */
+const pageTexts = texts.lagPage
+/** This many characters of a group id fit into two lines of the narrowest legend. */
 const idCharsMax = 24
 
 interface GroupLegendProps {
   readonly connection: string
+  /** The lag over time, for each group that the legend lists. */
   readonly lines: readonly LagLine[]
   readonly range: TimeRange
   readonly groups: readonly ListedGroup[]
+  /** The groups that still have a line, but no longer exist. */
   readonly deleted: ReadonlySet<string>
   /** The colors of the groups in the chart. */
   readonly colours: ReadonlyMap<string, string>
@@ -35,23 +37,23 @@ interface GroupLegendProps {
 
 /** The chart legend: a checkbox and the current lag for the total and for each group. */
 export function GroupLegend(props: GroupLegendProps) {
-  const { connection, lines, range, deleted, colours, total } = props
+  const { connection, lines, range, deleted: deletedGroups, colours, total } = props
   const order = useLegendOrder(lines, range)
-  const deletedLast = (a: LagLine, b: LagLine) => Number(deleted.has(a.group)) - Number(deleted.has(b.group))
-  const listed = new Set(lines.map(it => it.group))
-  const shortIds = shortenGroupIds([...listed], idCharsMax)
-  const summaries = new Map(props.groups.filter(it => listed.has(it.group)).map(it => [it.group, it]))
-  const unlisted = props.groups.filter(summary => mayHaveLag(summary) && !listed.has(summary.group)).length
+  const deletedLast = (a: LagLine, b: LagLine) => Number(deletedGroups.has(a.group)) - Number(deletedGroups.has(b.group))
+  const listedGroups = new Set(lines.map(it => it.group))
+  const shortIds = shortenGroupIds([...listedGroups], idCharsMax)
+  const summaries = new Map(props.groups.filter(it => listedGroups.has(it.group)).map(it => [it.group, it]))
+  const unlistedCount = props.groups.filter(summary => mayHaveLag(summary) && !listedGroups.has(summary.group)).length
   return (
-    <div className={styles.ticks} role="group" aria-label={words.groups}>
+    <div className={styles.ticks} role="group" aria-label={pageTexts.groups}>
       <div className={styles.ticksHead}>
-        <span>{words.group}</span>
-        <span>{words.behindNow}</span>
+        <span>{pageTexts.group}</span>
+        <span>{pageTexts.behindNow}</span>
       </div>
       {total !== undefined && (
         <LegendEntry
           name={total.name}
-          note={words.totalNote}
+          note={pageTexts.totalNote}
           lag={formatLag(props.totalNow)}
           points={total.points}
           range={range}
@@ -71,7 +73,7 @@ export function GroupLegend(props: GroupLegendProps) {
             <LegendEntry
               key={group}
               name={name}
-              note={deleted.has(group) ? words.deleted : formatTopics(summary?.topics ?? [])}
+              note={deletedGroups.has(group) ? pageTexts.deleted : formatTopics(summary?.topics ?? [])}
               lag={
                 <GroupTone connection={connection} group={group}>
                   {summary === undefined ? unknownText : formatLag(summary.lag)}
@@ -82,13 +84,13 @@ export function GroupLegend(props: GroupLegendProps) {
               colour={colours.get(group)}
               onToggle={() => props.onToggle(group)}
             >
-              {deleted.has(group) ? label : <PageLink route={{ kind: 'group', connection, group }}>{label}</PageLink>}
+              {deletedGroups.has(group) ? label : <PageLink route={{ kind: 'group', connection, group }}>{label}</PageLink>}
             </LegendEntry>
           )
         })}
-      {unlisted > 0 && (
+      {unlistedCount > 0 && (
         <p>
-          <PageLink route={{ kind: 'groups', connection }}>{words.unlisted(unlisted)}</PageLink>
+          <PageLink route={{ kind: 'groups', connection }}>{pageTexts.unlisted(unlistedCount)}</PageLink>
         </p>
       )}
     </div>
@@ -126,7 +128,7 @@ const LegendEntry = ({ name, note, lag, points, range, colour, onToggle, childre
       type="checkbox"
       checked={colour !== undefined}
       style={{ accentColor: colour }}
-      aria-label={words.show(name)}
+      aria-label={pageTexts.show(name)}
       onChange={onToggle}
     />
     <b className={styles.tickName} title={name}>

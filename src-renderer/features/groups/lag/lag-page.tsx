@@ -37,7 +37,7 @@ import { useLagLines, type LagLine } from './use-lag-lines.ts'
 import { useRebalanceMarks } from '../../../timeline/use-rebalance-marks.ts'
 import styles from './lag.module.css'
 
-const words = texts.lagPage
+const pageTexts = texts.lagPage
 const isUnit = (value: unknown): value is LagUnit => value === 'count' || value === 'time'
 const isLayout = (value: unknown): value is 'together' | 'apart' => value === 'together' || value === 'apart'
 
@@ -46,21 +46,21 @@ export function LagPage({ connection }: { readonly connection: string }) {
   const mayBeLimited = useMayBeLimited(connection)
   const [unit, setUnit] = useRemembered<LagUnit>('lag.unit', 'count', isUnit)
   const [layout, setLayout] = useRemembered<'together' | 'apart'>('lag.layout', 'together', isLayout)
-  const shown = useShownRange(routeId({ kind: 'lag', connection }))
-  const { zoom } = shown
-  const { state, nowMs, series, legend } = useChart(connection, shown, unit)
+  const shownRange = useShownRange(routeId({ kind: 'lag', connection }))
+  const { zoom } = shownRange
+  const { state, nowMs, series, legend } = useChart(connection, shownRange, unit)
   const { lines, range, groups, colours } = legend
   const marks = useRebalanceMarks(connection, null, range, colours)
   const charts = useRef<HTMLDivElement>(null)
   return (
-    <Page label={words.page}>
+    <Page label={pageTexts.page}>
       <Bar isOpen>
-        <Title>{words.title}</Title>
+        <Title>{pageTexts.title}</Title>
         <Grow />
-        <Segmented label={words.layout} options={words.layouts} value={layout} onChange={setLayout} />
-        <Segmented label={texts.lag.unit} options={words.units} value={unit} onChange={setUnit} />
-        <RangeTools {...shown} />
-        <PictureButton box={charts} zoom={zoom} title={words.title} lines={series} />
+        <Segmented label={pageTexts.layout} options={pageTexts.layouts} value={layout} onChange={setLayout} />
+        <Segmented label={texts.lag.unit} options={pageTexts.units} value={unit} onChange={setUnit} />
+        <RangeTools {...shownRange} />
+        <PictureButton box={charts} zoom={zoom} title={pageTexts.title} lines={series} />
       </Bar>
       {zoom === null && (
         <StableHeight>
@@ -84,19 +84,19 @@ export function LagPage({ connection }: { readonly connection: string }) {
                       range={range}
                       unit={unit}
                       isApart={layout === 'apart'}
-                      onZoom={shown.setZoom}
+                      onZoom={shownRange.setZoom}
                       onOpen={atMs => openMessages(connection, { series, groups, atMs })}
                     />
-                    <LagOverview connection={connection} group={null} nowMs={nowMs} shown={shown} />
+                    <LagOverview connection={connection} group={null} nowMs={nowMs} shown={shownRange} />
                     {zoom === null && (
                       <p className="muted">
-                        {words.dragHint} <SamplingNote connection={connection} />
+                        {pageTexts.dragHint} <SamplingNote connection={connection} />
                       </p>
                     )}
                   </div>
                   <GroupLegend connection={connection} {...legend} />
                 </div>
-                {zoom !== null && <PeakExplanation connection={connection} lines={lines} shown={colours} range={zoom} />}
+                {zoom !== null && <PeakExplanation connection={connection} lines={lines} drawnGroups={colours} range={zoom} />}
               </div>
             </Scroll>
           )
@@ -109,20 +109,20 @@ export function LagPage({ connection }: { readonly connection: string }) {
 
 /** Shows the most severe finding across all groups. It describes the present, so it is hidden while a past peak is selected. */
 function WorstFinding({ connection, lines }: { readonly connection: string; readonly lines: readonly LagLine[] }) {
-  const worst = useFinding(connection, it => needsAttention(it) && listAffectedGroups(it).length > 0)
-  const group = worst?.groups[0] ?? ''
+  const worstFinding = useFinding(connection, it => needsAttention(it) && listAffectedGroups(it).length > 0)
+  const group = worstFinding?.groups[0] ?? ''
   const otherCount = useGroupsSelector(
     connection,
     list => list?.groups.filter(it => it.finding !== null && needsAttention(it.finding) && it.group !== group).length ?? 0,
   )
-  if (worst === undefined) return null
-  const { level, sentence, evidence, about } = worst
+  if (worstFinding === undefined) return null
+  const { level, sentence, evidence, about } = worstFinding
   const chartedGroups = lines.map(line => line.group)
   return (
     <PageHead
       tone={levelTones[level]}
       main={includeGroupId(sentence, group, chartedGroups)}
-      rest={otherCount === 0 ? '' : words.others(otherCount)}
+      rest={otherCount === 0 ? '' : pageTexts.others(otherCount)}
       note={evidence}
       wraps
     >
@@ -137,38 +137,57 @@ const totalId = '\u0000total'
 /** Returns the series to draw, and the props of the legend that selects them. */
 function useChart(connection: string, { spanMs, zoom }: ShownRange, unit: LagUnit) {
   const { lines, nowMs, state } = useLagLines(connection, spanMs, zoom)
-  const list = useGroups(connection)
-  const deleted = useMemo(() => {
+  const groupList = useGroups(connection)
+  const deletedGroups = useMemo(() => {
     // A group that is missing from an incomplete list may still exist.
-    if (list === undefined || !list.isWhole || list.missing.length > 0) return new Set<string>()
-    return new Set(lines.map(it => it.group).filter(group => list.find(group) === undefined))
-  }, [list, lines])
+    if (groupList === undefined || !groupList.isWhole || groupList.missing.length > 0) return new Set<string>()
+    return new Set(lines.map(it => it.group).filter(group => groupList.find(group) === undefined))
+  }, [groupList, lines])
   const firstMs = Math.min(nowMs, ...lines.map(({ records }) => records[0]?.atMs ?? nowMs))
   const range = useMemo(() => zoom ?? newestRange(nowMs, spanMs, firstMs), [zoom, nowMs, spanMs, firstMs])
-  const [chosen, setChosen] = useState<readonly string[] | null>(null)
+  // Until the user toggles a group, those with the highest lag are drawn.
+  const [userSelection, setUserSelection] = useState<readonly string[] | null>(null)
   const [isTotalShown, setTotalShown] = useRemembered('lag.total', false, isBoolean)
-  const selectedGroups = useMemo(() => chosen ?? findLaggiestGroups(lines, range, deleted), [chosen, lines, range, deleted])
+  const selectedGroups = useMemo(
+    () => userSelection ?? findLaggiestGroups(lines, range, deletedGroups),
+    [userSelection, lines, range, deletedGroups],
+  )
   const colours = useGroupColours(connection, selectedGroups)
   const reportVisible = useOnScreen(connection)
   useEffect(() => reportVisible({ groups: selectedGroups }), [reportVisible, selectedGroups])
-  const total = useTotalSeries(connection, unit === 'count' && lines.length > 1 ? range : null)
+  // Time lags cannot be added up, and the total of one group would only repeat its line.
+  const hasTotal = unit === 'count' && lines.length > 1
+  const total = useTotalSeries(connection, hasTotal ? range : null)
   const series = useMemo(
     () => [...(isTotalShown && total !== undefined ? [total] : []), ...buildGroupSeries(lines, colours, unit)],
     [isTotalShown, total, lines, colours, unit],
   )
   const onToggle = (group: string) =>
-    setChosen(selectedGroups.includes(group) ? selectedGroups.filter(it => it !== group) : [...selectedGroups, group])
+    setUserSelection(selectedGroups.includes(group) ? selectedGroups.filter(it => it !== group) : [...selectedGroups, group])
   const onToggleTotal = () => setTotalShown(!isTotalShown)
-  const legend = { lines, range, groups: list?.groups ?? [], deleted, colours, onToggle, total, isTotalShown, onToggleTotal }
-  return { state, nowMs, series, legend: { ...legend, totalNow: list?.lag ?? unknownLag } }
+  const legend = {
+    lines,
+    range,
+    groups: groupList?.groups ?? [],
+    deleted: deletedGroups,
+    colours,
+    onToggle,
+    total,
+    isTotalShown,
+    onToggleTotal,
+  }
+  return { state, nowMs, series, legend: { ...legend, totalNow: groupList?.lag ?? unknownLag } }
 }
 
-/** The sampler's total of all groups, as on Overview. The page only has the lines of the groups with the highest lag. */
+/**
+ * Returns the total lag of all groups, as on the Overview page, or undefined without a range. It is loaded separately, because
+ * this page only has the lines of the groups with the highest lag.
+ */
 function useTotalSeries(connection: string, range: TimeRange | null): ChartSeries | undefined {
   const live = useRates(connection)
   const stored = useStoredTotalLag(connection, range)
   const series = useMemo(
-    () => ({ id: totalId, name: words.total, colour: 'var(--muted)', points: withStoredLag(live.map(toLagPoint), stored) }),
+    () => ({ id: totalId, name: pageTexts.total, colour: 'var(--muted)', points: withStoredLag(live.map(toLagPoint), stored) }),
     [live, stored],
   )
   return range === null ? undefined : series
@@ -177,33 +196,36 @@ function useTotalSeries(connection: string, range: TimeRange | null): ChartSerie
 interface PeakExplanationProps {
   readonly connection: string
   readonly lines: readonly LagLine[]
-  readonly shown: Pick<ReadonlySet<string>, 'has'>
+  /** Only the groups in the chart have a colour, so the map of colours serves as this set. */
+  readonly drawnGroups: Pick<ReadonlySet<string>, 'has'>
   readonly range: TimeRange
 }
 
 /** Explains the selected range for the group with the highest lag in it. */
-function PeakExplanation({ connection, lines, shown, range }: PeakExplanationProps) {
+function PeakExplanation({ connection, lines, drawnGroups, range }: PeakExplanationProps) {
   const findPeak = (line: LagLine | undefined) => greatestValue(line?.records ?? [], range)
-  let worst: LagLine | undefined
-  for (const line of lines) if (shown.has(line.group) && findPeak(line) > findPeak(worst)) worst = line
-  return worst === undefined ? null : (
-    <LagExplanationPanel connection={connection} range={range} group={worst.group} records={worst.records} />
+  let worstLine: LagLine | undefined
+  for (const line of lines) if (drawnGroups.has(line.group) && findPeak(line) > findPeak(worstLine)) worstLine = line
+  return worstLine === undefined ? null : (
+    <LagExplanationPanel connection={connection} range={range} group={worstLine.group} records={worstLine.records} />
   )
 }
 
-interface Moment {
+interface ChartClick {
   readonly series: readonly ChartSeries[]
   readonly groups: readonly GroupSummary[]
   readonly atMs: number
 }
 
+const clickToleranceMs = 15_000
+
 /** Opens the records produced at that time, in the topic of the group with the highest lag. */
-function openMessages(connection: string, { series, groups, atMs }: Moment): void {
-  const near = { fromMs: atMs - 15_000, toMs: atMs + 15_000 }
-  const worst = [...series]
-    .sort((a, b) => greatestValue(b.points, near) - greatestValue(a.points, near))
+function openMessages(connection: string, { series, groups, atMs }: ChartClick): void {
+  const clickedRange = { fromMs: atMs - clickToleranceMs, toMs: atMs + clickToleranceMs }
+  const worstSeries = [...series]
+    .sort((a, b) => greatestValue(b.points, clickedRange) - greatestValue(a.points, clickedRange))
     .find(it => it.id !== totalId)
-  const group = groups.find(it => it.group === worst?.id)
+  const group = groups.find(it => it.group === worstSeries?.id)
   const topic = group?.worstLag?.topic ?? group?.topics[0]
   if (topic !== undefined)
     openPage({ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'time', timestampMs: Math.round(atMs) } })

@@ -7,19 +7,20 @@ const sortedByNameMax = 10
 /** A group overtakes another only with this many times its lag, so that similar groups don't swap rows at each refresh. */
 const overtakeFactor = 1.5
 
-/** Returns the groups in the order of the legend. A long list has the highest peak lag first, but stays close to `previous`. */
-export function orderGroups(lines: readonly LagLine[], range: TimeRange, previous: readonly string[]): readonly string[] {
+/** Returns the groups in the order of the legend. A long list has the highest peak lag first, but stays close to its previous order. */
+export function orderGroups(lines: readonly LagLine[], range: TimeRange, previousOrder: readonly string[]): readonly string[] {
   if (lines.length <= sortedByNameMax) return lines.map(line => line.group).sort((a, b) => a.localeCompare(b))
   const peaks = new Map(lines.map(line => [line.group, greatestValue(line.records, range)]))
   const findPeak = (group: string) => peaks.get(group) ?? 0
-  const ordered: string[] = []
-  const insert = (group: string, factor: number) => {
-    const index = ordered.findIndex(other => findPeak(other) * factor < findPeak(group))
-    ordered.splice(index < 0 ? ordered.length : index, 0, group)
+  const orderedGroups: string[] = []
+  // Inserts a group before the first one whose peak it exceeds by the factor.
+  const insert = (group: string, factor = 1) => {
+    const index = orderedGroups.findIndex(other => findPeak(other) * factor < findPeak(group))
+    orderedGroups.splice(index < 0 ? orderedGroups.length : index, 0, group)
   }
-  for (const group of previous) if (peaks.has(group)) insert(group, overtakeFactor)
-  for (const group of peaks.keys()) if (!previous.includes(group)) insert(group, 1)
-  return ordered
+  for (const group of previousOrder) if (peaks.has(group)) insert(group, overtakeFactor)
+  for (const group of peaks.keys()) if (!previousOrder.includes(group)) insert(group)
+  return orderedGroups
 }
 
 export function useLegendOrder(lines: readonly LagLine[], range: TimeRange): readonly string[] {

@@ -4,7 +4,7 @@ import { findLayout, isTotalName, headerNames } from '../../../../src-main/share
 import { type ParsedNumber, parseWholeNumber } from '../../../../src-main/shared/text/typed-number.ts'
 import { texts } from './texts.ts'
 
-const words = texts.reset
+const resetTexts = texts.reset
 
 /** One row of an offsets file. */
 interface OffsetRow {
@@ -13,7 +13,7 @@ interface OffsetRow {
   readonly offset: number
 }
 
-const head = 'topic,partition,offset'
+const headerLine = 'topic,partition,offset'
 /** Matches the limit in the contract. */
 const linesMax = 100_000
 
@@ -23,7 +23,7 @@ export function formatOffsetsAsCsv(
   const lines = partitions
     .filter(({ committed }) => committed !== null)
     .map(({ topic, partition, committed }) => `${topic},${partition},${committed}`)
-  return `${[head, ...lines].join('\n')}\n`
+  return `${[headerLine, ...lines].join('\n')}\n`
 }
 
 export type ParsedOffsets =
@@ -43,13 +43,13 @@ export type ParsedOffsets =
 export function parseOffsetsCsv(text: string, group: string): ParsedOffsets {
   try {
     const table = parseTable(text)
-    const { groupAt } = table
-    if (groupAt === -1) return readOffsets(table)
-    const readGroup = (row: CsvRow) => row.cells[groupAt]?.text.trim() ?? ''
+    const { groupColumn } = table
+    if (groupColumn === noColumn) return readOffsets(table)
+    const readGroup = (row: CsvRow) => row.cells[groupColumn]?.text.trim() ?? ''
     const rows = table.rows.filter(row => readGroup(row) === group)
     if (rows.length > 0) return readOffsets({ ...table, rows })
-    const others = [...new Set(table.rows.map(readGroup))]
-    return { kind: 'error', message: words.noLineOfGroup(group, others.slice(0, groupsNamedMax).join(', ')) }
+    const otherGroups = [...new Set(table.rows.map(readGroup))]
+    return { kind: 'error', message: resetTexts.noLineOfGroup(group, otherGroups.slice(0, groupsNamedMax).join(', ')) }
   } catch (error) {
     if (!(error instanceof FailureError)) throw error
     return { kind: 'error', message: `${error.message.charAt(0).toUpperCase()}${error.message.slice(1)}` }
@@ -59,11 +59,14 @@ export function parseOffsetsCsv(text: string, group: string): ParsedOffsets {
 interface Table {
   readonly rows: readonly CsvRow[]
   readonly columns: Columns
-  /** The index of the group column, or -1. */
-  readonly groupAt: number
+  /** The index of the group column, or `noColumn`. */
+  readonly groupColumn: number
 }
 
+/** What `findIndex` returns for a column that the table lacks. */
+const noColumn = -1
 const groupsNamedMax = 5
+const partitionMax = 1_000_000
 
 type Columns = readonly [topic: number, partition: number, offset: number]
 
@@ -71,28 +74,36 @@ type Columns = readonly [topic: number, partition: number, offset: number]
 const knownHeaders = [['topic', 'topicname'], ['partition'], ['offset', 'currentoffset', 'committed', 'committedoffset']] as const
 const normalizeHeader = (name: string): string => name.toLowerCase().replaceAll(/[^a-z]/g, '')
 
-/** Returns the indexes of the topic, partition and offset columns, with -1 for a missing one. */
+/** Returns the indexes of the topic, partition and offset columns, with `noColumn` for a missing one. */
 const findColumns = (row: readonly string[]): number[] =>
-  knownHeaders.map(known => row.findIndex(name => known.some(it => it === normalizeHeader(name))))
+  knownHeaders.map(acceptedHeaders => row.findIndex(name => acceptedHeaders.some(it => it === normalizeHeader(name))))
 
+/** Splits the text into rows, and finds the columns by the header row. Without a complete header, they are inferred. */
 function parseTable(text: string): Table {
-  const written = text.replace(/^\uFEFF/, '')
-  const layout = findLayout(written, row => findColumns(row).filter(at => at !== -1).length)
+  const textWithoutBom = text.replace(/^\uFEFF/, '')
+  const countKnownHeaders = (row: readonly string[]) => findColumns(row).filter(at => at !== noColumn).length
+  const layout = findLayout(textWithoutBom, countKnownHeaders)
   const parser = new CsvParser(layout.separator)
-  const rows = [...parser.take(written), ...parser.end()].filter(row => !isComment(row))
-  const found = layout.head === null ? [] : findColumns(headerNames(layout.head))
-  if (layout.head === null || found.length < 3 || found.includes(-1)) return inferColumns(rows)
-  const { number } = layout.head
-  const groupAt = headerNames(layout.head).findIndex(name => /^group(id|name)?$/.test(normalizeHeader(name)))
-  return { rows: rows.filter(row => row.number > number), columns: found as unknown as Columns, groupAt }
+  const rows = [...parser.take(textWithoutBom), ...parser.end()].filter(row => !isComment(row))
+  const columns = layout.head === null ? [] : findColumns(headerNames(layout.head))
+  const hasAllColumns = columns.length === knownHeaders.length && !columns.includes(noColumn)
+  if (layout.head === null || !hasAllColumns) return inferColumns(rows)
+  const { number: headerRowNumber } = layout.head
+  const groupColumn = headerNames(layout.head).findIndex(name => /^group(id|name)?$/.test(normalizeHeader(name)))
+  return { rows: rows.filter(row => row.number > headerRowNumber), columns: columns as unknown as Columns, groupColumn }
 }
 
-/** When `kafka-consumer-groups` exports several groups, it puts the group in the first column. */
+/**
+ * Without headers, a row is `orders,0,1200`, or `billing,orders,0,1200` if `kafka-consumer-groups` has exported several groups.
+ * In the second form, the third and fourth cells are numbers, and the second is not.
+ */
 function inferColumns(rows: readonly CsvRow[]): Table {
   const isNumber = (row: CsvRow, at: number) => isNumberCell(row.cells[at]?.text.trim() ?? '')
-  const hasGroups = rows.length > 0 && rows.every(row => row.cells.length === 4 && isNumber(row, 2) && isNumber(row, 3))
+  const endsInTwoNumbers = rows.length > 0 && rows.every(row => row.cells.length === 4 && isNumber(row, 2) && isNumber(row, 3))
   const hasTopicsSecond = !rows.every(row => isNumber(row, 1))
-  return hasGroups && hasTopicsSecond ? { rows, columns: [1, 2, 3], groupAt: 0 } : { rows, columns: [0, 1, 2], groupAt: -1 }
+  return endsInTwoNumbers && hasTopicsSecond
+    ? { rows, columns: [1, 2, 3], groupColumn: 0 }
+    : { rows, columns: [0, 1, 2], groupColumn: noColumn }
 }
 
 /** Also matches a line such as `sep=;`, which tells Excel the separator. */
@@ -100,37 +111,40 @@ const isComment = ({ cells: [first] }: CsvRow): boolean => /^\s*(#|sep=.$)/.test
 
 function readOffsets({ rows, columns }: Table): ParsedOffsets {
   const offsets: OffsetRow[] = []
-  const seen = new Map<string, number>()
-  const error = (message: string): ParsedOffsets => ({ kind: 'error', message })
+  const lineByPartition = new Map<string, number>()
+  const toError = (message: string): ParsedOffsets => ({ kind: 'error', message })
   for (const row of rows) {
     const cells = columns.map(at => row.cells[at]?.text.trim())
     if (row === rows.at(-1) && isTotal(cells, offsets)) return { kind: 'offsets', offsets, totalLine: row.number }
-    const given = parseOffsetRow(cells)
-    if (typeof given === 'string') return error(words.badLine(row.number, given))
-    const key = `${given.topic}/${given.partition}`
-    const earlier = seen.get(key)
-    if (earlier !== undefined) return error(words.badLine(row.number, words.repeated(given.topic, given.partition, earlier)))
-    seen.set(key, row.number)
-    offsets.push(given)
-    if (offsets.length > linesMax) return error(words.tooManyLines)
+    const offsetOrError = parseOffsetRow(cells)
+    if (typeof offsetOrError === 'string') return toError(resetTexts.badLine(row.number, offsetOrError))
+    const key = `${offsetOrError.topic}/${offsetOrError.partition}`
+    const earlierLine = lineByPartition.get(key)
+    if (earlierLine !== undefined)
+      return toError(
+        resetTexts.badLine(row.number, resetTexts.repeated(offsetOrError.topic, offsetOrError.partition, earlierLine)),
+      )
+    lineByPartition.set(key, row.number)
+    offsets.push(offsetOrError)
+    if (offsets.length > linesMax) return toError(resetTexts.tooManyLines)
   }
-  return offsets.length === 0 ? error(words.noLine) : { kind: 'offsets', offsets, totalLine: null }
+  return offsets.length === 0 ? toError(resetTexts.noLine) : { kind: 'offsets', offsets, totalLine: null }
 }
 
 /** A row counts as a total only if its sum is correct, because a topic could have the same name. */
-const isTotal = ([topic, , offset]: readonly (string | undefined)[], above: readonly OffsetRow[]): boolean =>
-  above.length > 1 &&
+const isTotal = ([topic, , offset]: readonly (string | undefined)[], earlierRows: readonly OffsetRow[]): boolean =>
+  earlierRows.length > 1 &&
   isTotalName(topic ?? '') &&
-  parseNumberCell(offset ?? '').value === above.reduce((sum, it) => sum + it.offset, 0)
+  parseNumberCell(offset ?? '').value === earlierRows.reduce((sum, it) => sum + it.offset, 0)
 
 /** Returns a row's offset, or an error message. */
 function parseOffsetRow([topic, partition, offset]: readonly (string | undefined)[]): OffsetRow | string {
-  if (topic === undefined || partition === undefined || offset === undefined) return words.lineShape
-  if (!/^[A-Za-z0-9._-]{1,249}$/.test(topic)) return words.notTopic(topic)
+  if (topic === undefined || partition === undefined || offset === undefined) return resetTexts.lineShape
+  if (!/^[A-Za-z0-9._-]{1,249}$/.test(topic)) return resetTexts.notTopic(topic)
   const partitionNumber = parseNumberCell(partition).value
   const { value: offsetNumber, ambiguity } = parseNumberCell(offset)
-  if (partitionNumber === undefined || partitionNumber > 1_000_000) return words.notPartition(partition)
-  if (offsetNumber === undefined) return ambiguity ?? words.notOffset(offset)
+  if (partitionNumber === undefined || partitionNumber > partitionMax) return resetTexts.notPartition(partition)
+  if (offsetNumber === undefined) return ambiguity ?? resetTexts.notOffset(offset)
   return { topic, partition: partitionNumber, offset: offsetNumber }
 }
 

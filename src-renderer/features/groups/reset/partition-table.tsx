@@ -8,7 +8,8 @@ const fittedRowsMax = 8
 /** The partitions of a reset's plan or outcome. */
 export function PartitionTable<Row>(props: Omit<DataTableProps<Row>, 'rowNoun' | 'isFitted'>) {
   const isFitted = props.rows.length <= fittedRowsMax
-  // Without a column picker, a column that was hidden in a long table could not be shown again.
+  // A short table has no column picker. It stores its settings separately, so that it doesn't inherit columns hidden in a long
+  // table.
   const storageKey = isFitted ? `${props.storageKey}-short` : props.storageKey
   return (
     <div className={styles.grid} data-fitted={isFitted}>

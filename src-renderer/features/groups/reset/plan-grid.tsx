@@ -12,7 +12,9 @@ import { texts } from '../texts.ts'
 import { texts as resetTexts } from './texts.ts'
 import styles from './reset.module.css'
 
-const words = resetTexts.reset
+const planTexts = resetTexts.reset
+/** A time is shown without its milliseconds. */
+const dateTimeChars = 'YYYY-MM-DD hh:mm:ss'.length
 
 const numberColumn = (id: 'from' | 'to' | 'lagAfter', title: string): Column<ResetRow> => ({
   id,
@@ -21,7 +23,7 @@ const numberColumn = (id: 'from' | 'to' | 'lagAfter', title: string): Column<Res
   align: 'end',
   mono: true,
   value: row => row[id],
-  render: row => (row[id] === null ? <span className="muted">{words.none}</span> : formatCount(row[id])),
+  render: row => (row[id] === null ? <span className="muted">{planTexts.none}</span> : formatCount(row[id])),
 })
 
 export function formatSigned(delta: number): string {
@@ -39,36 +41,36 @@ const columns: readonly Column<ResetRow>[] = [
     value: ({ partition }) => partition,
     render: ({ partition }) => <PartitionBadge partition={partition} />,
   },
-  numberColumn('from', words.now),
-  numberColumn('to', words.next),
+  numberColumn('from', planTexts.now),
+  numberColumn('to', planTexts.next),
   {
     id: 'delta',
-    title: words.change,
+    title: planTexts.change,
     widthPx: 92,
     align: 'end',
     mono: true,
     value: ({ delta }) => delta,
     render: ({ delta }) => (delta === null ? '—' : <span className={delta < 0 ? 'warn' : undefined}>{formatSigned(delta)}</span>),
   },
-  numberColumn('lagAfter', words.lagAfter),
+  numberColumn('lagAfter', planTexts.lagAfter),
   {
     id: 'record',
-    title: words.nextRecord,
+    title: planTexts.nextRecord,
     widthPx: 166,
     mono: true,
     value: ({ targetTimestampMs }) => targetTimestampMs,
     render: row => <RecordTime row={row} />,
-    hint: words.nextRecordHint,
+    hint: planTexts.nextRecordHint,
   },
-  { id: 'note', title: words.note, widthPx: 170, value: ({ note }) => note, render: ({ note }) => note ?? '' },
+  { id: 'note', title: planTexts.note, widthPx: 170, value: ({ note }) => note, render: ({ note }) => note ?? '' },
 ]
 
 function RecordTime({ row }: { readonly row: ResetRow }) {
   const timeZone = useTimeZone()
-  if (row.to >= row.endOffset) return <span className="muted">{words.atEnd}</span>
+  if (row.to >= row.endOffset) return <span className="muted">{planTexts.atEnd}</span>
   if (row.targetTimestampMs === null) return '—'
   const { text, hint } = recordTime(row.targetTimestampMs, timeZone)
-  return hint === undefined ? text.slice(0, 19) : <span title={hint}>{text}</span>
+  return hint === undefined ? text.slice(0, dateTimeChars) : <span title={hint}>{text}</span>
 }
 
 /** Lists the planned change for each partition. Memoized, since the dialog renders at every poll and a plan may have 100,000 rows. */
@@ -80,19 +82,19 @@ export const PlanGrid = memo(function PlanGrid({
   readonly summary: string | undefined
 }) {
   const moves = changedRows(plan)
-  const { back, ahead } = countMovedRecords(moves)
-  const changes = moves.length === 0 ? words.nothingChanges : words.changes(moves.length, plan.rows.length)
-  const effect = `${back > 0 ? words.readAgain(back) : ''}${ahead > 0 ? words.skipped(ahead) : ''}`
+  const { back: replayedRecords, ahead: skippedRecords } = countMovedRecords(moves)
+  const changes = moves.length === 0 ? planTexts.nothingChanges : planTexts.changes(moves.length, plan.rows.length)
+  const effect = `${replayedRecords > 0 ? planTexts.readAgain(replayedRecords) : ''}${skippedRecords > 0 ? planTexts.skipped(skippedRecords) : ''}`
   return (
-    <section aria-label={words.plan} className={styles.plan}>
+    <section aria-label={planTexts.plan} className={styles.plan}>
       <p role="status">{summary ?? `${changes}${effect}`}</p>
       <PartitionTable
-        name={words.planTable}
+        name={planTexts.planTable}
         rows={plan.rows}
         columns={columns}
         rowKey={partitionKey}
         storageKey="reset-plan"
-        empty={<EmptyState title={words.noPartitions}>{words.nothingToReset}</EmptyState>}
+        empty={<EmptyState title={planTexts.noPartitions}>{planTexts.nothingToReset}</EmptyState>}
       />
     </section>
   )

@@ -14,7 +14,7 @@ import { ResetSteps, useGroupDetail } from './reset-dialog.tsx'
 import styles from './reset.module.css'
 import { texts } from './texts.ts'
 
-const words = texts.record
+const recordTexts = texts.record
 const previewCharsMax = 300
 
 /** Skips a record, or replays from it, for one group and in one partition. */
@@ -26,39 +26,43 @@ export function RecordResetDialog() {
 function OpenDialog({ request }: { readonly request: RecordReset }) {
   const { kind, connection, topic, partition, offset } = request
   const consumers = useCall('topics.consumers', request.group === undefined ? { connection, topic } : null)
-  const { groups, incomplete } = consumers.data ?? {}
-  const [choices] = useDecoderChoices(connection, topic)
-  const record = useCall('records.detail', { connection, topic, partition, offset, valueDecoder: choices.value })
-  // Skipping needs to know whether the previous offset is a transaction marker.
-  const needsPrevious = kind === 'skip' && offset > 0
-  const previous = useCall('records.detail', needsPrevious ? { connection, topic, partition, offset: offset - 1 } : null)
-  const isReady = !needsPrevious || previous.data !== undefined || previous.failure !== undefined
-  const move = { ...request, transaction: record.data?.transaction, followsMarker: Boolean(previous.data?.control) }
+  const { groups, incomplete: incompleteReason } = consumers.data ?? {}
+  const [decoderChoices] = useDecoderChoices(connection, topic)
+  const record = useCall('records.detail', { connection, topic, partition, offset, valueDecoder: decoderChoices.value })
+  // A consumer that is stuck at this record may have committed the offset of a transaction marker just before it.
+  const needsPreviousRecord = kind === 'skip' && offset > 0
+  const previousRecord = useCall(
+    'records.detail',
+    needsPreviousRecord ? { connection, topic, partition, offset: offset - 1 } : null,
+  )
+  const isPreviousRecordKnown = !needsPreviousRecord || previousRecord.data !== undefined || previousRecord.failure !== undefined
+  const resetContext = { ...request, transaction: record.data?.transaction, followsMarker: Boolean(previousRecord.data?.control) }
   const [group, setGroup] = useState(request.group)
-  // The inferred group is stored, so that a later response cannot replace it.
-  const canInfer = group === undefined && groups !== undefined && incomplete === undefined && isReady
-  const inferred = canInfer ? inferGroup(move, groups) : undefined
-  if (inferred !== undefined) setGroup(inferred)
+  // If the request names no group, one is inferred from the topic's consumers. It is stored, so that a later response cannot
+  // replace it.
+  const canInfer = group === undefined && groups !== undefined && incompleteReason === undefined && isPreviousRecordKnown
+  const inferredGroup = canInfer ? inferGroup(resetContext, groups) : undefined
+  if (inferredGroup !== undefined) setGroup(inferredGroup)
   const detail = useGroupDetail(connection, group)
   const target = { kind: 'offset', offset: targetOffset(request) } as const
   return (
     <ResetSteps
-      title={words.title[kind](partitionName(request), offset)}
+      title={recordTexts.title[kind](partitionName(request), offset)}
       connection={connection}
       detail={detail}
       input={group === undefined ? null : { connection, group, target, scope: [{ topic, partitions: [partition] }] }}
       labels={{
-        apply: words.apply[kind],
-        again: words.back,
-        incomplete: groups?.length === 0 ? (incomplete ?? words.noGroups) : words.chooseGroup,
+        apply: recordTexts.apply[kind],
+        again: recordTexts.back,
+        incomplete: groups?.length === 0 ? (incompleteReason ?? recordTexts.noGroups) : recordTexts.chooseGroup,
       }}
-      review={plan => reviewRecordReset(move, plan.rows[0])}
+      review={plan => reviewRecordReset(resetContext, plan.rows[0])}
       onClose={() => showRecordReset(null)}
     >
       <div className={styles.choices}>
         <RecordPreview record={record} />
         <div className={styles.choice}>
-          <span className={styles.choiceName}>{words.group}</span>
+          <span className={styles.choiceName}>{recordTexts.group}</span>
           {groups === undefined ? (
             group !== undefined && <b>{group || groupTexts.groups.emptyId}</b>
           ) : (
@@ -66,8 +70,8 @@ function OpenDialog({ request }: { readonly request: RecordReset }) {
           )}
           {consumers.failure !== undefined && <FailureText failure={consumers.failure} />}
         </div>
-        {incomplete !== undefined && <p className="muted">{incomplete}</p>}
-        {request.isSuspected === true && kind === 'skip' && <p className="muted">{words.suspected}</p>}
+        {incompleteReason !== undefined && <p className="muted">{incompleteReason}</p>}
+        {request.isSuspected === true && kind === 'skip' && <p className="muted">{recordTexts.suspected}</p>}
       </div>
     </ResetSteps>
   )
@@ -80,13 +84,16 @@ function RecordPreview({ record: { data, failure } }: { readonly record: CallSta
   const text = data && formatValue(data).slice(0, previewCharsMax)
   return (
     <div className={styles.choice}>
-      <span className={styles.choiceName}>{words.value}</span>
+      <span className={styles.choiceName}>{recordTexts.value}</span>
       <span className={failure === undefined ? 'mono cut' : 'muted'} title={text}>
         {failure?.message ?? text}
       </span>
     </div>
   )
 }
+
+/** A group id may be empty, but an option's value may not. So each value has this prefix. */
+const optionPrefix = ':'
 
 function GroupSelect(props: {
   readonly groups: readonly TopicConsumer[]
@@ -95,20 +102,19 @@ function GroupSelect(props: {
   readonly onChange: (group: string) => void
 }) {
   const { partition, offset } = props.request
-  // A group id may be empty, which an option's value may not, so the values have a prefix.
   const options = props.groups.map(consumer => ({
-    value: `:${consumer.group}`,
+    value: optionPrefix + consumer.group,
     label: consumer.group || groupTexts.groups.emptyId,
-    hint: words.groupHint(findCommitted(consumer, partition), offset, isShareGroup(consumer)),
+    hint: recordTexts.groupHint(findCommitted(consumer, partition), offset, isShareGroup(consumer)),
   }))
   return (
     <Select
-      label={words.group}
+      label={recordTexts.group}
       placeholder={texts.reset.choose}
-      value={props.value === undefined ? null : `:${props.value}`}
+      value={props.value === undefined ? null : optionPrefix + props.value}
       options={options}
       disabled={options.length === 0}
-      onChange={value => props.onChange(value.slice(1))}
+      onChange={value => props.onChange(value.slice(optionPrefix.length))}
     />
   )
 }

@@ -16,7 +16,7 @@ import type { TargetKind, ParsedTarget } from './reset-target.ts'
 import { texts } from './texts.ts'
 import styles from './reset.module.css'
 
-const words = texts.reset
+const resetTexts = texts.reset
 
 interface ChoicesProps {
   readonly connection: string
@@ -26,35 +26,44 @@ interface ChoicesProps {
   readonly target: ParsedTarget
 }
 
-const scopes = (['all', 'topics', 'partitions'] as const satisfies readonly ScopeKind[]).map(value => ({
+const scopeOptions = (['all', 'topics', 'partitions'] as const satisfies readonly ScopeKind[]).map(value => ({
   value,
-  label: words.scopes[value],
+  label: resetTexts.scopes[value],
 }))
 
-const targets = (
+const targetOptions = (
   ['earliest', 'latest', 'offset', 'time', 'duration', 'shift', 'offsets'] as const satisfies readonly TargetKind[]
-).map(value => ({ value, label: words.targets[value] }))
+).map(value => ({ value, label: resetTexts.targets[value] }))
 
 /** Lets the user select the partitions to reset and their new offsets. */
 export function ResetChoices({ connection, form, onForm, detail, target }: ChoicesProps) {
-  const choice = { form, onForm, partitions: detail?.partitions ?? [] }
+  const choiceProps = { form, onForm, partitions: detail?.partitions ?? [] }
   return (
     <div className={styles.choices}>
       <div className={styles.choice}>
-        <span className={styles.choiceName}>{words.what}</span>
-        <Select label={words.scope} value={form.scope} options={scopes} onChange={scope => onForm({ ...form, scope })} />
+        <span className={styles.choiceName}>{resetTexts.what}</span>
+        <Select
+          label={resetTexts.scope}
+          value={form.scope}
+          options={scopeOptions}
+          onChange={scope => onForm({ ...form, scope })}
+        />
         <span className="muted">{describeScope(form, detail)}</span>
       </div>
-      {form.scope === 'topics' && <TopicChoice connection={connection} {...choice} />}
+      {form.scope === 'topics' && <TopicChoice connection={connection} {...choiceProps} />}
       {form.scope === 'partitions' &&
-        (choice.partitions.length > checkboxesMax ? <PartitionSearch {...choice} /> : <PartitionChoice {...choice} />)}
+        (choiceProps.partitions.length > checkboxesMax ? (
+          <PartitionSearch {...choiceProps} />
+        ) : (
+          <PartitionChoice {...choiceProps} />
+        ))}
       <div className={styles.choice}>
-        <span className={styles.choiceName}>{words.to}</span>
+        <span className={styles.choiceName}>{resetTexts.to}</span>
         <Select
-          label={words.target}
-          placeholder={words.choose}
+          label={resetTexts.target}
+          placeholder={resetTexts.choose}
           value={form.target}
-          options={targets}
+          options={targetOptions}
           onChange={next => onForm({ ...form, target: next })}
         />
         <TargetField form={form} onForm={onForm} target={target} />
@@ -66,13 +75,15 @@ export function ResetChoices({ connection, form, onForm, detail, target }: Choic
 }
 
 function describeScope(form: ResetForm, detail: GroupDetail | undefined): string {
-  if (form.scope === 'topics') return words.selected(form.topics.size)
-  if (form.scope === 'partitions') return words.selected(form.partitions.size)
+  if (form.scope === 'topics') return resetTexts.selected(form.topics.size)
+  if (form.scope === 'partitions') return resetTexts.selected(form.partitions.size)
   if (detail === undefined) return ''
   const { abridged, asOfMs } = detail
-  if (abridged !== undefined) return asOfMs === 0 ? '' : words.scopeSize(abridged.committedPartitions, abridged.committedTopics)
+  // The abridged detail of a very large group has only counts. They are unknown until the group is first read, while `asOfMs` is 0.
+  if (abridged !== undefined)
+    return asOfMs === 0 ? '' : resetTexts.scopeSize(abridged.committedPartitions, abridged.committedTopics)
   const committed = detail.partitions.filter(it => it.committed !== null)
-  return words.scopeSize(committed.length, new Set(committed.map(it => it.topic)).size)
+  return resetTexts.scopeSize(committed.length, new Set(committed.map(it => it.topic)).size)
 }
 
 interface ChoiceProps {
@@ -81,7 +92,8 @@ interface ChoiceProps {
   readonly partitions: readonly GroupPartition[]
 }
 
-function toggleAll<T>(set: ReadonlySet<T>, values: readonly T[], isSelected: boolean): ReadonlySet<T> {
+/** Returns a copy of the set with the values added, or removed if `isSelected` is false. */
+function withSelection<T>(set: ReadonlySet<T>, values: readonly T[], isSelected: boolean): ReadonlySet<T> {
   const next = new Set(set)
   for (const value of values) {
     if (isSelected) next.add(value)
@@ -96,9 +108,9 @@ const checkboxesMax = 100
 function PartitionChoice({ form, onForm, partitions }: ChoiceProps) {
   const byTopic = groupedBy(partitions, it => it.topic)
   const choose = (topicPartitions: readonly GroupPartition[], isSelected: boolean) =>
-    onForm({ ...form, partitions: toggleAll(form.partitions, topicPartitions.map(partitionKey), isSelected) })
+    onForm({ ...form, partitions: withSelection(form.partitions, topicPartitions.map(partitionKey), isSelected) })
   return (
-    <div className={styles.list} role="group" aria-label={words.partitions}>
+    <div className={styles.list} role="group" aria-label={resetTexts.partitions}>
       {[...byTopic].map(([topic, topicPartitions]) => (
         <div key={topic} className={styles.topicRow}>
           <Checkbox
@@ -112,7 +124,7 @@ function PartitionChoice({ form, onForm, partitions }: ChoiceProps) {
               label={
                 <>
                   <PartitionBadge partition={entry.partition} />
-                  <span className="visually-hidden">{words.partitionOf(topic)}</span>
+                  <span className="visually-hidden">{resetTexts.partitionOf(topic)}</span>
                 </>
               }
               checked={form.partitions.has(partitionKey(entry))}
@@ -125,18 +137,18 @@ function PartitionChoice({ form, onForm, partitions }: ChoiceProps) {
   )
 }
 
-const fields: Readonly<Partial<Record<TargetKind, { readonly label: string; readonly placeholder: string }>>> = {
-  offset: { label: words.fields.offset, placeholder: '0' },
-  time: { label: words.fields.time, placeholder: '2026-11-20 14:03' },
-  duration: { label: words.fields.duration, placeholder: '15m' },
-  shift: { label: words.fields.shift, placeholder: '-100' },
+const targetFields: Readonly<Partial<Record<TargetKind, { readonly label: string; readonly placeholder: string }>>> = {
+  offset: { label: resetTexts.fields.offset, placeholder: '0' },
+  time: { label: resetTexts.fields.time, placeholder: '2026-11-20 14:03' },
+  duration: { label: resetTexts.fields.duration, placeholder: '15m' },
+  shift: { label: resetTexts.fields.shift, placeholder: '-100' },
 }
 
 type FieldProps = Omit<ChoicesProps, 'connection' | 'detail'>
 
 function TargetField({ form, onForm, target }: FieldProps) {
   const kind = form.target
-  const field = kind === null ? undefined : fields[kind]
+  const field = kind === null ? undefined : targetFields[kind]
   if (kind === null || field === undefined) return null
   return (
     <div className={styles.targetField}>
@@ -156,7 +168,7 @@ function TargetField({ form, onForm, target }: FieldProps) {
 const fileBytesMax = 16_777_216
 
 async function readTextFile(file: File): Promise<{ readonly text: string } | { readonly problem: string }> {
-  if (file.size > fileBytesMax) return { problem: words.fileTooLarge(file.name) }
+  if (file.size > fileBytesMax) return { problem: resetTexts.fileTooLarge(file.name) }
   try {
     return { text: decodeText(new Uint8Array(await file.arrayBuffer())).text }
   } catch (error) {
@@ -178,16 +190,16 @@ function FileField({ form, onForm, target }: FieldProps) {
   return (
     <div className={styles.file}>
       <TextArea
-        label={words.lines}
+        label={resetTexts.lines}
         rows={5}
         placeholder={'topic,partition,offset\norders,0,1200'}
         value={form.texts.offsets ?? ''}
         onChange={setText}
         error={problem ?? (target.kind === 'error' ? target.message : undefined)}
-        hint={words.linesHint}
+        hint={resetTexts.linesHint}
       />
-      <FileButton label={words.file} accept=".csv,text/csv,text/plain" onFile={file => void read(file)}>
-        {words.chooseFile}
+      <FileButton label={resetTexts.file} accept=".csv,text/csv,text/plain" onFile={file => void read(file)}>
+        {resetTexts.chooseFile}
       </FileButton>
     </div>
   )
@@ -204,13 +216,13 @@ function TopicChoice({ connection, form, onForm, partitions }: ChoiceProps & { r
   return (
     <div className={styles.picker}>
       <SearchList
-        label={words.topics}
-        placeholder={words.findTopic}
-        nothing={list === undefined ? words.loadingTopics : words.noTopic}
+        label={resetTexts.topics}
+        placeholder={resetTexts.findTopic}
+        nothing={list === undefined ? resetTexts.loadingTopics : resetTexts.noTopic}
         options={options}
         isMultiple
         isChosen={topic => form.topics.has(topic)}
-        onChoose={topic => onForm({ ...form, topics: toggleAll(form.topics, [topic], !form.topics.has(topic)) })}
+        onChoose={topic => onForm({ ...form, topics: withSelection(form.topics, [topic], !form.topics.has(topic)) })}
       />
       {list?.failure !== undefined && <FailureText failure={list.failure} />}
     </div>
@@ -222,24 +234,25 @@ function PartitionSearch({ form, onForm, partitions }: ChoiceProps) {
   const byTopic = useMemo(() => groupedBy(partitions, it => it.topic), [partitions])
   const options = useMemo(
     () =>
-      [...byTopic].flatMap(([topic, own]) => [
-        { value: topic, label: topic, hint: words.allPartitions },
-        ...own.map(it => ({ value: partitionKey(it), label: partitionName(it) })),
+      [...byTopic].flatMap(([topic, topicPartitions]) => [
+        { value: topic, label: topic, hint: resetTexts.allPartitions },
+        ...topicPartitions.map(it => ({ value: partitionKey(it), label: partitionName(it) })),
       ]),
     [byTopic],
   )
+  // An option's value is either a topic, which stands for all its partitions, or the key of one partition.
   const listKeys = (value: string) => byTopic.get(value)?.map(partitionKey) ?? [value]
   const isChosen = (value: string) => listKeys(value).every(key => form.partitions.has(key))
   return (
     <div className={styles.picker}>
       <SearchList
-        label={words.partitions}
-        placeholder={words.findPartition}
-        nothing={words.noPartition}
+        label={resetTexts.partitions}
+        placeholder={resetTexts.findPartition}
+        nothing={resetTexts.noPartition}
         options={options}
         isMultiple
         isChosen={isChosen}
-        onChoose={value => onForm({ ...form, partitions: toggleAll(form.partitions, listKeys(value), !isChosen(value)) })}
+        onChoose={value => onForm({ ...form, partitions: withSelection(form.partitions, listKeys(value), !isChosen(value)) })}
       />
     </div>
   )

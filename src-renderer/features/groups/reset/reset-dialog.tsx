@@ -1,3 +1,7 @@
+// The dialog that resets a group's offsets. The user's choices are sent to the main process, which returns a plan: the current
+// and the new offset of each partition. The rows that change are the moves. Applying them returns a result, with the moves that
+// undo it.
+// For a group with very many partitions, the polled detail is abridged: it lists only some of them.
 import { type ReactNode, useEffect, useMemo, useState } from 'react'
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import type { GroupDetail, GroupPartition } from '../../../../src-main/contract/views/groups.ts'
@@ -26,7 +30,7 @@ import { useWholeDetail } from '../whole-detail.tsx'
 import styles from './reset.module.css'
 import { PausedShopBanner, ShopSwitch, useShopConsumers } from '../shop-consumers.tsx'
 
-const words = resetTexts.reset
+const dialogTexts = resetTexts.reset
 
 const widthPx = 940
 /** The debounce delay between typing and requesting a plan. */
@@ -46,27 +50,30 @@ export const useGroupDetail = (connection: string, group: string | undefined): C
 
 /** Resets any of a group's offsets. There is no default target, so that a stray click cannot replay or skip everything. */
 export function ResetDialog({ connection, group, onClose }: ResetProps) {
-  const [chosen, setForm] = useState(initialResetForm)
+  const [enteredForm, setForm] = useState(initialResetForm)
   const detail = useGroupDetail(connection, group)
   const timeZone = useTimeZone()
   const nowMs = useNow(10_000)
   const isAbridged = detail.data?.abridged !== undefined
-  const whole = useWholeDetail(connection, chosen.scope === 'partitions' ? detail.data : undefined)
+  const wholeDetail = useWholeDetail(connection, enteredForm.scope === 'partitions' ? detail.data : undefined)
   // Choosing single partitions needs all of them, which an abridged detail does not have.
-  const source = isAbridged && chosen.scope === 'partitions' ? whole : detail
-  const partitions = detail.failure?.code === 'NOT_FOUND' ? noPartitions : source.data?.partitions
-  const form = isAbridged ? chosen : applyDefaultScope(chosen, partitions)
+  const needsWholeDetail = isAbridged && enteredForm.scope === 'partitions'
+  const partitionSource = needsWholeDetail ? wholeDetail : detail
+  // A group that doesn't exist yet can be given offsets too.
+  const partitions = detail.failure?.code === 'NOT_FOUND' ? noPartitions : partitionSource.data?.partitions
+  const form = isAbridged ? enteredForm : applyDefaultScope(enteredForm, partitions)
   const typedTarget = form.target === null ? '' : (form.texts[form.target] ?? '')
   const target = parseTarget(form.target, typedTarget, { timeZone, nowMs, group })
   const planInput = buildPlanInput({ connection, group }, form, partitions ?? noPartitions, target)
   const input = useDebounced(planInput ?? null, debounceMs)
   const groupName = group === '' ? texts.groups.emptyId : group
-  const title = isShare(detail) ? words.shareTitle(groupName) : words.title(groupName)
+  const title = isShareGroupDetail(detail) ? dialogTexts.shareTitle(groupName) : dialogTexts.title(groupName)
   return (
     <ResetSteps title={title} connection={connection} detail={detail} input={input} onClose={onClose}>
-      <ResetChoices connection={connection} form={form} onForm={setForm} detail={source.data} target={target} />
-      {source === whole && whole.data === undefined && (
-        <Loaded state={whole} lines={3}>
+      <ResetChoices connection={connection} form={form} onForm={setForm} detail={partitionSource.data} target={target} />
+      {/* This renders only the loading state, or the failure. */}
+      {needsWholeDetail && wholeDetail.data === undefined && (
+        <Loaded state={wholeDetail} lines={3}>
           {() => null}
         </Loaded>
       )}
@@ -74,7 +81,7 @@ export function ResetDialog({ connection, group, onClose }: ResetProps) {
   )
 }
 
-const isShare = ({ data }: CallState<GroupDetail>): boolean => data !== undefined && isShareGroup(data.summary)
+const isShareGroupDetail = ({ data }: CallState<GroupDetail>): boolean => data !== undefined && isShareGroup(data.summary)
 
 interface ResetStepsProps extends Omit<ResetProps, 'group'> {
   readonly title: string
@@ -84,47 +91,48 @@ interface ResetStepsProps extends Omit<ResetProps, 'group'> {
   readonly labels?: { readonly apply: string; readonly again: string; readonly incomplete: string }
   /** Replaces the summary of the plan, and can reject the plan. */
   readonly review?: (plan: ResetPlan) => PlanReview
-  /** The choices. */
+  /** The controls with which the user makes the choices. */
   readonly children: ReactNode
 }
 
 /** Resets offsets in three steps: choose, review the plan, see the result. Nothing changes before `Apply`, and a reset can be undone. */
 export function ResetSteps(props: ResetStepsProps) {
   const { connection, detail, input, labels, onClose } = props
-  const [done, setDone] = useState<{ readonly result: ResetResult; readonly isUndo: boolean } | null>(null)
-  const plan = useCall('groups.planReset', done === null ? input : null)
+  const [outcome, setOutcome] = useState<{ readonly result: ResetResult; readonly isUndo: boolean } | null>(null)
+  const plan = useCall('groups.planReset', outcome === null ? input : null)
   useUpdatedPlan(detail, plan)
-  const readOnly = useReadOnlyReason(connection)
+  const readOnlyReason = useReadOnlyReason(connection)
   const review = plan.data && props.review?.(plan.data)
   const moves = useMemo(() => (plan.data === undefined ? [] : changedRows(plan.data)), [plan.data])
-  const action: ResetAction = useAction(async (group, chosen, isUndo) => {
-    const plain = chosen.map(({ topic, partition, from, to }) => ({ topic, partition, from, to }))
+  const action: ResetAction = useAction(async (group, plannedRows, { isUndo }) => {
+    const plainMoves = plannedRows.map(({ topic, partition, from, to }) => ({ topic, partition, from, to }))
     try {
-      setDone({ result: await bridge.call('groups.applyReset', { connection, group, moves: plain }), isUndo })
+      setOutcome({ result: await bridge.call('groups.applyReset', { connection, group, moves: plainMoves }), isUndo })
     } catch (error) {
       // The usual cause is that the group has committed or restarted since the plan was made.
       void plan.reload()
       throw error
     }
   })
-  const again = () => {
-    setDone(null)
+  const backToChoices = () => {
+    setOutcome(null)
     action.clearFailure()
   }
-  const reason = input === null ? (labels?.incomplete ?? words.incomplete) : findBlockedReason(plan, review, moves.length)
+  const blockedReason =
+    input === null ? (labels?.incomplete ?? dialogTexts.incomplete) : findBlockedReason(plan, review, moves.length)
   const planActions = (
     <>
-      <Button onClick={onClose}>{words.cancel}</Button>
+      <Button onClick={onClose}>{dialogTexts.cancel}</Button>
       <Button disabled={input === null} onClick={() => void plan.reload()}>
-        {words.planAgain}
+        {dialogTexts.planAgain}
       </Button>
       <Button
         tone="danger"
-        disabledReason={readOnly ?? reason}
+        disabledReason={readOnlyReason ?? blockedReason}
         disabled={action.isRunning}
-        onClick={() => input !== null && void action.run(input.group, moves, false)}
+        onClick={() => input !== null && void action.run(input.group, moves, { isUndo: false })}
       >
-        {labels?.apply ?? words.apply(moves.length)}
+        {labels?.apply ?? dialogTexts.apply(moves.length)}
       </Button>
     </>
   )
@@ -136,39 +144,47 @@ export function ResetSteps(props: ResetStepsProps) {
       widthPx={widthPx}
       note={action.failure !== undefined && <FailureText failure={action.failure} />}
       actions={
-        done === null ? (
+        outcome === null ? (
           planActions
         ) : (
-          <DoneActions done={done} action={action} againLabel={labels?.again} onAgain={again} onClose={onClose} />
+          <DoneActions done={outcome} action={action} againLabel={labels?.again} onAgain={backToChoices} onClose={onClose} />
         )
       }
     >
-      {done === null ? <PlanStep {...props} plan={plan} review={review} /> : <ResetOutcome connection={connection} {...done} />}
+      {outcome === null ? (
+        <PlanStep {...props} plan={plan} review={review} />
+      ) : (
+        <ResetOutcome connection={connection} {...outcome} />
+      )}
     </Dialog>
   )
 }
 
-/** Requests a new plan whenever a poll and the plan disagree on whether the group has members, as often happens in a crash loop. */
+/**
+ * A plan is blocked while the group has members. This requests a new plan whenever the polled detail disagrees with the plan
+ * about that, as often happens when a consumer is in a crash loop.
+ */
 function useUpdatedPlan({ data, asOfMs }: CallState<GroupDetail>, plan: CallState<ResetPlan>): void {
   // The members of an abridged detail can be older than the plan.
   const hasMembers = data === undefined || data.abridged !== undefined ? undefined : data.members.length > 0
   const isBlocked = plan.data === undefined ? undefined : plan.data.blocked !== null
   const { reload } = plan
   const isOutdated = hasMembers !== undefined && isBlocked !== undefined && hasMembers !== isBlocked
+  // The time changes with each poll, so the effect runs again for as long as the two disagree.
   const outdatedAtMs = isOutdated ? asOfMs : null
   useEffect(() => {
     if (outdatedAtMs !== null) void reload()
   }, [outdatedAtMs, reload])
 }
 
-type ResetAction = RunnableAction<readonly [group: string, moves: ResetResult['undo'], isUndo: boolean]>
+type ResetAction = RunnableAction<readonly [group: string, moves: ResetResult['undo'], options: { readonly isUndo: boolean }]>
 
 function findBlockedReason(plan: CallState<ResetPlan>, review: PlanReview | undefined, moveCount: number): string | undefined {
-  if (plan.data === undefined) return plan.failure === undefined ? words.planning : plan.failure.message
+  if (plan.data === undefined) return plan.failure === undefined ? dialogTexts.planning : plan.failure.message
   if (review?.isAllowed === false) return review.text
   if (plan.data.blocked !== null) return plan.data.blocked
-  if (plan.data.rows.length === 0) return words.nothingToReset
-  return moveCount === 0 ? words.alreadyThere : undefined
+  if (plan.data.rows.length === 0) return dialogTexts.nothingToReset
+  return moveCount === 0 ? dialogTexts.alreadyThere : undefined
 }
 
 function DoneActions(props: {
@@ -181,14 +197,17 @@ function DoneActions(props: {
   const { result, isUndo } = props.done
   return (
     <>
-      <Button onClick={props.onAgain}>{props.againLabel ?? words.again}</Button>
+      <Button onClick={props.onAgain}>{props.againLabel ?? dialogTexts.again}</Button>
       {result.undo.length > 0 && (
-        <Button disabled={props.action.isRunning} onClick={() => void props.action.run(result.group, result.undo, !isUndo)}>
-          {isUndo ? words.redo : words.undo}
+        <Button
+          disabled={props.action.isRunning}
+          onClick={() => void props.action.run(result.group, result.undo, { isUndo: !isUndo })}
+        >
+          {isUndo ? dialogTexts.redo : dialogTexts.undo}
         </Button>
       )}
       <Button tone="primary" onClick={props.onClose}>
-        {words.done}
+        {dialogTexts.done}
       </Button>
     </>
   )
@@ -200,15 +219,15 @@ interface PlanStepProps extends Omit<ResetStepsProps, 'review'> {
 }
 
 function PlanStep({ connection, detail, input, labels, plan, review, children }: PlanStepProps) {
-  const isActive = plan.data === undefined ? (detail.data?.members.length ?? 0) > 0 : plan.data.blocked !== null
+  const isGroupActive = plan.data === undefined ? (detail.data?.members.length ?? 0) > 0 : plan.data.blocked !== null
   // Don't tell the user to stop an application for a plan that could not be applied anyway.
   const isRejected = review?.isAllowed === false
-  const note = input === null ? (labels?.incomplete ?? words.planHint) : words.planning
+  const note = input === null ? (labels?.incomplete ?? dialogTexts.planHint) : dialogTexts.planning
   return (
     <>
       {children}
-      {isActive && !isRejected && <BlockedBanner connection={connection} detail={detail} />}
-      {isShare(detail) && <p className="muted">{words.shareNote}</p>}
+      {isGroupActive && !isRejected && <BlockedBanner connection={connection} detail={detail} />}
+      {isShareGroupDetail(detail) && <p className="muted">{dialogTexts.shareNote}</p>}
       {plan.failure !== undefined && <FailureText failure={plan.failure} />}
       {plan.data === undefined && plan.failure === undefined && (
         <p className={styles.planNote} role="status">
@@ -221,24 +240,25 @@ function PlanStep({ connection, detail, input, labels, plan, review, children }:
   )
 }
 
-const listedMax = 8
+const listedMembersMax = 8
 
 /** Explains why an active group's offsets cannot be reset, lists its members, and says what to do. */
 function BlockedBanner({ connection, detail }: Pick<ResetStepsProps, 'connection' | 'detail'>) {
   const members = detail.data?.members ?? []
   const shop = useShopConsumers(connection, detail.data?.summary.group ?? '')
-  const named = members.slice(0, listedMax)
+  const listedMembers = members.slice(0, listedMembersMax)
   return (
     <Banner tone="warn" actions={shop.isReading === true && <ShopSwitch shop={shop} />}>
-      <b>{words.blocked}</b> {!isShare(detail) && words.blockedWhy} {words.stop(members.length)}
-      {named.map((member, at) => (
+      <b>{dialogTexts.blocked}</b> {!isShareGroupDetail(detail) && dialogTexts.blockedWhy} {dialogTexts.stop(members.length)}
+      {listedMembers.map((member, at) => (
         <span key={member.memberId}>
           {at > 0 && ', '}
           <b className="mono">{member.instanceId ?? member.clientId}</b>
-          {words.onHost(member.host)}
+          {dialogTexts.onHost(member.host)}
         </span>
       ))}
-      {members.length > named.length && words.moreMembers(members.length - named.length)}. {words.unblocked}
+      {members.length > listedMembers.length && dialogTexts.moreMembers(members.length - listedMembers.length)}.{' '}
+      {dialogTexts.unblocked}
     </Banner>
   )
 }
@@ -252,12 +272,12 @@ const numberColumn = (id: 'before' | 'after', title: string): Column<OutcomeRow>
   align: 'end',
   mono: true,
   value: row => row[id],
-  render: row => (row[id] === null ? <span className="muted">{words.none}</span> : formatCount(row[id])),
+  render: row => (row[id] === null ? <span className="muted">{dialogTexts.none}</span> : formatCount(row[id])),
 })
 
 const computeDelta = ({ before, after }: OutcomeRow) => (before === null || after === null ? null : after - before)
 
-const columns: readonly Column<OutcomeRow>[] = [
+const outcomeColumns: readonly Column<OutcomeRow>[] = [
   { id: 'topic', title: texts.partitions.topic, widthPx: 160, grows: true, mono: true, value: ({ topic }) => topic },
   {
     id: 'partition',
@@ -266,11 +286,11 @@ const columns: readonly Column<OutcomeRow>[] = [
     value: ({ partition }) => partition,
     render: ({ partition }) => <PartitionBadge partition={partition} />,
   },
-  numberColumn('before', words.before),
-  numberColumn('after', words.after),
+  numberColumn('before', dialogTexts.before),
+  numberColumn('after', dialogTexts.after),
   {
     id: 'delta',
-    title: words.change,
+    title: dialogTexts.change,
     widthPx: 110,
     align: 'end',
     mono: true,
@@ -282,30 +302,30 @@ const columns: readonly Column<OutcomeRow>[] = [
   },
   {
     id: 'outcome',
-    title: words.result,
+    title: dialogTexts.result,
     widthPx: 220,
-    value: ({ error }) => error ?? words.moved,
-    render: ({ error }) => <Status tone={error === null ? 'good' : 'bad'}>{error ?? words.moved}</Status>,
+    value: ({ error }) => error ?? dialogTexts.moved,
+    render: ({ error }) => <Status tone={error === null ? 'good' : 'bad'}>{error ?? dialogTexts.moved}</Status>,
   },
 ]
 
 /** Shows the offsets that the coordinator reports after the reset. */
 function ResetOutcome(props: { readonly connection: string; readonly result: ResetResult; readonly isUndo: boolean }) {
   const { result, isUndo } = props
-  const failed = useMemo(() => result.rows.filter(row => row.error !== null).length, [result.rows])
-  const notUndoable = result.rows.length - failed - result.undo.length
+  const failedCount = useMemo(() => result.rows.filter(row => row.error !== null).length, [result.rows])
+  const notUndoableCount = result.rows.length - failedCount - result.undo.length
   return (
-    <section aria-label={words.outcome} className={styles.plan}>
+    <section aria-label={dialogTexts.outcome} className={styles.plan}>
       <PausedShopBanner connection={props.connection} group={result.group} />
       <p role="status">
-        {(isUndo ? words.undone : words.applied)(result.rows.length - failed)}
-        {failed > 0 && <b className="bad">{words.failed(failed)}</b>}
-        {!isUndo && notUndoable > 0 && words.notUndone(notUndoable)}
+        {(isUndo ? dialogTexts.undone : dialogTexts.applied)(result.rows.length - failedCount)}
+        {failedCount > 0 && <b className="bad">{dialogTexts.failed(failedCount)}</b>}
+        {!isUndo && notUndoableCount > 0 && dialogTexts.notUndone(notUndoableCount)}
       </p>
       <PartitionTable
-        name={isUndo ? words.undoTable : words.resetTable}
+        name={isUndo ? dialogTexts.undoTable : dialogTexts.resetTable}
         rows={result.rows}
-        columns={columns}
+        columns={outcomeColumns}
         rowKey={partitionKey}
         storageKey="reset-outcome"
         empty={null}

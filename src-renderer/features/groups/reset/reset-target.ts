@@ -6,7 +6,7 @@ import { formatTime } from '../../../widgets/display/time.ts'
 import { texts } from './texts.ts'
 import { parseOffsetsCsv } from './offsets-csv.ts'
 
-const words = texts.reset
+const resetTexts = texts.reset
 
 type ResetTarget = InputOf<'groups.planReset'>['target']
 export type TargetKind = ResetTarget['kind']
@@ -24,59 +24,62 @@ export interface TargetContext {
   readonly group: string
 }
 
-const error = (message: string): ParsedTarget => ({ kind: 'error', message })
+const toError = (message: string): ParsedTarget => ({ kind: 'error', message })
 
 export function parseTarget(kind: TargetKind | null, text: string, context: TargetContext): ParsedTarget {
-  if (kind === 'earliest') return { kind: 'target', target: { kind }, words: words.toEarliest }
-  if (kind === 'latest') return { kind: 'target', target: { kind }, words: words.toLatest }
-  const typed = text.trim()
-  if (kind === null || typed === '') return { kind: 'nothing' }
+  if (kind === 'earliest') return { kind: 'target', target: { kind }, words: resetTexts.toEarliest }
+  if (kind === 'latest') return { kind: 'target', target: { kind }, words: resetTexts.toLatest }
+  const input = text.trim()
+  if (kind === null || input === '') return { kind: 'nothing' }
   switch (kind) {
     case 'offset':
-      return parseOffsetTarget(typed)
+      return parseOffsetTarget(input)
     case 'shift':
-      return parseShiftTarget(typed)
+      return parseShiftTarget(input)
     case 'duration':
-      return parseDurationTarget(typed, context)
+      return parseDurationTarget(input, context)
     case 'time':
-      return parseTimeTarget(typed, context)
+      return parseTimeTarget(input, context)
     case 'offsets': {
       const parsed = parseOffsetsCsv(text, context.group)
-      if (parsed.kind === 'error') return error(parsed.message)
-      const description = words.toOffsets(parsed.offsets.length, parsed.totalLine)
+      if (parsed.kind === 'error') return toError(parsed.message)
+      const description = resetTexts.toOffsets(parsed.offsets.length, parsed.totalLine)
       return { kind: 'target', target: { kind, offsets: [...parsed.offsets] }, words: description }
     }
   }
 }
 
-function parseOffsetTarget(typed: string): ParsedTarget {
-  const { value: offset, ambiguity } = parseWholeNumber(typed)
-  if (offset === undefined) return error(ambiguity ?? words.badOffset)
-  return { kind: 'target', target: { kind: 'offset', offset }, words: words.toOffset }
+function parseOffsetTarget(input: string): ParsedTarget {
+  const { value: offset, ambiguity } = parseWholeNumber(input)
+  if (offset === undefined) return toError(ambiguity ?? resetTexts.badOffset)
+  return { kind: 'target', target: { kind: 'offset', offset }, words: resetTexts.toOffset }
 }
 
-function parseShiftTarget(typed: string): ParsedTarget {
-  const { value, ambiguity } = parseBigInteger(typed)
-  if (value === undefined) return error(ambiguity ?? words.badShift)
+function parseShiftTarget(input: string): ParsedTarget {
+  const { value, ambiguity } = parseBigInteger(input)
+  if (value === undefined) return toError(ambiguity ?? resetTexts.badShift)
   const by = Number(value)
-  if (!Number.isSafeInteger(by)) return error(words.shiftTooFar)
-  return { kind: 'target', target: { kind: 'shift', by }, words: words.toShift(by) }
+  if (!Number.isSafeInteger(by)) return toError(resetTexts.shiftTooFar)
+  return { kind: 'target', target: { kind: 'shift', by }, words: resetTexts.toShift(by) }
 }
 
+/** A time is shown without its milliseconds. */
+const dateTimeChars = 'YYYY-MM-DD hh:mm:ss'.length
 /** 100 years. */
 const durationMaxMs = 3_155_760_000_000
 
-function parseDurationTarget(typed: string, { nowMs, timeZone }: TargetContext): ParsedTarget {
-  const { value: beforeMs, ambiguity } = parseDurationMs(typed.replace(/^[-−]\s*/, ''))
-  if (beforeMs === undefined || beforeMs < 0) return error(ambiguity ?? words.badDuration)
-  if (beforeMs > durationMaxMs) return error(words.durationTooLong)
-  const time = formatTime(Math.max(0, nowMs - beforeMs), timeZone).slice(0, 19)
-  return { kind: 'target', target: { kind: 'duration', beforeMs }, words: words.toDuration(beforeMs, time) }
+/** Parses how far to go back, such as `15m`. A leading minus is ignored, because `-15m` means the same. */
+function parseDurationTarget(input: string, { nowMs, timeZone }: TargetContext): ParsedTarget {
+  const { value: beforeMs, ambiguity } = parseDurationMs(input.replace(/^[-−]\s*/, ''))
+  if (beforeMs === undefined || beforeMs < 0) return toError(ambiguity ?? resetTexts.badDuration)
+  if (beforeMs > durationMaxMs) return toError(resetTexts.durationTooLong)
+  const time = formatTime(Math.max(0, nowMs - beforeMs), timeZone).slice(0, dateTimeChars)
+  return { kind: 'target', target: { kind: 'duration', beforeMs }, words: resetTexts.toDuration(beforeMs, time) }
 }
 
-function parseTimeTarget(typed: string, context: TargetContext): ParsedTarget {
-  const parsed = parseTime(typed, context)
-  if ('problem' in parsed) return error(`${parsed.problem.charAt(0).toUpperCase()}${parsed.problem.slice(1)}.`)
+function parseTimeTarget(input: string, context: TargetContext): ParsedTarget {
+  const parsed = parseTime(input, context)
+  if ('problem' in parsed) return toError(`${parsed.problem.charAt(0).toUpperCase()}${parsed.problem.slice(1)}.`)
   const { timestampMs, note } = parsed
   const localTime = `${formatTime(timestampMs, context.timeZone)} ${context.timeZone}`
   const utcTime = formatTime(timestampMs, 'UTC', 'iso')

@@ -1,3 +1,7 @@
+// Draws the in-flight records of a share group. Each partition gets a strip: a row of cells, each for one or more consecutive
+// offsets.
+// A partition's `flight` is the state of those records, as its leader reports it. A record is `held` (acquired by a member),
+// `waiting` (available), `done` (acknowledged) or `dropped` (archived). It "comes back" if it is delivered again and again.
 import { useState } from 'react'
 import { formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../../src-main/contract/views/findings.ts'
@@ -17,36 +21,41 @@ export interface PartitionStrip {
   readonly flight: PartitionFlight | undefined
 }
 
-type Open = (record: PartitionPosition) => void
+type OpenRecord = (record: PartitionPosition) => void
 
-const tallMax = 3
-const shownMax = 6
+/** Up to this many strips are drawn taller. */
+const tallStripsMax = 3
+/** Until the user expands the list, only this many of the busiest partitions are shown. */
+const collapsedStripsMax = 6
 export const countedStatuses = ['held', 'done', 'waiting', 'dropped'] as const
 /** Ensures that no state is conveyed by color alone. Available records are outlined, and acquired ones are filled. */
 export const signs: Readonly<Record<RecordStatus, string>> = { held: '', waiting: '', done: '✓', dropped: '×', empty: '·' }
 
+const activityRanks = { unknown: 0, idle: 1, hasRecords: 2, hasRedeliveries: 3 }
+const cellWidthPercent = 2
+
 /** Ranks how busy a partition is. The ranks are coarse, so that the set of visible partitions doesn't change with every poll. */
-function rank({ flight }: PartitionStrip): number {
-  if (flight === undefined) return 0
-  if (flight.runs.some(comesBack)) return 3
-  return flight.readableEndOffset > flight.startOffset ? 2 : 1
+function rankActivity({ flight }: PartitionStrip): number {
+  if (flight === undefined) return activityRanks.unknown
+  if (flight.runs.some(comesBack)) return activityRanks.hasRedeliveries
+  return flight.readableEndOffset > flight.startOffset ? activityRanks.hasRecords : activityRanks.idle
 }
 
 /** Draws a strip of records for each partition. The table below offers the same records to keyboard users. */
-export function Strips({ strips, onOpen }: { readonly strips: readonly PartitionStrip[]; readonly onOpen: Open }) {
+export function Strips({ strips, onOpen }: { readonly strips: readonly PartitionStrip[]; readonly onOpen: OpenRecord }) {
   const [showsAll, setShowsAll] = useState(false)
-  const busiest = new Set(strips.toSorted((a, b) => rank(b) - rank(a)).slice(0, shownMax))
-  const [shown, moreButton] = usePaged(strips.filter(it => showsAll || busiest.has(it)))
+  const busiestStrips = new Set(strips.toSorted((a, b) => rankActivity(b) - rankActivity(a)).slice(0, collapsedStripsMax))
+  const [shownStrips, moreButton] = usePaged(strips.filter(it => showsAll || busiestStrips.has(it)))
   return (
-    <section aria-label={texts.strips} className={styles.strips} data-chart data-tall={strips.length <= tallMax}>
-      {strips.length > shownMax && (
+    <section aria-label={texts.strips} className={styles.strips} data-chart data-tall={strips.length <= tallStripsMax}>
+      {strips.length > collapsedStripsMax && (
         <div>
           <Button aria-expanded={showsAll} onClick={() => setShowsAll(!showsAll)}>
             {showsAll ? texts.showFewer : texts.showAll(strips.length)}
           </Button>
         </div>
       )}
-      {shown.map(strip => (
+      {shownStrips.map(strip => (
         <div key={partitionName(strip)} className={styles.strip}>
           <div className={styles.name}>
             <PartitionBadge partition={strip.partition} />
@@ -66,11 +75,12 @@ export function Strips({ strips, onOpen }: { readonly strips: readonly Partition
   )
 }
 
-function Cells({ flight, onOpen }: { readonly flight: PartitionFlight; readonly onOpen: Open }) {
+function Cells({ flight, onOpen }: { readonly flight: PartitionFlight; readonly onOpen: OpenRecord }) {
   const cells = buildCells(flight)
-  const first = cells[0]
-  const last = cells.at(-1)
-  if (first === undefined || last === undefined) return <p className={styles.nothing}>{texts.allDone(flight.startOffset)}</p>
+  const firstCell = cells[0]
+  const lastCell = cells.at(-1)
+  if (firstCell === undefined || lastCell === undefined)
+    return <p className={styles.nothing}>{texts.allDone(flight.startOffset)}</p>
   const counts = countByStatus([{ ...flight, dropped: [] }])
   const summary = countedStatuses.map(status => `${texts.looks[status]}: ${plural(counts[status], 'record')}`).join(', ')
   return (
@@ -88,10 +98,10 @@ function Cells({ flight, onOpen }: { readonly flight: PartitionFlight; readonly 
           </i>
         ))}
       </div>
-      <div className={styles.scale} style={{ width: `${cells.length * 2}%` }}>
-        <span>{formatCount(first.firstOffset)}</span>
-        {countRunRecords(first) > 1 && <span>{texts.perCell(countRunRecords(first))}</span>}
-        {cells.length > 1 && <span>{formatCount(last.lastOffset)}</span>}
+      <div className={styles.scale} style={{ width: `${cells.length * cellWidthPercent}%` }}>
+        <span>{formatCount(firstCell.firstOffset)}</span>
+        {countRunRecords(firstCell) > 1 && <span>{texts.perCell(countRunRecords(firstCell))}</span>}
+        {cells.length > 1 && <span>{formatCount(lastCell.lastOffset)}</span>}
       </div>
     </>
   )

@@ -1,7 +1,10 @@
 /** Kafka Streams generates a name for an unnamed store or operator, such as `KSTREAM-AGGREGATE-STATE-STORE-0000000003`. */
 const generatedName = /^K(?:STREAM|TABLE)-(?<operation>[A-Z-]+?)(?:-STATE-STORE)?-0*(?<number>\d+)(?:-store|-topic)?$/
 
-/** Keeps the operation and the number of a generated name, or the topic of a table. */
+/**
+ * Shortens the name of a store. `KSTREAM-AGGREGATE-STATE-STORE-0000000003` becomes `aggregate 3`, and
+ * `customers-STATE-STORE-0000000000` becomes `customers table`. `FK` stands for a foreign-key join.
+ */
 export function shortenStoreName(name: string): string {
   const { operation, number } = generatedName.exec(name)?.groups ?? {}
   if (operation === undefined)
@@ -10,7 +13,7 @@ export function shortenStoreName(name: string): string {
   return `${words.replace(/^fk join (subscription )?/, 'FK ')} ${number}`
 }
 
-/** Leaves out what all repartition topics of an application have in common. */
+/** Leaves out what all repartition topics of an application have in common: `shop-by-city-repartition` becomes `by-city`. */
 export function shortenRepartitionTopic(group: string, topic: string): string {
   const prefix = `${group}-`
   const withoutPrefix = topic.startsWith(prefix) ? topic.slice(prefix.length) : topic

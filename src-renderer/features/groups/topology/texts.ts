@@ -3,9 +3,13 @@ import { formatList } from '../../../../src-main/shared/text/lists.ts'
 import { formatDuration, formatRate, formatSlowRate, plural } from '../../../../src-main/shared/text/numbers.ts'
 import type { GroupPartition } from '../../../../src-main/contract/views/groups.ts'
 
-const subtopology = (id: string) => (id === '' ? 'Application' : `Subtopology ${id}`)
+/** An empty id stands for the whole application, when its subtopologies are unknown. */
+const nameSubtopology = (id: string) => (id === '' ? 'Application' : `Subtopology ${id}`)
 
-const formatChoice = (ids: readonly string[]) => formatList(ids, 5).replace(' and ', ' or ')
+const listedIdsMax = 5
+
+/** For example `0, 1 or 2`. */
+const formatAlternatives = (ids: readonly string[]) => formatList(ids, listedIdsMax).replace(' and ', ' or ')
 
 function describeLag({ topic, partition, lag, lagMs }: GroupPartition): string {
   const sentence = `Partition ${partition} of ${topic} has a lag of ${plural(lag ?? 0, 'record')}.`
@@ -19,26 +23,26 @@ function describeRate(perSecond: number | null): string {
 
 export const texts = {
   title: 'Topology',
-  subtopology,
+  subtopology: nameSubtopology,
   missing: (topics: readonly string[]) => ({
     main: topics.length === 1 ? 'A source topic is missing.' : `${topics.length} source topics are missing.`,
     note: `The application cannot run without ${formatList(topics)}.`,
   }),
-  bottleneck: (id: string, worst: GroupPartition) => ({
-    main: `${subtopology(id)} is lagging the most.`,
-    note: describeLag(worst),
+  bottleneck: (id: string, worstPartition: GroupPartition) => ({
+    main: `${nameSubtopology(id)} is lagging the most.`,
+    note: describeLag(worstPartition),
   }),
-  evenLag: (ids: readonly string[], worst: GroupPartition, isOneThread: boolean) => ({
+  evenLag: (ids: readonly string[], worstPartition: GroupPartition, isOneThread: boolean) => ({
     main: `Subtopologies ${formatList(ids)} are lagging about equally.`,
-    note: `${describeLag(worst)}${isOneThread ? ' They share a stream thread, so raise num.stream.threads to find the slow one.' : ''}`,
+    note: `${describeLag(worstPartition)}${isOneThread ? ' They share a stream thread, so raise num.stream.threads to find the slow one.' : ''}`,
   }),
   inferred: (isObserved: boolean) =>
     isObserved
       ? 'The classic protocol reports no topology. Solid arrows follow from the tasks of each thread; dashed arrows are inferred from names, keys and timing.'
       : 'The classic protocol reports no topology. Dashed arrows are inferred from topic names. Outputs appear only while the application is running on the local cluster or through the proxy.',
   unknownProducer: (topic: string, candidates: readonly string[]) =>
-    `${topic} comes from subtopology ${formatChoice(candidates)}.`,
-  candidates: (ids: readonly string[]) => `subtopology ${formatChoice(ids)}`,
+    `${topic} comes from subtopology ${formatAlternatives(candidates)}.`,
+  candidates: (ids: readonly string[]) => `subtopology ${formatAlternatives(ids)}`,
   rateWindow: (ms: number) => `Rates are averages over ${formatDuration(ms)}.`,
   noProcessors: 'Processors and output topics are unknown, because the brokers have no description of this topology.',
   none: 'The topology is unknown',

@@ -1,3 +1,7 @@
+// Draws the topology of a Kafka Streams application from left to right: a box for each topic, subtopology and store, and arrows
+// for the flow of records. The layout divides the drawing into columns of slots. A slot is a box, or the gap through which a long
+// arrow crosses a column. A route is the list of slots that one arrow passes.
+// Loose boxes are the topics and stores without a known arrow. They are listed below the drawing.
 import { useEffect, useMemo, useState, type CSSProperties } from 'react'
 import { Database, Shuffle } from 'lucide-react'
 import type { StateStore, StreamsTopology, Subtopology } from '../../../../src-main/contract/views/topology.ts'
@@ -16,8 +20,10 @@ interface DrawingProps {
   readonly connection: string
   readonly group: string
   readonly topology: StreamsTopology
+  /** The subtopologies to draw, which in a large topology are only some of them. */
   readonly drawn: readonly Subtopology[]
   readonly topics: ReadonlyMap<string, TopologyTopicState>
+  /** The subtopologies and topics to highlight, because they are lagging or a source topic is missing. */
   readonly trouble: Trouble | undefined
   /** The subtopology to scroll to. */
   readonly center: string | undefined
@@ -29,35 +35,37 @@ interface DrawingProps {
 const looseBoxPx = 220
 /** An arrow that points left runs this far from the middle of its boxes, clear of those that point right. */
 const returnOffsetPx = 13
+/** An arrow ends in a straight piece of this length, so that its head is horizontal. */
+const straightEndPx = 2
 
 /** Hovering over or focusing a box fades all arrows but its own. */
 export function TopologyDrawing(props: DrawingProps) {
-  const { topology, drawn, center } = props
+  const { topology, drawn, center: centerId } = props
   const [frame, framePx] = useWidth()
   const [activeId, setActiveId] = useState<string | undefined>()
   const layout = useMemo(() => layoutTopology(buildGraph(drawn, topology.otherStores)), [drawn, topology.otherStores])
   const { centers, routes, heightPx } = layout
   const columns = sizeColumns(layout, framePx)
   const findBounds = (column: number) => columns[column] ?? { leftPx: 0, widthPx: 0 }
-  const centerSlot = [...centers.keys()].find(({ node }) => node?.kind === 'subtopology' && node.subtopology.id === center)
-  const centered = findBounds(centerSlot?.column ?? 0)
-  const scrollPx = centered.leftPx - (framePx - centered.widthPx) / 2
+  const centerSlot = [...centers.keys()].find(({ node }) => node?.kind === 'subtopology' && node.subtopology.id === centerId)
+  const centeredBounds = findBounds(centerSlot?.column ?? 0)
+  const scrollPx = centeredBounds.leftPx - (framePx - centeredBounds.widthPx) / 2
   useEffect(() => void frame.current?.firstElementChild?.scrollTo({ left: scrollPx }), [frame, scrollPx])
   const listRoutes = (id: string | undefined) => routes.filter(({ edge }) => edge.from.id === id || edge.to.id === id)
-  const active = listRoutes(activeId)
+  const activeRoutes = listRoutes(activeId)
   const arrows = routes.map(route => ({
     key: `${route.edge.from.id} ${route.edge.to.id}`,
     does: route.edge.from.kind === 'subtopology' ? ('writes' as const) : ('reads' as const),
     path: buildPath(route.slots.map(slot => ({ ...findBounds(slot.column), y: centers.get(slot) ?? 0 }))),
     isDashed: route.edge.isGuess,
-    isFaded: active.length > 0 && !active.includes(route),
+    isFaded: activeRoutes.length > 0 && !activeRoutes.includes(route),
   }))
   const renderBox = (node: GraphNode, style: CSSProperties) => (
     <FlowBox
       key={node.id}
       {...describeBox(node, props)}
       description={listRoutes(node.id)
-        .map(({ edge }) => texts.arrow(nameNode(edge.from), nameNode(edge.to), edge.isGuess))
+        .map(({ edge }) => texts.arrow(formatNodeName(edge.from), formatNodeName(edge.to), edge.isGuess))
         .join('. ')}
       style={{ ...style, height: nodeMinPx }}
       onActivate={isActive => setActiveId(isActive ? node.id : undefined)}
@@ -65,11 +73,11 @@ export function TopologyDrawing(props: DrawingProps) {
   )
   const renderSlot = ([{ node, column }, y]: [Slot, number]) =>
     node && renderBox(node, { left: findBounds(column).leftPx, width: findBounds(column).widthPx, top: y - nodeMinPx / 2 })
-  const last = findBounds(columns.length - 1)
+  const lastColumn = findBounds(columns.length - 1)
   return (
     <div ref={frame} data-chart>
       <div className={styles.frame} role="group" aria-label={texts.title}>
-        <div className={styles.drawing} style={{ height: heightPx, width: last.leftPx + last.widthPx }}>
+        <div className={styles.drawing} style={{ height: heightPx, width: lastColumn.leftPx + lastColumn.widthPx }}>
           <FlowArrows arrows={arrows} />
           {[...centers].map(renderSlot)}
         </div>
@@ -88,6 +96,7 @@ type SlotBounds = ColumnBounds & { readonly y: number }
 
 /** Builds the SVG path of an arrow, which leads from one box through the gaps in the columns between to the other box. */
 function buildPath(slots: readonly SlotBounds[]): string {
+  // 1 if the arrow points right, and -1 if it points left. It enters each slot at the x position `entry`, and leaves it at `exit`.
   const direction = Math.sign((slots[1]?.leftPx ?? 0) - (slots[0]?.leftPx ?? 0))
   const points = slots.map(({ leftPx, widthPx, y }, at) =>
     direction > 0
@@ -98,7 +107,7 @@ function buildPath(slots: readonly SlotBounds[]): string {
     const previous = points[at - 1]
     if (previous === undefined) return `M${exit} ${y}`
     if (at < points.length - 1) return `${curve(previous.exit, previous.y, entry, y)}H${exit}`
-    return `${curve(previous.exit, previous.y, entry - direction * (headPx + 2), y)}h${2 * direction}`
+    return `${curve(previous.exit, previous.y, entry - direction * (headPx + straightEndPx), y)}h${straightEndPx * direction}`
   })
   return steps.join('')
 }
@@ -111,7 +120,7 @@ function findReturnOffsetPx(slots: readonly SlotBounds[], index: number, y: numb
   return neighbor.y < y ? -returnOffsetPx : returnOffsetPx
 }
 
-function nameNode(node: GraphNode): string {
+function formatNodeName(node: GraphNode): string {
   if (node.kind === 'subtopology') return texts.subtopology(node.subtopology.id)
   if (node.kind === 'dynamic-sink') return texts.dynamicSink.name
   return node.kind === 'topic' ? `Topic ${node.topic}` : `Store ${node.store.name}`
@@ -119,7 +128,7 @@ function nameNode(node: GraphNode): string {
 
 /** Returns the props of a node's `FlowBox`. */
 function describeBox(node: GraphNode, props: DrawingProps) {
-  const fullName = nameNode(node)
+  const fullName = formatNodeName(node)
   switch (node.kind) {
     case 'subtopology':
       return { ...describeSubtopologyBox(node.subtopology, props), name: fullName, fullName, isTopic: false }

@@ -1,3 +1,6 @@
+// Turns the subtopologies of a Kafka Streams application into a graph, and assigns each node to a column of the drawing.
+// Nodes are drawn as boxes and edges as arrows. For example, if subtopology 0 reads `orders` and writes `by-city`, which
+// subtopology 1 reads, the columns from left to right are: `orders`, subtopology 0, `by-city`, subtopology 1.
 import type { StateStore, Subtopology } from '../../../../src-main/contract/views/topology.ts'
 
 export type GraphNode = { readonly id: string } & (
@@ -10,11 +13,12 @@ export type GraphNode = { readonly id: string } & (
 export interface GraphEdge {
   readonly from: GraphNode
   readonly to: GraphNode
+  /** True if the edge was inferred instead of reported. */
   readonly isGuess: boolean
 }
 
 export interface Graph {
-  /** An edge never stays within a column. */
+  /** The column of each node, counted from 0. The two nodes of an edge are never in the same column. */
   readonly columns: ReadonlyMap<GraphNode, number>
   readonly edges: readonly GraphEdge[]
 }
@@ -26,24 +30,27 @@ export const compareIds = new Intl.Collator('en', { numeric: true }).compare
 
 const listTopics = ({ sources, sinks }: Subtopology): string[] => [...sources, ...sinks.map(it => it.topic)]
 
-/** Chooses the subtopologies to draw: the selected one, those nearest to it, and then the following ones. */
-export function chooseDrawn(all: readonly Subtopology[], selected: string | undefined): Subtopology[] {
-  const sorted = all.toSorted((one, other) => compareIds(one.id, other.id))
-  const selectedIndex = sorted.findIndex(({ id }) => id === selected)
+/**
+ * Chooses the subtopologies to draw: the selected one, then those that are connected to it by topics, nearest first. If there is
+ * still room, it continues with the following ids, and then the preceding ones.
+ */
+export function chooseDrawn(subtopologies: readonly Subtopology[], selectedId: string | undefined): Subtopology[] {
+  const sortedById = subtopologies.toSorted((one, other) => compareIds(one.id, other.id))
+  const selectedIndex = sortedById.findIndex(({ id }) => id === selectedId)
   const start = Math.max(0, selectedIndex)
-  const chosen = new Set<Subtopology>()
-  const candidates = [...sorted.slice(start), ...sorted.slice(0, start).reverse()]
-  for (const first of candidates) {
+  const chosenSubtopologies = new Set<Subtopology>()
+  const candidates = [...sortedById.slice(start), ...sortedById.slice(0, start).reverse()]
+  for (const origin of candidates) {
     // A set's iterator also visits what is added meanwhile, which makes this a breadth-first search.
-    const reached = new Set([first])
-    for (const next of reached) {
-      if (chosen.size === drawnMax) break
-      chosen.add(next)
-      const topics = new Set(listTopics(next))
-      for (const other of sorted) if (listTopics(other).some(topic => topics.has(topic))) reached.add(other)
+    const connectedSubtopologies = new Set([origin])
+    for (const subtopology of connectedSubtopologies) {
+      if (chosenSubtopologies.size === drawnMax) break
+      chosenSubtopologies.add(subtopology)
+      const topics = new Set(listTopics(subtopology))
+      for (const other of sortedById) if (listTopics(other).some(topic => topics.has(topic))) connectedSubtopologies.add(other)
     }
   }
-  return sorted.filter(it => chosen.has(it))
+  return sortedById.filter(it => chosenSubtopologies.has(it))
 }
 
 /** Orders each step after those that feed it, as far as cycles allow. */
@@ -62,59 +69,66 @@ export function sortByFlow<Step>(steps: readonly Step[], feeds: (from: Step, to:
 
 /** Builds the boxes and arrows. Each topic appears once, so an arrow that closes a cycle points left. */
 export function buildGraph(subtopologies: readonly Subtopology[], globalStores: readonly StateStore[] = []): Graph {
-  const nodes = new Map<string, GraphNode>()
+  const nodesById = new Map<string, GraphNode>()
   // Nodes are compared by identity, so all edges of a topic or global store must use the same object.
-  const share = (node: GraphNode): GraphNode => {
-    const shared = nodes.get(node.id) ?? node
-    nodes.set(node.id, shared)
-    return shared
+  const internNode = (node: GraphNode): GraphNode => {
+    const existingNode = nodesById.get(node.id) ?? node
+    nodesById.set(node.id, existingNode)
+    return existingNode
   }
-  const shareTopic = (topic: string) => share(toTopicNode(topic))
-  const steps: GraphNode[] = []
+  const internTopic = (topic: string) => internNode(toTopicNode(topic))
+  const subtopologyNodes: GraphNode[] = []
   const edges: GraphEdge[] = []
   const feeds = (from: Subtopology, to: Subtopology) => from.sinks.some(sink => to.sources.includes(sink.topic))
   for (const subtopology of sortByFlow(subtopologies, feeds)) {
     const { id, sources, sinks, stores, hasDynamicSink } = subtopology
     const node: GraphNode = { id: `subtopology ${id}`, kind: 'subtopology', subtopology }
-    steps.push(node)
-    for (const topic of sources) edges.push({ from: shareTopic(topic), to: node, isGuess: false })
+    subtopologyNodes.push(node)
+    for (const topic of sources) edges.push({ from: internTopic(topic), to: node, isGuess: false })
     for (const { name, isGuess } of subtopology.globalStores ?? []) {
       const store = globalStores.find(it => it.name === name)
-      if (store !== undefined) edges.push({ from: share(toStoreNode(store, 'other')), to: node, isGuess })
+      if (store !== undefined) edges.push({ from: internNode(toStoreNode(store, 'other')), to: node, isGuess })
     }
-    for (const { topic, isGuess } of sinks) edges.push({ from: node, to: shareTopic(topic), isGuess })
+    for (const { topic, isGuess } of sinks) edges.push({ from: node, to: internTopic(topic), isGuess })
     if (hasDynamicSink === true) edges.push({ from: node, to: { id: `dynamic ${id}`, kind: 'dynamic-sink' }, isGuess: false })
     for (const store of stores) edges.push({ from: node, to: toStoreNode(store, id), isGuess: store.isGuess })
   }
-  return { columns: assignColumns(sortNodes(steps, edges), edges), edges }
+  return { columns: assignColumns(sortNodes(subtopologyNodes, edges), edges), edges }
 }
 
 /** Puts the other boxes between the subtopologies, so that as few arrows as possible point backwards. */
-function sortNodes(steps: readonly GraphNode[], edges: readonly GraphEdge[]): GraphNode[] {
-  const nodes = new Set([...steps, ...edges.flatMap(it => [it.from, it.to])])
+function sortNodes(subtopologyNodes: readonly GraphNode[], edges: readonly GraphEdge[]): GraphNode[] {
+  const nodes = new Set([...subtopologyNodes, ...edges.flatMap(it => [it.from, it.to])])
   return [...nodes]
-    .map(node => ({ node, rank: rankNode(node, steps, edges) }))
+    .map(node => ({ node, rank: rankNode(node, subtopologyNodes, edges) }))
     .sort((one, other) => one.rank - other.rank)
     .map(it => it.node)
 }
 
-/** A subtopology's rank is its index in `steps`. Any other box ranks half a step before or after a subtopology. */
-function rankNode(node: GraphNode, steps: readonly GraphNode[], edges: readonly GraphEdge[]): number {
-  if (node.kind === 'subtopology') return steps.indexOf(node)
-  const producers = edges.filter(({ to }) => to === node).map(({ from }) => steps.indexOf(from))
-  const consumers = edges.filter(({ from }) => from === node).map(({ to }) => steps.indexOf(to))
-  const firstConsumer = Math.min(...consumers)
-  const earlierProducers = producers.filter(rank => rank < firstConsumer)
+/**
+ * Returns the position of a node in the order from left to right. A subtopology's rank is its index. A topic or store ranks half
+ * a step after the last producer that precedes all its consumers. If it has no such producer, it ranks half a step before its
+ * first consumer, or half a step after it if the topic closes a cycle.
+ */
+function rankNode(node: GraphNode, subtopologyNodes: readonly GraphNode[], edges: readonly GraphEdge[]): number {
+  if (node.kind === 'subtopology') return subtopologyNodes.indexOf(node)
+  const producerRanks = edges.filter(({ to }) => to === node).map(({ from }) => subtopologyNodes.indexOf(from))
+  const consumerRanks = edges.filter(({ from }) => from === node).map(({ to }) => subtopologyNodes.indexOf(to))
+  const firstConsumerRank = Math.min(...consumerRanks)
+  const earlierProducers = producerRanks.filter(rank => rank < firstConsumerRank)
   if (earlierProducers.length > 0) return Math.max(...earlierProducers) + 0.5
-  const closesCycle = producers.some(rank => rank > firstConsumer)
-  return closesCycle ? firstConsumer + 0.5 : firstConsumer - 0.5
+  const closesCycle = producerRanks.some(rank => rank > firstConsumerRank)
+  return closesCycle ? firstConsumerRank + 0.5 : firstConsumerRank - 0.5
 }
 
 function listNeighbors(node: GraphNode, edges: readonly GraphEdge[]): GraphNode[] {
   return edges.filter(({ from, to }) => from === node || to === node).map(({ from, to }) => (from === node ? to : from))
 }
 
-/** Puts each box one column to the right of its earlier neighbors. Then moves each pure input next to its first consumer. */
+/**
+ * Puts each node one column to the right of its neighbors that come earlier in `sorted`. A topic or store that ends up in the
+ * first column is then moved right, next to its first consumer.
+ */
 function assignColumns(sorted: readonly GraphNode[], edges: readonly GraphEdge[]): Map<GraphNode, number> {
   const columns = new Map<GraphNode, number>()
   for (const node of sorted) {

@@ -1,3 +1,6 @@
+// Computes the positions in the drawing of a Streams topology, whose nodes already have their columns.
+// A column is a stack of slots. An arrow from a box in column 0 to a box in column 2 has a route of three slots: the two boxes,
+// and a gap in column 1 that keeps other boxes out of its way. A part is a set of slots that are connected by routes.
 import { gapPx, meanOf, neededPx, nodeMinPx, stackColumn } from '../../../charts/flow/flow-layout.ts'
 import { groupedBy } from '../../../common/grouped-by.ts'
 import type { Graph, GraphEdge, GraphNode } from './topology-graph.ts'
@@ -77,36 +80,42 @@ export interface ColumnBounds {
 /** Spare width goes to the columns of topics and stores first, because their names are long, and then to the arrows. */
 export function sizeColumns({ centers, columnCount }: TopologyLayout, framePx: number): ColumnBounds[] {
   const wideSlots = [...centers.keys()].filter(({ node }) => node !== undefined && node.kind !== 'subtopology')
-  const wide = new Set(wideSlots.map(slot => slot.column))
-  const freePx = framePx - (columnCount - wide.size) * subtopologyPx
+  const wideColumns = new Set(wideSlots.map(slot => slot.column))
+  const freePx = framePx - (columnCount - wideColumns.size) * subtopologyPx
   const clamp = (px: number, minPx: number, maxPx: number) => Math.floor(Math.min(maxPx, Math.max(minPx, px)))
-  const boxPx = clamp((freePx - (columnCount - 1) * arrowMinPx) / Math.max(1, wide.size), boxMinPx, boxMaxPx)
-  const arrowPx = clamp((freePx - wide.size * boxPx) / Math.max(1, columnCount - 1), arrowMinPx, arrowMaxPx)
-  let nextPx = 0
+  const boxPx = clamp((freePx - (columnCount - 1) * arrowMinPx) / Math.max(1, wideColumns.size), boxMinPx, boxMaxPx)
+  const arrowPx = clamp((freePx - wideColumns.size * boxPx) / Math.max(1, columnCount - 1), arrowMinPx, arrowMaxPx)
+  let nextLeftPx = 0
   return Array.from({ length: columnCount }, (_, column) => {
-    const bounds = { leftPx: nextPx, widthPx: wide.has(column) ? boxPx : subtopologyPx }
-    nextPx += bounds.widthPx + arrowPx
+    const bounds = { leftPx: nextLeftPx, widthPx: wideColumns.has(column) ? boxPx : subtopologyPx }
+    nextLeftPx += bounds.widthPx + arrowPx
     return bounds
   })
 }
 
 const heightOf = ({ node }: Slot): number => (node === undefined ? 0 : nodeMinPx)
 
-/** Sweeps right, left and right again, and moves each slot towards the mean of its neighbors in the previous column. */
+const rightwards = 1
+const leftwards = -1
+
+/**
+ * Returns the vertical center of each slot, and the height of the part. To reduce crossings, it sweeps over the columns three times,
+ * and moves each slot towards the mean height of its neighbors in the column that it has just left.
+ */
 function layoutPart(part: readonly Slot[], neighbors: Neighbors) {
-  const sorted = part.toSorted((one, other) => one.column - other.column)
-  const columns = [...groupedBy(sorted, it => it.column).values()]
+  const sortedSlots = part.toSorted((one, other) => one.column - other.column)
+  const columns = [...groupedBy(sortedSlots, it => it.column).values()]
   const heightPx = Math.max(...columns.map(column => neededPx(column.map(heightOf))))
   const positions = new Map<Slot, number>()
-  for (const step of [1, -1, 1])
-    for (const column of step === 1 ? columns : columns.toReversed()) {
+  for (const direction of [rightwards, leftwards, rightwards])
+    for (const column of direction === rightwards ? columns : columns.toReversed()) {
       const idealCenterOf = (slot: Slot) => {
-        const previous = neighbors.get(slot)?.filter(it => it.column === slot.column - step) ?? []
-        return previous.length > 0 ? meanOf(previous, positions) : (positions.get(slot) ?? heightPx / 2)
+        const previousNeighbors = neighbors.get(slot)?.filter(it => it.column === slot.column - direction) ?? []
+        return previousNeighbors.length > 0 ? meanOf(previousNeighbors, positions) : (positions.get(slot) ?? heightPx / 2)
       }
       column.sort((one, other) => idealCenterOf(one) - idealCenterOf(other))
-      const stacked = stackColumn(column, { heightOf, idealCenterOf, heightPx })
-      for (const box of stacked) positions.set(box.node, box.topPx + box.heightPx / 2)
+      const stackedBoxes = stackColumn(column, { heightOf, idealCenterOf, heightPx })
+      for (const box of stackedBoxes) positions.set(box.node, box.topPx + box.heightPx / 2)
     }
   return { positions: columns.flat().map(slot => [slot, positions.get(slot) ?? 0] as const), heightPx }
 }

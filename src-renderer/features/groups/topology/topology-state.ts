@@ -1,3 +1,7 @@
+// Derives what the drawing of a Streams topology says about its topics and subtopologies: rates, lags, and the one problem to
+// highlight.
+// With the classic group protocol, the brokers report no topology, so it is inferred (`isInferred`). A topic is `unattributed` if
+// it is not known which subtopology produces to it; its `candidates` are those that might.
 import { sumLags, toPartitionLag, type Lag } from '../../../../src-main/contract/lag.ts'
 import type { GroupPartition } from '../../../../src-main/contract/views/groups.ts'
 import type { StateStore, StreamsTopology, TopologyTopic } from '../../../../src-main/contract/views/topology.ts'
@@ -13,15 +17,19 @@ export interface TopologyTopicState extends TopologyTopic {
 
 export function indexTopics(
   { topics, subtopologies }: StreamsTopology,
-  all: readonly GroupPartition[],
+  groupPartitions: readonly GroupPartition[],
 ): ReadonlyMap<string, TopologyTopicState> {
-  const partitions = groupedBy(all, it => it.topic)
-  const consumed = new Set(subtopologies.flatMap(it => it.sources))
-  const sumLag = (topic: string) => sumLags(partitions.get(topic)?.map(toPartitionLag) ?? [])
-  return new Map(topics.map(it => [it.name, { ...it, lag: consumed.has(it.name) ? sumLag(it.name) : undefined }]))
+  const partitionsByTopic = groupedBy(groupPartitions, it => it.topic)
+  const consumedTopics = new Set(subtopologies.flatMap(it => it.sources))
+  const sumLag = (topic: string) => sumLags(partitionsByTopic.get(topic)?.map(toPartitionLag) ?? [])
+  return new Map(topics.map(it => [it.name, { ...it, lag: consumedTopics.has(it.name) ? sumLag(it.name) : undefined }]))
 }
 
-/** Returns the second line of a box. Without tasks, an input shows its partition count, which can be what keeps a join from starting. */
+/**
+ * Returns the second line of the box for a topic, or for a store with this changelog topic, such as `12/s · lag 40`. While the
+ * application has no tasks, an input shows its partition count instead of its rate, because unequal counts keep a join from
+ * starting.
+ */
 export function describeTopic(topology: StreamsTopology, state: TopologyTopicState | undefined, store?: StateStore): string {
   if (state === undefined) return texts.rate(null)
   const rate = state.isMissing ? texts.notFound : texts.rate(state.perSecond)
@@ -32,21 +40,21 @@ export function describeTopic(topology: StreamsTopology, state: TopologyTopicSta
     return isGlobalStore ? `${state.name} · ${rate}` : rate
   }
   if (state.isMissing || state.lag === undefined) return rate
-  const count = topology.tasks.length === 0 ? state.partitionCount : null
-  return `${count === null ? rate : texts.partitions(count)} · ${texts.lag(state.lag)}`
+  const shownPartitionCount = topology.tasks.length === 0 ? state.partitionCount : null
+  return `${shownPartitionCount === null ? rate : texts.partitions(shownPartitionCount)} · ${texts.lag(state.lag)}`
 }
 
 /** Lists what belongs to the application, but has no known arrow. */
 export function listLooseBoxes(topology: StreamsTopology): { readonly title: string; readonly nodes: readonly GraphNode[] }[] {
   const { subtopologies, otherStores, isInferred, repartitionTopics, unattributed = [], globalTopics = [] } = topology
-  const connected = new Set(subtopologies.flatMap(it => it.globalStores ?? []).map(it => it.name))
-  const stores = otherStores.filter(it => !connected.has(it.name)).map(it => toStoreNode(it, 'other'))
+  const connectedStoreNames = new Set(subtopologies.flatMap(it => it.globalStores ?? []).map(it => it.name))
+  const looseStores = otherStores.filter(it => !connectedStoreNames.has(it.name)).map(it => toStoreNode(it, 'other'))
   const isOutput = (topic: string) => !repartitionTopics.includes(topic) && !otherStores.some(it => it.changelog === topic)
   const outputs = unattributed.map(it => it.topic).filter(isOutput)
   return [
     { title: texts.otherOutputs, nodes: outputs.map(toTopicNode) },
-    { title: texts.otherStores, nodes: isInferred ? stores : [] },
-    { title: texts.globalStores, nodes: isInferred ? globalTopics.map(toTopicNode) : stores },
+    { title: texts.otherStores, nodes: isInferred ? looseStores : [] },
+    { title: texts.globalStores, nodes: isInferred ? globalTopics.map(toTopicNode) : looseStores },
   ].filter(it => it.nodes.length > 0)
 }
 
@@ -67,8 +75,8 @@ const findConsumers = ({ subtopologies }: StreamsTopology, topics: readonly stri
 
 /** Repartition topics are created only once all source topics exist, so they are not the cause. */
 export function findMissingSources(topology: StreamsTopology): Trouble | undefined {
-  const consumed = new Set(topology.subtopologies.flatMap(it => it.sources))
-  const isSource = (topic: string) => consumed.has(topic) && !topology.repartitionTopics.includes(topic)
+  const consumedTopics = new Set(topology.subtopologies.flatMap(it => it.sources))
+  const isSource = (topic: string) => consumedTopics.has(topic) && !topology.repartitionTopics.includes(topic)
   const topics = topology.topics.filter(it => it.isMissing && isSource(it.name)).map(it => it.name)
   if (topics.length === 0) return undefined
   return { tone: 'bad', ...texts.missing(topics), topics, subtopologies: findConsumers(topology, topics) }
@@ -81,8 +89,11 @@ const usualLagMs = 35_000
 const standOutFactor = 2
 
 /**
- * Compares how long records have waited, because a busy topic can have the highest lag while it keeps up. A slow task delays all tasks of
- * its thread, so nothing is marked among subtopologies that lag about equally.
+ * Finds the subtopology that is lagging the most. It compares how long records have waited, because a busy topic can have the
+ * highest lag in records while it keeps up. Only if a time lag is unknown does it compare records.
+ *
+ * With time lags of 5 min and 1 min, the first subtopology is marked. With 5 min and 4 min, neither is, because a slow task
+ * delays all tasks of its thread. `keepingUp` names the partitions whose lag only comes from a commit that is not due yet.
  */
 export function findBottleneck(
   topology: StreamsTopology,
@@ -92,19 +103,21 @@ export function findBottleneck(
   const awaitingCommit = new Set(keepingUp)
   const isLagging = (partition: GroupPartition) =>
     partition.memberId !== null && (partition.lag ?? 0) > 0 && !awaitingCommit.has(partitionName(partition))
-  const lagging = partitions.filter(isLagging)
-  const overdue = lagging.filter(({ lagMs }) => lagMs === null || lagMs > usualLagMs)
-  const areAgesKnown = overdue.every(({ lagMs }) => lagMs !== null)
-  const measure = ({ lag, lagMs }: GroupPartition) => (areAgesKnown ? lagMs : lag) ?? 0
-  const [worst] = overdue.sort((one, other) => measure(other) - measure(one))
-  if (worst === undefined) return undefined
-  const comparable = areAgesKnown ? lagging : overdue
-  const rivals = comparable.filter(partition => standOutFactor * measure(partition) > measure(worst))
-  const topics = [...new Set(rivals.map(it => it.topic))]
+  const laggingPartitions = partitions.filter(isLagging)
+  const overduePartitions = laggingPartitions.filter(({ lagMs }) => lagMs === null || lagMs > usualLagMs)
+  const areAgesKnown = overduePartitions.every(({ lagMs }) => lagMs !== null)
+  const measureLag = ({ lag, lagMs }: GroupPartition) => (areAgesKnown ? lagMs : lag) ?? 0
+  const [worstPartition] = overduePartitions.sort((one, other) => measureLag(other) - measureLag(one))
+  if (worstPartition === undefined) return undefined
+  const comparablePartitions = areAgesKnown ? laggingPartitions : overduePartitions
+  const similarlyLagging = comparablePartitions.filter(
+    partition => standOutFactor * measureLag(partition) > measureLag(worstPartition),
+  )
+  const topics = [...new Set(similarlyLagging.map(it => it.topic))]
   const subtopologies = findConsumers(topology, topics)
   const [id] = subtopologies
   if (id === undefined) return undefined
-  if (subtopologies.length === 1) return { tone: 'warn', ...texts.bottleneck(id, worst), topics, subtopologies }
-  const isOneThread = rivals.every(it => it.memberId === worst.memberId)
-  return { tone: 'warn', ...texts.evenLag(subtopologies, worst, isOneThread), topics: [], subtopologies: [] }
+  if (subtopologies.length === 1) return { tone: 'warn', ...texts.bottleneck(id, worstPartition), topics, subtopologies }
+  const isOneThread = similarlyLagging.every(it => it.memberId === worstPartition.memberId)
+  return { tone: 'warn', ...texts.evenLag(subtopologies, worstPartition, isOneThread), topics: [], subtopologies: [] }
 }

@@ -44,23 +44,26 @@ export function TopologyView(props: TopologyViewProps) {
 function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps & { readonly topology: StreamsTopology }) {
   const { subtopologies } = topology
   const trouble = findMissingSources(topology) ?? (diagnosis && findBottleneck(topology, detail.partitions, diagnosis.keepingUp))
-  // A large drawing begins at the trouble, but does not follow it, so that it never moves by itself.
-  const [center, setCenter] = useState(trouble?.subtopologies[0])
+  // A large topology is drawn around the subtopology that has a problem when the view opens. After that, only the user moves it.
+  const [centerId, setCenterId] = useState(trouble?.subtopologies[0])
   const [selectedId, setSelectedId] = useState<string | undefined>()
-  const selected = subtopologies.find(it => it.id === selectedId)
-  const drawn = useMemo(() => chooseDrawn(subtopologies, center), [subtopologies, center])
-  const isPartial = drawn.length < subtopologies.length
+  const selectedSubtopology = subtopologies.find(it => it.id === selectedId)
+  const drawnSubtopologies = useMemo(() => chooseDrawn(subtopologies, centerId), [subtopologies, centerId])
+  const isPartial = drawnSubtopologies.length < subtopologies.length
   const select = (id: string | undefined) => {
     setSelectedId(id)
-    if (id !== undefined && isPartial) setCenter(id)
+    if (id !== undefined && isPartial) setCenterId(id)
   }
   const verdict = diagnosis && { ...diagnosis.verdict, note: diagnosis.verdict.rest }
-  // A problem such as a lost member is the cause of the lag, so it must not be hidden behind it.
+  // The verdict is the diagnosis of the whole group. If it reports a problem such as a lost member, that is the cause of the lag,
+  // so it takes precedence over the lagging subtopology.
   const isVerdictWorse = trouble?.tone === 'warn' && verdict?.tone === 'bad'
-  const head = isVerdictWorse ? verdict : (trouble ?? verdict)
+  const headline = isVerdictWorse ? verdict : (trouble ?? verdict)
   return (
     <Scroll>
-      <StableHeight>{head !== undefined && <PageHead tone={head.tone} main={head.main} rest="" note={head.note} />}</StableHeight>
+      <StableHeight>
+        {headline !== undefined && <PageHead tone={headline.tone} main={headline.main} rest="" note={headline.note} />}
+      </StableHeight>
       <div className={styles.content}>
         {isPartial && (
           <div className={styles.tools}>
@@ -69,28 +72,30 @@ function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps
               shown={texts.find}
               placeholder={texts.find}
               nothing={texts.noMatch}
-              value={selected?.id ?? ''}
+              value={selectedSubtopology?.id ?? ''}
               options={() => subtopologies.toSorted((one, other) => compareIds(one.id, other.id)).map(toOption)}
               onChange={select}
               isWide
             />
-            <span className="muted">{texts.drawn(drawn.length, subtopologies.length)}</span>
+            <span className="muted">{texts.drawn(drawnSubtopologies.length, subtopologies.length)}</span>
           </div>
         )}
         <TopologyDrawing
           connection={connection}
           group={detail.summary.group}
           topology={topology}
-          drawn={drawn}
+          drawn={drawnSubtopologies}
           topics={indexTopics(topology, detail.partitions)}
           trouble={trouble}
-          center={center}
-          selected={selected?.id}
+          center={centerId}
+          selected={selectedSubtopology?.id}
           onSelect={select}
         />
         <p className="muted">{explainDrawing(topology, detail.summary.group)}</p>
-        {selected !== undefined && selected.processors.length > 0 && <ProcessorTable subtopology={selected} />}
-        <TaskTable topology={topology} detail={detail} selected={selected?.id} />
+        {selectedSubtopology !== undefined && selectedSubtopology.processors.length > 0 && (
+          <ProcessorTable subtopology={selectedSubtopology} />
+        )}
+        <TaskTable topology={topology} detail={detail} selected={selectedSubtopology?.id} />
       </div>
     </Scroll>
   )
