@@ -3,6 +3,13 @@ import { storagePartFromPath, storagePartToPath, type StoragePart } from './stor
 import { omitUndefined } from './timeline-route.ts'
 import type { Moment } from '../../src-main/contract/views/keys.ts'
 
+/**
+ * Converts the state of a topic's page to and from the segments ("parts") of its URL. The first two are the topic and the view,
+ * and the rest depend on the view. For example, `orders/messages/record/3/1200/query/timeout` opens the Messages view at offset
+ * 1200 of partition 3, with the query `timeout`. Unrelated to these, a `StoragePart` is a partition, segment, batch or record on
+ * disk.
+ */
+
 export const topicViews = ['messages', 'dead-letters', 'keys', 'partitions', 'consumers', 'storage', 'config'] as const
 export type TopicView = (typeof topicViews)[number]
 
@@ -60,15 +67,18 @@ export interface TopicChoice {
 /** For example `orders/messages/record/3/1200`. */
 export const topicAddress: Address<TopicChoice> = {
   write: choice => [choice.topic, choice.view, ...viewStateParts(choice)],
-  read([topic = '', viewText, ...rest]) {
-    const view = topicViews.find(known => known === viewText)
-    return view === undefined || topic === '' ? undefined : { topic, view, ...parseViewState(view, rest) }
+  read([topic = '', viewText, ...stateParts]) {
+    const view = topicViews.find(candidate => candidate === viewText)
+    return view === undefined || topic === '' ? undefined : { topic, view, ...parseViewState(view, stateParts) }
   },
 }
 
-/** The storage view encodes `part`, or `seek` until the user selects something else. Its `at` lasts only while the tab is open. */
+/**
+ * Returns the segments after the topic and the view. The storage view writes `part` if there is one, and otherwise `seek`. It
+ * does not write `at`, which therefore lasts only while the tab is open.
+ */
 function viewStateParts({ view, at, seek, part, moments, shown }: TopicChoice): string[] {
-  if (view === 'messages') return [...startParts(at), ...shownParts(shown)]
+  if (view === 'messages') return [...startParts(at), ...messagesStateParts(shown)]
   if (view === 'keys') return momentParts(moments)
   if (view === 'partitions' && part !== undefined) return storagePartToPath({ partition: part.partition })
   if (view !== 'storage') return startParts(at)
@@ -100,7 +110,8 @@ function parseViewState(view: TopicView, parts: readonly string[]): Omit<TopicCh
   return at === undefined ? {} : { at }
 }
 
-const shownTexts = [
+/** These fields of `MessagesShown` go into the URL unchanged, under their own names. */
+const messagesTextFields = [
   'isolation',
   'markers',
   'query',
@@ -116,14 +127,14 @@ const shownTexts = [
 ] as const
 
 /** For example `['start', 'oldest', 'partitions', '0,3']`. */
-function shownParts(shown: MessagesShown = {}): string[] {
+function messagesStateParts(shown: MessagesShown = {}): string[] {
   const values = {
     start: shown.start,
     offset: shown.offset,
     from: shown.timestampMs,
     until: shown.untilMs,
     partitions: shown.partitions?.join(','),
-    ...Object.fromEntries(shownTexts.map(name => [name, shown[name]])),
+    ...Object.fromEntries(messagesTextFields.map(name => [name, shown[name]])),
   }
   return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [name, String(value)]))
 }
@@ -133,15 +144,16 @@ const parseNumber = (text = ''): number | undefined => (/^\d{1,15}$/.test(text) 
 /** Parses the state of the Messages view from URL segments, ignoring unknown ones. */
 function parseMessagesState(parts: readonly string[]): MessagesShown | undefined {
   const values = new Map<string, string>()
-  for (let at = 0; at + 1 < parts.length; at += 2) values.set(parts[at] as string, parts[at + 1] as string)
-  const chosen = values.get('partitions') ?? ''
+  // The segments alternate between names and values.
+  for (let index = 0; index + 1 < parts.length; index += 2) values.set(parts[index] as string, parts[index + 1] as string)
+  const partitionsText = values.get('partitions') ?? ''
   const shown = omitUndefined({
     start: values.get('start'),
     offset: values.get('offset'),
     timestampMs: parseNumber(values.get('from')),
     untilMs: parseNumber(values.get('until')),
-    partitions: /^\d{1,7}(,\d{1,7})*$/.test(chosen) ? chosen.split(',').map(Number) : undefined,
-    ...Object.fromEntries(shownTexts.map(name => [name, values.get(name)])),
+    partitions: /^\d{1,7}(,\d{1,7})*$/.test(partitionsText) ? partitionsText.split(',').map(Number) : undefined,
+    ...Object.fromEntries(messagesTextFields.map(name => [name, values.get(name)])),
   })
   return Object.keys(shown).length === 0 ? undefined : shown
 }
@@ -184,6 +196,7 @@ function singleMomentParts(name: string, moment: Moment | undefined): string[] {
 /** Returns undefined if the URL segments specify no point in time. */
 function momentsFromParts(parts: readonly string[]): KeyMoments | undefined {
   const moments: { at?: Moment; since?: Moment } = {}
+  // Each point in time takes three segments: its name, its kind and its value.
   for (let index = 0; index + 2 < parts.length; index += 3) {
     const [name, kind, text] = parts.slice(index, index + 3)
     const moment = parseMoment(kind, text ?? '')

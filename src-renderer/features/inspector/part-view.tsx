@@ -1,4 +1,4 @@
-import { useMemo, useCallback, useEffect, useRef, useState } from 'react'
+import { useMemo } from 'react'
 import { CodeView } from '../../editor/code-view.tsx'
 import type { CodeEditor } from '../../editor/monaco.ts'
 import type { DecodedPart } from '../../../src-main/contract/views/records.ts'
@@ -15,13 +15,11 @@ import { useFieldLink, type FieldLink } from './use-field-link.ts'
 import { textMatches } from './text-matches.ts'
 import { texts } from './texts.ts'
 import styles from './inspector.module.css'
-import { bridge, failureOf } from '../../bridge/bridge.ts'
-import { useLatestValue } from '../../bridge/use-latest-value.ts'
-import type { Failure } from '../../../src-main/contract/failure.ts'
+import { type LongText, noChunks, textCharsMax, useLongText } from './use-long-text.ts'
 
 const words = texts.part
 
-/** How the text of every part is shown. */
+/** The display options that apply to every part of a record. A part is the key, the value or a header. */
 export interface TextOptions {
   readonly wordWrap: boolean
   readonly showHex: boolean
@@ -45,7 +43,7 @@ export interface PartViewProps extends TextOptions {
 /** Shows a key, value or header as text, as bytes, or both. Bytes are shown even if decoding failed. */
 export function PartView(props: PartViewProps) {
   const { part, title } = props
-  if (part === null) return <Absent title={title} />
+  if (part === null) return <NullPart title={title} />
   if (part.sizeBytes === 0) return <EmptyState title={words.empty(title)}>{words.emptyHint}</EmptyState>
   return <Panes {...props} part={part} />
 }
@@ -53,22 +51,23 @@ export function PartView(props: PartViewProps) {
 function Panes(props: PartViewProps & { readonly part: DecodedPart }) {
   const { part, title, record, name, decoder } = props
   const isOnlyBytes = part.text === null || part.decoder === 'hex'
-  const link = useFieldLink({ record, part: name, decoder })
-  const linked = props.showHex && !isOnlyBytes ? link : undefined
+  const showsTextAndBytes = props.showHex && !isOnlyBytes
+  // The link highlights the same field in both panes, so it is only used while both are shown.
+  const fieldLink = useFieldLink({ record, part: name, decoder })
+  const activeLink = showsTextAndBytes ? fieldLink : undefined
+  const isPoisonRecord = part.poison !== undefined
   return (
     <div className={styles.part}>
-      {part.failure !== null && part.poison === undefined && (
+      {part.failure !== null && !isPoisonRecord && (
         <Banner tone={props.damage === undefined ? 'warn' : 'bad'}>
           {props.damage ?? words.unreadable(decoderTitle(decoder === 'auto' ? part.decoder : decoder), part.failure)}
         </Banner>
       )}
-      {part.misfit !== undefined && part.poison === undefined && (
-        <Banner tone="warn">{words.misfit(schemaName(part), part.misfit)}</Banner>
-      )}
+      {part.misfit !== undefined && !isPoisonRecord && <Banner tone="warn">{words.misfit(schemaName(part), part.misfit)}</Banner>}
       {part.schemaGuess !== undefined && <Banner tone="warn">{part.schemaGuess}</Banner>}
       {part.unchecked !== undefined && <Banner tone="warn">{words.unchecked(schemaName(part), part.unchecked)}</Banner>}
-      <div className={styles.panes} data-both={props.showHex && !isOnlyBytes}>
-        {!isOnlyBytes && <TextPane {...props} part={part} link={linked} />}
+      <div className={styles.panes} data-both={showsTextAndBytes}>
+        {!isOnlyBytes && <TextPane {...props} part={part} link={activeLink} />}
         {(props.showHex || isOnlyBytes) && (
           <HexPane
             key={JSON.stringify([record, name])}
@@ -76,7 +75,7 @@ function Panes(props: PartViewProps & { readonly part: DecodedPart }) {
             record={record}
             part={name}
             totalBytes={part.sizeBytes}
-            link={linked}
+            link={activeLink}
           />
         )}
       </div>
@@ -87,7 +86,7 @@ function Panes(props: PartViewProps & { readonly part: DecodedPart }) {
 const schemaName = ({ schema }: DecodedPart): string =>
   schema === undefined ? words.itsSchema : texts.facts.schema(schema.subject, schema.version)
 
-const Absent = ({ title }: { readonly title: string }) =>
+const NullPart = ({ title }: { readonly title: string }) =>
   title === texts.bar.value ? (
     <EmptyState title={words.tombstone}>{words.tombstoneHint}</EmptyState>
   ) : (
@@ -100,41 +99,50 @@ interface TextPaneProps extends PartViewProps {
 }
 
 function TextPane({ record, name, title, part, decoder, wordWrap, highlight, tree, link, onEditor }: TextPaneProps) {
-  const first = part.text ?? ''
-  const long = useLongText({ record, part: name, decoder, first, isWhole: !part.truncated })
+  const firstChunk = part.text ?? ''
+  const longText = useLongText({ record, part: name, decoder, firstChunk, isWhole: !part.truncated })
   // The tree and the indentation need the text in one piece, so they are only updated once loading has stopped.
-  const settled = long.isLoading ? noChunks : long.more
-  const truncated = part.truncated && (long.isLoading || !long.isWhole)
-  const root = tree !== null && typeof name === 'string' && hasTree(part) ? name : null
-  const roots = useMemo(
-    () => root && listPartNodes(root, { language: part.language, text: first + settled.join(''), truncated }),
-    [root, part.language, first, settled, truncated],
+  const settledChunks = longText.isLoading ? noChunks : longText.laterChunks
+  const truncated = part.truncated && (longText.isLoading || !longText.isWhole)
+  const isKeyOrValue = typeof name === 'string'
+  const treeRootName = tree !== null && isKeyOrValue && hasTree(part) ? name : null
+  const treeNodes = useMemo(
+    () =>
+      treeRootName &&
+      listPartNodes(treeRootName, { language: part.language, text: firstChunk + settledChunks.join(''), truncated }),
+    [treeRootName, part.language, firstChunk, settledChunks, truncated],
   )
-  // Beside its bytes, XML is shown as it was written.
+  // XML is not indented while its bytes are shown next to it.
   const isIndented = part.language === 'xml' && link === undefined
-  const text = useMemo(() => (isIndented ? indentXml(first + settled.join('')) : first), [isIndented, first, settled])
-  const more = isIndented ? noChunks : long.more
-  const matches = useMemo(() => (highlight === null ? [] : textMatches([text, ...more], highlight)), [text, more, highlight])
-  const marked = useMarkedPart(link, findErrorIndex(part, long))
+  const text = useMemo(
+    () => (isIndented ? indentXml(firstChunk + settledChunks.join('')) : firstChunk),
+    [isIndented, firstChunk, settledChunks],
+  )
+  const appendedChunks = isIndented ? noChunks : longText.laterChunks
+  const matches = useMemo(
+    () => (highlight === null ? [] : textMatches([text, ...appendedChunks], highlight)),
+    [text, appendedChunks, highlight],
+  )
+  const markedRange = useMarkedRange(link, findErrorIndex(part, longText))
   return (
     <div className={styles.text}>
-      {tree !== null && roots !== null ? (
-        <FieldTreeView {...tree} label={texts.tree.name(title.toLowerCase())} roots={roots} />
+      {tree !== null && treeNodes !== null ? (
+        <FieldTreeView {...tree} label={texts.tree.name(title.toLowerCase())} roots={treeNodes} />
       ) : (
         <CodeView
           label={title}
           text={text}
-          more={more}
+          more={appendedChunks}
           language={part.language}
           wordWrap={wordWrap}
           matches={matches}
-          marked={marked}
+          marked={markedRange}
           onCaret={link?.chooseChar}
           onEditor={onEditor}
         />
       )}
-      {!long.isWhole && (
-        <MoreText long={long} sizeBytes={part.sizeBytes} lacksMatch={highlight !== null && matches.length === 0} />
+      {!longText.isWhole && (
+        <MoreText longText={longText} sizeBytes={part.sizeBytes} lacksMatch={highlight !== null && matches.length === 0} />
       )}
     </div>
   )
@@ -150,149 +158,44 @@ function findErrorIndex({ poison, language }: DecodedPart, { chars, isWhole }: L
   return Math.min(index, chars - 1)
 }
 
-function useMarkedPart(link: FieldLink | undefined, errorIndex: number | undefined) {
-  const chosen = link?.chosen
+/** Returns the characters to mark: the field that the user chose in either pane, or else the syntax error. */
+function useMarkedRange(link: FieldLink | undefined, errorIndex: number | undefined) {
+  const chosenField = link?.chosen
   return useMemo(() => {
-    if (chosen !== undefined) return { ...chosen.field.chars, isRevealed: chosen.origin === 'bytes' }
+    if (chosenField !== undefined) return { ...chosenField.field.chars, isRevealed: chosenField.origin === 'bytes' }
     return errorIndex === undefined ? undefined : { from: errorIndex, to: errorIndex + 1, isRevealed: true }
-  }, [chosen, errorIndex])
+  }, [chosenField, errorIndex])
 }
 
 interface MoreTextProps {
-  readonly long: LongText
+  readonly longText: LongText
   readonly sizeBytes: number
   /** A search is active, but the loaded text contains no match. */
   readonly lacksMatch: boolean
 }
 
 /** Says how much of a long text is shown, and loads more. */
-function MoreText({ long, sizeBytes, lacksMatch }: MoreTextProps) {
-  const isAtBound = long.chars >= textCharsMax
+function MoreText({ longText, sizeBytes, lacksMatch }: MoreTextProps) {
+  const isAtLimit = longText.chars >= textCharsMax
   return (
     <div className={styles.more} role="group" aria-label={words.longText}>
       <span className="muted" role="status">
-        {long.totalChars === null ? words.first(long.chars, sizeBytes) : words.loaded(long.chars, long.totalChars)}
+        {longText.totalChars === null
+          ? words.first(longText.chars, sizeBytes)
+          : words.loaded(longText.chars, longText.totalChars)}
         {lacksMatch && words.noMatchYet}
       </span>
-      {long.totalChars !== null && <progress value={long.chars} max={long.totalChars} aria-label={words.progress} />}
-      {long.failure !== undefined && <FailureText failure={long.failure} />}
+      {longText.totalChars !== null && <progress value={longText.chars} max={longText.totalChars} aria-label={words.progress} />}
+      {longText.failure !== undefined && <FailureText failure={longText.failure} />}
       <span className="grow" />
-      {isAtBound && <span className="muted">{words.tooLong}</span>}
-      {!isAtBound && long.isLoading && <Button onClick={long.stop}>{words.stop}</Button>}
-      {!isAtBound && !long.isLoading && (
+      {isAtLimit && <span className="muted">{words.tooLong}</span>}
+      {!isAtLimit && longText.isLoading && <Button onClick={longText.stop}>{words.stop}</Button>}
+      {!isAtLimit && !longText.isLoading && (
         <>
-          <Button onClick={long.loadMore}>{words.loadMore}</Button>
-          <Button onClick={long.loadAll}>{words.loadAll}</Button>
+          <Button onClick={longText.loadMore}>{words.loadMore}</Button>
+          <Button onClick={longText.loadAll}>{words.loadAll}</Button>
         </>
       )}
     </div>
   )
-}
-
-/** The characters per request: few enough to append to the editor without a noticeable pause. */
-const chunkChars = 262_144
-/** The characters that one click on Load more adds. */
-const stepChars = 1_048_576
-/** The UI shows at most this much of a text. Longer texts can be exported. */
-const textCharsMax = 33_554_432
-
-interface LongText {
-  /** The pieces after the beginning. */
-  readonly more: readonly string[]
-  readonly chars: number
-  /** Null until the first piece is loaded. */
-  readonly totalChars: number | null
-  readonly isWhole: boolean
-  readonly isLoading: boolean
-  readonly failure: Failure | undefined
-  readonly loadMore: () => void
-  readonly loadAll: () => void
-  readonly stop: () => void
-}
-
-interface LongTextSource {
-  readonly record: RecordId
-  readonly part: PartName
-  readonly decoder: DecoderChoice
-  /** The beginning of the text, which comes with the record. */
-  readonly first: string
-  readonly isWhole: boolean
-}
-
-interface Loaded {
-  readonly key: string
-  readonly first: string
-  readonly more: readonly string[]
-  /** The length of `first` and `more`. */
-  readonly chars: number
-  readonly totalChars: number | null
-  readonly isLoading: boolean
-  readonly failure: Failure | undefined
-}
-
-/** Loads the rest of a long text on demand, chunk by chunk, up to `textCharsMax`. */
-function useLongText(source: LongTextSource): LongText {
-  const key = JSON.stringify([source.record, source.part, source.decoder])
-  const { first } = source
-  const fresh: Loaded = {
-    key,
-    first,
-    more: noChunks,
-    chars: first.length,
-    totalChars: null,
-    isLoading: false,
-    failure: undefined,
-  }
-  const [stored, setStored] = useState<Loaded>(fresh)
-  const loaded = stored.key === key && stored.first === first ? stored : fresh
-  const latest = useLatestValue({ source, loaded })
-  const running = useRef<AbortController | undefined>(undefined)
-
-  const stop = useCallback(() => running.current?.abort(), [])
-  useEffect(() => stop, [key, stop])
-  const load = useCallback(
-    async (chars: number) => {
-      if (latest.current.loaded.isLoading) return
-      const abort = new AbortController()
-      running.current = abort
-      const start = latest.current.loaded
-      const until = Math.min(textCharsMax, start.chars + chars)
-      await loadUntil(latest.current.source, start, until, abort.signal, next => {
-        if (latest.current.loaded.key === start.key) setStored(next)
-      })
-    },
-    [latest],
-  )
-  return {
-    ...loaded,
-    isWhole: source.isWhole || (loaded.totalChars !== null && loaded.chars >= loaded.totalChars),
-    loadMore: useCallback(() => void load(stepChars), [load]),
-    loadAll: useCallback(() => void load(textCharsMax), [load]),
-    stop,
-  }
-}
-
-const noChunks: readonly string[] = []
-
-async function loadUntil(
-  { record, part, decoder }: LongTextSource,
-  start: Loaded,
-  until: number,
-  signal: AbortSignal,
-  report: (loaded: Loaded) => void,
-): Promise<void> {
-  let loaded: Loaded = { ...start, isLoading: true, failure: undefined }
-  report(loaded)
-  try {
-    while (loaded.chars < until && loaded.chars < (loaded.totalChars ?? until)) {
-      const input = { ...record, part, decoder, from: loaded.chars, length: Math.min(chunkChars, until - loaded.chars) }
-      const { text, totalChars } = await bridge.call('records.text', input, signal)
-      loaded = { ...loaded, more: [...loaded.more, text], chars: loaded.chars + text.length, totalChars }
-      report(loaded)
-      if (text === '') break
-    }
-    report({ ...loaded, isLoading: false })
-  } catch (error) {
-    report({ ...loaded, isLoading: false, failure: signal.aborted ? undefined : failureOf(error) })
-  }
 }

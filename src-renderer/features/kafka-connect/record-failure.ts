@@ -1,6 +1,12 @@
 import type { ConnectorConfig } from '../../../src-main/contract/views/connect.ts'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 
+/**
+ * Helps to find the record that made a sink connector fail, since the worker's stack trace doesn't identify it. The trace is
+ * turned into a JavaScript filter, with which the caller scans the sink's pending records.
+ * Example: the trace says "Unrecognized token 'hello'", so the filter selects records that are not JSON and contain that token.
+ */
+
 export type ConvertedPart = 'key' | 'value'
 
 /** A failure in Kafka's JsonConverter. The worker reports neither the record nor whether its key or value failed. */
@@ -24,13 +30,21 @@ const usesJson = (config: ConnectorConfig, part: ConvertedPart): boolean =>
 export function parseJsonFailure(trace: string, config: ConnectorConfig): JsonFailure | undefined {
   const lacksSchema = trace.includes('JsonConverter with schemas.enable requires')
   if (!lacksSchema && !/JsonConverter[\s\S]*Json(Parse|EOF)Exception/.test(trace)) return undefined
-  const named = bothParts.filter(part => usesJson(config, part))
-  const possible = bothParts.filter(part => named.includes(part) || config[`${part}.converter`] === undefined)
+  const explicitJsonParts = bothParts.filter(part => usesJson(config, part))
+  const usesWorkerConverter = (part: ConvertedPart) => config[`${part}.converter`] === undefined
+  const possibleParts = bothParts.filter(part => explicitJsonParts.includes(part) || usesWorkerConverter(part))
   const clue = lacksSchema ? '' : extractClue(trace)
-  const isCertain = clue !== '' || possible.length <= 1 || named.length === 2
-  return { lacksSchema, clue, isCertain, parts: isCertain ? possible : named.length > 0 ? named : ['value'] }
+  const isCertain = clue !== '' || possibleParts.length <= 1 || explicitJsonParts.length === bothParts.length
+  const likeliestParts: readonly ConvertedPart[] = explicitJsonParts.length > 0 ? explicitJsonParts : ['value']
+  return { lacksSchema, clue, isCertain, parts: isCertain ? possibleParts : likeliestParts }
 }
 
+/**
+ * Turns the JSON parser's message into a regular expression for the text that caused it:
+ * - "Unrecognized token 'hello'": `hello` is at the start, or follows `[`, `:` or `,`.
+ * - "Unexpected character ('<' (code 60))": the text contains `<` and does not start with a letter.
+ * - "Unexpected end-of-input": the text starts like an object, an array or a string.
+ */
 function extractClue(trace: string): string {
   const token = /Unrecognized token '(\w+)'/.exec(trace)?.[1]
   if (token !== undefined) return String.raw`(^|[\[:,])\s*${token}\b`
@@ -53,15 +67,18 @@ export const buildFailingFilter = ({ lacksSchema, clue }: JsonFailure, part: Con
     : `${isNotJson(part)} && new RegExp(${JSON.stringify(clue)}).test(${part})`
 
 /** Builds a filter for records that the converters can read. Tombstones are excluded, because every converter accepts them. */
-export function buildReadableFilter({ lacksSchema }: JsonFailure, failed: ConvertedPart, config: ConnectorConfig): string {
-  const wantsSchema = (part: ConvertedPart) =>
-    usesJson(config, part)
-      ? !/false/i.test(config[`${part}.converter.schemas.enable`] ?? '') && !config[`${part}.converter.schema.content`]
-      : lacksSchema
-  const faults = bothParts
-    .filter(part => part === failed || usesJson(config, part))
-    .map(part => (wantsSchema(part) ? hasNoSchema(part) : isNotJson(part)))
-  return `value !== null && !(${faults.join(' || ')})`
+export function buildReadableFilter({ lacksSchema }: JsonFailure, failedPart: ConvertedPart, config: ConnectorConfig): string {
+  const expectsSchemaEnvelope = (part: ConvertedPart): boolean => {
+    // The settings of the worker's own converter are unknown, so the failure is the only evidence.
+    if (!usesJson(config, part)) return lacksSchema
+    const areSchemasDisabled = /false/i.test(config[`${part}.converter.schemas.enable`] ?? '')
+    const hasSchemaInConfig = Boolean(config[`${part}.converter.schema.content`])
+    return !areSchemasDisabled && !hasSchemaInConfig
+  }
+  const failureConditions = bothParts
+    .filter(part => part === failedPart || usesJson(config, part))
+    .map(part => (expectsSchemaEnvelope(part) ? hasNoSchema(part) : isNotJson(part)))
+  return `value !== null && !(${failureConditions.join(' || ')})`
 }
 
 export interface FailingRecord {
@@ -70,9 +87,10 @@ export interface FailingRecord {
 }
 
 /** Returns the first failing record in each partition. A worker converts the key before the value. */
-export function pickFirstPerPartition(found: readonly FailingRecord[]): FailingRecord[] {
-  const lastFirst = found.toSorted((a, b) => b.row.offset - a.row.offset || b.part.localeCompare(a.part))
-  return [...new Map(lastFirst.map(one => [one.row.partition, one])).values()]
+export function pickFirstPerPartition(failingRecords: readonly FailingRecord[]): FailingRecord[] {
+  const lastFirst = failingRecords.toSorted((a, b) => b.row.offset - a.row.offset || b.part.localeCompare(a.part))
+  // A map keeps the last entry for each partition, which in this order is the earliest failure.
+  return [...new Map(lastFirst.map(record => [record.row.partition, record])).values()]
 }
 
 /**

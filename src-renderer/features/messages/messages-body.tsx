@@ -1,14 +1,11 @@
 import { useEffect, useMemo, useState } from 'react'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import { useComparePair } from '../../common/records/compare-pair.ts'
-import { useConnection, useReadOnlyReason } from '../../common/cluster/connections.ts'
+import { useReadOnlyReason } from '../../common/cluster/connections.ts'
 import { FormatHints } from '../../common/decoders/format-hints.tsx'
 import { type ShowStats, statsEntries } from '../../common/records/stats-target.ts'
-import { openPage } from '../../navigation/tabs.ts'
-import { useTimeZone } from '../../preferences/use-appearance.ts'
-import { Button } from '../../widgets/controls/button.tsx'
 import type { MenuEntry } from '../../widgets/controls/menu.tsx'
-import { Banner, EmptyState, FailureState, Skeleton } from '../../widgets/display/states.tsx'
+import { Banner } from '../../widgets/display/states.tsx'
 import { useLast } from '../../widgets/use-debounced.ts'
 import { MessageGrid } from './grid/message-grid.tsx'
 import { MessagesFoot } from './grid/messages-foot.tsx'
@@ -16,14 +13,11 @@ import { type MessageColumns, useMessageColumns } from './grid/use-message-colum
 import { type RowOrder, useRowOrder } from './grid/use-row-order.ts'
 import { type SelectedRows, useRowSelection } from './grid/use-row-selection.ts'
 import { NoteLine } from './grid/note-line.tsx'
-import { zonedNote } from './grid/zoned-note.ts'
 import { openingRow } from './grid/scroll-position.ts'
+import { NoRows } from './no-rows.tsx'
 import { rowMenu } from './row-menu/row-menu.ts'
 import { rowKey } from './reading/row-window.ts'
-import { rangeText } from './scan/scan-range.ts'
-import { computeProgress, totals } from './scan/scan-state.ts'
-import type { ScanResult } from './scan/use-search.ts'
-import { noSearch } from './scan/search.ts'
+import { computeProgress } from './scan/scan-state.ts'
 import { FieldFilterBar } from './stats/field-filter-bar.tsx'
 import { fieldOfColumn } from './stats/stats-fields.ts'
 import type { ColumnsInView } from './toolbar/view-menu.tsx'
@@ -31,7 +25,12 @@ import { CopyDialog } from './transfer/copy-dialog.tsx'
 import type { CopyOrigin } from './transfer/copy-form.ts'
 import type { Messages } from './use-messages.ts'
 import { texts } from './texts.ts'
-import { isFailedRead } from '../../../src-main/contract/coverage.ts'
+
+/**
+ * The table of the Messages view, with its banners and footer. Its rows come from one of three sources: a session, which reads
+ * the topic page by page (`isReading`); a scan, which is a submitted search; or the live view. Text that is typed but not
+ * submitted (`filter`) narrows the rows of any source. While the list is "following", it stays at its end as new records arrive.
+ */
 
 interface MessagesBodyProps {
   readonly messages: Messages
@@ -42,26 +41,26 @@ interface MessagesBodyProps {
 }
 
 /** The list of messages, from a session, a search or the live view. */
-export function MessagesBody({ messages: unsorted, onColumns, onStats, onCopyLink }: MessagesBodyProps) {
-  const { context, loaded, formats, fields, highlight, session, isReading, live } = unsorted
+export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, onCopyLink }: MessagesBodyProps) {
+  const { context, loaded, formats, fields, highlight, session, isReading, live } = unsortedMessages
   const columns = useMessageColumns({
     context,
     rows: loaded,
     formats,
     fields,
-    setFields: unsorted.setFields,
-    temporaryFields: unsorted.searching.queryFields,
-    query: unsorted.searching.search.draft.text,
-    sortedBy: unsorted.reading.sorting?.column ?? 'time',
+    setFields: unsortedMessages.setFields,
+    temporaryFields: unsortedMessages.searching.queryFields,
+    query: unsortedMessages.searching.search.draft.text,
+    sortedBy: unsortedMessages.reading.sorting?.column ?? 'time',
     highlight,
     session: isReading ? session.session : null,
     isLive: live !== null,
   })
   const { all, choice, automaticFields } = columns
-  const order = useRowOrder(unsorted, choice.shown)
-  const messages = { ...unsorted, rows: order.rows }
+  const order = useRowOrder(unsortedMessages, choice.shown)
+  const messages = { ...unsortedMessages, rows: order.rows }
   const selection = useRowSelection(messages)
-  const [copied, setCopied] = useState<CopyOrigin['selected']>()
+  const [recordsToCopy, setRecordsToCopy] = useState<CopyOrigin['selected']>()
   useEffect(() => onColumns({ all, choice, automaticFields }), [all, choice, automaticFields, onColumns])
   return (
     <>
@@ -75,10 +74,15 @@ export function MessagesBody({ messages: unsorted, onColumns, onStats, onCopyLin
         selection={selection}
         order={order}
         onStats={onStats}
-        onCopyTo={row => setCopied(selection.keys === null ? [row] : selection.records)}
+        onCopyTo={row => setRecordsToCopy(selection.keys === null ? [row] : selection.records)}
       />
-      {copied !== undefined && (
-        <CopyDialog context={context} scanFilter={messages.rowFilter} selected={copied} onClose={() => setCopied(undefined)} />
+      {recordsToCopy !== undefined && (
+        <CopyDialog
+          context={context}
+          scanFilter={messages.rowFilter}
+          selected={recordsToCopy}
+          onClose={() => setRecordsToCopy(undefined)}
+        />
       )}
       <MessagesFoot messages={messages} columns={columns} selection={selection} order={order} onCopyLink={onCopyLink} />
     </>
@@ -113,17 +117,17 @@ function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsPr
   const { isByColumn, isNewestFirst } = order
   // With a filter or another order, the edges of the list aren't those of the loaded range, so loading there would never end.
   const loadsMore = isReading && filter === '' && !isByColumn
-  const source = isReading ? session.id : (messages.scan?.id ?? 'live')
-  const { opensAt, rememberSelected } = useOpeningRow(messages, source, rowsQuery, isNewestFirst)
-  const isNewest = loadsMore && context.start.kind === 'newest'
-  const toNewest = () => {
+  const sourceId = isReading ? session.id : (messages.scan?.id ?? 'live')
+  const { opensAt, rememberSelected } = useOpeningRow(messages, sourceId, rowsQuery, isNewestFirst)
+  const isReadingNewest = loadsMore && context.start.kind === 'newest'
+  const scrollToNewest = () => {
     // If the newest record is not loaded, start there instead of reading everything in between.
     if (!session.window.atEnd) messages.startAt('newest')
     following.comeBack()
   }
   return (
     <MessageGrid
-      key={`${source} ${rowsQuery} ${isNewestFirst} ${isByColumn && JSON.stringify(order.sorting)}`}
+      key={`${sourceId} ${rowsQuery} ${isNewestFirst} ${isByColumn && JSON.stringify(order.sorting)}`}
       rows={rows}
       firstIndex={isByColumn ? 0 : findFirstIndex(messages, isFiltered)}
       choice={columns.choice}
@@ -138,20 +142,20 @@ function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsPr
       opensAt={isByColumn ? 'start' : opensAt}
       follows={!isByColumn && (following.isFollowing || (live !== null && !live.isPaused))}
       newCount={isByColumn ? 0 : following.newCount}
-      onNewest={isNewest ? toNewest : null}
+      onNewest={isReadingNewest ? scrollToNewest : null}
       isBusy={isReading && session.isLoading}
       empty={<NoRows {...messages} />}
-      onSelect={(row, how) => {
+      onSelect={(row, selectionMode) => {
         rememberSelected(row)
         following.leave()
-        selection.choose(row, how)
+        selection.choose(row, selectionMode)
       }}
       onNearStart={() => loadsMore && void session.more('backward')}
       onNearEnd={() => loadsMore && void session.more('forward')}
-      onJump={to => messages.startAt(to === 'start' ? 'oldest' : 'newest')}
+      onJump={edge => messages.startAt(edge === 'start' ? 'oldest' : 'newest')}
       onScrolledAway={() => (live === null ? following.leave() : live.setPaused(true))}
       onScrolledToEnd={following.comeBack}
-      onFarFromEnd={() => isNewest && void session.countNew()}
+      onFarFromEnd={() => isReadingNewest && void session.countNew()}
       onTopRow={messages.onTopRow}
       rowMenu={(row, part) =>
         rowMenu({
@@ -168,22 +172,25 @@ function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsPr
   )
 }
 
-/** A list reopens at the row that was selected last, unless it shows the matches of another query. */
-function useOpeningRow(messages: Messages, source: string, query: string, isNewestFirst: boolean) {
+/**
+ * Decides where the list is scrolled to when it is mounted again, for example after sorting. It returns to the row that was
+ * selected last, unless it now shows another source or the matches of another query.
+ */
+function useOpeningRow(messages: Messages, sourceId: string, query: string, isNewestFirst: boolean) {
   const { context, rows, session, isReading, live } = messages
-  const [selected, setSelected] = useState({ source, query, row: null as string | null })
+  const [lastSelection, setLastSelection] = useState({ source: sourceId, query, row: null as string | null })
   const isFiltered = query !== ''
-  const isSameList = selected.source === source && (!isFiltered || selected.query === query)
+  const isSameList = lastSelection.source === sourceId && (!isFiltered || lastSelection.query === query)
   const opensAt = openingRow({
     rows,
     isReading,
     isLive: live !== null,
     isFiltered,
     session: session.session,
-    reopenAt: isSameList ? selected.row : null,
+    reopenAt: isSameList ? lastSelection.row : null,
     opensAtNewestMatch: context.start.kind === 'newest' || (isFiltered && isNewestFirst),
   })
-  return { opensAt, rememberSelected: (row: RecordRow) => setSelected({ source, query, row: rowKey(row) }) }
+  return { opensAt, rememberSelected: (row: RecordRow) => setLastSelection({ source: sourceId, query, row: rowKey(row) }) }
 }
 
 function headerMenu(column: string, { sortBy }: RowOrder, onStats: ShowStats): MenuEntry[] {
@@ -196,8 +203,9 @@ function headerMenu(column: string, { sortBy }: RowOrder, onStats: ShowStats): M
 }
 
 /**
- * Returns the number of the first row. The grid keeps its scroll position by these numbers when rows are added. Matches are numbered from
- * the end at which the search starts, so that the list stays there while more are found.
+ * Returns the index of the first row. When this index decreases, the grid knows that rows were added in front, and keeps its
+ * scroll position. A search from the newest record adds its matches in front, so their indexes count backwards: with 3 matches,
+ * it is -3.
  */
 function findFirstIndex({ context, isReading, session, live, rows }: Messages, isFiltered: boolean): number {
   if (isReading && !isFiltered) return session.window.firstIndex
@@ -205,80 +213,11 @@ function findFirstIndex({ context, isReading, session, live, rows }: Messages, i
   return context.start.kind === 'newest' ? -rows.length : 0
 }
 
+/** Returns the row keys of this topic's records that are marked for comparison. */
 function useComparedKeys(connection: string, topic: string): ReadonlySet<string> {
-  const compared = useComparePair(state => state.records)
+  const comparedRecords = useComparePair(state => state.records)
   return useMemo(() => {
-    const own = compared.filter(record => record.connection === connection && record.topic === topic)
-    return new Set(own.map(rowKey))
-  }, [compared, connection, topic])
-}
-
-const words = texts.empty
-
-/** Explains why there are no rows, and offers the next step. */
-function NoRows(props: Messages) {
-  const { session, live, scan, loaded } = props
-  if (loaded.length > 0)
-    return props.matching.state === 'done' ? <NoneMatches {...props} /> : <EmptyState title={words.filtering} />
-  const hasFailed = live === null ? scan?.hasFailed === true : live.buffer.problem !== null
-  if (hasFailed) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
-  if (live !== null)
-    return <EmptyState title={live.buffer.isReady ? words.live : words.liveStarting}>{words.liveHint}</EmptyState>
-  if (scan !== null) return <NoHits scan={scan} />
-  if (session.failure !== null) return <FailureState failure={session.failure} onRetry={session.retry} />
-  if (session.isLoading || session.session === null) return <Skeleton lines={14} />
-  return <NothingThere {...props} />
-}
-
-function NoHits({ scan: { state, request } }: { readonly scan: ScanResult }) {
-  const zone = useTimeZone()
-  if (computeProgress(state) !== 1) return <EmptyState title={words.searching} />
-  const searched = words.notFoundHint(totals(state).scanned, rangeText(request, zone))
-  return <EmptyState title={words.notFound}>{searched}</EmptyState>
-}
-
-function NoneMatches({ loaded, live, startAt, searching: { search, setSearch, submit } }: Messages) {
-  const searchTopic = () => {
-    submit(search.draft)
-    if (live !== null) startAt('newest')
-  }
-  const actions = (
-    <>
-      <Button tone="primary" onClick={searchTopic}>
-        {words.searchOn}
-      </Button>
-      <Button onClick={() => setSearch(noSearch)}>{words.clearFilter}</Button>
-    </>
-  )
-  return <EmptyState title={words.noMatch(loaded.length)} actions={actions} />
-}
-
-function NothingThere({ session, context, startAt }: Messages) {
-  const readOnlyReason = useReadOnlyReason(context.connection)
-  const zone = useTimeZone()
-  const { connection, topic } = context
-  const address = useConnection(connection)?.bootstrap[0]
-  const newest = <Button onClick={() => startAt('newest')}>{words.showNewest}</Button>
-  if (session.coverage.gaps.some(isFailedRead)) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
-  const note = session.session?.note ?? null
-  if (note !== null) return <EmptyState title={zonedNote(note, zone)} actions={newest} />
-  if ((session.session?.recordsAtMost ?? 0) > 0)
-    return (
-      <EmptyState title={words.hidden} actions={newest}>
-        {words.hiddenHint}
-      </EmptyState>
-    )
-  return (
-    <EmptyState
-      title={words.topic(topic)}
-      {...(address === undefined ? {} : { command: `echo 'hello' | kcat -P -b ${address} -t ${topic}` })}
-      actions={
-        <Button tone="primary" disabledReason={readOnlyReason} onClick={() => openPage({ kind: 'produce', connection, topic })}>
-          {words.produce}
-        </Button>
-      }
-    >
-      {words.topicHint}
-    </EmptyState>
-  )
+    const recordsOfTopic = comparedRecords.filter(record => record.connection === connection && record.topic === topic)
+    return new Set(recordsOfTopic.map(rowKey))
+  }, [comparedRecords, connection, topic])
 }

@@ -32,27 +32,28 @@ import toolbar from './toolbar/toolbar.module.css'
 
 /** The messages of a topic, from a chosen start and with paging in both directions. */
 export function MessagesView(props: MessagesViewProps) {
-  const opening = useOpening(props)
-  if (opening === undefined) return <Skeleton lines={14} />
+  // Undefined while the saved view that the tab opens with is loading.
+  const initialState = useOpening(props)
+  if (initialState === undefined) return <Skeleton lines={14} />
   return (
-    <OpenViewScope initial={opening.openView}>
-      <OpenedMessages {...props} opening={opening} />
+    <OpenViewScope initial={initialState.openView}>
+      <OpenedMessages {...props} opening={initialState} />
     </OpenViewScope>
   )
 }
 
-function OpenedMessages({ opening, ...props }: MessagesViewProps & { readonly opening: TabState }) {
-  const messages = useMessages(props, opening)
+function OpenedMessages({ opening: initialState, ...props }: MessagesViewProps & { readonly opening: TabState }) {
+  const messages = useMessages(props, initialState)
   const { context, reading, live, isReading, session } = messages
   const [columns, setColumns] = useState<ColumnsInView | null>(null)
-  const isShown = useIsActiveTab()
+  const isActiveTab = useIsActiveTab()
   const stats = useStatsPanel(props, messages)
   const addColumn = useAddColumn(messages, columns?.automaticFields ?? [])
   const addTerm = useLatestValue(messages.addTerm)
   const fieldActions = useMemo(() => ({ addColumn, addTerm: (term: string) => addTerm.current(term) }), [addColumn, addTerm])
-  const view = useRef<HTMLDivElement>(null)
+  const viewRef = useRef<HTMLDivElement>(null)
   const focusRows = () => {
-    const grid = view.current?.querySelector<HTMLElement>('[role=grid]')
+    const grid = viewRef.current?.querySelector<HTMLElement>('[role=grid]')
     if (messages.rows.length === 0 || messages.matching.state === 'waiting') return
     grid?.focus()
     // The list then handles the key as if it had had the focus, and selects a row.
@@ -62,7 +63,7 @@ function OpenedMessages({ opening, ...props }: MessagesViewProps & { readonly op
     <WithHistogram
       context={context}
       search={messages.scan?.state}
-      isShown={isShown}
+      isShown={isActiveTab}
       isLive={live !== null}
       hasSidePanel={props.isInspecting || stats.isShown}
       isLoadingRows={isReading && session.isLoading}
@@ -78,7 +79,7 @@ function OpenedMessages({ opening, ...props }: MessagesViewProps & { readonly op
     </WithHistogram>
   )
   return (
-    <div ref={view} className={styles.view}>
+    <div ref={viewRef} className={styles.view}>
       <Toolbar page={props} messages={messages} columns={columns} stats={stats} onArrowDown={focusRows} />
       <QueryNotes {...messages} />
       <FieldActionsContext value={fieldActions}>
@@ -88,19 +89,19 @@ function OpenedMessages({ opening, ...props }: MessagesViewProps & { readonly op
   )
 }
 
-/** Holds the panel's scan here, so that it continues while the inspector covers the panel. */
+/** Owns the state of the statistics panel. Its scan is kept here, so that it continues while the inspector covers the panel. */
 function useStatsPanel({ onInspect, isInspecting }: MessagesViewProps, messages: Messages) {
   const [target, setTarget] = useState<StatsTarget | null>(null)
   const [timesOpened, setTimesOpened] = useState(0)
-  const run = useStats(messages, target)
-  const element = useRef<HTMLElement>(null)
+  const statsRun = useStats(messages, target)
+  const panelRef = useRef<HTMLElement>(null)
   const button = useRef<HTMLButtonElement>(null)
   useEffect(() => {
     if (timesOpened === 0) return undefined
     // A menu that is closing moves the focus back to its button in a timer. Wait for a frame and a timer, so that the panel gets it last.
     let timer: ReturnType<typeof setTimeout> | undefined
     const frame = requestAnimationFrame(() => {
-      timer = setTimeout(() => element.current?.focus())
+      timer = setTimeout(() => panelRef.current?.focus())
     })
     return () => {
       cancelAnimationFrame(frame)
@@ -123,7 +124,7 @@ function useStatsPanel({ onInspect, isInspecting }: MessagesViewProps, messages:
     button,
     toggle: () => (isShown ? close() : show(target ?? { field: 'key', view: 'top' })),
     panel: target && (
-      <StatsPanel ref={element} messages={messages} target={target} run={run} onTarget={setTarget} onClose={close} />
+      <StatsPanel ref={panelRef} messages={messages} target={target} run={statsRun} onTarget={setTarget} onClose={close} />
     ),
   }
 }
@@ -157,8 +158,9 @@ function Toolbar({ page, messages, columns, stats: { button, isShown, toggle }, 
 /** Copies a link with the current view state, which the URL reflects only after a delay, and with the record in the inspector. */
 function copyViewLink({ connection, topic, at, isInspecting }: MessagesViewProps, messages: Messages): void {
   const { selected, searching } = messages
-  const shown = { ...messages.shown, ...(isInspecting && selected !== null ? { selected: rowKey(selected) } : {}) }
+  const inspectedRecord = isInspecting && selected !== null ? { selected: rowKey(selected) } : {}
+  const viewState = { ...messages.shown, ...inspectedRecord }
   if (hasCode(searching.search.draft.text))
     toast({ level: 'info', title: texts.foot.codeOmitted, detail: texts.foot.linkWithoutCode })
-  copyLink({ kind: 'topic', connection, topic, view: 'messages', shown, ...(at === undefined ? {} : { at }) })
+  copyLink({ kind: 'topic', connection, topic, view: 'messages', shown: viewState, ...(at === undefined ? {} : { at }) })
 }

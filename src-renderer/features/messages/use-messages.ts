@@ -28,6 +28,13 @@ import { texts } from './texts.ts'
 import type { StartChoice, StartKind } from './toolbar/start-choice.ts'
 import { useOpenView } from './views/open-view.tsx'
 
+/**
+ * The state of the Messages view. The loaded rows come from one of three sources: a session that reads the topic page by page
+ * (`isReading`), a scan (a submitted search), or the live view. Query text that is typed but not yet submitted (`filter`) narrows
+ * the `loaded` rows down to `rows`.
+ * The user's choices are saved twice: in the URL (`shown`), for links, and in the tab's state, for returning to the tab.
+ */
+
 export interface SidePane {
   /** The matches that the inspector highlights. */
   readonly highlight: RegExp | null
@@ -52,9 +59,9 @@ export type Messages = ReturnType<typeof useMessages>
 const noFields: string[] = []
 
 /** The state of the Messages view: the user's settings and the rows that are loaded for them. */
-export function useMessages(props: MessagesViewProps, opening: TabState) {
+export function useMessages(props: MessagesViewProps, initialState: TabState) {
   const [openView] = useOpenView()
-  const source = useSource(props, opening)
+  const source = useSource(props, initialState)
   const { reading, context, searching, session, isReading, live, loaded, filter, scan } = source
   const { caseSensitive } = searching.search.draft
   const timeZone = useTimeZone()
@@ -68,22 +75,23 @@ export function useMessages(props: MessagesViewProps, opening: TabState) {
   const rowFilter = combineFilters([searching.filter, typedFilter])
   const explanation = matching.explanation ?? (scan === null ? live?.buffer.explanation : totals(scan.state).explanation)
   useCodeNotice(props.shown)
-  const following = useFollowing(session, isReading && context.start.kind === 'newest' && filter.trim() === '')
+  const canFollowNewRecords = isReading && context.start.kind === 'newest' && filter.trim() === ''
+  const following = useFollowing(session, canFollowNewRecords)
   const formats = useFormats(loaded)
-  const highlighted = typedFilter ?? searching.filter
-  const highlight = useMemo(() => highlighted && buildHighlight(highlighted), [highlighted])
-  const { selected, select } = useSelection(props, opening, source)
+  const filterToHighlight = typedFilter ?? searching.filter
+  const highlight = useMemo(() => filterToHighlight && buildHighlight(filterToHighlight), [filterToHighlight])
+  const { selected, select } = useSelection(props, initialState, source)
   const { addTerm, isMatch } = useSelectedMatch(searching, selected, rows)
   useInspectorReset(props, combineFilters([scan?.request.filter ?? null, typedFilter]), isMatch)
   const { choice, partitions, isolation, showControl, sorting } = reading
   const { search, fieldFilters } = searching
-  const chosen = { choice, partitions, isolation, showControl, sorting, search, fieldFilters, openView }
-  const shown = viewToUrlState(chosen, props.at)
-  useUrlSync(shown, searchToUrlState(search), props)
+  const userChoices = { choice, partitions, isolation, showControl, sorting, search, fieldFilters, openView }
+  const urlState = viewToUrlState(userChoices, props.at)
+  useUrlSync(urlState, searchToUrlState(search), props)
   const onTopRow = useTabState(props, topRow => {
     const isScrolled = !following.isFollowing && topRow !== undefined && session.session !== null
     return {
-      ...chosen,
+      ...userChoices,
       isInspecting: props.isInspecting,
       selected: selected === null ? null : { partition: selected.partition, offset: selected.offset },
       position: isScrolled ? positionOfRow(session.window, topRow, session.session) : null,
@@ -102,20 +110,21 @@ export function useMessages(props: MessagesViewProps, opening: TabState) {
     selected,
     select,
     addTerm,
-    shown,
+    shown: urlState,
     onTopRow,
-    opensWaiting: opening.search.submitted === null && mustWaitForEnter(opening.search.draft.text),
+    /** The view was opened with a query that only runs once the user presses Enter. */
+    opensWaiting: initialState.search.submitted === null && mustWaitForEnter(initialState.search.draft.text),
   }
 }
 
 /** The loaded rows come from one of three sources: a search, the live view, or else a session that reads pages. */
-function useSource({ connection, topic }: MessagesViewProps, opening: TabState) {
+function useSource({ connection, topic }: MessagesViewProps, initialState: TabState) {
   const [fields, setFields] = useRemembered(fieldsKey(connection, topic), noFields, isStringList)
-  const reading = useReading(connection, topic, opening)
+  const reading = useReading(connection, topic, initialState)
   const { context, choice, showControl, round } = reading
   const startAt = (kind: StartKind) => reading.choose({ ...choice, kind })
   const isLive = choice.kind === 'live'
-  const searching = useSearch({ opening, context, fields, isLive, onLeaveLive: () => startAt('newest') })
+  const searching = useSearch({ opening: initialState, context, fields, isLive, onLeaveLive: () => startAt('newest') })
   const { scan, search } = searching
   const batchFacts = useBatchFacts(topic)
   const tail = useLive(isLive ? context : null, {
@@ -124,7 +133,7 @@ function useSource({ connection, topic }: MessagesViewProps, opening: TabState) 
     filter: searching.filter,
   })
   const isReading = !isLive && scan === null
-  const session = useSession(isReading ? context : null, { fields, batchFacts, showControl }, round, opening.position)
+  const session = useSession(isReading ? context : null, { fields, batchFacts, showControl }, round, initialState.position)
   const loaded = scan?.rows ?? (isLive ? tail.shown.rows : session.window.rows)
   const filter = useMemo(() => narrowingText(search), [search])
   const live = isLive ? tail : null
@@ -132,7 +141,7 @@ function useSource({ connection, topic }: MessagesViewProps, opening: TabState) 
 }
 
 /** Holds the selected row, and selects the record that a link or the restored tab names. */
-function useSelection({ onInspect }: MessagesViewProps, opening: TabState, source: ReturnType<typeof useSource>) {
+function useSelection({ onInspect }: MessagesViewProps, initialState: TabState, source: ReturnType<typeof useSource>) {
   const { context, reading, session, loaded } = source
   const [selected, setSelected] = useState<RecordRow | null>(null)
   const select = (row: RecordRow) => {
@@ -143,35 +152,44 @@ function useSelection({ onInspect }: MessagesViewProps, opening: TabState, sourc
   // The record of a link opens even if it is not among the first rows.
   const inspect = useLatestValue(onInspect)
   useEffect(() => {
-    if (opening.isInspecting && opening.selected !== null) inspect.current(opening.selected)
-  }, [opening, inspect])
+    if (initialState.isInspecting && initialState.selected !== null) inspect.current(initialState.selected)
+  }, [initialState, inspect])
+  // When reading starts at a record, that record is selected and inspected.
   useFirstSelection(reading.choice.kind === 'record' ? reading.choice.record : null, session.window.rows, select)
-  useFirstSelection(opening.selected, loaded, row => {
-    if (row.offset === opening.selected?.offset) setSelected(before => before ?? row)
+  // The restored selection only applies if exactly that record is loaded, and nothing else has been selected.
+  useFirstSelection(initialState.selected, loaded, row => {
+    if (row.offset === initialState.selected?.offset) setSelected(previous => previous ?? row)
   })
   return { selected, select }
 }
 
 /** Tells the user if the link contained JavaScript, which is never run. */
 function useCodeNotice(shown: MessagesShown | undefined): void {
-  const [isDropped] = useState(() => hasCode(shown?.query) || hasCode(shown?.draft))
+  const [hasDroppedCode] = useState(() => hasCode(shown?.query) || hasCode(shown?.draft))
   useEffect(() => {
-    if (isDropped) toast({ level: 'info', title: texts.foot.codeIgnored, detail: texts.foot.linkWithoutCode })
-  }, [isDropped])
+    if (hasDroppedCode) toast({ level: 'info', title: texts.foot.codeIgnored, detail: texts.foot.linkWithoutCode })
+  }, [hasDroppedCode])
 }
 
-/** Writes the view state to the URL at once, so that a copied link is current. Only while the user types a search does it wait. */
-function useUrlSync(shown: MessagesShown | undefined, search: object, props: MessagesViewProps): void {
-  const isTyping = useDebounced(search, 400) === null
-  const text = isTyping ? null : JSON.stringify(shown ?? null)
-  const latest = useLatestValue(props.onShown)
-  // A saved view's name in the URL is replaced with its state at once, so that opening that view again changes the URL.
-  const written = useRef(props.shown?.view === undefined ? text : null)
+const typingPauseMs = 400
+
+/**
+ * Writes the view state to the URL at once, so that a copied link is current. While the user is typing a search, it waits for a
+ * pause.
+ */
+function useUrlSync(urlState: MessagesShown | undefined, search: object, props: MessagesViewProps): void {
+  // `useDebounced` returns null until the value has stopped changing.
+  const isTyping = useDebounced(search, typingPauseMs) === null
+  const stateJson = isTyping ? null : JSON.stringify(urlState ?? null)
+  const onShown = useLatestValue(props.onShown)
+  // If the URL names a saved view, it counts as not written yet. The name is then replaced with the view's state at once, so that
+  // opening that view again changes the URL.
+  const lastWrittenJson = useRef(props.shown?.view === undefined ? stateJson : null)
   useEffect(() => {
-    if (text === null || written.current === text) return
-    written.current = text
-    latest.current((JSON.parse(text) as MessagesShown | null) ?? undefined)
-  }, [text, latest])
+    if (stateJson === null || lastWrittenJson.current === stateJson) return
+    lastWrittenJson.current = stateJson
+    onShown.current((JSON.parse(stateJson) as MessagesShown | null) ?? undefined)
+  }, [stateJson, onShown])
 }
 
 /**
@@ -179,27 +197,28 @@ function useUrlSync(shown: MessagesShown | undefined, search: object, props: Mes
  * although the new search has not listed it yet.
  */
 function useSelectedMatch(searching: Searching, selected: RecordRow | null, rows: readonly RecordRow[]) {
-  const known = useRef<{ readonly query: string; readonly row: RecordRow | null } | null>(null)
+  const knownMatch = useRef<{ readonly query: string; readonly row: RecordRow | null } | null>(null)
   const isMatch = () => {
     if (selected === null) return false
-    const isKnownMatch = known.current?.row === selected && known.current.query === searching.search.draft.text
+    const isKnownMatch = knownMatch.current?.row === selected && knownMatch.current.query === searching.search.draft.text
     return isKnownMatch || rows.some(row => rowKey(row) === rowKey(selected))
   }
   const addTerm = (term: string) => {
-    const staysMatch = isMatch() && !term.startsWith('-')
+    const isExclusion = term.startsWith('-')
+    const staysMatch = isMatch() && !isExclusion
     const query = extendSearch(searching, term)
-    known.current = staysMatch ? { query, row: selected } : null
+    knownMatch.current = staysMatch ? { query, row: selected } : null
   }
   return { addTerm, isMatch }
 }
 
 /** Closes the inspector when a new search leaves its record out of the list. Otherwise it would seem to belong to another match. */
 function useInspectorReset({ onInspect }: MessagesViewProps, filter: ScanFilter | null, isListed: () => boolean): void {
-  const search = JSON.stringify(filter)
-  const previous = useRef(search)
+  const filterJson = JSON.stringify(filter)
+  const previousFilterJson = useRef(filterJson)
   useEffect(() => {
-    if (search !== previous.current && filter !== null && !isListed()) onInspect(null)
-    previous.current = search
+    if (filterJson !== previousFilterJson.current && filter !== null && !isListed()) onInspect(null)
+    previousFilterJson.current = filterJson
   })
 }
 
@@ -209,7 +228,10 @@ function useFormats(rows: readonly RecordRow[]): RowFormats {
   return useMemo(() => JSON.parse(text) as RowFormats, [text])
 }
 
-/** Saves the choices of this view, so that they are restored when the tab or the page is opened again. */
+/**
+ * Saves the choices of this view, so that they are restored when the tab or the page is opened again. Returns a callback that
+ * must be given the row at the top of the screen.
+ */
 function useTabState(
   { connection, topic, at }: ViewOwner,
   snapshot: (topRow: RecordRow | undefined) => TabState,
@@ -225,14 +247,14 @@ function useTabState(
   }, [])
 }
 
-/** Selects the requested record once it is loaded. */
+/** Calls `select` once, as soon as the requested record or a later one in its partition is loaded. */
 function useFirstSelection(record: StartChoice['record'], rows: readonly RecordRow[], select: (row: RecordRow) => void): void {
-  const done = useRef<StartChoice['record']>(null)
+  const handledRecord = useRef<StartChoice['record']>(null)
   useEffect(() => {
-    if (record === null || done.current === record) return
+    if (record === null || handledRecord.current === record) return
     const row = rows.find(({ partition, offset }) => partition === record.partition && offset >= record.offset)
     if (row === undefined) return
-    done.current = record
+    handledRecord.current = record
     select(row)
   })
 }

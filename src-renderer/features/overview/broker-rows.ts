@@ -19,6 +19,7 @@ export interface BrokerRow {
   readonly startedAtMs: number | null
   readonly eventLoopDelayMs: number | null
   readonly leaderCount: number | null
+  /** How many of the partitions that it leads have no other in-sync replica. */
   readonly soleLeaderCount: number | null
   readonly replicaCount: number | null
   readonly inSyncCount: number | null
@@ -49,14 +50,14 @@ export interface RowSources {
 
 /** Builds a row for each known broker, ordered by id. */
 export function buildBrokerRows({ overview, local, rates, addresses }: RowSources): BrokerRow[] {
-  const reported = new Map(overview?.brokers.map(broker => [broker.brokerId, broker]))
-  const own = new Map(local?.brokers.map(broker => [broker.brokerId, broker]))
-  const ids = [...new Set([...reported.keys(), ...own.keys()])].sort((a, b) => a - b)
+  const reportedBrokers = new Map(overview?.brokers.map(broker => [broker.brokerId, broker]))
+  const localBrokers = new Map(local?.brokers.map(broker => [broker.brokerId, broker]))
+  const ids = [...new Set([...reportedBrokers.keys(), ...localBrokers.keys()])].sort((a, b) => a - b)
   return ids.map(brokerId => {
-    const broker = reported.get(brokerId)
-    const localBroker = own.get(brokerId)
+    const broker = reportedBrokers.get(brokerId)
+    const localBroker = localBrokers.get(brokerId)
     const isDown = localBroker === undefined ? broker?.up !== true : localBroker.state !== 'running'
-    const rate = isDown ? undefined : rates.find(one => one.brokerId === brokerId)
+    const rate = isDown ? undefined : rates.find(brokerRate => brokerRate.brokerId === brokerId)
     return {
       brokerId,
       address: formatBrokerAddress(broker) ?? formatBrokerAddress(localBroker) ?? addresses.get(brokerId) ?? null,
@@ -107,7 +108,7 @@ function quorumRole(brokerId: number, quorum: QuorumView | null): string[] {
   return quorum.observers.some(observer => observer.nodeId === brokerId) ? ['observer'] : []
 }
 
-const localStates: Readonly<Record<Exclude<LocalBrokerState, 'running'>, Tone>> = {
+const tonesByLocalState: Readonly<Record<Exclude<LocalBrokerState, 'running'>, Tone>> = {
   stopped: 'bad',
   failed: 'bad',
   starting: 'info',
@@ -116,36 +117,40 @@ const localStates: Readonly<Record<Exclude<LocalBrokerState, 'running'>, Tone>> 
 
 /** The process state takes precedence, because the controller notices changes later. */
 function describeState(broker: BrokerView | undefined, local: LocalBrokerView | undefined): BrokerState {
-  if (local !== undefined && local.state !== 'running') return notRunning(local)
+  if (local !== undefined && local.state !== 'running') return describeNotRunning(local)
   if (broker?.up === true && broker.failedDirectories.length > 0)
     return { word: words.states.diskFailed, tone: 'bad', reason: words.directoriesOffline(broker.failedDirectories.join(', ')) }
   if (broker?.up === true)
     return { word: local === undefined ? words.states.up : words.states.running, tone: 'good', reason: null }
   if (local === undefined) return { word: words.states.down, tone: 'bad', reason: words.notListed }
+  // The local process is running. If the metadata lists the broker but not as up, the controller has fenced it.
   return broker === undefined
     ? { word: words.states.running, tone: 'good', reason: null }
     : { word: words.states.fenced, tone: 'warn', reason: words.isFenced }
 }
 
-function notRunning({ state, failure, recovery, wasKilled }: LocalBrokerView): BrokerState {
-  const tone = state === 'running' ? 'good' : localStates[state]
+function describeNotRunning({ state, failure, recovery, wasKilled }: LocalBrokerView): BrokerState {
+  const tone = state === 'running' ? 'good' : tonesByLocalState[state]
   if (state === 'stopped' && wasKilled === true) return { word: words.states.killed, tone, reason: null }
   if (recovery === null) return { word: state, tone, reason: failure }
   return { word: `${state} ${recoveryPercent(recovery)}%`, tone, reason: recoveryText(recovery) }
 }
 
-/** Adds these brokers' addresses to the known ones. Returns `known` itself if nothing changes. */
+/** Adds these brokers' addresses to the known ones. Returns the same map if nothing changes. */
 export function rememberAddresses(
-  known: ReadonlyMap<number, string>,
+  knownAddresses: ReadonlyMap<number, string>,
   brokers: readonly BrokerView[],
 ): ReadonlyMap<number, string> {
-  const fresh = brokers.flatMap(broker => {
+  const changedAddresses = brokers.flatMap(broker => {
     const address = formatBrokerAddress(broker)
-    return address === undefined || known.get(broker.brokerId) === address ? [] : [[broker.brokerId, address] as const]
+    return address === undefined || knownAddresses.get(broker.brokerId) === address ? [] : [[broker.brokerId, address] as const]
   })
-  return fresh.length === 0 ? known : new Map([...known, ...fresh])
+  return changedAddresses.length === 0 ? knownAddresses : new Map([...knownAddresses, ...changedAddresses])
 }
+
+/** The smallest value that would be rounded to 100.0. */
+const roundsTo100Ms = 99.95
 
 /** Shows one decimal below 100 ms. Larger values would not fit the column with one. */
 export const formatDelay = (ms: number | null): string =>
-  ms === null || ms >= 99.95 ? formatDuration(ms) : `${ms.toFixed(1)} ms`
+  ms === null || ms >= roundsTo100Ms ? formatDuration(ms) : `${ms.toFixed(1)} ms`

@@ -46,24 +46,27 @@ interface RequestedAction {
 const cardsMax = 6
 
 /** Shows the brokers' state and load, as cards or as a list. Local brokers can be started, stopped and killed. */
-export function Brokers({ rows, samples, aside, moreActions, highlighted }: BrokersProps) {
+export function Brokers({ rows, samples, aside, moreActions, highlighted: highlightedId }: BrokersProps) {
   const isLocal = rows.some(row => row.local !== null)
-  const [requested, setRequested] = useState<RequestedAction | null>(null)
-  const act = useCallback((action: BrokerAction, row: BrokerRow) => {
-    if (action.verb === 'Stop' || action.verb === 'Kill') setRequested({ action, row })
-    else void run(action, row.brokerId)
+  const [requestedAction, setRequestedAction] = useState<RequestedAction | null>(null)
+  /** Stopping and killing need confirmation. Other actions run at once. */
+  const requestAction = useCallback((action: BrokerAction, row: BrokerRow) => {
+    if (action.verb === 'Stop' || action.verb === 'Kill') setRequestedAction({ action, row })
+    else void runAction(action, row.brokerId)
   }, [])
-  const actByName = (name: string) => {
-    for (const row of rows) for (const action of brokerActions) if (name === `${action.verb} ${row.brokerId}`) act(action, row)
+  /** Runs an action that was requested from outside this page by a name such as `Stop 2`. */
+  const runNamedAction = (name: string) => {
+    for (const row of rows)
+      for (const action of brokerActions) if (name === `${action.verb} ${row.brokerId}`) requestAction(action, row)
   }
-  usePageAction(localOverview, 'control-broker', isLocal ? actByName : undefined)
-  const menu = useCallback(
-    (row: BrokerRow) => [...localEntries(row, act), ...(moreActions?.(row) ?? []), ...copyEntries(row)],
-    [moreActions, act],
+  usePageAction(localOverview, 'control-broker', isLocal ? runNamedAction : undefined)
+  const buildMenu = useCallback(
+    (row: BrokerRow) => [...localEntries(row, requestAction), ...(moreActions?.(row) ?? []), ...copyEntries(row)],
+    [moreActions, requestAction],
   )
   const [isList, setList] = useRemembered('overview.brokerList', rows.length > cardsMax, isBoolean)
   return (
-    <section ref={useScrollTo(highlighted)} className={styles.brokers} aria-label={words.title}>
+    <section ref={useScrollTo(highlightedId)} className={styles.brokers} aria-label={words.title}>
       <div className={styles.sectionHead}>
         <h2>{words.title}</h2>
         <span className="grow" />
@@ -73,7 +76,7 @@ export function Brokers({ rows, samples, aside, moreActions, highlighted }: Brok
         </IconButton>
       </div>
       {isList ? (
-        <BrokerList rows={rows} highlighted={highlighted} isLocal={isLocal} menu={menu} act={act} />
+        <BrokerList rows={rows} highlighted={highlightedId} isLocal={isLocal} menu={buildMenu} act={requestAction} />
       ) : (
         <ul className={styles.cards} aria-label={words.title}>
           {rows.map(row => (
@@ -81,20 +84,20 @@ export function Brokers({ rows, samples, aside, moreActions, highlighted }: Brok
               key={row.brokerId}
               row={row}
               samples={samples}
-              isHighlighted={row.brokerId === highlighted}
-              actions={<RowActions row={row} menu={menu} act={act} />}
+              isHighlighted={row.brokerId === highlightedId}
+              actions={<RowActions row={row} menu={buildMenu} act={requestAction} />}
             />
           ))}
         </ul>
       )}
-      {requested !== null && <StopBrokerDialog {...requested} rows={rows} onClose={() => setRequested(null)} />}
+      {requestedAction !== null && <StopBrokerDialog {...requestedAction} rows={rows} onClose={() => setRequestedAction(null)} />}
     </section>
   )
 }
 
 type BrokerListProps = Pick<BrokersProps, 'rows' | 'highlighted'> & Omit<BrokerColumnOptions, 'nowMs'>
 
-function BrokerList({ rows, highlighted, isLocal, menu, act }: BrokerListProps) {
+function BrokerList({ rows, highlighted: highlightedId, isLocal, menu, act }: BrokerListProps) {
   const nowMs = useNow(1_000)
   const columns = useMemo(() => buildColumns({ isLocal, nowMs, menu, act }), [isLocal, nowMs, menu, act])
   return (
@@ -106,19 +109,19 @@ function BrokerList({ rows, highlighted, isLocal, menu, act }: BrokerListProps) 
       storageKey={isLocal ? 'brokers.local' : 'brokers'}
       isFitted
       rowMenu={menu}
-      highlightedKey={highlighted === undefined ? undefined : String(highlighted)}
+      highlightedKey={highlightedId === undefined ? undefined : String(highlightedId)}
       empty={<p className={styles.nothing}>{words.none}</p>}
     />
   )
 }
 
 /** Scrolls the section into view when a link highlights one of the brokers. */
-function useScrollTo(highlighted: number | undefined) {
-  const box = useRef<HTMLElement>(null)
+function useScrollTo(highlightedId: number | undefined) {
+  const sectionRef = useRef<HTMLElement>(null)
   useEffect(() => {
-    if (highlighted !== undefined) box.current?.scrollIntoView({ block: 'nearest' })
-  }, [highlighted])
-  return box
+    if (highlightedId !== undefined) sectionRef.current?.scrollIntoView({ block: 'nearest' })
+  }, [highlightedId])
+  return sectionRef
 }
 
 function StopBrokerDialog({
@@ -160,7 +163,7 @@ function copyEntries({ address, local }: BrokerRow): MenuEntry[] {
   return local === null ? [copy] : [{ kind: 'separator' }, copy]
 }
 
-async function run({ verb, call }: BrokerAction, brokerId: number): Promise<void> {
+async function runAction({ verb, call }: BrokerAction, brokerId: number): Promise<void> {
   try {
     await bridge.call(call, { brokerId })
   } catch (error) {
@@ -240,7 +243,7 @@ function describeReplication({ inSyncCount, replicaCount, eventLoopDelayMs }: Br
   ]
 }
 
-const spanMs = 300_000
+const sparklineSpanMs = 300_000
 
 /** A sparkline of the broker's produce rate over the last five minutes. */
 const RecentRate = memo(function RecentRate({
@@ -259,7 +262,7 @@ const RecentRate = memo(function RecentRate({
   return (
     <Sparkline
       points={points}
-      range={newestRange(toMs, spanMs, points[0]?.atMs ?? toMs)}
+      range={newestRange(toMs, sparklineSpanMs, points[0]?.atMs ?? toMs)}
       colour="var(--written)"
       widthPx={200}
       heightPx={34}

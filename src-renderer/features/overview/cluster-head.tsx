@@ -11,10 +11,10 @@ import { FindingHelp } from '../../widgets/display/manual-link.tsx'
 import { Status } from '../../widgets/display/marks.tsx'
 import { isBoolean, useRemembered } from '../../preferences/use-remembered.ts'
 import styles from './findings.module.css'
-import page from './overview.module.css'
+import pageStyles from './overview.module.css'
 
-/** More findings would push the brokers and their buttons off the page. */
-const listedMax = { folded: 3, open: 100 } as const
+/** How many findings are listed. More of them would push the brokers and their buttons off the page. */
+const listedMax = { collapsed: 3, expanded: 100 } as const
 
 interface ClusterHeadProps {
   readonly connection: string
@@ -22,28 +22,34 @@ interface ClusterHeadProps {
   readonly children: ReactNode
 }
 
-/** Shows the most severe finding with a link to it, the other findings below, and the number of findings about the settings of clients. */
+/**
+ * The header of the cluster overview. The verdict, which is usually the most severe finding, is the headline. The other alarms
+ * (findings that prevent a healthy verdict) are listed below it. Advice (findings about the settings of clients) is only counted.
+ */
 export function ClusterHead({ connection, children }: ClusterHeadProps) {
-  const [isOpen, setOpen] = useRemembered('overview.findings', false, isBoolean)
+  const [isExpanded, setExpanded] = useRemembered('overview.findings', false, isBoolean)
   const { verdict = null, findings = [], alarmCount = 0, adviceCount = 0, omitted } = useDiagnosis(connection) ?? {}
-  const about = verdict?.finding?.about
-  const others = findings.slice(0, alarmCount).filter(it => it.key !== verdict?.finding?.key)
-  const listed = others.slice(0, isOpen ? listedMax.open : listedMax.folded)
-  const unlistedCount = Math.max(0, others.length - listedMax.open) + (omitted?.alarms ?? 0)
+  const verdictSubject = verdict?.finding?.about
+  // The alarms come first in `findings`.
+  const otherAlarms = findings.slice(0, alarmCount).filter(it => it.key !== verdict?.finding?.key)
+  const listedAlarms = otherAlarms.slice(0, isExpanded ? listedMax.expanded : listedMax.collapsed)
+  const unlistedCount = Math.max(0, otherAlarms.length - listedMax.expanded) + (omitted?.alarms ?? 0)
   const isSampledInTurns = useIsSampledInTurns(connection)
   // A headline without a finding may end with what has not been checked, which must not be cut off.
   const mayHaveCaveat = verdict?.finding === null
   return (
     <header>
-      <div className={page.head}>
+      <div className={pageStyles.head}>
         {verdict === null ? <span className="grow" /> : <VerdictHeadline verdict={verdict} isTitle wraps={mayHaveCaveat} />}
         <PoisonRecordButton connection={connection} finding={verdict?.finding} kind="skip" />
-        {about !== undefined && about.kind !== 'cluster' && <FindingLink connection={connection} about={about} isButton />}
+        {verdictSubject !== undefined && verdictSubject.kind !== 'cluster' && (
+          <FindingLink connection={connection} about={verdictSubject} isButton />
+        )}
         {children}
       </div>
-      {listed.length > 0 && (
+      {listedAlarms.length > 0 && (
         <ul className={styles.findings} aria-label="Other findings">
-          {listed.map(finding => (
+          {listedAlarms.map(finding => (
             <li key={finding.key}>
               <Status tone={finding.level === 'problem' ? 'bad' : 'warn'}>{finding.sentence}</Status>
               <span className="muted">{finding.evidence}</span>
@@ -53,9 +59,11 @@ export function ClusterHead({ connection, children }: ClusterHeadProps) {
           ))}
         </ul>
       )}
-      {others.length > listedMax.folded && (
-        <button type="button" className={styles.quiet} onClick={() => setOpen(!isOpen)}>
-          {isOpen ? 'Show fewer' : `Show ${plural(Math.min(others.length, listedMax.open) - listed.length, 'more finding')}`}
+      {otherAlarms.length > listedMax.collapsed && (
+        <button type="button" className={styles.quiet} onClick={() => setExpanded(!isExpanded)}>
+          {isExpanded
+            ? 'Show fewer'
+            : `Show ${plural(Math.min(otherAlarms.length, listedMax.expanded) - listedAlarms.length, 'more finding')}`}
         </button>
       )}
       {unlistedCount > 0 && (

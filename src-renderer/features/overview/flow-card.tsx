@@ -24,10 +24,18 @@ import styles from './overview.module.css'
 import { PeakLabel } from './peak-label.tsx'
 import { texts } from './texts.ts'
 
+/**
+ * The throughput and lag charts on the cluster overview. A `Flow` has three series: `written` (the produce rate), `read` (the
+ * consume rate) and `behind` (the total consumer lag). The live samples only cover a short time. For a longer range, the card
+ * shows only the lag, from the stored history.
+ */
+
 const words = texts.flow
 
-/** How much lag history to show on either side of a click. */
-const aroundMs = 45_000
+/** A click opens the lag history with at least this much time on either side of the clicked time. */
+const minMarginMs = 45_000
+/** In a long range, the margin is the range divided by this number. */
+const marginsPerRange = 40
 
 interface FlowCardProps {
   readonly connection: string
@@ -38,51 +46,50 @@ interface FlowCardProps {
 
 /** Shows the current produce rate, consume rate and consumer lag, and their history. Memoized, since the page renders more often than samples arrive. */
 export const FlowCard = memo(function FlowCard({ connection, samples, isCurrent }: FlowCardProps) {
-  const shown = useShownRange()
-  const { spanMs, zoom, setZoom } = shown
-  const newestMs = samples.at(-1)?.atMs
-  const firstMs = samples[0]?.atMs ?? 0
-  const whole = useMemo(() => newestRange(newestMs ?? 0, spanMs, firstMs), [newestMs, spanMs, firstMs])
-  const isLong = spanMs > liveHistoryMs
-  const stored = useStoredTotalLag(connection, isLong && newestMs !== undefined ? whole : null)
-  const flow = useMemo(() => buildFlow(samples), [samples])
-  const [rates, lag] = useMemo(
-    () => flowSeries(isLong ? { ...flow, behind: withStoredLag(flow.behind, stored) } : flow),
-    [flow, isLong, stored],
-  )
-  const range = zoom ?? whole
-  const marks = useRebalanceMarks(connection, null, range)
-  const charts = useRef<HTMLDivElement>(null)
-  const explain = (atMs: number) => {
+  const rangeControls = useShownRange()
+  const { spanMs, zoom, setZoom } = rangeControls
+  const { flow, rateSeries, lagSeries, fullRange, needsStoredHistory } = useFlowSeries(connection, samples, spanMs)
+  const hasSamples = samples.length > 0
+  const range = zoom ?? fullRange
+  const rebalanceMarks = useRebalanceMarks(connection, null, range)
+  const chartsRef = useRef<HTMLDivElement>(null)
+  const openLagHistory = (atMs: number) => {
     const route = { kind: 'lag', connection } as const
-    const halfMs = Math.max(aroundMs, (range.toMs - range.fromMs) / 40)
-    presetZoom(routeId(route), { fromMs: atMs - halfMs, toMs: Math.min(whole.toMs, atMs + halfMs) })
+    const marginMs = Math.max(minMarginMs, (range.toMs - range.fromMs) / marginsPerRange)
+    presetZoom(routeId(route), { fromMs: atMs - marginMs, toMs: Math.min(fullRange.toMs, atMs + marginMs) })
     openPage(route)
   }
-  const shared = { range, formatValue: formatChartCount, onZoom: setZoom, onOpen: explain, openHint: words.openHint }
-  const [outline] = isLong ? lag : rates
-  const isEmpty = !isLong && isIdle(flow)
+  const sharedChartProps = {
+    range,
+    formatValue: formatChartCount,
+    onZoom: setZoom,
+    onOpen: openLagHistory,
+    openHint: words.openHint,
+  }
+  const [overviewSeries] = needsStoredHistory ? lagSeries : rateSeries
+  const drawnSeries = needsStoredHistory ? lagSeries : [...rateSeries, ...lagSeries]
+  const isEmpty = !needsStoredHistory && isIdle(flow)
   return (
     <section className={styles.flow} aria-label={words.label}>
       <StableHeight>
         <div className={styles.sectionHead}>
           <FlowFigures connection={connection} flow={flow} isCurrent={isCurrent} />
           <div className={styles.chartTools}>
-            <RangeTools {...shown} />
-            {!isEmpty && <PictureButton box={charts} zoom={zoom} title={words.label} lines={isLong ? lag : [...rates, ...lag]} />}
+            <RangeTools {...rangeControls} />
+            {!isEmpty && <PictureButton box={chartsRef} zoom={zoom} title={words.label} lines={drawnSeries} />}
           </div>
         </div>
       </StableHeight>
-      {newestMs !== undefined && isEmpty && <p className={styles.idle}>{words.idle}</p>}
-      {newestMs !== undefined && !isEmpty && (
-        <div ref={charts} className={styles.flow} data-chart>
-          {isLong ? (
+      {hasSamples && isEmpty && <p className={styles.idle}>{words.idle}</p>}
+      {hasSamples && !isEmpty && (
+        <div ref={chartsRef} className={styles.flow} data-chart>
+          {needsStoredHistory ? (
             <p className="muted">{words.onlyLag}</p>
           ) : (
             <TimeChart
-              {...shared}
+              {...sharedChartProps}
               label={words.label}
-              series={rates}
+              series={rateSeries}
               unitText={words.perSecond}
               heightPx={214}
               hasTimes={false}
@@ -90,23 +97,38 @@ export const FlowCard = memo(function FlowCard({ connection, samples, isCurrent 
           )}
           <div className={findingStyles.withPeak}>
             <TimeChart
-              {...shared}
+              {...sharedChartProps}
               label={words.lagLabel}
-              series={lag}
-              marks={marks}
+              series={lagSeries}
+              marks={rebalanceMarks}
               unitText={words.records}
-              heightPx={isLong ? 338 : 142}
+              heightPx={needsStoredHistory ? 338 : 142}
             />
-            <PeakLabel connection={connection} points={lag[0]?.points ?? []} range={range} onOpen={explain} />
+            <PeakLabel connection={connection} points={lagSeries[0]?.points ?? []} range={range} onOpen={openLagHistory} />
           </div>
         </div>
       )}
-      {zoom !== null && outline !== undefined && (
-        <ZoomOverview series={outline} limits={whole} zoom={zoom} onZoom={setZoom} label={words.overview} />
+      {zoom !== null && overviewSeries !== undefined && (
+        <ZoomOverview series={overviewSeries} limits={fullRange} zoom={zoom} onZoom={setZoom} label={words.overview} />
       )}
     </section>
   )
 })
+
+/** Builds the series for the last `spanMs`. If the live samples don't reach that far back, the stored lag history is added. */
+function useFlowSeries(connection: string, samples: readonly RateSample[], spanMs: number) {
+  const newestMs = samples.at(-1)?.atMs
+  const firstMs = samples[0]?.atMs ?? 0
+  const fullRange = useMemo(() => newestRange(newestMs ?? 0, spanMs, firstMs), [newestMs, spanMs, firstMs])
+  const needsStoredHistory = spanMs > liveHistoryMs
+  const storedLag = useStoredTotalLag(connection, needsStoredHistory && newestMs !== undefined ? fullRange : null)
+  const flow = useMemo(() => buildFlow(samples), [samples])
+  const [rateSeries, lagSeries] = useMemo(
+    () => flowSeries(needsStoredHistory ? { ...flow, behind: withStoredLag(flow.behind, storedLag) } : flow),
+    [flow, needsStoredHistory, storedLag],
+  )
+  return { flow, rateSeries, lagSeries, fullRange, needsStoredHistory }
+}
 
 const laggingTexts = new WeakMap<WatchedGroups['groups'], string>()
 
@@ -129,8 +151,8 @@ const zeroWidthSpace = '\u200b'
 /** The latest values, which double as the legend. Unknown values are spelled out, because a dash would look like a legend line. */
 function FlowFigures({ connection, flow, isCurrent }: { readonly flow: Flow } & Pick<FlowCardProps, 'connection' | 'isCurrent'>) {
   const hasNoGroups = useGroupsSelector(connection, list => list?.groups.length === 0)
-  const inGroups = useGroupsSelector(connection, describeLaggingGroups)
-  const figure = (name: keyof Flow, suffix: string) => {
+  const laggingGroupsText = useGroupsSelector(connection, describeLaggingGroups)
+  const buildFigure = (name: keyof Flow, suffix: string) => {
     const point = flow[name].at(-1)
     const value = isCurrent ? (point?.value ?? null) : null
     const legend = { label: words[name], swatch: { colour: name, isArea: name !== 'read' } }
@@ -143,9 +165,9 @@ function FlowFigures({ connection, flow, isCurrent }: { readonly flow: Flow } & 
   }
   return (
     <Figures>
-      <Figure {...figure('written', '/s')} />
-      <Figure {...figure('read', '/s')} hint={words.readHint} />
-      <Figure {...figure('behind', inGroups)} />
+      <Figure {...buildFigure('written', '/s')} />
+      <Figure {...buildFigure('read', '/s')} hint={words.readHint} />
+      <Figure {...buildFigure('behind', laggingGroupsText)} />
     </Figures>
   )
 }

@@ -45,19 +45,27 @@ const transactionOptions: readonly { readonly value: TransactionChoice; readonly
 /** Produces many records from the template. The options are their number, rate, transaction and a file with values. */
 export function BulkPanel({ connection, topic, form, onForm, run, readOnlyReason }: BulkPanelProps) {
   const [options, setOptions] = useState<RunFields>(defaultRunFields)
-  const change = (next: RunFields) => {
+  const changeOptions = (next: RunFields) => {
     const isNewFile = options.file === '' && next.file !== ''
     // The default count would cut a new file short.
     setOptions(isNewFile && next.count === defaultRunFields.count ? { ...next, count: '' } : next)
     // The template must use the file's lines, or every record would be the same.
     if (isNewFile) onForm(withLinePlaceholder(form))
   }
-  const reason = readOnlyReason ?? Object.values(optionProblems(options))[0]
+  const disabledReason = readOnlyReason ?? Object.values(optionProblems(options))[0]
+  // A key or value that has a registry schema can be generated from it, instead of being filled in from the template.
   const schemaParts = listSchemaParts(form)
-  const generate = schemaParts.filter(name => options.generate.includes(name))
+  const generatedParts = schemaParts.filter(name => options.generate.includes(name))
   const start = () => {
-    const generated = Object.fromEntries(generate.map(name => [name, generatedInput(form[name])]))
-    void run.start({ connection, topic, ...recordInput(form), ...generated, ...manyInput(options), generate })
+    const generatedInputs = Object.fromEntries(generatedParts.map(name => [name, generatedInput(form[name])]))
+    void run.start({
+      connection,
+      topic,
+      ...recordInput(form),
+      ...generatedInputs,
+      ...manyInput(options),
+      generate: generatedParts,
+    })
   }
   return (
     <>
@@ -69,21 +77,25 @@ export function BulkPanel({ connection, topic, form, onForm, run, readOnlyReason
             {run.isRunning ? (
               <Button onClick={run.cancel}>{words.stop}</Button>
             ) : (
-              <Button tone="primary" disabledReason={reason} onClick={start}>
+              <Button tone="primary" disabledReason={disabledReason} onClick={start}>
                 {words.start}
               </Button>
             )}
           </>
         }
       >
-        <GenerateChoice parts={schemaParts} chosen={generate} onChange={chosen => change({ ...options, generate: chosen })} />
-        <RunOptionFields options={options} onChange={change} />
+        <GenerateChoice
+          parts={schemaParts}
+          chosen={generatedParts}
+          onChange={chosen => changeOptions({ ...options, generate: chosen })}
+        />
+        <RunOptionFields options={options} onChange={changeOptions} />
       </Section>
       <RecordsPreview
         connection={connection}
         topic={topic}
         form={form}
-        generate={generate}
+        generate={generatedParts}
         seed={manyInput(options).seed ?? null}
       />
       <Section title={texts.placeholders.title}>
@@ -100,21 +112,21 @@ interface RunOptionFieldsProps {
 
 function RunOptionFields({ options, onChange }: RunOptionFieldsProps) {
   const problems = optionProblems(options)
-  const set = (change: Partial<RunFields>) => onChange({ ...options, ...change })
+  const update = (change: Partial<RunFields>) => onChange({ ...options, ...change })
   return (
     <>
       <div className={styles.delivery}>
         <TextField
           label={words.records}
           value={options.count}
-          onChange={count => set({ count })}
+          onChange={count => update({ count })}
           error={problems.count}
           placeholder={options.file === '' ? '' : words.allLines}
         />
         <TextField
           label={words.rate}
           value={options.rate}
-          onChange={rate => set({ rate })}
+          onChange={rate => update({ rate })}
           placeholder={words.rateEmpty}
           error={problems.rate}
         />
@@ -123,23 +135,23 @@ function RunOptionFields({ options, onChange }: RunOptionFieldsProps) {
             label={words.transaction}
             value={options.transaction}
             options={transactionOptions}
-            onChange={transaction => set({ transaction })}
+            onChange={transaction => update({ transaction })}
           />
         </Labelled>
         <TextField
           label={words.seed}
           value={options.seed}
-          onChange={seed => set({ seed })}
+          onChange={seed => update({ seed })}
           placeholder={words.seedEmpty}
           error={problems.seed}
         />
       </div>
       <div className={styles.file}>
-        <FileChoice onPath={file => set({ file })}>
+        <FileChoice onPath={file => update({ file })}>
           <TextField
             label={words.file}
             value={options.file}
-            onChange={file => set({ file })}
+            onChange={file => update({ file })}
             placeholder={words.fileEmpty}
             hint={options.file === '' ? undefined : words.fileHint}
           />
@@ -172,10 +184,11 @@ function GenerateChoice({ parts, chosen, onChange }: GenerateChoiceProps) {
   )
 }
 
-const samples = 3
+const sampleCount = 3
 const sampleCharsMax = 400
 
 interface RecordsPreviewProps extends Pick<BulkPanelProps, 'connection' | 'topic' | 'form'> {
+  /** The parts that are generated from their schema. */
   readonly generate: readonly KeyOrValue[]
   readonly seed: number | null
 }
@@ -185,13 +198,16 @@ function usePartPreview(name: KeyOrValue, { connection, topic, form, generate, s
   const part = form[name]
   const isGenerated = generate.includes(name)
   const text = useDeferredValue(part.isNull ? '' : part.text)
-  const filled = useCall('records.previewTemplate', isGenerated || text === '' ? null : { text, count: samples, seed })
-  const generated = useCall(
-    'records.previewGenerated',
-    isGenerated ? { connection, topic, name, typed: generatedInput(part), count: samples, seed } : null,
+  const templatePreview = useCall(
+    'records.previewTemplate',
+    isGenerated || text === '' ? null : { text, count: sampleCount, seed },
   )
-  if (isGenerated) return generated
-  return text === '' ? undefined : filled
+  const generatedPreview = useCall(
+    'records.previewGenerated',
+    isGenerated ? { connection, topic, name, typed: generatedInput(part), count: sampleCount, seed } : null,
+  )
+  if (isGenerated) return generatedPreview
+  return text === '' ? undefined : templatePreview
 }
 
 function formatSample(preview: ReturnType<typeof usePartPreview>, index: number): string {
@@ -213,7 +229,7 @@ function RecordsPreview(props: RecordsPreviewProps) {
         </div>
       )}
       <ol className={styles.samples} aria-label={texts.run.preview}>
-        {Array.from({ length: samples }, (_, index) => (
+        {Array.from({ length: sampleCount }, (_, index) => (
           <li key={`${index}`} className="mono">
             <span className="muted">{formatSample(keys, index)} → </span>
             {formatSample(values, index).slice(0, sampleCharsMax)}

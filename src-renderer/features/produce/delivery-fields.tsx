@@ -101,14 +101,16 @@ export function useKeyPartition(connection: string, topic: string, key: PartFiel
   const { data, failure } = useCall('records.partitionOfKey', canLookUp ? { connection, topic, key: partInput(key) } : null, {
     refreshMs,
   })
-  // Null clears the last result, while undefined, during loading, retains it.
-  return useLast(canLookUp && failure === undefined ? data : null) ?? undefined
+  // `useLast` retains the previous value while `data` is undefined, which it is during loading. Null replaces that value.
+  const currentPartition = canLookUp && failure === undefined ? data : null
+  return useLast(currentPartition) ?? undefined
 }
 
 interface PartitionChoiceProps {
   readonly connection: string
   readonly topic: string
   readonly form: ProduceForm
+  /** The partition that the record's key maps to, if known. */
   readonly keyPartition: number | undefined
   readonly isMany: boolean
   readonly onChange: (partition: string) => void
@@ -116,36 +118,40 @@ interface PartitionChoiceProps {
 
 /** Says where the record will go, and lets the user choose another partition. */
 export function PartitionChoice({ connection, topic, form, keyPartition, isMany, onChange }: PartitionChoiceProps) {
-  const count = useCall('topics.detail', { connection, topic }, { refreshMs }).data?.partitionCount ?? 0
-  const resolved = resolvePartition(form)
-  const chosen = resolved === 'auto' ? undefined : Number(resolved)
-  const target = chosen ?? keyPartition
-  const { partitions, options } = useMemo(() => listPartitions(count, chosen), [count, chosen])
+  const partitionCount = useCall('topics.detail', { connection, topic }, { refreshMs }).data?.partitionCount ?? 0
+  const partitionChoice = resolvePartition(form)
+  const chosenPartition = partitionChoice === 'auto' ? undefined : Number(partitionChoice)
+  const targetPartition = chosenPartition ?? keyPartition
+  const { partitions, options } = useMemo(
+    () => listPartitions(partitionCount, chosenPartition),
+    [partitionCount, chosenPartition],
+  )
   return (
-    <Section title={target === undefined || isMany ? words.partition : words.goesTo(target)}>
+    <Section title={targetPartition === undefined || isMany ? words.partition : words.goesTo(targetPartition)}>
       <div className={styles.choice}>
-        {count > tilesMax ? (
-          <Select label={words.partition} value={resolved} options={options} onChange={onChange} />
+        {partitionCount > tilesMax ? (
+          <Select label={words.partition} value={partitionChoice} options={options} onChange={onChange} />
         ) : (
-          <Tiles partitions={partitions} target={target} onChange={onChange} />
+          <Tiles partitions={partitions} target={targetPartition} onChange={onChange} />
         )}
         <p className="muted">{explainPartition(form, keyPartition)}</p>
-        {chosen !== undefined && <Button onClick={() => onChange('auto')}>{words.reset}</Button>}
+        {chosenPartition !== undefined && <Button onClick={() => onChange('auto')}>{words.reset}</Button>}
       </div>
     </Section>
   )
 }
 
 /** Includes the chosen partition even if the topic does not have it, as in a record from another cluster. */
-function listPartitions(count: number, chosen: number | undefined) {
-  const existing = Array.from({ length: count }, (_, partition) => partition)
-  const partitions = [...new Set(chosen === undefined ? existing : [...existing, chosen])]
+function listPartitions(partitionCount: number, chosenPartition: number | undefined) {
+  const existingPartitions = Array.from({ length: partitionCount }, (_, partition) => partition)
+  const partitions = [...new Set(chosenPartition === undefined ? existingPartitions : [...existingPartitions, chosenPartition])]
   const options = partitions.map(partition => ({ value: String(partition), label: words.partitionNumber(partition) }))
   return { partitions, options: [{ value: 'auto', label: words.automatic, hint: words.automaticHint }, ...options] }
 }
 
 function explainPartition(form: ProduceForm, keyPartition: number | undefined): string {
   const { partition, key } = form
+  // The two only differ for a resent record whose key is unchanged: `auto` then resolves to the record's original partition.
   const keepsOriginalPartition = partition !== resolvePartition(form)
   if (keepsOriginalPartition) return words.original
   if (partition !== 'auto') {

@@ -4,6 +4,11 @@ import { Select } from '../../widgets/controls/select.tsx'
 import type { PartField } from './produce-form.ts'
 import { texts } from './texts.ts'
 
+/**
+ * Controls for a key or value (a "part") that uses a registry schema. The envelope of a part that was copied from an existing
+ * record says how that record refers to its schema, and which version it used.
+ */
+
 interface PartVersionSelectProps {
   readonly connection: string
   readonly label: string
@@ -14,19 +19,19 @@ interface PartVersionSelectProps {
 /** Chooses a version of a subject that has several. */
 export function PartVersionSelect({ connection, label, part, onChange }: PartVersionSelectProps) {
   const { data } = useCall('registry.subject', { connection, subject: part.subject })
-  const present = data?.versions.filter(entry => !entry.isDeleted).map(entry => entry.version) ?? []
-  const chosen = part.version ?? part.envelope?.version ?? present.at(-1)
-  const versions = chosen === undefined ? [] : [...new Set([...present, chosen])].sort((a, b) => b - a)
+  const liveVersions = data?.versions.filter(entry => !entry.isDeleted).map(entry => entry.version) ?? []
+  const chosenVersion = part.version ?? part.envelope?.version ?? liveVersions.at(-1)
+  const versions = chosenVersion === undefined ? [] : [...new Set([...liveVersions, chosenVersion])].sort((a, b) => b - a)
   if (versions.length < 2) return null
   const options = versions.map(version => ({
     value: String(version),
     label: texts.schemas.version(version),
-    ...(version === present.at(-1) && { hint: texts.schemas.latest }),
+    ...(version === liveVersions.at(-1) && { hint: texts.schemas.latest }),
   }))
   return (
     <Select
       label={label}
-      value={String(chosen)}
+      value={String(chosenVersion)}
       options={options}
       onChange={version => onChange({ ...part, version: Number(version) })}
     />

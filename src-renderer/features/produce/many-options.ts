@@ -20,20 +20,27 @@ export interface RunFields {
 
 export const defaultRunFields: RunFields = { count: '1000', rate: '100', transaction: 'none', file: '', seed: '', generate: [] }
 
+const countMax = 1_000_000_000
+const ratePerSecondMin = 0.01
+const ratePerSecondMax = 1_000_000
+/** The seed is an unsigned 32-bit integer. */
+const seedMax = 4_294_967_295
+
 export interface OptionProblems {
   readonly count?: string
   readonly rate?: string
   readonly seed?: string
 }
 
+/** Returns an error message for each invalid field. An ambiguous number gets the parser's own explanation. */
 export function optionProblems({ count, rate, seed, file }: RunFields): OptionProblems {
   const parsedCount = parseCount(count)
   const parsedRate = parseRecordRate(rate)
   const parsedSeed = parseWholeNumber(seed)
-  const isAllLines = count.trim() === '' && file.trim() !== ''
-  const isCountValid = isAllLines || isBetween(parsedCount, 1, 1_000_000_000)
-  const isRateValid = rate.trim() === '' || isBetween(parsedRate, 0.01, 1_000_000)
-  const isSeedValid = seed.trim() === '' || isBetween(parsedSeed, 0, 4_294_967_295)
+  const sendsWholeFile = count.trim() === '' && file.trim() !== ''
+  const isCountValid = sendsWholeFile || isBetween(parsedCount, 1, countMax)
+  const isRateValid = rate.trim() === '' || isBetween(parsedRate, ratePerSecondMin, ratePerSecondMax)
+  const isSeedValid = seed.trim() === '' || isBetween(parsedSeed, 0, seedMax)
   return {
     ...(isCountValid ? {} : { count: parsedCount.ambiguity ?? texts.run.badCount }),
     ...(isRateValid ? {} : { rate: parsedRate.ambiguity ?? texts.run.badRate }),
@@ -41,9 +48,9 @@ export function optionProblems({ count, rate, seed, file }: RunFields): OptionPr
   }
 }
 
-type Many = Pick<InputOf<'records.produceMany'>, 'count' | 'ratePerSecond' | 'transaction' | 'file' | 'seed'>
+type ProduceManyOptions = Pick<InputOf<'records.produceMany'>, 'count' | 'ratePerSecond' | 'transaction' | 'file' | 'seed'>
 
-export const manyInput = ({ count, rate, transaction, file, seed }: RunFields): Many => ({
+export const manyInput = ({ count, rate, transaction, file, seed }: RunFields): ProduceManyOptions => ({
   count: parseCount(count).value ?? null,
   ratePerSecond: parseRecordRate(rate).value ?? null,
   transaction: transaction === 'none' ? null : { outcome: transaction },
@@ -59,8 +66,8 @@ export const listSchemaParts = (form: ProduceForm): KeyOrValue[] =>
 
 /** The input for a generated part: its schema, without its text or the bytes of the record that it was copied from. */
 export function generatedInput(part: PartField): ReturnType<typeof partInput> {
-  const { original: _original, ...shown } = part
-  return partInput({ ...shown, text: '' })
+  const { original: _original, ...partWithoutOriginal } = part
+  return partInput({ ...partWithoutOriginal, text: '' })
 }
 
 const isBetween = ({ value }: ParsedNumber, min: number, max: number): boolean =>

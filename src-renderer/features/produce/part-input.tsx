@@ -1,18 +1,10 @@
-import { useCallback, useEffect, useMemo, useRef, type ReactNode, useState, type KeyboardEvent } from 'react'
-import { bridge, failureOf } from '../../bridge/bridge.ts'
-import { useCall } from '../../bridge/use-call.ts'
-import { useLatestValue } from '../../bridge/use-latest-value.ts'
-import { useLatest } from '../../bridge/use-stream.ts'
+import { useEffect, type ReactNode, useState, type KeyboardEvent } from 'react'
 import { CustomDecoderSelect } from '../../common/decoders/decoder-select.tsx'
 import { CodeInput } from '../../editor/code-input.tsx'
-import { PageLink } from '../../navigation/page-link.tsx'
 import { isBoolean, useRemembered } from '../../preferences/use-remembered.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { Checkbox, TextArea } from '../../widgets/controls/fields.tsx'
 import { Select, type SelectOption } from '../../widgets/controls/select.tsx'
-import { FailureText } from '../../widgets/display/states.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
-import { toOption } from '../../widgets/controls/search-options.ts'
 import { type Encoding, type PartField, takesJson, withSchemaChoice, withText } from './produce-form.ts'
 import { texts } from './texts.ts'
 import type { TypeMismatch } from './value-warning.ts'
@@ -20,7 +12,13 @@ import styles from './produce.module.css'
 import type { CodeEditor } from '../../editor/monaco.ts'
 import { otherEncodings } from '../../../src-main/shared/text/decode-text.ts'
 import { decoderTitle } from '../../common/decoders/decoder-choice.ts'
-import { EnvelopeNote, PartVersionSelect } from './envelope-fields.tsx'
+import { EnvelopeNote } from './envelope-fields.tsx'
+import { RegistryFields, SchemaSelect } from './schema-fields.tsx'
+
+/**
+ * The inputs for the key and the value of a record that is being produced. A "part" is either of them: its text, plus the
+ * encoding that turns the text into bytes.
+ */
 
 const words = texts.record
 
@@ -80,7 +78,7 @@ export function ValueInput(props: PartInputProps & { readonly mismatch: TypeMism
   const { part, label, onChange } = props
   const [editor, setEditor] = useValueEditor(part.text, props.mismatch)
   const isJson = takesJson(part.encoding)
-  const [isCode, setCode] = useRemembered('produce.code-editor', true, isBoolean)
+  const [usesCodeEditor, setUsesCodeEditor] = useRemembered('produce.code-editor', true, isBoolean)
   const startsLikeJson = part.encoding === 'text' && /^\s*[{[]/.test(part.text)
   const language = isJson || startsLikeJson ? 'json' : 'plaintext'
   const emptyText = isJson ? '{ }' : ''
@@ -91,7 +89,7 @@ export function ValueInput(props: PartInputProps & { readonly mismatch: TypeMism
       grows
       tools={
         <>
-          {isCode && isJson && (
+          {usesCodeEditor && isJson && (
             <Button
               tone="quiet"
               disabledReason={editor === undefined ? words.editorLoading : undefined}
@@ -100,14 +98,14 @@ export function ValueInput(props: PartInputProps & { readonly mismatch: TypeMism
               {words.format}
             </Button>
           )}
-          <Button tone="quiet" isPressed={isCode} onClick={() => setCode(!isCode)}>
+          <Button tone="quiet" isPressed={usesCodeEditor} onClick={() => setUsesCodeEditor(!usesCodeEditor)}>
             {words.codeEditor}
           </Button>
         </>
       }
     >
       <div className={styles.editor} data-null={part.isNull}>
-        {isCode ? (
+        {usesCodeEditor ? (
           <CodeInput
             label={label}
             value={part.text}
@@ -136,6 +134,7 @@ export function ValueInput(props: PartInputProps & { readonly mismatch: TypeMism
   )
 }
 
+/** Surrounds a part's text field with its title, its encoding and schema controls, and the checkbox for null. */
 function PartFrame(
   props: PartInputProps & { readonly grows?: boolean; readonly tools?: ReactNode; readonly children: ReactNode },
 ) {
@@ -178,139 +177,6 @@ function PartFrame(
   )
 }
 
-/** Chooses the subject, version and message. A schema of AWS Glue, or one without a subject, cannot be changed. */
-function RegistryFields({ connection, topic, name, part, onChange }: PartInputProps & { readonly name: string }) {
-  const { envelope, subject } = part
-  if (envelope !== undefined && (envelope.framing === 'glue' || subject === ''))
-    return <span className="muted cut">{texts.schemas.fixed(envelope)}</span>
-  return (
-    <>
-      <SubjectSelect
-        label={words.subject(name)}
-        connection={connection}
-        value={subject}
-        defaultSubject={`${topic}-${name}`}
-        onChange={(chosen, isDefault) =>
-          onChange(chosen === subject ? part : withSchemaChoice(part, { subject: chosen, message: null }), isDefault)
-        }
-      />
-      {subject !== '' && (
-        <>
-          <PartVersionSelect label={words.version(name)} connection={connection} part={part} onChange={onChange} />
-          <MessageSelect
-            label={words.message(name)}
-            connection={connection}
-            subject={subject}
-            value={part.message?.name}
-            onChange={message => onChange({ ...part, message: { name: message } })}
-          />
-          <SampleButton connection={connection} part={part} label={words.sample(name)} onChange={onChange} />
-        </>
-      )}
-    </>
-  )
-}
-
-interface SampleButtonProps {
-  readonly connection: string
-  readonly part: PartField
-  readonly label: string
-  readonly onChange: PartInputProps['onChange']
-}
-
-/** Fills in sample JSON for the chosen version and message: on click, and automatically until the user types. */
-function SampleButton({ connection, part, label, onChange }: SampleButtonProps) {
-  const latest = useLatestValue({ part, onChange })
-  /** The last sample. It may be replaced, unlike text that the user typed. */
-  const filled = useRef('')
-  const { subject } = part
-  const version = part.version ?? part.envelope?.version
-  const message = part.message?.name
-  const fill = useCallback(
-    async (isClicked: boolean) => {
-      const canReplace = () => isClicked || latest.current.part.text === '' || latest.current.part.text === filled.current
-      if (!canReplace()) return
-      try {
-        const chosen = message === undefined ? {} : { message: { name: message } }
-        const text = await bridge.call('records.sample', { connection, subject, version, ...chosen })
-        const { part: current, onChange: change } = latest.current
-        const hasSchemaChanged = current.subject !== subject || current.message?.name !== message
-        if (hasSchemaChanged || !canReplace()) return
-        filled.current = text
-        change(withText(current, text), !isClicked)
-      } catch (error) {
-        if (isClicked) toast({ level: 'error', title: words.sampleFailed, detail: failureOf(error).message })
-      }
-    },
-    [connection, subject, version, message, latest],
-  )
-  useEffect(() => void fill(false), [fill])
-  return (
-    <Button tone="quiet" aria-label={label} title={words.sampleHint} onClick={() => void fill(true)}>
-      {words.sampleShort}
-    </Button>
-  )
-}
-
-interface SchemaSelectProps {
-  readonly label: string
-  readonly value: string
-  readonly onChange: (schema: string, isDefault?: boolean) => void
-}
-
-/** Chooses a schema of the schema folder. */
-function SchemaSelect({ label, value, onChange }: SchemaSelectProps) {
-  const { data } = useLatest('schemas.watch', {})
-  const names = data?.schemas.map(schema => ({ value: schema.name, label: schema.name, hint: schema.type })) ?? []
-  if (names.length === 0) return <span className="warn">{data === undefined ? texts.schemas.loading : texts.schemas.none}</span>
-  return <Select label={label} value={value} options={names} onChange={onChange} />
-}
-
-interface SubjectSelectProps extends SchemaSelectProps {
-  readonly connection: string
-  /** The subject that producers of this topic use by default. It is selected if it exists. */
-  readonly defaultSubject: string
-}
-
-/** Chooses a subject of the schema registry. */
-function SubjectSelect({ connection, label, value, defaultSubject, onChange }: SubjectSelectProps) {
-  const { data, failure } = useCall('registry.subjects', { connection })
-  const latestOnChange = useLatestValue(onChange)
-  const options = useMemo(() => data?.map(toOption) ?? [], [data])
-  const hasDefault = data?.includes(defaultSubject) === true
-  useEffect(() => {
-    if (hasDefault && value === '') latestOnChange.current(defaultSubject, true)
-  }, [hasDefault, value, defaultSubject, latestOnChange])
-  if (data === undefined)
-    return failure === undefined ? <span className="muted">{texts.schemas.loading}</span> : <FailureText failure={failure} />
-  if (data === null) return <span className="warn">{texts.schemas.noRegistry}</span>
-  if (data.length === 0) return <span className="warn">{texts.schemas.noSubjects}</span>
-  return (
-    <>
-      <Select label={label} value={value} options={options} onChange={onChange} />
-      {value !== '' && <PageLink route={{ kind: 'subject', connection, subject: value }}>{texts.schemas.open}</PageLink>}
-    </>
-  )
-}
-
-interface MessageSelectProps {
-  readonly label: string
-  readonly connection: string
-  readonly subject: string
-  /** Undefined for the first message. */
-  readonly value: string | undefined
-  readonly onChange: (message: string) => void
-}
-
-/** Chooses a message of a Protobuf schema that has several. */
-function MessageSelect({ label, connection, subject, value, onChange }: MessageSelectProps) {
-  const { data: names } = useCall('registry.messages', { connection, subject })
-  const [first] = names ?? []
-  if (names === undefined || first === undefined || names.length === 1) return null
-  const options = names.map(name => ({ value: name, label: name }))
-  return <Select label={label} value={value ?? first} options={options} onChange={onChange} />
-}
-
 /**
  * Configures the value's code editor once it has loaded: disables auto-closing and suggestions, and highlights the line of a type
  * mismatch.
@@ -327,19 +193,24 @@ function useValueEditor(text: string, mismatch: TypeMismatch | undefined) {
     })
   }, [editor])
 
-  const line = mismatch === undefined ? undefined : text.slice(0, mismatch.at).split(/\r\n?|\n/).length
+  const mismatchLine = mismatch === undefined ? undefined : text.slice(0, mismatch.at).split(/\r\n?|\n/).length
   const remark = mismatch?.remark
   useEffect(() => {
     const model = editor?.getModel()
-    if (editor === undefined || !model || line === undefined || line > model.getLineCount()) return undefined
-    const range = { startLineNumber: line, startColumn: 1, endLineNumber: line, endColumn: model.getLineMaxColumn(line) }
-    const after = { content: `    ${remark}`, inlineClassName: styles.remark ?? '' }
-    const marks = editor.createDecorationsCollection([
-      { range, options: { isWholeLine: true, className: styles.mismatchLine ?? '', after } },
+    if (editor === undefined || !model || mismatchLine === undefined || mismatchLine > model.getLineCount()) return undefined
+    const range = {
+      startLineNumber: mismatchLine,
+      startColumn: 1,
+      endLineNumber: mismatchLine,
+      endColumn: model.getLineMaxColumn(mismatchLine),
+    }
+    const inlineRemark = { content: `    ${remark}`, inlineClassName: styles.remark ?? '' }
+    const decorations = editor.createDecorationsCollection([
+      { range, options: { isWholeLine: true, className: styles.mismatchLine ?? '', after: inlineRemark } },
     ])
-    return () => marks.clear()
+    return () => decorations.clear()
     // `text` is a dependency because setting the text programmatically also clears the decorations.
-  }, [editor, line, remark, text])
+  }, [editor, mismatchLine, remark, text])
   return [editor, setEditor] as const
 }
 

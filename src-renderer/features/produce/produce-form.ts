@@ -11,6 +11,14 @@ import { texts } from './texts.ts'
 import { parseTime, type ParsedTime } from '../../../src-main/shared/time/parse-time.ts'
 import { type Envelope, findEnvelopePart, type ProtobufMessage } from '../../../src-main/contract/envelope.ts'
 
+/**
+ * The state of the Produce form, and its conversions: from an existing record (a "draft") or a saved one, and to the produce
+ * request. A "part" is a key, a value or a header's value: some text, plus the encoding that turns it into bytes. An "envelope"
+ * says how a record refers to its schema, for example by a schema id in front of the payload.
+ * A part that was copied from an existing record remembers the original. For example, an Avro value is shown as JSON. If the user
+ * leaves it unchanged, the original bytes are sent. Otherwise, the edited JSON is encoded with the same schema.
+ */
+
 type ProduceInput = InputOf<'records.produce'>
 export type Encoding = NonNullable<ProduceInput['key']>['encoding']
 export type Acks = NonNullable<ProduceInput['acks']>
@@ -69,6 +77,9 @@ export interface ProduceForm {
   readonly fillPlaceholders: boolean
 }
 
+/** In requests and saved records, this prefix precedes the name of a local schema. */
+const schemaPrefix = 'schema:'
+
 const emptyPart: PartField = { encoding: 'text', text: '', isNull: false, schema: '', subject: '', message: null }
 
 export const emptyProduceForm: ProduceForm = {
@@ -114,9 +125,9 @@ export const withHeader = (form: ProduceForm): ProduceForm => ({
   headers: [...form.headers, { id: Math.max(0, ...form.headers.map(header => header.id)) + 1, name: '', value: emptyPart }],
 })
 
-export const changedHeader = (form: ProduceForm, changed: HeaderField): ProduceForm => ({
+export const changedHeader = (form: ProduceForm, updatedHeader: HeaderField): ProduceForm => ({
   ...form,
-  headers: form.headers.map(header => (header.id === changed.id ? changed : header)),
+  headers: form.headers.map(header => (header.id === updatedHeader.id ? updatedHeader : header)),
 })
 
 export const withoutHeader = (form: ProduceForm, id: number): ProduceForm => ({
@@ -126,7 +137,7 @@ export const withoutHeader = (form: ProduceForm, id: number): ProduceForm => ({
 
 /** Fills the form with an existing record. Acks and compression stay as they are. */
 export function applyDraft(form: ProduceForm, draft: ProduceDraft): ProduceForm {
-  const copy = {
+  const filledForm = {
     ...form,
     partition: 'auto',
     copiedFrom: draft.partition === null ? undefined : { partition: draft.partition, key: partInput(draftToPart(draft.key)) },
@@ -135,8 +146,8 @@ export function applyDraft(form: ProduceForm, draft: ProduceDraft): ProduceForm 
     headers: draft.headers.map(({ name, value }, index) => ({ id: index + 1, name, value: draftToPart(value) })),
     timestamp: '',
   }
-  // Double braces in an existing record are its data.
-  return { ...copy, fillPlaceholders: !hasPlaceholders(copy) }
+  // If an existing record contains text such as `{{uuid}}`, that is its data, and must not be replaced.
+  return { ...filledForm, fillPlaceholders: !hasPlaceholders(filledForm) }
 }
 
 /** A copy of an existing record, with its headers. Its key determines the partition. */
@@ -170,7 +181,7 @@ export function withEncoding(
     encoding,
     text,
     subject,
-    schema: schema?.slice('schema:'.length) ?? '',
+    schema: schema?.slice(schemaPrefix.length) ?? '',
     message: message ?? null,
     version,
     envelope,
@@ -196,25 +207,26 @@ export function resolvePartition({ partition, copiedFrom, key }: ProduceForm): s
 
 function draftToPart(draft: DraftText | null): PartField {
   if (draft === null) return { ...emptyPart, isNull: true }
-  const { encoding, text, edited } = editableDraft(draft)
-  if (edited === undefined)
+  // `encoding` and `text` are the exact content. `editableText` is a more readable form for the user to edit, if there is one.
+  const { encoding, text, edited: editableText } = editableDraft(draft)
+  if (editableText === undefined)
     return { ...emptyPart, encoding, text, ...(draft.whyBytes !== undefined && { whyBytes: draft.whyBytes }) }
-  const layout = isOneLine({ encoding, text }) ? { oneLineIn: edited.encoding } : {}
-  return { ...emptyPart, ...edited, ...layout, original: { shown: edited, sent: { encoding, text } } }
+  const oneLineOption = isOneLine({ encoding, text }) ? { oneLineIn: editableText.encoding } : {}
+  return { ...emptyPart, ...editableText, ...oneLineOption, original: { shown: editableText, sent: { encoding, text } } }
 }
 
 /** Whether the part comes from an existing record, and the user has changed neither its text nor how it is encoded. */
 function isUnchanged({ original, encoding, text, schema, subject, message, version }: PartField): boolean {
   if (original === undefined) return false
-  const { shown } = original
-  const isSameVersion = version === undefined || version === shown.envelope?.version
+  const { shown: initial } = original
+  const isSameVersion = version === undefined || version === initial.envelope?.version
   const isSameSchema =
-    (shown.schema ?? '') === schema && (shown.subject ?? '') === subject && shown.message?.name === message?.name
-  return isSameVersion && isSameSchema && shown.encoding === encoding && shown.text === text
+    (initial.schema ?? '') === schema && (initial.subject ?? '') === subject && initial.message?.name === message?.name
+  return isSameVersion && isSameSchema && initial.encoding === encoding && initial.text === text
 }
 
 /** If the original JSON was on one line, the edited one is sent on one line too. */
-const sentText = ({ oneLineIn, encoding, text }: PartField): string =>
+const buildTextToSend = ({ oneLineIn, encoding, text }: PartField): string =>
   oneLineIn === encoding && keepsLayout(encoding) && isJsonDocument(text) ? minifyJson(text) : text
 
 const isOneLine = ({ encoding, text }: DraftText): boolean => !(encoding === 'base64' ? atob(text) : text).includes('\n')
@@ -235,16 +247,20 @@ export interface FormProblems {
 
 /** Finds obvious mistakes. The main process checks everything again, including templates. */
 export function validateForm(form: ProduceForm, timeZone: string): FormProblems {
-  const key = partProblem(form.key, isTemplate(form, form.key))
-  const value = partProblem(form.value, isTemplate(form, form.value))
+  const keyProblem = partProblem(form.key, isTemplate(form, form.key))
+  const valueProblem = partProblem(form.value, isTemplate(form, form.value))
   const time = parseTimestamp(form.timestamp, timeZone)
   return {
-    ...(key === undefined ? {} : { key }),
-    ...(value === undefined ? {} : { value }),
+    ...(keyProblem === undefined ? {} : { key: keyProblem }),
+    ...(valueProblem === undefined ? {} : { value: valueProblem }),
     ...(time !== null && 'problem' in time ? { timestamp: time.problem } : {}),
   }
 }
 
+/**
+ * Returns why the part cannot be sent. With `isFilledLater`, the text still has placeholders, so only the schema choice is
+ * checked.
+ */
 export function partProblem(part: PartField, isFilledLater = false): string | undefined {
   const { encoding, text, isNull, schema, subject } = part
   if (isNull || isUnchanged(part)) return undefined
@@ -273,12 +289,13 @@ export function jsonProblem(text: string): string | undefined {
 
 type PartData = NonNullable<ProduceInput['key']> | null
 
+/** Converts a part to its form in a request. */
 export const partInput = (part: PartField): PartData => {
   if (part.isNull) return null
   if (part.original !== undefined && isUnchanged(part)) return part.original.sent
   const { encoding, subject, message, version, envelope } = part
-  const framed = envelope && { envelope }
-  const text = sentText(part)
+  const envelopeOption = envelope && { envelope }
+  const text = buildTextToSend(part)
   if (encoding === 'registry')
     return {
       encoding,
@@ -286,10 +303,12 @@ export const partInput = (part: PartField): PartData => {
       ...(subject !== '' && { subject }),
       ...(version && { version }),
       ...(message && { message }),
-      ...framed,
+      ...envelopeOption,
     }
-  if (encoding === 'custom') return { encoding, text, decoder: part.schema, ...framed }
-  return encoding === 'schema' ? { encoding, text, schema: `schema:${part.schema}`, ...framed } : { encoding, text }
+  if (encoding === 'custom') return { encoding, text, decoder: part.schema, ...envelopeOption }
+  return encoding === 'schema'
+    ? { encoding, text, schema: `${schemaPrefix}${part.schema}`, ...envelopeOption }
+    : { encoding, text }
 }
 
 /** The input of `records.produceMany`, which has no timestamp. */
@@ -314,20 +333,21 @@ export const formToSaved = (form: ProduceForm, name: string, topic: string): Sav
   ...recordInput({
     ...form,
     copiedFrom: undefined,
-    key: asShown(form.key, `${topic}-key`),
-    value: asShown(form.value, `${topic}-value`),
+    key: toSavablePart(form.key, `${topic}-key`),
+    value: toSavablePart(form.value, `${topic}-value`),
   }),
   name,
   topic,
+  // False is only saved if there are placeholders that it applies to.
   fillPlaceholders: form.fillPlaceholders || !hasPlaceholders(form),
 })
 
 /** A copied part with a schema is saved as the JSON that the form shows, because its bytes may name a schema id of this cluster. */
-function asShown(part: PartField, defaultSubject: string): PartField {
-  const { original: _original, envelope, ...shown } = part
+function toSavablePart(part: PartField, defaultSubject: string): PartField {
+  const { original: _original, envelope, ...partAsShown } = part
   if (part.encoding === 'registry')
-    return { ...shown, subject: part.subject || defaultSubject, version: part.version ?? envelope?.version }
-  return part.encoding === 'schema' ? shown : { ...part, envelope: undefined }
+    return { ...partAsShown, subject: part.subject || defaultSubject, version: part.version ?? envelope?.version }
+  return part.encoding === 'schema' ? partAsShown : { ...part, envelope: undefined }
 }
 
 export const formFromSaved = (record: SavedRecord): ProduceForm => ({
@@ -344,7 +364,7 @@ export const formFromSaved = (record: SavedRecord): ProduceForm => ({
 function savedToPart(part: SavedRecord['key']): PartField {
   if (part === null) return { ...emptyPart, isNull: true }
   const { encoding, text, subject = '', message, version } = part
-  const schema = part.decoder ?? part.schema?.slice('schema:'.length) ?? ''
+  const schema = part.decoder ?? part.schema?.slice(schemaPrefix.length) ?? ''
   return {
     ...emptyPart,
     encoding,
@@ -357,19 +377,19 @@ function savedToPart(part: SavedRecord['key']): PartField {
 }
 
 /**
- * Parses a record timestamp, or returns null for empty text. Short numbers are seconds since the epoch, which is handy for testing old
- * records.
+ * Parses a record timestamp, or returns null for empty text. A number of up to seven digits counts as seconds since the epoch, so
+ * `0` is 1970. That is handy for testing old records.
  */
 function parseTimestamp(text: string, timeZone: string, nowMs = Date.now()): ParsedTime | null {
-  const typed = text.trim()
-  if (typed === '') return null
-  if (/^\d{1,7}$/.test(typed)) return { timestampMs: Number(typed) * 1_000, note: null }
-  return parseTime(typed, { timeZone, nowMs })
+  const trimmedText = text.trim()
+  if (trimmedText === '') return null
+  if (/^\d{1,7}$/.test(trimmedText)) return { timestampMs: Number(trimmedText) * 1_000, note: null }
+  return parseTime(trimmedText, { timeZone, nowMs })
 }
 
 /** In milliseconds. Null for an empty text, undefined for an invalid one. */
 export function parseTimestampMs(text: string, timeZone: string): number | null | undefined {
-  const typed = parseTimestamp(text, timeZone)
-  if (typed === null) return null
-  return 'problem' in typed ? undefined : typed.timestampMs
+  const parsed = parseTimestamp(text, timeZone)
+  if (parsed === null) return null
+  return 'problem' in parsed ? undefined : parsed.timestampMs
 }

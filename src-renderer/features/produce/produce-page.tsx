@@ -27,10 +27,16 @@ import { HeaderFields } from './header-fields.tsx'
 import { useCall } from '../../bridge/use-call.ts'
 import { useWriteCheck } from './use-write-check.ts'
 
+/**
+ * The Produce page. It sends a single record (mode `one`), or uses the form as a template for many records (mode `many`). Above
+ * the form, a "sentence" says whether the record is ready, or warns that it differs from the topic's usual format. A warning may
+ * come with a fix: for example, it offers to convert `"12"` to a number if that field is usually numeric.
+ */
+
 type Mode = 'one' | 'many'
 
 /** The number of recent records that are examined to learn the usual format of a topic. */
-const usualRecords = 1_000
+const formatSampleRecords = 1_000
 
 interface ProducePageProps {
   readonly connection: string
@@ -69,27 +75,41 @@ function useSending({ connection, topic, mode, form }: Pick<ComposerProps, 'conn
   const { sends, send } = useSends()
   const run = useProduceRun()
   const problems = mode === 'one' ? validateForm(form, timeZone) : {}
-  const invalid = readOnlyReason ?? Object.values(problems)[0]
+  const formProblem = readOnlyReason ?? Object.values(problems)[0]
   const input = { ...produceInput(connection, topic, form, timeZone), ...(mode === 'many' && { fillPlaceholders: true }) }
-  const { verdict, confirm, forget } = useWriteCheck(invalid === undefined ? input : null)
-  const reason = invalid ?? verdict?.problem ?? undefined
-  const usual = useCall('records.usualTypes', { connection, topic, records: usualRecords }).data
-  const keyPartition = useKeyPartition(connection, topic, mode === 'one' && !isTemplate(form, form.key) ? form.key : undefined)
-  const sentence = mode === 'many' && reason === undefined ? manySentence : recordSentence(form, reason, usual)
+  // The main process checks the record too. `confirm` repeats that check, and is false if it finds anything that is not yet
+  // shown.
+  const { verdict, confirm, forget: forgetVerdict } = useWriteCheck(formProblem === undefined ? input : null)
+  const disabledReason = formProblem ?? verdict?.problem ?? undefined
+  const usualTypes = useCall('records.usualTypes', { connection, topic, records: formatSampleRecords }).data
+  const isKeyKnown = mode === 'one' && !isTemplate(form, form.key)
+  const keyPartition = useKeyPartition(connection, topic, isKeyKnown ? form.key : undefined)
+  const sentence =
+    mode === 'many' && disabledReason === undefined ? manySentence : recordSentence(form, disabledReason, usualTypes)
   const description = describeRecord(sentence, form, verdict?.warnings ?? [])
   const submit = () => {
-    if (mode === 'one' && reason === undefined)
+    if (mode === 'one' && disabledReason === undefined)
       void confirm(input).then(isConfirmed => (isConfirmed ? send(input, form) : undefined))
   }
-  const start: typeof run.start = async many => {
-    const isConfirmed = await confirm({ ...many, fillPlaceholders: true })
-    return isConfirmed ? run.start(many) : undefined
+  const startRun: typeof run.start = async bulkInput => {
+    const isConfirmed = await confirm({ ...bulkInput, fillPlaceholders: true })
+    return isConfirmed ? run.start(bulkInput) : undefined
   }
-  return { readOnlyReason, problems, reason, keyPartition, description, sends, run: { ...run, start }, submit, forget }
+  return {
+    readOnlyReason,
+    problems,
+    disabledReason,
+    keyPartition,
+    description,
+    sends,
+    run: { ...run, start: startRun },
+    submit,
+    forgetVerdict,
+  }
 }
 
 function Composer({ connection, topic, mode, form, setForm, clear, isRestored, isTooLarge }: ComposerProps) {
-  const { readOnlyReason, problems, reason, keyPartition, description, sends, run, submit, forget } = useSending({
+  const { readOnlyReason, problems, disabledReason, keyPartition, description, sends, run, submit, forgetVerdict } = useSending({
     connection,
     topic,
     mode,
@@ -97,33 +117,33 @@ function Composer({ connection, topic, mode, form, setForm, clear, isRestored, i
   })
   const { mismatch, fix, isWarned } = description
   useScreenKeys([{ key: 'Enter', mod: true, label: texts.sendKey, run: submit, inFields: true }])
-  const shared = { connection, topic, form }
+  const sharedProps = { connection, topic, form }
   return (
     <>
       <FormHead sentence={description} isRestored={isRestored}>
         <RecordButtons
-          isOne={mode === 'one'}
-          reason={reason}
+          isSingleRecord={mode === 'one'}
+          disabledReason={disabledReason}
           fix={fix}
           isWarned={isWarned}
           onClear={clear}
           onSend={submit}
-          onFix={fixed => {
-            forget()
-            setForm(fixed)
+          onFix={fixedForm => {
+            forgetVerdict()
+            setForm(fixedForm)
           }}
         />
       </FormHead>
       {mode === 'many' && readOnlyReason !== undefined && <Banner tone="warn">{readOnlyReason}</Banner>}
       <div className={styles.body}>
-        <RecordFields {...shared} onChange={setForm} problems={problems} mismatch={mismatch} onSubmit={submit}>
+        <RecordFields {...sharedProps} onChange={setForm} problems={problems} mismatch={mismatch} onSubmit={submit}>
           {mode === 'many' && <RunProgress connection={connection} topic={topic} run={run} />}
           {mode === 'one' && <PlaceholderLine form={form} onChange={setForm} />}
           {isTooLarge && <p className="muted">{texts.record.draftTooLarge}</p>}
         </RecordFields>
         <div className={styles.beside}>
           <PartitionChoice
-            {...shared}
+            {...sharedProps}
             keyPartition={keyPartition}
             isMany={mode === 'many'}
             onChange={partition => setForm({ ...form, partition, copiedFrom: undefined })}
@@ -136,7 +156,7 @@ function Composer({ connection, topic, mode, form, setForm, clear, isRestored, i
             onLoad={setForm}
           />
           {mode === 'one' && <SendList connection={connection} topic={topic} sends={sends} onReuse={setForm} />}
-          {mode === 'many' && <BulkPanel {...shared} run={run} readOnlyReason={reason} onForm={setForm} />}
+          {mode === 'many' && <BulkPanel {...sharedProps} run={run} readOnlyReason={disabledReason} onForm={setForm} />}
         </div>
       </div>
     </>
@@ -168,9 +188,9 @@ const FormHead = ({ sentence, isRestored = false, children }: FormHeadProps) => 
 
 interface RecordButtonsProps {
   /** False in bulk mode, which has its own send button. */
-  readonly isOne: boolean
+  readonly isSingleRecord: boolean
   /** Why the record cannot be sent. */
-  readonly reason: string | undefined
+  readonly disabledReason: string | undefined
   readonly fix: ReturnType<typeof describeRecord>['fix']
   readonly isWarned: boolean
   readonly onFix: (form: ProduceForm) => void
@@ -182,7 +202,7 @@ interface RecordButtonsProps {
  * The fix button comes first, so that when it disappears no other button moves under the pointer, where a second click would send or
  * clear the record.
  */
-const RecordButtons = ({ isOne, reason, fix, isWarned, onFix, onClear, onSend }: RecordButtonsProps) => (
+const RecordButtons = ({ isSingleRecord, disabledReason, fix, isWarned, onFix, onClear, onSend }: RecordButtonsProps) => (
   <>
     {fix !== undefined && (
       <Button tone="primary" onClick={() => onFix(fix.form)}>
@@ -192,8 +212,8 @@ const RecordButtons = ({ isOne, reason, fix, isWarned, onFix, onClear, onSend }:
     <Button tone="quiet" onClick={onClear}>
       {texts.clear}
     </Button>
-    {isOne && (
-      <Button tone={fix === undefined ? 'primary' : 'plain'} disabledReason={reason} title="Ctrl+Enter" onClick={onSend}>
+    {isSingleRecord && (
+      <Button tone={fix === undefined ? 'primary' : 'plain'} disabledReason={disabledReason} title="Ctrl+Enter" onClick={onSend}>
         {isWarned ? texts.sendAnyway : texts.send}
       </Button>
     )}
@@ -254,7 +274,7 @@ function RecordFields({ connection, topic, form, onChange, problems, mismatch, o
           label={texts.record.key}
           nullLabel={texts.record.nullKey}
           part={form.key}
-          onChange={(key, isAutomatic) => onChange(before => ({ ...before, key }), isAutomatic)}
+          onChange={(key, isAutomatic) => onChange(previous => ({ ...previous, key }), isAutomatic)}
           problem={problems.key}
           onSubmit={onSubmit}
         />
@@ -266,7 +286,7 @@ function RecordFields({ connection, topic, form, onChange, problems, mismatch, o
         label={texts.record.value}
         nullLabel={texts.record.tombstone}
         part={form.value}
-        onChange={(value, isAutomatic) => onChange(before => ({ ...before, value }), isAutomatic)}
+        onChange={(value, isAutomatic) => onChange(previous => ({ ...previous, value }), isAutomatic)}
         problem={problems.value}
         mismatch={mismatch}
         onSubmit={onSubmit}

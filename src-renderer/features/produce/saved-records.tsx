@@ -14,15 +14,19 @@ import { texts } from './texts.ts'
 
 const words = texts.saved
 
-/** The latest version is not saved, so that the record follows its subject, also on clusters that number versions differently. */
+/**
+ * Removes the schema version from a part if it is the subject's latest. The saved record then follows its subject, even on
+ * clusters that number the versions differently.
+ */
 async function withoutLatestVersion(connection: string, part: SavedRecord['key']): Promise<SavedRecord['key']> {
   if (part?.version === undefined || part.subject === undefined) return part
-  const { version, ...rest } = part
-  const found = await bridge.call('registry.subject', { connection, subject: part.subject }).catch(() => undefined)
-  const hasNewerVersion = found?.versions.some(other => !other.isDeleted && other.version > version) === true
-  return hasNewerVersion ? part : rest
+  const { version, ...partWithoutVersion } = part
+  const subject = await bridge.call('registry.subject', { connection, subject: part.subject }).catch(() => undefined)
+  const hasNewerVersion = subject?.versions.some(other => !other.isDeleted && other.version > version) === true
+  return hasNewerVersion ? part : partWithoutVersion
 }
 
+/** Replaces `before` with `after`. Null for `before` adds a record, and null for `after` deletes one. */
 async function changeRecord(before: SavedRecord | null, after: SavedRecord | null): Promise<void> {
   await bridge.call('saved.changeRecord', { before, after })
 }
@@ -42,29 +46,30 @@ export function SavedRecords({ connection, topic, form, onLoad }: SavedRecordsPr
   const records = data?.records ?? []
   const problem = data?.problem ?? failure?.message
   const [dialog, setDialog] = useState<OpenDialog | null>(null)
-  // The version that the form started from. Saving over a newer one, after a `git pull` for example, is rejected.
-  const [loaded, setLoaded] = useState<SavedRecord | null>(null)
+  // The saved record as it was when the form loaded it. If the file has changed since, for example by `git pull`, saving over it
+  // is rejected.
+  const [loadedRecord, setLoadedRecord] = useState<SavedRecord | null>(null)
   const close = () => setDialog(null)
-  const find = (name: string) => records.find(record => record.name === name)
+  const findRecord = (name: string) => records.find(record => record.name === name)
   const describeReplacement = (name: string) => {
-    const replaced = find(name)
-    return replaced && { action: words.replace, hint: words.replaces(replaced.topic) }
+    const replacedRecord = findRecord(name)
+    return replacedRecord && { action: words.replace, hint: words.replaces(replacedRecord.topic) }
   }
   const save = async (name: string) => {
-    const shown = formToSaved(form, name, topic)
-    const key = await withoutLatestVersion(connection, shown.key)
-    const record = { ...shown, key, value: await withoutLatestVersion(connection, shown.value) }
-    const existing = find(name) ?? null
-    const replacesLoaded = existing !== null && loaded?.name === name
-    await changeRecord(replacesLoaded ? loaded : existing, record)
-    setLoaded(record)
+    const formRecord = formToSaved(form, name, topic)
+    const key = await withoutLatestVersion(connection, formRecord.key)
+    const record = { ...formRecord, key, value: await withoutLatestVersion(connection, formRecord.value) }
+    const existingRecord = findRecord(name) ?? null
+    const replacesLoaded = existingRecord !== null && loadedRecord?.name === name
+    await changeRecord(replacesLoaded ? loadedRecord : existingRecord, record)
+    setLoadedRecord(record)
   }
   const rename = async (record: SavedRecord, name: string) => {
     await changeRecord(record, { ...record, name })
-    if (loaded?.name === record.name) setLoaded({ ...loaded, name })
+    if (loadedRecord?.name === record.name) setLoadedRecord({ ...loadedRecord, name })
   }
   const load = (record: SavedRecord) => {
-    setLoaded(record)
+    setLoadedRecord(record)
     onLoad(formFromSaved(record))
   }
   const saveButton = (
@@ -82,7 +87,7 @@ export function SavedRecords({ connection, topic, form, onLoad }: SavedRecordsPr
       {dialog?.kind === 'save' && (
         <NameDialog
           title={words.save}
-          initial={loaded?.topic === topic ? loaded.name : ''}
+          initial={loadedRecord?.topic === topic ? loadedRecord.name : ''}
           hint={form.fillPlaceholders ? words.placeholders : undefined}
           describeReplacement={describeReplacement}
           run={save}

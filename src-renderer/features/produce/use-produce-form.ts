@@ -8,53 +8,57 @@ import { emptyProduceForm, formFromRecord, applyDraft, type ProduceForm, withSub
 import { readStoredDraft, useStoredDraft } from './stored-draft.ts'
 
 /**
- * The form's state. It starts from the topic's pending draft, its stored draft, or else a copy of the newest record. If the topic has too
- * few records to show its format, its subject is selected instead. `isLoading` is true until the record and the subjects are
- * loaded, or the form is cleared.
+ * The state of the Produce form. It is filled from the first of these that exists:
+ * 1. A pending draft: a record that the user has chosen to edit and resend.
+ * 2. The stored draft: what the user last typed for this topic.
+ * 3. The "prefill": a copy of the newest record. If the topic has too few records to show its format, its subjects are selected.
+ *
+ * `isLoading` is true until the form has been filled or cleared.
  */
 export function useProduceForm(connection: string, topic: string) {
   const [form, setForm] = useState<ProduceForm>(emptyProduceForm)
-  const pending = useProduceDraft(connection, topic)
+  const pendingDraft = useProduceDraft(connection, topic)
   useEffect(() => {
-    if (pending === undefined) return
+    if (pendingDraft === undefined) return
     const draft = takeProduceDraft(connection, topic)
-    if (draft !== undefined) setForm(before => applyDraft(before, draft))
-  }, [pending, connection, topic])
+    if (draft !== undefined) setForm(previous => applyDraft(previous, draft))
+  }, [pendingDraft, connection, topic])
 
   // The form as it was prefilled, before any edit.
-  const [start, setStart] = useState<ProduceForm | undefined>()
-  const [isShown, setShown] = useState(false)
-  const [restored, setRestored] = useState<ProduceForm | undefined>()
+  const [prefilledForm, setPrefilledForm] = useState<ProduceForm | undefined>()
+  const [isReady, setReady] = useState(false)
+  const [restoredForm, setRestoredForm] = useState<ProduceForm | undefined>()
   // False once the user has cleared the form, so that a record that is still loading does not fill it.
-  const wantsNewest = useRef(true)
+  const mayPrefill = useRef(true)
+  // Whether the copied record's format is shared by enough records to be trusted.
   const hasUsualFormat = useRef(false)
   useEffect(() => {
     const abort = new AbortController()
-    const begin = async () => {
-      const stored = await readStoredDraft(connection, topic, abort.signal).catch(() => undefined)
-      if (abort.signal.aborted || !wantsNewest.current) return
-      if (stored !== undefined) {
-        setRestored(stored)
-        setForm(before => (before === emptyProduceForm ? stored : before))
+    const loadInitialForm = async () => {
+      const storedForm = await readStoredDraft(connection, topic, abort.signal).catch(() => undefined)
+      if (abort.signal.aborted || !mayPrefill.current) return
+      if (storedForm !== undefined) {
+        setRestoredForm(storedForm)
+        setForm(previous => (previous === emptyProduceForm ? storedForm : previous))
         return
       }
-      const newest = await loadNewestRecord(connection, topic, abort.signal).catch(() => undefined)
-      if (abort.signal.aborted || !wantsNewest.current) return
-      const first = newest === undefined ? emptyProduceForm : formFromRecord(newest.draft)
-      hasUsualFormat.current = newest?.isUsual === true
-      setStart(first)
-      setForm(before => (before === emptyProduceForm ? first : before))
+      const newestRecord = await loadNewestRecord(connection, topic, abort.signal).catch(() => undefined)
+      if (abort.signal.aborted || !mayPrefill.current) return
+      const initialForm = newestRecord === undefined ? emptyProduceForm : formFromRecord(newestRecord.draft)
+      hasUsualFormat.current = newestRecord?.isUsual === true
+      setPrefilledForm(initialForm)
+      setForm(previous => (previous === emptyProduceForm ? initialForm : previous))
     }
-    void begin()
+    void loadInitialForm()
     return () => abort.abort()
   }, [connection, topic])
 
-  const isUntouched = form === emptyProduceForm || form === start
+  const isUntouched = form === emptyProduceForm || form === prefilledForm
   const { data: subjects, failure } = useCall('records.topicSchemas', isUntouched ? { connection, topic } : null)
   useEffect(() => {
-    if (isUntouched && start !== undefined && subjects && !hasUsualFormat.current)
-      setForm(before => (before === form ? withSubjects(form, subjects) : before))
-  }, [form, isUntouched, start, subjects])
+    if (isUntouched && prefilledForm !== undefined && subjects && !hasUsualFormat.current)
+      setForm(previous => (previous === form ? withSubjects(form, subjects) : previous))
+  }, [form, isUntouched, prefilledForm, subjects])
 
   // Opening the page must not store a draft, so only the user's own changes count.
   const [isEdited, setEdited] = useState(false)
@@ -66,31 +70,34 @@ export function useProduceForm(connection: string, topic: string) {
   const clear = () => {
     setEdited(false)
     forget()
-    wantsNewest.current = false
+    mayPrefill.current = false
     hasUsualFormat.current = false
-    setShown(true)
-    setStart(emptyProduceForm)
+    setReady(true)
+    setPrefilledForm(emptyProduceForm)
     setForm(emptyProduceForm)
   }
-  const isPrefillLoaded = start !== undefined && (subjects !== undefined || failure !== undefined)
-  if (!isShown && (isPrefillLoaded || !isUntouched)) setShown(true)
-  return { form, setForm: edit, clear, isRestored: form === restored, isTooLarge, isLoading: !isShown }
+  const isPrefillLoaded = prefilledForm !== undefined && (subjects !== undefined || failure !== undefined)
+  if (!isReady && (isPrefillLoaded || !isUntouched)) setReady(true)
+  return { form, setForm: edit, clear, isRestored: form === restoredForm, isTooLarge, isLoading: !isReady }
 }
 
 /** Larger records are not used to fill the form. */
 const bytesMax = 65_536
+
+/** This many of the newest records are examined. */
+const sampleRows = 20
 
 /** Fewer records do not establish a format. */
 const usualRecordsMin = 3
 
 /** Returns the rows whose value has the most frequent format. In a tie, the format that comes first wins. */
 function keepUsualFormat(rows: readonly RecordRow[]): RecordRow[] {
-  let usual: RecordRow[] = []
+  let usualRows: RecordRow[] = []
   for (const { value } of rows) {
-    const sameFormat = rows.filter(other => other.value?.decoder === value?.decoder)
-    if (sameFormat.length > usual.length) usual = sameFormat
+    const sameFormatRows = rows.filter(other => other.value?.decoder === value?.decoder)
+    if (sameFormatRows.length > usualRows.length) usualRows = sameFormatRows
   }
-  return usual
+  return usualRows
 }
 
 /** The draft of the topic's newest record in its most frequent format, or undefined if there is none to read. */
@@ -101,15 +108,18 @@ async function loadNewestRecord(connection: string, topic: string, signal: Abort
     partitions: null,
     start: { kind: 'newest' },
     isolation: 'read-committed',
-    firstRows: 20,
+    firstRows: sampleRows,
   } as const
   const { firstPage, session } = await bridge.call('records.open', { ...request, inBackground: true }, signal)
   void bridge.call('records.close', { session }).catch(() => undefined)
-  const rows = firstPage?.rows.filter(one => one.damage === undefined && one.value !== null && one.sizeBytes <= bytesMax) ?? []
-  const usual = keepUsualFormat(rows.toReversed())
-  const [row] = usual
+  const usableRows =
+    firstPage?.rows.filter(
+      candidate => candidate.damage === undefined && candidate.value !== null && candidate.sizeBytes <= bytesMax,
+    ) ?? []
+  const usualRows = keepUsualFormat(usableRows.toReversed())
+  const [row] = usualRows
   if (row === undefined) return undefined
   const record = { connection, topic, partition: row.partition, offset: row.offset }
   const detail = await bridge.call('records.detail', { ...record, inBackground: true }, signal)
-  return { draft: await loadDraft(record, detail, { key: 'auto', value: 'auto' }), isUsual: usual.length >= usualRecordsMin }
+  return { draft: await loadDraft(record, detail, { key: 'auto', value: 'auto' }), isUsual: usualRows.length >= usualRecordsMin }
 }

@@ -20,24 +20,33 @@ function listMessages(verdict: WriteVerdict | undefined): string[] {
 interface WriteCheck {
   readonly verdict: WriteVerdict | undefined
   /** Checks the record again before it is sent. Resolves to false if there is a problem or warning that the user has not seen. */
-  readonly confirm: (sent: CheckInput) => Promise<boolean>
+  readonly confirm: (recordToSend: CheckInput) => Promise<boolean>
   /** Hides the verdict until the next one arrives. */
   readonly forget: () => void
 }
 
-/** Checks the record while it is being typed. */
+interface VerdictState {
+  /** The last result of the check that runs while typing. It is kept to recognize the next result. */
+  readonly lastLoaded?: WriteVerdict
+  /** The verdict on screen, which `confirm` may have replaced or `forget` removed. */
+  readonly displayed?: WriteVerdict
+}
+
+/** Checks the record while it is being typed. The result is a verdict: a problem that prevents sending, or warnings. */
 export function useWriteCheck(input: CheckInput | null): WriteCheck {
   const isShort = (input?.key?.text.length ?? 0) + (input?.value?.text.length ?? 0) <= charsMax
   const { data } = useCall('records.checkWrite', useDebounced(isShort ? input : null, debounceMs))
   // The last verdict stays while the next one loads, to avoid flicker.
-  const [state, setState] = useState<{ readonly loaded?: WriteVerdict; readonly shown?: WriteVerdict }>({})
-  if (data !== undefined && data !== state.loaded) setState({ loaded: data, shown: data })
-  const verdict = input === null ? undefined : state.shown
-  const confirm = async (sent: CheckInput): Promise<boolean> => {
+  const [state, setState] = useState<VerdictState>({})
+  if (data !== undefined && data !== state.lastLoaded) setState({ lastLoaded: data, displayed: data })
+  const verdict = input === null ? undefined : state.displayed
+  const confirm = async (recordToSend: CheckInput): Promise<boolean> => {
     // If the check fails, the write enforces the rules by itself and reports the cause.
-    const found = await bridge.call('records.checkWrite', sent).catch(() => undefined)
-    if (found !== undefined) setState(before => ({ ...before, shown: found }))
-    return listMessages(found).every(text => listMessages(verdict).includes(text))
+    const newVerdict = await bridge.call('records.checkWrite', recordToSend).catch(() => undefined)
+    if (newVerdict !== undefined) setState(previous => ({ ...previous, displayed: newVerdict }))
+    const seenMessages = listMessages(verdict)
+    return listMessages(newVerdict).every(text => seenMessages.includes(text))
   }
-  return { verdict, confirm, forget: () => setState(({ loaded }) => (loaded === undefined ? {} : { loaded })) }
+  const forget = () => setState(({ lastLoaded }) => (lastLoaded === undefined ? {} : { lastLoaded }))
+  return { verdict, confirm, forget }
 }

@@ -15,10 +15,17 @@ import { Loaded } from '../../widgets/display/states.tsx'
 import styles from './history.module.css'
 import { texts } from './texts.ts'
 
+/**
+ * Follows a record into the topics that its consumers produce to. The "link" is what identifies the record there: its trace id,
+ * its key or a field. A "hop" is one step of the way, such as `orders → billing → invoices`, with an outcome that says whether
+ * the link's value was found in the output topic.
+ */
+
 const words = texts.downstream
-const tones = { found: 'good', missing: 'warn', pending: 'info', unknown: 'muted' } as const
+const tonesByOutcome = { found: 'good', missing: 'warn', pending: 'info', unknown: 'muted' } as const
 /** The option for the trace id. It cannot clash with a field, whose name would be quoted if it had a space. */
-const traceId = 'trace ID'
+const traceIdOption = 'trace ID'
+const refreshMs = 5_000
 
 interface DownstreamProps {
   readonly connection: string
@@ -28,11 +35,11 @@ interface DownstreamProps {
 
 /** Shows where the record's trace id, key or a chosen field appears in the topics that its consumers produce to. */
 export function DownstreamView({ connection, record, row }: DownstreamProps) {
-  const defaultLinks = findTraceId(row) === undefined ? ['key'] : [traceId, 'key']
+  const defaultLinks = findTraceId(row) === undefined ? ['key'] : [traceIdOption, 'key']
   const [link, setLink] = useState(defaultLinks[0] ?? 'key')
   const [isPolling, setPolling] = useState(false)
-  const input = { connection, ...record, ...(link === traceId ? {} : { link }) }
-  const state = useCall('trace.downstream', input, isPolling ? { refreshMs: 5_000 } : {})
+  const input = { connection, ...record, ...(link === traceIdOption ? {} : { link }) }
+  const state = useCall('trace.downstream', input, isPolling ? { refreshMs } : {})
   // A producer may still be sending the output of a record that its group has just committed.
   const mayChange = state.data?.hops.some(hop => hop.outcome === 'pending' || hop.outcome === 'missing') ?? false
   if (isPolling !== mayChange) setPolling(mayChange)
@@ -73,16 +80,17 @@ function chooseSearchedPart(field: string | null): 'headers' | 'key' | 'any' {
 
 function Hops({ connection, row, downstream }: Omit<DownstreamProps, 'record'> & { readonly downstream: Downstream }) {
   const { link, hops, summary, tone } = downstream
-  const knownHops = hops.filter(hop => hop.topic !== null)
+  const hopsWithOutput = hops.filter(hop => hop.topic !== null)
   const consumersWithoutOutput = [...new Set(hops.filter(hop => hop.topic === null).map(hop => hop.consumer))]
+  // A negative timestamp means that the record has none.
   const aroundMs = row.timestampMs < 0 ? null : row.timestampMs
   return (
     <>
       <p className={tone === 'warn' ? 'warn' : undefined}>{summary}</p>
       <ol className={styles.hops}>
-        {knownHops.map(({ from, consumer, topic, outcome, text, rows }) => (
+        {hopsWithOutput.map(({ from, consumer, topic, outcome, text, rows }) => (
           <li key={`${from} ${consumer} ${topic}`}>
-            <Status tone={tones[outcome]}>
+            <Status tone={tonesByOutcome[outcome]}>
               <b>{`${from} → ${consumer} → ${topic}`}</b>
             </Status>
             <div className="muted">{text}</div>
@@ -98,7 +106,7 @@ function Hops({ connection, row, downstream }: Omit<DownstreamProps, 'record'> &
           </li>
         ))}
       </ol>
-      {knownHops.length > 0 && consumersWithoutOutput.length > 0 && (
+      {hopsWithOutput.length > 0 && consumersWithoutOutput.length > 0 && (
         <p className="muted">{words.unknownOutputs(consumersWithoutOutput)}</p>
       )}
       {link !== null && (

@@ -14,6 +14,9 @@ import styles from './history.module.css'
 import { texts } from './texts.ts'
 
 const words = texts.history
+const tickCount = 5
+/** Tick labels within one twelfth of either end are left out, because they would be cut off. */
+const edgeDivisor = 12
 
 interface HistoryAxisProps {
   readonly history: RecordHistory
@@ -21,14 +24,18 @@ interface HistoryAxisProps {
   readonly consumers: readonly ConsumerHistory[]
 }
 
-/** The record and its consumers on one time axis. The lists below it have the same information as text. */
+/**
+ * Draws the history on one time axis, with a lane for the record, one for each consumer group and one for each other consumer.
+ * The lists below the chart have the same information as text.
+ */
 export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
   const timeZone = useTimeZone()
   const layout = layOutHistory(history)
   if (layout === null) return null
-  const { range, start, inLog } = layout
+  // `start` is when the record was produced (`isObserved`), or else its timestamp.
+  const { range, start, inLog: timeInLog } = layout
   const toPercent = (ms: number) => `${(ms / (range.toMs - range.fromMs)) * 100}%`
-  const locate = ({ fromMs, toMs }: TimeRange): CSSProperties => ({
+  const toPositionStyle = ({ fromMs, toMs }: TimeRange): CSSProperties => ({
     left: toPercent(fromMs - range.fromMs),
     width: toPercent(toMs - fromMs),
   })
@@ -42,19 +49,20 @@ export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
             className={styles.mark}
             data-kind={kind}
             data-exact={time.fromMs === time.toMs}
-            style={locate(time)}
+            style={toPositionStyle(time)}
             title={text}
           />
         ),
     )
-  // A label at either end would be cut off.
-  const edgeMs = (range.toMs - range.fromMs) / 12
-  const ticks = [...axisTicks(range, timeZone, 5)].filter(([atMs]) => atMs > range.fromMs + edgeMs && atMs < range.toMs - edgeMs)
+  const edgeMs = (range.toMs - range.fromMs) / edgeDivisor
+  const ticks = [...axisTicks(range, timeZone, tickCount)].filter(
+    ([atMs]) => atMs > range.fromMs + edgeMs && atMs < range.toMs - edgeMs,
+  )
   return (
     <div className={styles.axis} role="img" aria-label={words.axis} data-chart>
       <Lane name={words.record} note={history.row?.key?.text}>
-        {inLog && (
-          <span className={styles.inLog} style={locate(inLog)}>
+        {timeInLog && (
+          <span className={styles.inLog} style={toPositionStyle(timeInLog)}>
             {start?.isObserved ? words.inLog : words.sinceTimestamp}
           </span>
         )}
@@ -63,7 +71,11 @@ export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
       {groups.map(group => (
         <Lane key={group.group} name={applicationName({ name: group.group })} note={words.deliveries(group.deliveries)}>
           {start && isWaiting(group) ? (
-            <span className={styles.waiting} data-tone={group.tone} style={locate({ fromMs: start.atMs, toMs: history.asOfMs })}>
+            <span
+              className={styles.waiting}
+              data-tone={group.tone}
+              style={toPositionStyle({ fromMs: start.atMs, toMs: history.asOfMs })}
+            >
               {group.outcome === 'pending' ? words.notCommitted : words.kinds.stuck}
             </span>
           ) : (

@@ -1,6 +1,12 @@
 import type { GroupHistory, HistoryEvent, RecordHistory } from '../../../src-main/contract/views/record-history.ts'
 import type { TimeRange } from '../../charts/series.ts'
 
+/**
+ * Interprets the history of one record: when it was produced, which groups have committed it, and whether it was removed. The
+ * history and each of its groups have an `outcome`, such as `visible` or `pending`. The layout is the time range of the history's
+ * chart.
+ */
+
 /** Whether the group has yet to commit a record that it can still get. */
 export const isWaiting = ({ outcome }: GroupHistory): boolean => outcome === 'pending' || outcome.startsWith('stuck')
 
@@ -11,12 +17,13 @@ export function isUnsettled({ outcome, groups, position }: RecordHistory): boole
   return outcome === 'visible' && groups.some(group => isWaiting(group) || isAhead(offset, group))
 }
 
-/** Whether the record is still ahead of the group, which can then skip it. Otherwise the group can replay it. */
+/** Whether the group has not passed the record yet. If so, the user can make it skip the record; otherwise, replay it. */
 export function isAhead(offset: number, { outcome, committedOffset }: GroupHistory): boolean {
   if (committedOffset !== null) return committedOffset <= offset && outcome !== 'skipped'
   return outcome !== 'started-after' && outcome !== 'skipped' && outcome !== 'unknown'
 }
 
+/** Whether this is the event that removed the record from the log. */
 const isRemoval = ({ kind }: HistoryEvent, { outcome }: RecordHistory): boolean =>
   kind === outcome && (kind === 'deleted' || kind === 'compacted' || kind === 'lost')
 
@@ -45,6 +52,10 @@ function findStart({ events, row, asOfMs }: RecordHistory): HistoryLayout['start
   return hasPlausibleTimestamp ? { atMs: row.timestampMs, isObserved: false } : null
 }
 
+const minMarginMs = 5
+/** The margin on each side is one twentieth of the range. */
+const marginDivisor = 20
+
 /** Returns the range of all known times, with a margin. */
 function findAxisRange(history: RecordHistory, startMs: number | undefined): TimeRange | null {
   const { events, groups, consumers = [], outcome, asOfMs } = history
@@ -52,15 +63,17 @@ function findAxisRange(history: RecordHistory, startMs: number | undefined): Tim
   const times = [...events, ...consumerEvents].flatMap(({ time }) => (time ? [time.fromMs, time.toMs] : []))
   if (startMs !== undefined) times.push(startMs)
   if (times.length === 0) return null
-  if (outcome.endsWith('transaction') || groups.some(isWaiting)) times.push(asOfMs)
+  const waitsForTransaction = outcome.endsWith('transaction')
+  if (waitsForTransaction || groups.some(isWaiting)) times.push(asOfMs)
   const firstMs = Math.min(...times)
   const lastMs = Math.max(...times)
-  const marginMs = Math.max(5, (lastMs - firstMs) / 20)
+  const marginMs = Math.max(minMarginMs, (lastMs - firstMs) / marginDivisor)
   return { fromMs: firstMs - marginMs, toMs: lastMs + marginMs }
 }
 
 /** Returns undefined if the record was removed at an unknown time. */
 function findLastTimeInLog(history: RecordHistory, range: TimeRange): number | undefined {
-  if (history.row !== null) return Math.min(history.asOfMs, range.toMs)
+  const isStillInLog = history.row !== null
+  if (isStillInLog) return Math.min(history.asOfMs, range.toMs)
   return history.events.find(event => isRemoval(event, history))?.time?.fromMs
 }

@@ -29,14 +29,16 @@ import { texts } from './texts.ts'
 
 const words = texts.history
 const groupsShownAtFirst = 6
+const fastRefreshMs = 2_000
+const slowRefreshMs = 15_000
 /** Each refresh reads the offsets of all groups of the topic, which may be thousands. */
 const refreshMsPerGroup = 10
 /** A longer explanation goes below the headline. */
 const headlineCharsMax = 80
 
 function chooseRefreshMs(history: RecordHistory, isResetting: boolean): number {
-  const usualMs = isResetting || isUnsettled(history) ? 2_000 : 15_000
-  return Math.max(usualMs, history.groups.length * refreshMsPerGroup)
+  const baseRefreshMs = isResetting || isUnsettled(history) ? fastRefreshMs : slowRefreshMs
+  return Math.max(baseRefreshMs, history.groups.length * refreshMsPerGroup)
 }
 
 /** Loads the history of an offset, and keeps it current. */
@@ -50,8 +52,8 @@ export function RecordHistoryLoader({ connection, target }: { readonly connectio
   )
   // A change of the interval also refreshes at once, so the history shows a reset as soon as its dialog closes.
   const isResetting = useRecordReset(({ request }) => request !== null)
-  const wantedMs = state.data && chooseRefreshMs(state.data, isResetting)
-  if (wantedMs !== refreshMs) setRefreshMs(wantedMs)
+  const nextRefreshMs = state.data && chooseRefreshMs(state.data, isResetting)
+  if (nextRefreshMs !== refreshMs) setRefreshMs(nextRefreshMs)
   return (
     <Loaded state={state} hasChart>
       {history => <HistoryView connection={connection} history={history} />}
@@ -59,21 +61,26 @@ export function RecordHistoryLoader({ connection, target }: { readonly connectio
   )
 }
 
+/**
+ * Shows what happened to a record: a headline, a chart, and the events of the record and of each consumer. The `basis` says which
+ * data the history is built from. `position` is null if the record has no offset, and `row` is null if it cannot be read from the
+ * log.
+ */
 export function HistoryView({ connection, history }: { readonly connection: string; readonly history: RecordHistory }) {
   const { topic, position, row, headline, basis } = history
   const timeZone = useTimeZone()
-  const [showsAll, setShowsAll] = useState(false)
-  const [groups, moreButton] = usePaged(showsAll ? history.groups : history.groups.slice(0, groupsShownAtFirst))
+  const [showsAllGroups, setShowsAllGroups] = useState(false)
+  const [groups, moreGroupsButton] = usePaged(showsAllGroups ? history.groups : history.groups.slice(0, groupsShownAtFirst))
   const [consumers, moreConsumersButton] = usePaged(history.consumers ?? [])
   const record = position && { topic, partition: position.partition, offset: position.offset }
-  const isLong = headline.main.length + headline.rest.length > headlineCharsMax
+  const isHeadlineLong = headline.main.length + headline.rest.length > headlineCharsMax
   return (
     <section aria-label={words.title}>
       <PageHead
         tone={headline.tone}
         main={headline.main}
-        rest={isLong ? '' : headline.rest}
-        note={isLong ? headline.rest : undefined}
+        rest={isHeadlineLong ? '' : headline.rest}
+        note={isHeadlineLong ? headline.rest : undefined}
         wraps
       />
       <div className={styles.history}>
@@ -87,7 +94,7 @@ export function HistoryView({ connection, history }: { readonly connection: stri
         )}
         {record && <HistoryAxis history={history} groups={groups} consumers={consumers.slice(0, groupsShownAtFirst)} />}
         {history.groups.length > groupsShownAtFirst && (
-          <Button isPressed={showsAll} onClick={() => setShowsAll(!showsAll)}>
+          <Button isPressed={showsAllGroups} onClick={() => setShowsAllGroups(!showsAllGroups)}>
             {words.allGroups(history.groups.length)}
           </Button>
         )}
@@ -101,7 +108,7 @@ export function HistoryView({ connection, history }: { readonly connection: stri
           {groups.map(group => (
             <GroupEvents key={group.group} connection={connection} record={row && record} group={group} />
           ))}
-          {moreButton}
+          {moreGroupsButton}
           {consumers.map(consumer => (
             <ConsumerEvents key={consumer.clientKey} connection={connection} consumer={consumer} />
           ))}
@@ -132,10 +139,16 @@ function StoredCopies({ connection, history }: { readonly connection: string; re
   return (
     <p className={styles.copies}>
       <span className="muted">{history.outcome === 'lost' ? words.stillOnDisk : words.onDisk}</span>
-      {storedCopies.map(({ brokerId: broker, ...part }) => (
+      {storedCopies.map(({ brokerId: broker, ...filePosition }) => (
         <PageLink
           key={broker}
-          route={{ kind: 'topic', connection, topic, view: 'storage', part: { partition: position.partition, broker, ...part } }}
+          route={{
+            kind: 'topic',
+            connection,
+            topic,
+            view: 'storage',
+            part: { partition: position.partition, broker, ...filePosition },
+          }}
         >
           {words.brokerLog(broker)}
         </PageLink>
@@ -151,9 +164,9 @@ interface GroupEventsProps {
   readonly group: GroupHistory
 }
 
-function GroupEvents({ connection, record, group: history }: GroupEventsProps) {
-  const { group, tone, summary, events } = history
-  const kind = record !== null && isAhead(record.offset, history) ? 'skip' : 'replay'
+function GroupEvents({ connection, record, group: groupHistory }: GroupEventsProps) {
+  const { group, tone, summary, events } = groupHistory
+  const resetKind = record !== null && isAhead(record.offset, groupHistory) ? 'skip' : 'replay'
   return (
     <div role="group" aria-label={group}>
       <div className={styles.line}>
@@ -161,7 +174,7 @@ function GroupEvents({ connection, record, group: history }: GroupEventsProps) {
           <Status tone={tone}>{summary}</Status>
         </h3>
         <PageLink route={{ kind: 'group', connection, group }}>{words.links.group}</PageLink>
-        {record !== null && <RecordResetButton {...record} connection={connection} group={group} kind={kind} />}
+        {record !== null && <RecordResetButton {...record} connection={connection} group={group} kind={resetKind} />}
       </div>
       <EventList connection={connection} events={events} />
     </div>

@@ -1,4 +1,4 @@
-import { useMemo, useState, type CSSProperties } from 'react'
+import { useMemo, useState } from 'react'
 import { useTopicSummaries } from '../../bridge/use-topics.ts'
 import { positionName } from '../../common/topics/partition-name.ts'
 import type { RouteOf } from '../../navigation/pages.ts'
@@ -10,6 +10,7 @@ import { Button } from '../../widgets/controls/button.tsx'
 import { Bar, Page, Scroll, Title } from '../../widgets/layout/layout.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
 import { Banner, EmptyState, FailureState } from '../../widgets/display/states.tsx'
+import { StepList } from './step-list.tsx'
 import { texts } from './texts.ts'
 import {
   findQueryKey,
@@ -24,10 +25,6 @@ import {
   type SearchResults,
 } from './search-state.ts'
 import styles from './search.module.css'
-import type { TracedRecord } from '../../../src-main/contract/views/search.ts'
-import { Chip, partitionColour } from '../../widgets/display/marks.tsx'
-import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
-import { findSlowestStep, buildMatchSteps, type MatchStep } from './match-steps.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useMayBeLimited } from '../../common/cluster/connections.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
@@ -40,7 +37,13 @@ import { QueryBox } from '../../common/query-box/query-box.tsx'
 import { draftToFilter, emptyDraft } from '../../common/query-box/query-draft.ts'
 import { QueryHints } from '../../common/query-box/query-hints.tsx'
 
-const ranges: readonly SearchTimeRange[] = ['quarter', 'hour', 'day', 'week', 'all']
+/**
+ * The page that searches all topics. Its query box takes either a query, whose matches are listed in time order, or a position
+ * such as `orders-3 @ 512`, which opens the history of that record. The route can carry either of them too, as `search` or
+ * `record`.
+ */
+
+const timeRanges: readonly SearchTimeRange[] = ['quarter', 'hour', 'day', 'week', 'all']
 
 const allTopics = '*'
 
@@ -57,18 +60,21 @@ function useRequest(route: SearchRoute) {
   const [request, setRequest] = useState(() => toRequest(route))
   const [draft, setDraft] = useState(emptyDraft)
   const [appliedRoute, setAppliedRoute] = useState<Pick<SearchRoute, 'search' | 'record'>>()
-  if (appliedRoute === undefined || appliedRoute.search !== route.search || appliedRoute.record !== route.record) {
-    const next = route.search === undefined ? request : toRequest(route)
+  const hasRouteChanged =
+    appliedRoute === undefined || appliedRoute.search !== route.search || appliedRoute.record !== route.record
+  if (hasRouteChanged) {
+    const nextRequest = route.search === undefined ? request : toRequest(route)
     setAppliedRoute(route)
-    setRequest(next)
-    setDraft(route.record === undefined ? next.query : { ...emptyDraft, text: positionName(route.record) })
+    setRequest(nextRequest)
+    setDraft(route.record === undefined ? nextRequest.query : { ...emptyDraft, text: positionName(route.record) })
   }
   const submit = (change: Partial<AllTopicsSearch>) => {
-    const next = { ...request, query: draft, ...change, nowMs: Date.now() }
-    const position = parsePosition(next.query.text)
+    const nextRequest = { ...request, query: draft, ...change, nowMs: Date.now() }
+    const position = parsePosition(nextRequest.query.text)
     if (position !== undefined) return openRecordHistory(route.connection, position)
-    setDraft(next.query)
-    setRequest(next)
+    setDraft(nextRequest.query)
+    setRequest(nextRequest)
+    // The route's search or record is now outdated, so it is removed from the route.
     if (route.record !== undefined || route.search !== undefined) openPage({ kind: 'trace', connection: route.connection })
   }
   return { request, draft, setDraft, submit }
@@ -83,7 +89,7 @@ export function SearchAllTopicsPage(route: SearchRoute) {
   const input = useMemo(() => toSearchInput(connection, request, timeZone), [connection, request, timeZone])
   const run = useSearchRun(record === undefined ? input : null)
   const isPosition = parsePosition(draft.text) !== undefined
-  const offeredRanges = request.aroundMs === null ? ranges : (['around', ...ranges] as const)
+  const offeredRanges = request.aroundMs === null ? timeRanges : (['around', ...timeRanges] as const)
   return (
     <Page label={texts.title}>
       <Bar>
@@ -128,7 +134,12 @@ export function SearchAllTopicsPage(route: SearchRoute) {
         )}
       </Bar>
       {record === undefined ? (
-        <Outcome connection={connection} run={run} request={request} onChange={change => submit({ ...request, ...change })} />
+        <SearchOutcome
+          connection={connection}
+          run={run}
+          request={request}
+          onChange={change => submit({ ...request, ...change })}
+        />
       ) : (
         <Scroll>
           <RecordHistoryLoader key={JSON.stringify(record)} connection={connection} target={record} />
@@ -140,23 +151,23 @@ export function SearchAllTopicsPage(route: SearchRoute) {
 
 const gapsShownMax = 5
 
-interface OutcomeProps {
+interface SearchOutcomeProps {
   readonly connection: string
   readonly run: SearchRun
   readonly request: AllTopicsSearch
   readonly onChange: (change: Partial<AllTopicsSearch>) => void
 }
 
-function Outcome(props: OutcomeProps) {
+function SearchOutcome(props: SearchOutcomeProps) {
   const { connection, run, request, onChange } = props
   const { state, phase, failure } = run
   if (phase === 'idle') return <EmptyState title={texts.what}>{texts.how}</EmptyState>
   if (failure !== undefined) return <FailureState failure={failure} />
-  const unlisted = state.gaps.length - gapsShownMax
-  const limits: string[] = []
-  if (unlisted > 0) limits.push(texts.moreGaps(unlisted))
-  if (state.isFull) limits.push(texts.full(state.found.length))
-  const gaps = [...state.gaps.slice(0, gapsShownMax), ...limits.map(detail => createGap('limit', { detail }))]
+  const unlistedGapCount = state.gaps.length - gapsShownMax
+  const limitNotes: string[] = []
+  if (unlistedGapCount > 0) limitNotes.push(texts.moreGaps(unlistedGapCount))
+  if (state.isFull) limitNotes.push(texts.full(state.found.length))
+  const gaps = [...state.gaps.slice(0, gapsShownMax), ...limitNotes.map(detail => createGap('limit', { detail }))]
   return (
     <>
       {phase === 'done' && (
@@ -166,7 +177,7 @@ function Outcome(props: OutcomeProps) {
       <p className={styles.progress} role="status">
         {progressText(run)}
       </p>
-      {phase === 'done' && <Unmatched {...props} />}
+      {phase === 'done' && <MissingRecordNotes {...props} />}
       {state.found.length > 0 && (
         <Scroll>
           <StepList connection={connection} records={state.found} isSearching={phase === 'reading'} />
@@ -177,35 +188,39 @@ function Outcome(props: OutcomeProps) {
 }
 
 /** Explains what the search could not find: records before its time range, and those that a broker rejected. */
-function Unmatched({ connection, run: { state }, request, onChange }: OutcomeProps) {
+function MissingRecordNotes({ connection, run: { state }, request, onChange }: SearchOutcomeProps) {
   const { query, range, topic, nowMs } = request
   const mayBeLimited = useMayBeLimited(connection)
   const filter = draftToFilter(query, { timeZone: useTimeZone(), nowMs })
-  const isEmpty = state.found.length === 0
+  const hasNoMatches = state.found.length === 0
   const findRecordToExplain = () => {
     const key = findQueryKey(query.text)
     if (key !== undefined) return { kind: 'key', key } as const
-    return isEmpty && filter !== null ? ({ kind: 'filter', filter } as const) : undefined
+    return hasNoMatches && filter !== null ? ({ kind: 'filter', filter } as const) : undefined
   }
-  const record = findRecordToExplain()
-  // The call may scan the whole topic. On another cluster, that load needs the user's consent.
-  const mayScan = topic !== undefined && (connection === 'local' || range === 'all')
-  const { data: history } = useCall('records.explain', mayScan && record ? { connection, topic, record } : null)
-  if (!isEmpty)
+  const recordToExplain = findRecordToExplain()
+  // Explaining a record may scan the whole topic. On a remote cluster, the user consents to that load by searching all times.
+  const hasConsent = connection === 'local' || range === 'all'
+  const mayScan = topic !== undefined && hasConsent
+  const { data: history } = useCall(
+    'records.explain',
+    mayScan && recordToExplain ? { connection, topic, record: recordToExplain } : null,
+  )
+  if (!hasNoMatches)
     return history?.outcome === 'rejected' && <Banner tone="bad">{`${texts.newerRejected} ${history.headline.rest}`}</Banner>
-  const searchAll = range !== 'all' && <Button onClick={() => onChange({ range: 'all' })}>{texts.searchAll}</Button>
-  const searched = texts.searched(texts.ranges[range])
+  const searchAllButton = range !== 'all' && <Button onClick={() => onChange({ range: 'all' })}>{texts.searchAll}</Button>
+  const searchedRangeText = texts.searched(texts.ranges[range])
   if (history !== undefined && history.events.length > 0)
     return (
       <Scroll>
-        <Banner tone="info" actions={searchAll}>{`${texts.nothing}. ${searched}`}</Banner>
+        <Banner tone="info" actions={searchAllButton}>{`${texts.nothing}. ${searchedRangeText}`}</Banner>
         <HistoryView connection={connection} history={history} />
       </Scroll>
     )
-  const hints = [searched]
+  const hints = [searchedRangeText]
   if (topic === undefined) hints.push(mayBeLimited ? texts.skippedTopics : '', texts.chooseTopic)
   return (
-    <EmptyState title={texts.nothing} actions={searchAll}>
+    <EmptyState title={texts.nothing} actions={searchAllButton}>
       {hints.join(' ')}
     </EmptyState>
   )
@@ -216,111 +231,6 @@ function progressText({ state, phase }: SearchRun): string {
   if (phase === 'done') return texts.done(state.topicsRead, records)
   const reading = texts.reading(state.topicsRead, state.topics ?? 0, records)
   return phase === 'stopped' ? `${texts.stopped} ${reading}` : reading
-}
-
-/** The matching records on a time axis. The bar before each record shows the time since the record that caused it. */
-function StepList(props: {
-  readonly connection: string
-  readonly records: readonly TracedRecord[]
-  readonly isSearching: boolean
-}) {
-  const { connection, records } = props
-  const steps = useMemo(() => buildMatchSteps(records), [records])
-  const [chosen, setChosen] = useState<string | null>(null)
-  const startMs = steps[0]?.record.row.timestampMs ?? 0
-  const totalMs = (steps.at(-1)?.record.row.timestampMs ?? 0) - startMs
-  const topics = [...new Set(steps.map(step => step.record.topic))]
-  const slowest = findSlowestStep(steps)
-  // The newest match keeps changing during the search, and each history costs requests.
-  const selected = steps.find(step => step.key === chosen) ?? (props.isSearching ? undefined : steps.at(-1))
-  const target = selected && {
-    topic: selected.record.topic,
-    partition: selected.record.row.partition,
-    offset: selected.record.row.offset,
-  }
-  return (
-    <>
-      <div className={styles.matches}>
-        <p className={styles.summary}>
-          {texts.summary(steps.length, topics.length, formatDuration(totalMs))}
-          {slowest !== null && slowestText(steps, slowest)}
-        </p>
-        <ol className={styles.steps} aria-label={texts.steps}>
-          {steps.map(step => (
-            <Step
-              key={step.key}
-              step={step}
-              cause={step.cause === null ? undefined : steps[step.cause]}
-              startMs={startMs}
-              totalMs={totalMs}
-              colour={partitionColour(topics.indexOf(step.record.topic))}
-              isSlowest={step === slowest}
-              isSelected={step === selected}
-              onSelect={() => setChosen(step.key)}
-            />
-          ))}
-        </ol>
-      </div>
-      {target && <RecordHistoryLoader key={selected.key} connection={connection} target={target} />}
-    </>
-  )
-}
-
-function slowestText(steps: readonly MatchStep[], { cause, record, tookMs }: MatchStep): string {
-  const from = cause === null ? undefined : steps[cause]?.record.topic
-  return texts.slowest(formatDuration(tookMs), from ?? '', record.topic)
-}
-
-interface StepProps {
-  readonly step: MatchStep
-  readonly cause: MatchStep | undefined
-  readonly startMs: number
-  readonly totalMs: number
-  readonly colour: string
-  readonly isSlowest: boolean
-  readonly isSelected: boolean
-  readonly onSelect: () => void
-}
-
-function scrollIntoView(element: HTMLElement | null): void {
-  element?.scrollIntoView({ block: 'nearest' })
-}
-
-function Step({ step, cause, startMs, totalMs, colour, isSlowest, isSelected, onSelect }: StepProps) {
-  const { topic, row } = step.record
-  const percent = (atMs: number) => (totalMs === 0 ? 0 : ((atMs - startMs) / totalMs) * 100)
-  const to = percent(row.timestampMs)
-  const from = cause === undefined ? to : percent(cause.record.row.timestampMs)
-  const took = formatDuration(step.tookMs)
-  return (
-    <li>
-      <button
-        type="button"
-        className={styles.step}
-        aria-pressed={isSelected}
-        ref={isSelected ? scrollIntoView : undefined}
-        onClick={onSelect}
-        style={{ '--topic': colour } as CSSProperties}
-      >
-        <span className={styles.topic}>{topic}</span>
-        <span className={styles.axis}>
-          <span
-            className={styles.wait}
-            data-named={step.isNamed}
-            data-slowest={isSlowest}
-            style={{ left: `${from}%`, width: `${to - from}%` }}
-          />
-          <span className={styles.dot} style={{ left: `${to}%` }} />
-        </span>
-        <span className={styles.took} data-slowest={isSlowest} title={cause && (step.isNamed ? texts.named : texts.byTime)}>
-          {cause === undefined ? '' : `+${took}`}
-        </span>
-        <span className={styles.value}>
-          {row.transaction !== null && <Chip>{texts.transaction[row.transaction]}</Chip>} {row.value?.text ?? texts.tombstone}
-        </span>
-      </button>
-    </li>
-  )
 }
 
 interface SearchRun {
@@ -334,12 +244,12 @@ interface SearchRun {
 /** Searches until all topics are read, even while the tab is hidden. Does nothing if `input` is null. */
 function useSearchRun(input: InputOf<'trace.follow'> | null): SearchRun {
   const [state, setState] = useState(noSearchResults)
-  const [stopped, setStopped] = useState<InputOf<'trace.follow'> | null>(null)
-  const isStopped = input !== null && stopped === input
+  const [stoppedInput, setStoppedInput] = useState<InputOf<'trace.follow'> | null>(null)
+  const isStopped = input !== null && stoppedInput === input
   const { failure, isEnded } = useStream(
     'trace.follow',
     isStopped ? null : input,
-    item => setState(before => applySearchItem(before, item)),
+    item => setState(previous => applySearchItem(previous, item)),
     () => setState(noSearchResults),
     { whileHidden: true },
   )
@@ -348,5 +258,5 @@ function useSearchRun(input: InputOf<'trace.follow'> | null): SearchRun {
     if (isStopped) return 'stopped'
     return isEnded ? 'done' : 'reading'
   }
-  return { state, phase: findPhase(), failure, stop: () => setStopped(input) }
+  return { state, phase: findPhase(), failure, stop: () => setStoppedInput(input) }
 }

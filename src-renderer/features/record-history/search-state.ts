@@ -9,6 +9,8 @@ import { filterToQuery, formatOperand, type QueryDraft } from '../../../src-main
 import { parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { draftToFilter, emptyDraft } from '../../common/query-box/query-draft.ts'
 
+/** The state of a search across all topics: its request, and the results that arrive topic by topic. */
+
 /** The results of a search so far. */
 export interface SearchResults {
   /** The number of topics to search. Null until it is known. */
@@ -37,11 +39,14 @@ export const noSearchResults: SearchResults = {
   inProgress: {},
 }
 
-/** Merges a topic's query hints. Drops those about shadowed names, because some topic nearly always shadows a name such as `size`. */
+/**
+ * Merges a topic's query hints into those so far. A `shadowed` hint says that a name such as `size` is both built in and a field
+ * of the value. Those are dropped, because some topic nearly always has such a field.
+ */
 function addExplanation(state: SearchResults, { records, explanation }: Extract<TraceItem, { kind: 'read' }>): QueryExplanation {
   const hints = explanation.hints.filter(hint => hint.kind !== 'shadowed')
-  const before = { scanned: state.recordsRead, explanation: state.explanation }
-  return mergeExplanations(before, { scanned: records, explanation: { ...explanation, hints } }).explanation
+  const earlierTopics = { scanned: state.recordsRead, explanation: state.explanation }
+  return mergeExplanations(earlierTopics, { scanned: records, explanation: { ...explanation, hints } }).explanation
 }
 
 export function applySearchItem(state: SearchResults, item: TraceItem): SearchResults {
@@ -71,8 +76,9 @@ export function applySearchItem(state: SearchResults, item: TraceItem): SearchRe
 export const countRecordsRead = ({ recordsRead, inProgress }: SearchResults): number =>
   Object.values(inProgress).reduce((sum, records) => sum + records, recordsRead)
 
+/** `around` is an hour on either side of a record. `quarter` is the last quarter of an hour. */
 export type SearchTimeRange = 'around' | 'quarter' | 'hour' | 'day' | 'week' | 'all'
-const lengths = { quarter: 15 * minuteMs, hour: hourMs, day: 24 * hourMs, week: 7 * 24 * hourMs }
+const rangeLengthsMs = { quarter: 15 * minuteMs, hour: hourMs, day: 24 * hourMs, week: 7 * 24 * hourMs }
 
 export interface AllTopicsSearch {
   readonly query: QueryDraft
@@ -85,9 +91,11 @@ export interface AllTopicsSearch {
 }
 
 /** Keys must match as a whole, so that `A-1` does not find `A-10`. */
-export function searchToQuery({ text, in: where }: TraceSearch): QueryDraft {
-  if (where === 'headers') return { text: `header.*:*${formatOperand(text)}*`, caseSensitive: true }
-  return filterToQuery({ kind: 'text', text, in: where, caseSensitive: true, isWhole: where === 'key' }) ?? emptyDraft
+export function searchToQuery({ text, in: searchedPart }: TraceSearch): QueryDraft {
+  if (searchedPart === 'headers') return { text: `header.*:*${formatOperand(text)}*`, caseSensitive: true }
+  return (
+    filterToQuery({ kind: 'text', text, in: searchedPart, caseSensitive: true, isWhole: searchedPart === 'key' }) ?? emptyDraft
+  )
 }
 
 /** Null if the query is empty or invalid. Only a search around a record has an end time; others find new records too. */
@@ -100,7 +108,7 @@ export function toSearchInput(
   if (filter === null) return null
   const input = { connection, filter, ...(topic === undefined ? {} : { topics: [topic] }) }
   if (range === 'all') return input
-  if (range !== 'around') return { ...input, fromMs: nowMs - lengths[range] }
+  if (range !== 'around') return { ...input, fromMs: nowMs - rangeLengthsMs[range] }
   const middleMs = aroundMs ?? nowMs
   return { ...input, fromMs: Math.max(0, middleMs - hourMs), untilMs: middleMs + hourMs }
 }
@@ -114,11 +122,17 @@ export function parsePosition(text: string): HistoryTarget | undefined {
   return { topic, partition: Number(parts?.['partition']), offset }
 }
 
-/** Returns the key if the query is only a condition for one whole key. Rejected records are only known by their keys. */
+/**
+ * Returns the key if the query is only a condition for one whole key, as in `key:A-1`. Rejected records are only known by their
+ * keys.
+ */
 export function findQueryKey(text: string): string | undefined {
   const { root, script } = parseQuery(text)
-  if (script !== null || root?.kind !== 'condition' || root.field.root !== 'key' || root.field.steps.length > 0) return undefined
+  if (script !== null || root?.kind !== 'condition') return undefined
+  const testsWholeKey = root.field.root === 'key' && root.field.steps.length === 0
+  if (!testsWholeKey) return undefined
   const { test } = root
   if (test.kind === 'compare' && test.operator === '=') return test.operand
+  // A pattern is split at its wildcards, so a single piece means that it has none.
   return test.kind === 'match' && test.pieces.length === 1 ? test.pieces[0] : undefined
 }

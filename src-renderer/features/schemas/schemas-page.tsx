@@ -29,7 +29,10 @@ const words = texts.list
 /** Polls, because other clients may register schemas. The list is also refreshed when the user returns to the tab. */
 const refreshMs = 30_000
 
-/** Lists a schema registry's subjects. Details are loaded only for visible rows, unless sorting or filtering needs them all. */
+/**
+ * Lists a schema registry's subjects. A subject's summary, which has details such as its schema type, is loaded separately.
+ * Summaries are loaded only for visible rows, unless sorting or filtering needs them all.
+ */
 export function SchemasPage({ connection }: { readonly connection: string }) {
   const [withDeleted, setWithDeleted] = useState(false)
   const state = useCall('registry.list', { connection, withDeleted }, { refreshMs })
@@ -67,8 +70,11 @@ interface SubjectsProps {
 
 function Subjects({ connection, list, reload, withDeleted, onWithDeleted }: SubjectsProps) {
   const [type, setType] = useState<SchemaType | 'any'>('any')
-  const [needsAll, setNeedsAll] = useState(false)
-  const { rows, loader, readCount } = useSubjectRows(connection, list, { type: type === 'any' ? null : type, needsAll })
+  const [needsAllSummaries, setNeedsAllSummaries] = useState(false)
+  const { rows, loader, summaryCount } = useSubjectRows(connection, list, {
+    type: type === 'any' ? null : type,
+    needsAllSummaries,
+  })
   const columns = useMemo(() => subjectColumns(connection, loader), [connection, loader])
   const refresh = () => {
     loader.refresh()
@@ -97,14 +103,14 @@ function Subjects({ connection, list, reload, withDeleted, onWithDeleted }: Subj
         storageKey="schemas"
         initialSorting={bySubject}
         onSort={column => {
-          if (isSummaryColumn(column)) setNeedsAll(true)
+          if (isSummaryColumn(column)) setNeedsAllSummaries(true)
         }}
         onOpen={({ subject }) => openPage({ kind: 'subject', connection, subject })}
         rowMenu={({ subject }) => buildMenu(connection, subject)}
         tools={
           <>
-            {needsAll && readCount < list.subjects.length && (
-              <span className="muted">{words.reading(readCount, list.subjects.length)}</span>
+            {needsAllSummaries && summaryCount < list.subjects.length && (
+              <span className="muted">{words.reading(summaryCount, list.subjects.length)}</span>
             )}
             <Checkbox label={words.showDeleted} checked={withDeleted} onChange={onWithDeleted} />
             <Select
@@ -113,7 +119,7 @@ function Subjects({ connection, list, reload, withDeleted, onWithDeleted }: Subj
               options={typeOptions}
               onChange={next => {
                 setType(next)
-                if (next !== 'any') setNeedsAll(true)
+                if (next !== 'any') setNeedsAllSummaries(true)
               }}
             />
           </>
@@ -164,30 +170,30 @@ interface RowOptions {
   /** Null means any type. */
   readonly type: SchemaType | null
   /** Whether the summaries of all subjects are needed, not just those of visible rows. */
-  readonly needsAll: boolean
+  readonly needsAllSummaries: boolean
 }
 
 /** Returns the subject list's rows, with the summaries loaded so far. */
 function useSubjectRows(
   connection: string,
   { subjects, level }: SubjectList,
-  { type, needsAll }: RowOptions,
-): { readonly rows: readonly SubjectRow[]; readonly loader: LoadedSummaries['loader']; readonly readCount: number } {
-  const { loader, known } = useSubjectSummaries(connection)
+  { type, needsAllSummaries }: RowOptions,
+): { readonly rows: readonly SubjectRow[]; readonly loader: LoadedSummaries['loader']; readonly summaryCount: number } {
+  const { loader, known: summaries } = useSubjectSummaries(connection)
   const isActive = useIsActiveTab()
   useEffect(() => {
     if (isActive) loader.refresh()
   }, [isActive, loader])
   useEffect(() => {
-    if (needsAll) loader.requestAll(subjects.map(({ subject }) => subject))
-  }, [needsAll, loader, subjects])
+    if (needsAllSummaries) loader.requestAll(subjects.map(({ subject }) => subject))
+  }, [needsAllSummaries, loader, subjects])
   // Topics are polled every few seconds, but their names rarely change. Joining them into one string keeps the memoized rows valid.
   const topicNames = useTopics(connection)
     ?.topics.map(topic => topic.name)
     .join('\n')
-  const named = useMemo(() => buildSubjectRows(subjects, new Set(topicNames?.split('\n'))), [subjects, topicNames])
-  const rows = useMemo(() => addSummaries({ rows: named, level, summaries: known, type }), [named, level, known, type])
-  return { rows, loader, readCount: known.size }
+  const baseRows = useMemo(() => buildSubjectRows(subjects, new Set(topicNames?.split('\n'))), [subjects, topicNames])
+  const rows = useMemo(() => addSummaries({ rows: baseRows, level, summaries, type }), [baseRows, level, summaries, type])
+  return { rows, loader, summaryCount: summaries.size }
 }
 
 /** Shown if the connection has no registry. Explains where schemas come from, or how to add one. */

@@ -12,29 +12,37 @@ import { localNames, namesProblem, slugify } from './slice-form.ts'
 import { startSlice, useBusyReason } from './slice-run.ts'
 import { texts } from './texts.ts'
 
+/**
+ * A bundle is a file with topics and committed offsets, which can be imported into a local cluster. Opening and saving one both
+ * run as a slice, and `page` is the connection whose page shows the progress.
+ */
+
 const words = texts.open
 const debounceMs = 300
 
 /** Previews a bundle and imports it into the local cluster. */
 export function OpenBundleDialog({ page, onClose }: { readonly page: string; readonly onClose: () => void }) {
-  const [typed, setTyped] = useState('')
-  const [typedNames, setNames] = useState<ReadonlyMap<string, string>>(new Map())
-  const path = typed.trim()
+  const [typedPath, setTypedPath] = useState('')
+  const [typedNames, setTypedNames] = useState<ReadonlyMap<string, string>>(new Map())
+  const path = typedPath.trim()
   const { data, failure, reload } = useCall('slices.inspect', useDebounced(path === '' ? null : { path }, debounceMs))
   const bundle = failure === undefined ? data : undefined
   const fileName = path.split(/[\\/]/).at(-1) ?? path
-  const names = localNames(bundle?.takenNames ?? [], typedNames, fileName.replace(/\.bundle$/, ''))
-  const reason = useBusyReason() ?? (bundle === undefined ? words.missing : namesProblem(names))
+  // A topic whose name is already taken in the local cluster needs another name.
+  const localTopicNames = localNames(bundle?.takenNames ?? [], typedNames, fileName.replace(/\.bundle$/, ''))
+  const disabledReason = useBusyReason() ?? (bundle === undefined ? words.missing : namesProblem(localTopicNames))
   const importBundle = () => {
-    if (reason !== undefined) return
+    if (disabledReason !== undefined) return
     const source = { name: fileName, note: texts.run.readOnly }
-    startSlice({ page, source, file: null, names }, signal => bridge.stream('slices.open', { path, names }, signal))
+    startSlice({ page, source, file: null, names: localTopicNames }, signal =>
+      bridge.stream('slices.open', { path, names: localTopicNames }, signal),
+    )
     onClose()
   }
   // Uploading another file with the same name yields the same path, so the preview must be reloaded.
-  const onUploaded = (uploaded: string) => {
-    if (uploaded === path) void reload()
-    else setTyped(uploaded)
+  const onUploaded = (uploadedPath: string) => {
+    if (uploadedPath === path) void reload()
+    else setTypedPath(uploadedPath)
   }
   return (
     <FormDialog
@@ -43,16 +51,16 @@ export function OpenBundleDialog({ page, onClose }: { readonly page: string; rea
       widthPx={640}
       onClose={onClose}
       onSubmit={importBundle}
-      note={bundle !== undefined && <span className="muted">{reason}</span>}
+      note={bundle !== undefined && <span className="muted">{disabledReason}</span>}
       action={words.action}
-      disabledReason={reason}
+      disabledReason={disabledReason}
     >
       <FileChoice onPath={onUploaded}>
-        <TextField label={words.path} hideLabel hint={words.pathHint} mono value={typed} onChange={setTyped} />
+        <TextField label={words.path} hideLabel hint={words.pathHint} mono value={typedPath} onChange={setTypedPath} />
       </FileChoice>
       {failure !== undefined && <FailureText failure={failure} />}
       {failure === undefined && path !== '' && (bundle === undefined ? <Skeleton lines={3} /> : <Contents summary={bundle} />)}
-      <LocalNames names={names} onChange={(topic, name) => setNames(new Map(typedNames).set(topic, name))} />
+      <LocalNames names={localTopicNames} onChange={(topic, name) => setTypedNames(new Map(typedNames).set(topic, name))} />
     </FormDialog>
   )
 }
@@ -68,9 +76,9 @@ interface SaveBundleDialogProps {
 export function SaveBundleDialog({ connection, name, onClose }: SaveBundleDialogProps) {
   const [file, setFile] = useState({ path: `${slugify(name)}.bundle`, overwrite: false })
   const path = file.path.trim()
-  const reason = useBusyReason() ?? (path === '' ? texts.file.missing : undefined)
+  const disabledReason = useBusyReason() ?? (path === '' ? texts.file.missing : undefined)
   const save = () => {
-    if (reason !== undefined) return
+    if (disabledReason !== undefined) return
     const request = { connection, snapshot: name, topics: null, groups: null, target: { kind: 'bundle', ...file, path } } as const
     const description = { page: connection, source: { name, note: texts.run.readOnly }, file: path, names: {} }
     startSlice(description, signal => bridge.stream('slices.take', request, signal))
@@ -83,7 +91,7 @@ export function SaveBundleDialog({ connection, name, onClose }: SaveBundleDialog
       onClose={onClose}
       onSubmit={save}
       action={texts.file.action}
-      disabledReason={reason}
+      disabledReason={disabledReason}
     >
       <p>{texts.file.text}</p>
       <FileFields file={file} onChange={setFile} />

@@ -22,6 +22,7 @@ interface MaskingSectionProps {
   readonly onChange: (changed: Partial<SliceForm>) => void
   /** Null while the record selection is invalid. */
   readonly span: SliceSpan | null
+  /** Describes the cluster that the record comes from. `targetOf` does the same for its destination. */
   readonly source: SliceSide
   readonly targetOf: (topic: string) => SliceSide
 }
@@ -30,9 +31,9 @@ interface MaskingSectionProps {
 export function MaskingSection({ form, onChange, span, source, targetOf }: MaskingSectionProps) {
   const { connection, topics, isMasked, keptFields, confirmedNames } = form
   const masking = buildMasking(form)
-  const [previewed, setPreviewed] = useState('')
-  const shown = topics.includes(previewed) ? previewed : topics[0]
-  if (shown === undefined) return null
+  const [chosenTopic, setChosenTopic] = useState('')
+  const previewedTopic = topics.includes(chosenTopic) ? chosenTopic : topics[0]
+  if (previewedTopic === undefined) return null
   return (
     <section className={styles.masking} aria-label={words.title}>
       <div className={styles.tags}>
@@ -42,9 +43,9 @@ export function MaskingSection({ form, onChange, span, source, targetOf }: Maski
         {topics.length > 1 && (
           <Select
             label={words.preview}
-            value={shown}
+            value={previewedTopic}
             options={topics.map(value => ({ value, label: value }))}
-            onChange={setPreviewed}
+            onChange={setChosenTopic}
           />
         )}
       </div>
@@ -54,7 +55,7 @@ export function MaskingSection({ form, onChange, span, source, targetOf }: Maski
             <KeptFields
               sample={span && { connection, topic, span }}
               kept={keptFields.get(topic) ?? []}
-              onChange={kept => onChange({ keptFields: new Map(keptFields).set(topic, kept) })}
+              onChange={fields => onChange({ keptFields: new Map(keptFields).set(topic, fields) })}
               listsSafeValues
               keepSafe={form.keepSafe}
               onKeepSafe={keepSafe => onChange({ keepSafe })}
@@ -67,7 +68,13 @@ export function MaskingSection({ form, onChange, span, source, targetOf }: Maski
           </Line>
         ))}
       {masking !== null && <TreatmentFields value={form.treatment} onChange={treatment => onChange({ treatment })} />}
-      <Preview key={`${connection} ${shown}`} form={form} topic={shown} source={source} target={targetOf(shown)} />
+      <Preview
+        key={`${connection} ${previewedTopic}`}
+        form={form}
+        topic={previewedTopic}
+        source={source}
+        target={targetOf(previewedTopic)}
+      />
     </section>
   )
 }
@@ -75,7 +82,7 @@ export function MaskingSection({ form, onChange, span, source, targetOf }: Maski
 function Preview({
   form,
   topic,
-  ...sides
+  ...sourceAndTarget
 }: {
   readonly form: SliceForm
   readonly topic: string
@@ -98,7 +105,7 @@ function Preview({
           {warning}
         </p>
       ))}
-      {record !== undefined && <RecordCards {...sides} fields={selectFields(record.fields, previewedFieldsMax)} />}
+      {record !== undefined && <RecordCards {...sourceAndTarget} fields={selectFields(record.fields, previewedFieldsMax)} />}
     </>
   )
 }

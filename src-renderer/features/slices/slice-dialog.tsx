@@ -22,9 +22,15 @@ import { startSlice, useBusyReason, targetSide, useLocalConnection } from './sli
 import { texts } from './texts.ts'
 import { QueryBox } from '../../common/query-box/query-box.tsx'
 
+/**
+ * The dialog for taking a slice, which copies part of a cluster into the local cluster or into a bundle file. The "span" selects
+ * each topic's records, for example by time or by key. The "plan" is a preview of the slice, with its estimated size and the
+ * groups it can include.
+ */
+
 const words = texts.slice
 const debounceMs = 300
-const rates = [100_000, 1_000_000, 10_000_000, 100_000_000]
+const byteRateLimits = [100_000, 1_000_000, 10_000_000, 100_000_000]
 
 interface SliceDialogProps {
   /** The connection whose page shows the progress. */
@@ -34,23 +40,30 @@ interface SliceDialogProps {
 }
 
 /** Configures a slice, and previews its content before anything is copied. */
-export function SliceDialog({ page, start, onClose }: SliceDialogProps) {
-  const [form, setForm] = useState(start)
-  const change = (changed: Partial<SliceForm>) => setForm(now => ({ ...now, ...changed }))
-  const from = useConnection(form.connection)
-  const local = useLocalConnection()
-  const source = { name: from?.name ?? '', note: texts.run.readOnly, colour: from && connectionColour(from) }
-  const { span, settledSpan, plan, known, timeOptions } = usePlan(form)
-  const takenNames = known?.takenNames.filter(topic => form.topics.includes(topic)) ?? []
-  const names = localNames(takenNames, form.names, source.name)
-  const request = buildSliceRequest(form, span, names, timeOptions)
+export function SliceDialog({ page, start: initialForm, onClose }: SliceDialogProps) {
+  const [form, setForm] = useState(initialForm)
+  const change = (changed: Partial<SliceForm>) => setForm(previous => ({ ...previous, ...changed }))
+  const sourceConnection = useConnection(form.connection)
+  const localConnection = useLocalConnection()
+  const source = {
+    name: sourceConnection?.name ?? '',
+    note: texts.run.readOnly,
+    colour: sourceConnection && connectionColour(sourceConnection),
+  }
+  const { span, settledSpan, plan, lastPlan, timeOptions } = usePlan(form)
+  // A topic whose name is already taken in the local cluster needs another name.
+  const takenNames = lastPlan?.takenNames.filter(topic => form.topics.includes(topic)) ?? []
+  const localTopicNames = localNames(takenNames, form.names, source.name)
+  const request = buildSliceRequest(form, span, localTopicNames, timeOptions)
   const planProblem = plan.data === undefined ? texts.problems.unplanned : undefined
   const problem = 'problem' in request ? request.problem : planProblem
-  const reason = useBusyReason() ?? problem
-  const file = form.target === 'bundle' ? form.file.path : null
+  const disabledReason = useBusyReason() ?? problem
+  const bundlePath = form.target === 'bundle' ? form.file.path : null
   const submit = () => {
     if ('problem' in request) return
-    startSlice({ page, source, file, names, form }, signal => bridge.stream('slices.take', request, signal))
+    startSlice({ page, source, file: bundlePath, names: localTopicNames, form }, signal =>
+      bridge.stream('slices.take', request, signal),
+    )
     onClose()
   }
   return (
@@ -61,9 +74,9 @@ export function SliceDialog({ page, start, onClose }: SliceDialogProps) {
       onClose={onClose}
       onSubmit={submit}
       failure={plan.failure}
-      note={<span className="muted">{reason ?? sizeText(plan.data, form)}</span>}
+      note={<span className="muted">{disabledReason ?? sizeText(plan.data, form)}</span>}
       action={words.action}
-      disabledReason={reason}
+      disabledReason={disabledReason}
     >
       <Source
         form={form}
@@ -75,26 +88,26 @@ export function SliceDialog({ page, start, onClose }: SliceDialogProps) {
       />
       <SpanLine form={form} onChange={change} />
       <QueryLine form={form} onChange={change} />
-      {known !== undefined && <Groups form={form} onChange={change} plan={known} />}
-      <Target form={form} onChange={change} names={names} hasLocal={local !== undefined} />
+      {lastPlan !== undefined && <Groups form={form} onChange={change} plan={lastPlan} />}
+      <Target form={form} onChange={change} names={localTopicNames} hasLocal={localConnection !== undefined} />
       <MaskingSection
         form={form}
         onChange={change}
         span={settledSpan}
         source={source}
-        targetOf={topic => targetSide({ file, names }, local, topic)}
+        targetOf={topic => targetSide({ file: bundlePath, names: localTopicNames }, localConnection, topic)}
       />
       <PlanNotes plan={plan.data} />
-      {from !== undefined && !('problem' in request) && (
+      {sourceConnection !== undefined && !('problem' in request) && (
         <Line name={words.command}>
-          <CopyableCode label={words.command} text={sliceCommand(request, from)} />
+          <CopyableCode label={words.command} text={sliceCommand(request, sourceConnection)} />
         </Line>
       )}
     </FormDialog>
   )
 }
 
-/** Previews the slice. `known` is the latest preview, which is retained while a new one is loading. */
+/** Previews the slice. `lastPlan` is the latest preview, which is retained while a new one is loading. */
 function usePlan(form: SliceForm) {
   const timeZone = useTimeZone()
   // A time such as `-15m` keeps its meaning while the dialog is open.
@@ -103,10 +116,16 @@ function usePlan(form: SliceForm) {
   const span = parseSpan(form, timeOptions)
   const input =
     'problem' in span || form.topics.length === 0 ? null : { connection: form.connection, topics: [...form.topics], span }
-  const settled = useDebounced(input, debounceMs)
-  const plan = useCall('slices.preview', settled)
-  const known = useLast(plan.data)
-  return { span, timeOptions, settledSpan: settled?.span ?? null, plan, known: form.topics.length === 0 ? undefined : known }
+  const debouncedInput = useDebounced(input, debounceMs)
+  const plan = useCall('slices.preview', debouncedInput)
+  const lastPlan = useLast(plan.data)
+  return {
+    span,
+    timeOptions,
+    settledSpan: debouncedInput?.span ?? null,
+    plan,
+    lastPlan: form.topics.length === 0 ? undefined : lastPlan,
+  }
 }
 
 const PlanNotes = ({ plan }: { readonly plan: SlicePreview | undefined }) =>
@@ -121,7 +140,8 @@ function sizeText(plan: SlicePreview | undefined, form: SliceForm): string {
   const isSizeKnown = topics.every(topic => topic.bytesAbout !== null)
   const bytes = isSizeKnown ? topics.reduce((sum, topic) => sum + (topic.bytesAbout ?? 0), 0) : null
   const records = topics.reduce((sum, it) => sum + it.recordsAbout, 0)
-  return words.about(records, bytes, form.span === 'key' || form.query.text.trim() !== '')
+  const isFiltered = form.span === 'key' || form.query.text.trim() !== ''
+  return words.about(records, bytes, isFiltered)
 }
 
 interface PartProps {
@@ -131,14 +151,14 @@ interface PartProps {
 
 function Source({ form, onChange, onAddConnection }: PartProps & { readonly onAddConnection: () => void }) {
   const connections = useConnections(state => state.connections)
-  const list = useTopics(form.connection)
-  const options = useMemo(
-    () => list?.topics.filter(it => !it.internal).map(({ name }) => ({ value: name, label: name })) ?? [],
-    [list],
+  const topicList = useTopics(form.connection)
+  const topicOptions = useMemo(
+    () => topicList?.topics.filter(it => !it.internal).map(({ name }) => ({ value: name, label: name })) ?? [],
+    [topicList],
   )
-  const limits = [
+  const rateOptions = [
     { value: 'none', label: words.noLimit },
-    ...rates.map(it => ({ value: String(it), label: words.perSecond(it) })),
+    ...byteRateLimits.map(it => ({ value: String(it), label: words.perSecond(it) })),
   ]
   return (
     <>
@@ -156,16 +176,18 @@ function Source({ form, onChange, onAddConnection }: PartProps & { readonly onAd
         <Select
           label={words.rate}
           value={String(form.bytesPerSecond ?? 'none')}
-          options={limits}
+          options={rateOptions}
           onChange={rate => onChange({ bytesPerSecond: rate === 'none' ? null : Number(rate) })}
         />
       </Line>
       <Line name={words.topics}>
-        <Tags chosen={form.topics} options={options} add={words.addTopic} onChange={topics => onChange({ topics })} />
-        {list?.failure ? (
-          <FailureText failure={list.failure} />
+        <Tags chosen={form.topics} options={topicOptions} add={words.addTopic} onChange={topics => onChange({ topics })} />
+        {topicList?.failure ? (
+          <FailureText failure={topicList.failure} />
         ) : (
-          options.length === 0 && <span className="muted">{list === undefined ? words.loadingTopics : words.noTopics}</span>
+          topicOptions.length === 0 && (
+            <span className="muted">{topicList === undefined ? words.loadingTopics : words.noTopics}</span>
+          )
         )}
       </Line>
     </>

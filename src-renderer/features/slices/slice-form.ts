@@ -8,6 +8,12 @@ import type { QueryDraft, QueryOptions } from '../../../src-main/shared/query/qu
 import { parseCount, parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { draftToFilter, emptyDraft } from '../../common/query-box/query-draft.ts'
 
+/**
+ * The form for a slice, which copies part of a cluster into the local cluster or a bundle file, and its conversion to a request.
+ * The "span" selects each topic's records. For example, the span `offsets` with the typed fields `100` and `200` becomes
+ * `{ kind: 'offsets', first: 100, last: 200 }`. Invalid input gives a `Problem` instead, with a message for the user.
+ */
+
 const words = texts.problems
 
 export type SliceRequest = InputOf<'slices.take'>
@@ -25,6 +31,7 @@ export interface SliceForm {
   readonly connection: string
   readonly topics: readonly string[]
   readonly span: SliceSpan['kind']
+  /** The text of the span fields. Only those that `spanFields` lists for the chosen span are used. */
   readonly typed: Readonly<Record<SpanField, string>>
   readonly query: QueryDraft
   readonly groups: readonly string[]
@@ -86,11 +93,11 @@ const isProblem = (value: number | null | Problem): value is Problem => typeof v
 function buildSpan(
   start: number | null | Problem,
   end: typeof start,
-  span: (start: number | null, end: number | null) => SliceSpan,
+  createSpan: (start: number | null, end: number | null) => SliceSpan,
 ) {
   if (isProblem(start)) return start
   if (isProblem(end)) return end
-  return start !== null && end !== null && end < start ? { problem: words.order } : span(start, end)
+  return start !== null && end !== null && end < start ? { problem: words.order } : createSpan(start, end)
 }
 
 export function parseSpan({ span: kind, typed }: SliceForm, timeOptions: TimeParseOptions): SliceSpan | Problem {
@@ -122,13 +129,19 @@ export function buildMasking({ isMasked, keepSafe, treatment, topics, keptFields
   }
 }
 
+// Together with `-from-`, these limits keep a default name within Kafka's 249 characters.
+const topicCharsMax = 180
+const slugCharsMax = 60
+
 /** Names each topic that already exists locally: the name that the user entered, or a default such as `orders-from-production`. */
 export const localNames = (
-  taken: readonly string[],
-  typed: ReadonlyMap<string, string>,
-  source: string,
+  takenNames: readonly string[],
+  typedNames: ReadonlyMap<string, string>,
+  sourceName: string,
 ): Record<string, string> =>
-  Object.fromEntries(taken.map(topic => [topic, typed.get(topic) ?? `${topic.slice(0, 180)}-from-${slugify(source)}`]))
+  Object.fromEntries(
+    takenNames.map(topic => [topic, typedNames.get(topic) ?? `${topic.slice(0, topicCharsMax)}-from-${slugify(sourceName)}`]),
+  )
 
 const isValidTopicName = (name: string): boolean => name !== '.' && name !== '..' && /^[\w.-]{1,249}$/.test(name)
 
@@ -171,5 +184,5 @@ export const slugify = (name: string): string =>
   name
     .toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, '-')
-    .slice(0, 60)
+    .slice(0, slugCharsMax)
     .replaceAll(/^-|-$/g, '') || 'copy'

@@ -1,6 +1,7 @@
 import { useState } from 'react'
 import { snapshotNameMax } from '../../../src-main/contract/limits.ts'
 import type { ListedSnapshot } from '../../../src-main/contract/views/snapshots.ts'
+import { minuteMs } from '../../../src-main/shared/time/time-units.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
@@ -22,24 +23,24 @@ interface NameDialogProps {
   readonly title: string
   readonly action: string
   readonly hint?: string
-  readonly start: string
+  readonly initialName: string
   readonly run: (name: string) => Promise<unknown>
   readonly onClose: () => void
 }
 
-function NameDialog({ title, action, hint, start, run, onClose }: NameDialogProps) {
-  const [name, setName] = useState(start)
-  const act = useAction(() => run(name).then(onClose))
+function NameDialog({ title, action, hint, initialName, run, onClose }: NameDialogProps) {
+  const [name, setName] = useState(initialName)
+  const submission = useAction(() => run(name).then(onClose))
   const isEmpty = name.trim() === ''
   return (
     <FormDialog
       title={title}
       isOpen
       onClose={onClose}
-      onSubmit={() => void act.run()}
-      failure={act.failure}
+      onSubmit={() => void submission.run()}
+      failure={submission.failure}
       action={action}
-      disabled={act.isRunning}
+      disabled={submission.isRunning}
       disabledReason={isEmpty ? texts.name.missing : undefined}
     >
       <TextField
@@ -74,7 +75,7 @@ export function SaveSnapshotDialog({
       title={words.saveTitle}
       action={words.save}
       hint={words.saveText}
-      start={proposeName(snapshots)}
+      initialName={proposeName(snapshots)}
       run={save}
       onClose={onClose}
     />
@@ -84,7 +85,13 @@ export function SaveSnapshotDialog({
 export function RenameDialog({ snapshot: { name }, onClose }: SnapshotDialogProps) {
   const rename = (to: string) => bridge.call('snapshots.rename', { name, to })
   return (
-    <NameDialog title={texts.name.renameTitle(name)} action={texts.name.rename} start={name} run={rename} onClose={onClose} />
+    <NameDialog
+      title={texts.name.renameTitle(name)}
+      action={texts.name.rename}
+      initialName={name}
+      run={rename}
+      onClose={onClose}
+    />
   )
 }
 
@@ -103,9 +110,9 @@ export function RemoveDialog({ snapshot: { name }, onClose }: SnapshotDialogProp
   )
 }
 
-export function RestoreDialog({ snapshot: { name, savedAtMs, since }, onClose }: SnapshotDialogProps) {
+export function RestoreDialog({ snapshot: { name, savedAtMs, since: changesSince }, onClose }: SnapshotDialogProps) {
   const words = texts.restore
-  const saved = savedText(savedAtMs, useNow(60_000), useTimeZone())
+  const savedAtText = savedText(savedAtMs, useNow(minuteMs), useTimeZone())
   const restore = async () => {
     const { replaced } = await bridge.call('snapshots.restore', { name })
     toast({ level: 'info', title: words.done(name), detail: words.replaced(replaced.name) })
@@ -114,7 +121,7 @@ export function RestoreDialog({ snapshot: { name, savedAtMs, since }, onClose }:
     <ConfirmDialog title={words.title(name)} action={words.action} isOpen onClose={onClose} run={restore}>
       <div className={styles.paragraphs}>
         <p>
-          {words.what(saved)} {words.since(sinceText(since))}
+          {words.what(savedAtText)} {words.since(sinceText(changesSince))}
         </p>
         <p>{words.savedFirst}</p>
         <p>{words.applications}</p>

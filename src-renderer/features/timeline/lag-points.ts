@@ -6,8 +6,11 @@ import { useCall } from '../../bridge/use-call.ts'
 
 const refreshMs = 5_000
 const samplesMax = 2_000
-/** The sample interval of a rarely polled group. Loading this margin lets the line cross a period that contains no sample. */
-const sampleMs = 900_000
+/**
+ * The sample interval of a rarely polled group. This much extra time is loaded on both sides, so that the line can be drawn even
+ * if the visible period itself contains no sample.
+ */
+const slowSampleIntervalMs = 900_000
 
 export interface LagChart {
   readonly points: LagPoints
@@ -17,7 +20,7 @@ export interface LagChart {
 
 /** Loads the lag of one group or of all groups, for the visible period and the same length again on either side. */
 export function useLag(connection: string, group: string | null, { fromMs, toMs }: TimeRange): LagChart {
-  const period = periodToLoad({ fromMs: fromMs - sampleMs, toMs: toMs + sampleMs })
+  const period = periodToLoad({ fromMs: fromMs - slowSampleIntervalMs, toMs: toMs + slowSampleIntervalMs })
   const state = useCall('timeline.lag', { connection, group, ...period, max: samplesMax }, { refreshMs })
   // Keep the previous response on screen until the next period has loaded.
   const [cached, setCached] = useState<{ readonly response: TimelineLag; readonly asOfMs: number } | undefined>(undefined)
@@ -28,7 +31,11 @@ export function useLag(connection: string, group: string | null, { fromMs, toMs 
   }, [cached])
 }
 
-/** Returns a period around the visible one that stays the same under small movements, to avoid reloading. */
+/**
+ * Returns a period around the visible one that stays the same under small movements, to avoid reloading. The length is rounded up
+ * to a power of two, the ends are aligned to multiples of that step, and one step is added on each side.
+ * Example: 5,000 to 6,000 has the step 1,024, and gives 3,072 to 7,168.
+ */
 export function periodToLoad({ fromMs, toMs }: TimeRange): TimeRange {
   const stepMs = 2 ** Math.ceil(Math.log2(Math.max(1, toMs - fromMs)))
   return { fromMs: Math.max(0, (Math.floor(fromMs / stepMs) - 1) * stepMs), toMs: (Math.ceil(toMs / stepMs) + 1) * stepMs }
@@ -38,41 +45,42 @@ export function periodToLoad({ fromMs, toMs }: TimeRange): TimeRange {
 export type LagPoints = readonly ChartPoint[]
 
 /** How long a sample counts as the current lag. */
-const validMs = 30_000
+const sampleValidityMs = 30_000
 
 /** Returns the sample that applies at a time, or undefined if the lag is unknown. */
 export function lagAt(points: LagPoints, atMs: number): ChartPoint | undefined {
-  const at = firstAtOrAfter(points, atMs)
-  const last = points[at]?.atMs === atMs ? points[at] : points[at - 1]
-  if (last === undefined || last.value === null) return undefined
-  const isRecent = atMs - last.atMs <= validMs
-  const isBetweenZeros = last.value === 0 && points[at]?.value === 0
-  return isRecent || isBetweenZeros ? last : undefined
+  const nextIndex = firstAtOrAfter(points, atMs)
+  const latestSample = points[nextIndex]?.atMs === atMs ? points[nextIndex] : points[nextIndex - 1]
+  if (latestSample === undefined || latestSample.value === null) return undefined
+  const isRecent = atMs - latestSample.atMs <= sampleValidityMs
+  // An old sample still applies if both it and the next sample show no lag.
+  const isBetweenZeros = latestSample.value === 0 && points[nextIndex]?.value === 0
+  return isRecent || isBetweenZeros ? latestSample : undefined
 }
 
 /** Splits the line at its gaps, and extends a recent last sample to the present. */
 export function splitLagAtGaps(points: LagPoints, nowMs: number): readonly LagPoints[] {
-  const last = points.at(-1)
-  const isRecent = last !== undefined && nowMs > last.atMs && nowMs - last.atMs <= validMs
-  const present = isRecent ? [{ ...last, atMs: nowMs }] : []
+  const lastPoint = points.at(-1)
+  const isRecent = lastPoint !== undefined && nowMs > lastPoint.atMs && nowMs - lastPoint.atMs <= sampleValidityMs
+  const extensionToNow = isRecent ? [{ ...lastPoint, atMs: nowMs }] : []
   const parts: ChartPoint[][] = [[]]
-  for (const point of [...points, ...present]) {
+  for (const point of [...points, ...extensionToNow]) {
     if (point.value === null) parts.push([])
     else parts.at(-1)?.push(point)
   }
   return parts.filter(part => part.length > 0)
 }
 
-/** Returns how much the lag grew within `withinMs` after `atMs`, or null if it did not grow or is unknown. */
+/** Returns the lag at `atMs` and its peak within the next `withinMs`, or null if it did not grow or is unknown. */
 export function findLagGrowth(
   points: LagPoints,
   { atMs, withinMs }: { readonly atMs: number; readonly withinMs: number },
 ): { readonly before: number; readonly highest: number } | null {
-  const start = lagAt(points, atMs)
+  const startSample = lagAt(points, atMs)
   // Growth from a lower bound may only be partitions that have become readable again.
-  if (start === undefined || start.isLowerBound === true) return null
-  const before = start.value ?? 0
-  const later = points.filter(point => point.atMs > atMs && point.atMs <= atMs + withinMs)
-  const highest = later.reduce((most, { value }) => Math.max(most, value ?? 0), 0)
+  if (startSample === undefined || startSample.isLowerBound === true) return null
+  const before = startSample.value ?? 0
+  const laterPoints = points.filter(point => point.atMs > atMs && point.atMs <= atMs + withinMs)
+  const highest = laterPoints.reduce((max, { value }) => Math.max(max, value ?? 0), 0)
   return highest > before ? { before, highest } : null
 }

@@ -25,6 +25,7 @@ export interface TopicsDialogProps {
 }
 
 interface ConfirmTopicsProps extends TopicsDialogProps {
+  /** The texts for the action, which is either deleting or emptying. */
   readonly words: typeof texts.deletion | typeof texts.emptying
   readonly run: (title: string, topics: readonly string[]) => Promise<readonly NamedOutcome[]>
   /** A warning about some of the topics. */
@@ -35,35 +36,36 @@ interface ConfirmTopicsProps extends TopicsDialogProps {
 const actionNameMax = 40
 
 /** Confirms an action that deletes topics' records. If it fails for some topics, the dialog then shows the result for each. */
-export function ConfirmTopicsDialog({ connection, rows, onClose, onDone, words, run, warning }: ConfirmTopicsProps) {
+export function ConfirmTopicsDialog({ connection, rows, onClose, onDone, words: actionWords, run, warning }: ConfirmTopicsProps) {
   const [outcomes, setOutcomes] = useState<readonly NamedOutcome[] | null>(null)
   // Keeps the dialog open to show which topics failed.
   const hasFailures = useRef(false)
   const names = rows.map(row => row.topic.name)
-  const what = names.length === 1 ? (names[0] ?? '') : plural(names.length, 'topic')
+  // The topic's name, or a count such as `3 topics`.
+  const subjectText = names.length === 1 ? (names[0] ?? '') : plural(names.length, 'topic')
   const runAll = async () => {
-    const results = await run(words.task(what), names)
+    const results = await run(actionWords.task(subjectText), names)
     if (results.some(outcome => outcome.error !== null)) {
       hasFailures.current = true
       setOutcomes(results)
     } else {
-      toast({ level: 'info', title: words.done(what), detail: '' })
+      toast({ level: 'info', title: actionWords.done(subjectText), detail: '' })
       onDone?.()
     }
   }
   if (outcomes !== null)
-    return <OutcomesDialog title={words.titleMany} done={words.outcome} outcomes={outcomes} onClose={onClose} />
+    return <OutcomesDialog title={actionWords.titleMany} done={actionWords.outcome} outcomes={outcomes} onClose={onClose} />
   return (
     <ConfirmDialog
-      title={names.length === 1 ? words.title : words.titleMany}
+      title={names.length === 1 ? actionWords.title : actionWords.titleMany}
       isOpen
       onClose={() => !hasFailures.current && onClose()}
-      action={what.length > actionNameMax ? words.actionShort : words.action(what)}
-      typeToConfirm={names.length === 1 ? what : words.typed(what)}
+      action={subjectText.length > actionNameMax ? actionWords.actionShort : actionWords.action(subjectText)}
+      typeToConfirm={names.length === 1 ? subjectText : actionWords.typed(subjectText)}
       run={runAll}
     >
       <div className={styles.paragraphs}>
-        <p>{words.what(what, lossText(rows))}</p>
+        <p>{actionWords.what(subjectText, lossText(rows))}</p>
         {warning}
         <DataLoss connection={connection} rows={rows} />
       </div>
@@ -71,49 +73,51 @@ export function ConfirmTopicsDialog({ connection, rows, onClose, onDone, words, 
   )
 }
 
-const words = texts.loss
+const lossWords = texts.loss
 
 /** The most topics to list. */
 const listedMax = 200
+const namedGroupsMax = 10
+const ageRefreshMs = 5_000
 
 /** Shows what will be lost: each topic's records, and the groups that consume it. */
 function DataLoss({ connection, rows }: { readonly connection: string; readonly rows: readonly TopicRow[] }) {
-  const listed = rows.slice(0, listedMax)
-  const { data, failure } = useCall('topics.checkConsumers', { connection, topics: listed.map(row => row.topic.name) })
+  const listedRows = rows.slice(0, listedMax)
+  const { data, failure } = useCall('topics.checkConsumers', { connection, topics: listedRows.map(row => row.topic.name) })
   const groupsByTopic = new Map(data?.topics.map(it => [it.topic, it.groups]))
-  const none = useMayBeLimited(connection) ? words.noVisibleReaders : words.noReaders
+  const noGroupsText = useMayBeLimited(connection) ? lossWords.noVisibleReaders : lossWords.noReaders
   const describeConsumers = (groups: readonly string[] | undefined): string => {
-    if (groups === undefined) return failure === undefined ? words.checking : words.readersUnknown
-    if (groups.length > 0) return words.readBy(formatList(groups, 10))
-    return data?.incomplete === undefined ? none : words.noneFound
+    if (groups === undefined) return failure === undefined ? lossWords.checking : lossWords.readersUnknown
+    if (groups.length > 0) return lossWords.readBy(formatList(groups, namedGroupsMax))
+    return data?.incomplete === undefined ? noGroupsText : lossWords.noneFound
   }
-  const nowMs = useNow(5_000)
-  const ageMs = rows.reduce((most, { topic }) => Math.max(most, nowMs - (topic.asOfMs ?? nowMs)), 0)
+  const nowMs = useNow(ageRefreshMs)
+  const oldestCountAgeMs = rows.reduce((max, { topic }) => Math.max(max, nowMs - (topic.asOfMs ?? nowMs)), 0)
   return (
     <>
       <div className={styles.list} tabIndex={-1}>
-        {listed.map(({ topic }) => (
+        {listedRows.map(({ topic }) => (
           <div key={topic.name} className={styles.listRow}>
             <span className={styles.name}>{topic.name}</span>
             <span>{recordsText(topic)}</span>
             <span className="muted">{describeConsumers(groupsByTopic.get(topic.name))}</span>
           </div>
         ))}
-        {rows.length > listedMax && <div className={styles.listRow}>{words.more(rows.length - listedMax)}</div>}
+        {rows.length > listedMax && <div className={styles.listRow}>{lossWords.more(rows.length - listedMax)}</div>}
       </div>
       {data?.incomplete !== undefined && <p className="warn">{data.incomplete}</p>}
-      {ageMs >= currentMs && <p className="muted">{words.oldCounts(formatDuration(ageMs))}</p>}
+      {oldestCountAgeMs >= currentMs && <p className="muted">{lossWords.oldCounts(formatDuration(oldestCountAgeMs))}</p>}
     </>
   )
 }
 
 /** Formats the total of the known record counts, prefixed with `at least` if some are unknown. */
 function lossText(rows: readonly TopicRow[]): string {
-  const known = rows.map(row => row.topic).filter(topic => topic.records !== null)
-  const sum = sumRecordCounts(known)
-  if (known.length === rows.length) return recordsText(sum)
-  // An upper bound plus an unknown count is no bound at all.
-  return sum.hasGaps ? words.unknownCount : words.atLeast(recordsText(sum))
+  const countedTopics = rows.map(row => row.topic).filter(topic => topic.records !== null)
+  const sum = sumRecordCounts(countedTopics)
+  if (countedTopics.length === rows.length) return recordsText(sum)
+  // With gaps, the sum is only an upper bound for the counted topics, so it cannot be shown as "at least".
+  return sum.hasGaps ? lossWords.unknownCount : lossWords.atLeast(recordsText(sum))
 }
 
 /** Shows the result for each topic. */
@@ -123,17 +127,21 @@ function OutcomesDialog(props: {
   readonly outcomes: readonly NamedOutcome[]
   readonly onClose: () => void
 }) {
-  const failed = props.outcomes.filter(outcome => outcome.error !== null)
+  const failedOutcomes = props.outcomes.filter(outcome => outcome.error !== null)
   return (
     <Dialog
       title={props.title}
       isOpen
       onClose={props.onClose}
-      note={<span className="muted">{words.result(props.outcomes.length - failed.length, props.done, failed.length)}</span>}
-      actions={<Button onClick={props.onClose}>{words.close}</Button>}
+      note={
+        <span className="muted">
+          {lossWords.result(props.outcomes.length - failedOutcomes.length, props.done, failedOutcomes.length)}
+        </span>
+      }
+      actions={<Button onClick={props.onClose}>{lossWords.close}</Button>}
     >
       <div className={styles.list} tabIndex={-1}>
-        {[...failed, ...props.outcomes.filter(outcome => outcome.error === null)].slice(0, listedMax).map(outcome => (
+        {[...failedOutcomes, ...props.outcomes.filter(outcome => outcome.error === null)].slice(0, listedMax).map(outcome => (
           <div key={outcome.name} className={styles.listRow}>
             <span className={styles.name}>{outcome.name}</span>
             <Status tone={outcome.error === null ? 'good' : 'bad'}>{outcome.error ?? props.done}</Status>

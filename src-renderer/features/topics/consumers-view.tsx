@@ -42,9 +42,10 @@ interface ConsumersTableProps {
 }
 
 function ConsumersTable({ connection, list }: ConsumersTableProps) {
-  const { asOfMs, incomplete } = list.last
+  const { asOfMs, incomplete: incompleteReason } = list.last
   const mayBeLimited = useMayBeLimited(connection)
   const rows = useMemo(() => [...list.rows.values()].sort((a, b) => (a.group < b.group ? -1 : 1)), [list])
+  // A large cluster is polled a part at a time, so its table also shows the age of each row.
   const sampledAtMs = useIsSampledInTurns(connection) ? asOfMs : undefined
   const columns = useMemo(
     () => [
@@ -53,20 +54,21 @@ function ConsumersTable({ connection, list }: ConsumersTableProps) {
     ],
     [connection, sampledAtMs],
   )
-  const report = useOnScreen(connection)
+  // The groups on screen are polled first.
+  const reportOnScreen = useOnScreen(connection)
   const reportVisible = useCallback(
-    (visible: readonly ConsumerRow[]) => report({ groups: visible.map(row => row.group) }),
-    [report],
+    (visibleRows: readonly ConsumerRow[]) => reportOnScreen({ groups: visibleRows.map(row => row.group) }),
+    [reportOnScreen],
   )
-  const open = (row: ConsumerRow) => openPage({ kind: 'group', connection, group: row.group })
-  const none = (
+  const openGroup = (row: ConsumerRow) => openPage({ kind: 'group', connection, group: row.group })
+  const noGroupsState = (
     <EmptyState title={mayBeLimited ? words.noneVisible : words.none}>
       {mayBeLimited ? words.noneVisibleDetail : words.noneDetail}
     </EmptyState>
   )
   return (
     <>
-      {incomplete !== undefined && rows.length > 0 && <Banner tone="info">{texts.groupsMissing(incomplete)}</Banner>}
+      {incompleteReason !== undefined && rows.length > 0 && <Banner tone="info">{texts.groupsMissing(incompleteReason)}</Banner>}
       <DataTable
         {...words.table}
         rows={rows}
@@ -74,10 +76,12 @@ function ConsumersTable({ connection, list }: ConsumersTableProps) {
         rowKey={row => row.group}
         storageKey="topic-consumers"
         initialSorting={byLag}
-        onOpen={open}
+        onOpen={openGroup}
         onVisibleRows={reportVisible}
-        rowMenu={row => [{ label: words.open, hint: 'Enter', run: () => open(row) }]}
-        empty={incomplete === undefined ? none : <EmptyState title={words.noneFound}>{incomplete}</EmptyState>}
+        rowMenu={row => [{ label: words.open, hint: 'Enter', run: () => openGroup(row) }]}
+        empty={
+          incompleteReason === undefined ? noGroupsState : <EmptyState title={words.noneFound}>{incompleteReason}</EmptyState>
+        }
       />
     </>
   )

@@ -18,12 +18,19 @@ import listStyles from './list/topic-list.module.css'
 import type { TopicRow } from './list/topic-rows.ts'
 import styles from './topics.module.css'
 
+/**
+ * Shows which applications produce to and consume from a topic. The data comes from the application map, in which a "use" is one
+ * application's relation to one topic: `by` is the application, and `does` is `writes` or `reads`. For example, the group
+ * `billing` consuming `orders` is one use.
+ */
+
 const refreshMs = 3_000
 /** Thousands of groups may consume one topic, and only a few are named. */
 const usesMax = 50
 
 /** The clients per topic that only the local brokers know about: producers, and consumers without a group. */
 export interface ObservedClients {
+  /** The formatted time since which the brokers have been observing clients. */
   readonly since: string
   readonly producers: ReadonlyMap<string, readonly NamedUse[]>
   readonly consumersWithoutGroup: ReadonlyMap<string, readonly NamedUse[]>
@@ -31,19 +38,23 @@ export interface ObservedClients {
 
 export function useObservedClients(connection: string, everyMs: number): ObservedClients | undefined {
   const isLocal = useConnection(connection)?.kind === 'local'
-  const map = useCall('applications.map', isLocal ? { connection, usesMax: 0 } : null, { refreshMs: everyMs }).data
+  const applicationMap = useCall('applications.map', isLocal ? { connection, usesMax: 0 } : null, { refreshMs: everyMs }).data
   const timeZone = useTimeZone()
   return useMemo(() => {
-    if (map === undefined || map.watchedSinceMs === null) return undefined
+    if (applicationMap === undefined || applicationMap.watchedSinceMs === null) return undefined
     const producers = new Map<string, NamedUse[]>()
     const consumersWithoutGroup = new Map<string, NamedUse[]>()
-    for (const use of namedUses(map)) {
+    for (const use of namedUses(applicationMap)) {
       if (use.does === 'reads' && use.by.isGroup) continue
       const byTopic = use.does === 'writes' ? producers : consumersWithoutGroup
       byTopic.set(use.topic, [...(byTopic.get(use.topic) ?? []), use])
     }
-    return { since: watchedSince(map.watchedSinceMs, map.asOfMs, timeZone), producers, consumersWithoutGroup }
-  }, [map, timeZone])
+    return {
+      since: watchedSince(applicationMap.watchedSinceMs, applicationMap.asOfMs, timeZone),
+      producers,
+      consumersWithoutGroup,
+    }
+  }, [applicationMap, timeZone])
 }
 
 interface ClientLinksProps {
@@ -58,12 +69,13 @@ interface ClientLinksProps {
 
 /** Links to the first few applications, active ones first, and to the application map for the rest. */
 export function ClientLinks({ connection, uses, namedMax, omitted = 0, nowMs }: ClientLinksProps) {
-  const named = uses.toSorted((one, other) => Number(one.idleSinceMs !== null) - Number(other.idleSinceMs !== null))
+  const isIdle = (use: NamedUse) => use.idleSinceMs !== null
+  const usesActiveFirst = uses.toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b)))
   return (
     <>
-      {named.slice(0, namedMax).map(({ by, does, idleSinceMs }, at) => (
+      {usesActiveFirst.slice(0, namedMax).map(({ by, does, idleSinceMs }, index) => (
         <Fragment key={by.id}>
-          {at > 0 && ', '}
+          {index > 0 && ', '}
           <PageLink route={applicationRoute(connection, by)} title={by.name}>
             {applicationName(by)}
           </PageLink>
@@ -108,25 +120,27 @@ export const producersColumn = (connection: string, { producers, since }: Observ
 
 /** One line that lists a topic's known producers and consumers. */
 export function TopicClients({ connection, topic }: { readonly connection: string; readonly topic: string }) {
-  const map = useCall('applications.map', { connection, topic, usesMax }, { refreshMs }).data
+  const applicationMap = useCall('applications.map', { connection, topic, usesMax }, { refreshMs }).data
   const timeZone = useTimeZone()
-  if (map === undefined || map.topicCount === 0) return <p className={styles.users} />
-  const all = namedUses(map)
-  const sentence = (does: NamedUse['does'], otherwise: string) => {
-    const uses = all.filter(use => use.does === does)
-    if (uses.length === 0) return otherwise
-    const omitted = does === 'reads' ? (map.whole?.omittedUses ?? 0) : 0
+  if (applicationMap === undefined || applicationMap.topicCount === 0) return <p className={styles.users} />
+  const allUses = namedUses(applicationMap)
+  const describeUses = (does: NamedUse['does'], fallbackText: string) => {
+    const uses = allUses.filter(use => use.does === does)
+    if (uses.length === 0) return fallbackText
+    const omittedCount = does === 'reads' ? (applicationMap.whole?.omittedUses ?? 0) : 0
     return (
       <>
-        {words[does]} <ClientLinks connection={connection} uses={uses} namedMax={4} omitted={omitted} nowMs={map.asOfMs} />.
+        {words[does]}{' '}
+        <ClientLinks connection={connection} uses={uses} namedMax={4} omitted={omittedCount} nowMs={applicationMap.asOfMs} />.
       </>
     )
   }
-  const since = map.watchedSinceMs === null ? null : watchedSince(map.watchedSinceMs, map.asOfMs, timeZone)
+  const since =
+    applicationMap.watchedSinceMs === null ? null : watchedSince(applicationMap.watchedSinceMs, applicationMap.asOfMs, timeZone)
   return (
     <p className={styles.users} title={since === null ? undefined : words.since(since)}>
-      {sentence('writes', since === null ? words.unknownWriters : words.noWriterSince(since))} {sentence('reads', '')}
-      {map.unreadGroups !== undefined && ` ${words.unreadGroups(map.unreadGroups)}`}
+      {describeUses('writes', since === null ? words.unknownWriters : words.noWriterSince(since))} {describeUses('reads', '')}
+      {applicationMap.unreadGroups !== undefined && ` ${words.unreadGroups(applicationMap.unreadGroups)}`}
     </p>
   )
 }

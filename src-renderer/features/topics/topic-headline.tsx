@@ -5,6 +5,11 @@ import { FindingLink } from '../../navigation/finding-link.tsx'
 import type { TabBadge } from '../../widgets/controls/tabs.tsx'
 import styles from './topics.module.css'
 
+/**
+ * Shows the diagnosis on a topic's page. The diagnosis lists findings, worst first. Its "alarms" are the findings that prevent a
+ * healthy verdict, and the "verdict" is the resulting headline.
+ */
+
 /** The most findings that a headline or a tooltip lists. */
 const listedMax = 4
 
@@ -20,13 +25,17 @@ export function TopicHeadline({ connection, diagnosis, onlyTrouble }: TopicHeadl
   const verdict = onlyTrouble ? findTopicTrouble(diagnosis) : diagnosis.verdict
   // Outages already have a banner above the page.
   if (verdict === null || ['no-controller', 'unreachable'].includes(verdict.finding?.id ?? '')) return null
-  const about = verdict.finding?.about
-  const others = listAlarms(diagnosis).slice(1, listedMax)
+  const verdictSubject = verdict.finding?.about
+  const furtherAlarms = listAlarms(diagnosis).slice(1, listedMax)
   return (
     <div className={styles.sentence}>
       <VerdictHeadline verdict={verdict} isSmall />
-      {about !== undefined && about.kind !== 'topic' && <FindingLink connection={connection} about={about} />}
-      {!onlyTrouble && others.length > 0 && <p className="muted">Also: {others.map(it => it.sentence).join(' ')}</p>}
+      {verdictSubject !== undefined && verdictSubject.kind !== 'topic' && (
+        <FindingLink connection={connection} about={verdictSubject} />
+      )}
+      {!onlyTrouble && furtherAlarms.length > 0 && (
+        <p className="muted">Also: {furtherAlarms.map(it => it.sentence).join(' ')}</p>
+      )}
     </div>
   )
 }
@@ -45,12 +54,13 @@ export function createGroupsBadge(diagnosis: Diagnosis): TabBadge | undefined {
 
 const listAlarms = ({ findings, alarmCount }: Diagnosis): Finding[] => findings.slice(0, alarmCount)
 
-/** The groups that a finding is about, rather than those that merely suffer from it. */
+/** Returns the groups that are the subject of a finding. Groups that are only affected by it are not included. */
 function listGroups({ about, groups }: Finding): readonly string[] {
   if (about.kind === 'group') return [about.group]
   return about.kind === 'clients' ? groups : []
 }
 
+/** Returns a verdict for the worst alarm that is not about a group. */
 function findTopicTrouble(diagnosis: Diagnosis): Verdict | null {
   const finding = listAlarms(diagnosis).find(alarm => listGroups(alarm).length === 0)
   if (finding === undefined) return null

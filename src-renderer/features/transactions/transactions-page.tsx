@@ -18,12 +18,18 @@ import { TransactionsView, type TransactionSelection } from './transactions-view
 import styles from './transactions.module.css'
 import { usePageAction } from '../../navigation/page-actions.ts'
 
+/**
+ * The Transactions page. A "blocker" is an open transaction that holds back consumers with `read_committed` and is not making
+ * progress. A transaction is "hanging" if a partition still has it open although no coordinator knows it. It then has no row in
+ * the table, and is aborted per partition.
+ */
+
 const words = texts.table
 const refreshMs = 2_000
 const longListRows = 2_000
 const longListRefreshMs = 15_000
 
-type Abort =
+type AbortRequest =
   | { readonly kind: 'known'; readonly row: TransactionRow; readonly blocker: BlockingTransaction | undefined }
   | { readonly kind: 'hanging'; readonly blocker: BlockingTransaction }
 
@@ -34,39 +40,39 @@ interface TransactionsPageProps {
 }
 
 function useTransactionList(connection: string) {
-  const [isLong, setIsLong] = useState(false)
-  const state = useCall('transactions.list', { connection }, { refreshMs: isLong ? longListRefreshMs : refreshMs })
-  if (!isLong && (state.data?.transactions.length ?? 0) > longListRows) setIsLong(true)
+  const [isLongList, setIsLongList] = useState(false)
+  const state = useCall('transactions.list', { connection }, { refreshMs: isLongList ? longListRefreshMs : refreshMs })
+  if (!isLongList && (state.data?.transactions.length ?? 0) > longListRows) setIsLongList(true)
   return state
 }
 
 /** Lists the transactional ids with their transactions, and shows what the open ones block. */
-export function TransactionsPage({ connection, chosen }: TransactionsPageProps) {
+export function TransactionsPage({ connection, chosen: linkedTransaction }: TransactionsPageProps) {
   const mayBeLimited = useMayBeLimited(connection)
   const state = useTransactionList(connection)
-  const [abort, setAbort] = useState<Abort | null>(null)
-  const [choice, setChoice] = useState<TransactionSelection | null | undefined>(chosen)
-  const readOnly = useReadOnlyReason(connection)
-  const dialogProps = { connection, onClose: () => setAbort(null), onDone: () => void state.reload() }
+  const [abortRequest, setAbortRequest] = useState<AbortRequest | null>(null)
+  const [selection, setSelection] = useState<TransactionSelection | null | undefined>(linkedTransaction)
+  const readOnlyReason = useReadOnlyReason(connection)
+  const dialogProps = { connection, onClose: () => setAbortRequest(null), onDone: () => void state.reload() }
   const asOfMs = state.data?.asOfMs ?? 0
   const columns = useMemo(() => transactionColumns(asOfMs), [asOfMs])
-  const open = useMemo(() => (state.data === undefined ? [] : listOpenTransactions(state.data)), [state.data])
-  const blockers = open.filter(it => it.isBlocking)
+  const openTransactions = useMemo(() => (state.data === undefined ? [] : listOpenTransactions(state.data)), [state.data])
+  const blockers = openTransactions.filter(it => it.isBlocking)
   const abortRow = (row: TransactionRow) =>
-    setAbort({ kind: 'known', row, blocker: open.find(it => it.transactionalId === row.transactionalId) })
-  const show = (transactionalId: string) => setChoice({ transactionalId, atMs: Date.now() })
+    setAbortRequest({ kind: 'known', row, blocker: openTransactions.find(it => it.transactionalId === row.transactionalId) })
+  const selectTransaction = (transactionalId: string) => setSelection({ transactionalId, atMs: Date.now() })
   const rowMenu = (row: TransactionRow): readonly MenuEntry[] => [
     { label: words.copyId, run: () => void copyText(row.transactionalId, words.copied) },
     { kind: 'separator' },
     {
       label: words.abort,
       tone: 'danger',
-      disabledReason: readOnly ?? notAbortable(row),
+      disabledReason: readOnlyReason ?? explainNotAbortable(row),
       run: () => abortRow(row),
     },
   ]
   const onAbort = (blocker: BlockingTransaction) =>
-    blocker.row === undefined ? setAbort({ kind: 'hanging', blocker }) : abortRow(blocker.row)
+    blocker.row === undefined ? setAbortRequest({ kind: 'hanging', blocker }) : abortRow(blocker.row)
   usePageAction({ kind: 'transactions', connection }, 'abort-transaction', state.data && (() => abortFirst(blockers, onAbort)))
   const table = (
     <DataTable
@@ -76,10 +82,10 @@ export function TransactionsPage({ connection, chosen }: TransactionsPageProps) 
       columns={columns}
       rowKey={it => it.transactionalId}
       storageKey="transactions"
-      highlightedKey={chosen?.transactionalId}
+      highlightedKey={linkedTransaction?.transactionalId}
       initialSorting={{ column: 'age', descending: true }}
       rowMenu={rowMenu}
-      onSelect={row => show(row.transactionalId)}
+      onSelect={row => selectTransaction(row.transactionalId)}
       empty={<EmptyState title={words.none}>{mayBeLimited ? words.noneVisibleHint : words.noneHint}</EmptyState>}
     />
   )
@@ -96,9 +102,9 @@ export function TransactionsPage({ connection, chosen }: TransactionsPageProps) 
                 connection={connection}
                 list={list}
                 blockers={blockers}
-                choice={choice}
+                choice={selection}
                 onAbort={onAbort}
-                onChoose={setChoice}
+                onChoose={setSelection}
               >
                 {table}
               </TransactionsView>
@@ -106,19 +112,22 @@ export function TransactionsPage({ connection, chosen }: TransactionsPageProps) 
           </>
         )}
       </Loaded>
-      {abort?.kind === 'known' && <AbortDialog {...dialogProps} row={abort.row} blocker={abort.blocker} />}
-      {abort?.kind === 'hanging' && <AbortHangingDialog {...dialogProps} blocker={abort.blocker} />}
+      {abortRequest?.kind === 'known' && <AbortDialog {...dialogProps} row={abortRequest.row} blocker={abortRequest.blocker} />}
+      {abortRequest?.kind === 'hanging' && <AbortHangingDialog {...dialogProps} blocker={abortRequest.blocker} />}
     </Page>
   )
 }
 
 function abortFirst(blockers: readonly BlockingTransaction[], onAbort: (blocker: BlockingTransaction) => void): void {
-  const first = blockers.find(({ kind }) => texts.held.notAbortable[kind] === undefined)
-  if (first === undefined) toast({ level: 'info', title: texts.abort.noCandidate, detail: texts.abort.noCandidateDetail })
-  else onAbort(first)
+  // Only the kinds that cannot be aborted have a text that explains why.
+  const isAbortable = ({ kind }: BlockingTransaction) => texts.held.notAbortable[kind] === undefined
+  const firstAbortable = blockers.find(isAbortable)
+  if (firstAbortable === undefined)
+    toast({ level: 'info', title: texts.abort.noCandidate, detail: texts.abort.noCandidateDetail })
+  else onAbort(firstAbortable)
 }
 
-function notAbortable({ state }: TransactionRow): string | undefined {
+function explainNotAbortable({ state }: TransactionRow): string | undefined {
   if (state === 'Ongoing') return undefined
   return state.startsWith('Prepare') ? texts.held.notAbortable.ending : words.notOpen
 }
@@ -138,10 +147,11 @@ function AbortDialog({
   onDone,
 }: DialogProps & { readonly row: TransactionRow; readonly blocker: BlockingTransaction | undefined }) {
   const { transactionalId, partitions } = row
-  const written = partitions.filter(it => it.topic !== offsetsTopic)
-  const lost = [
-    ...(written.length === 0 ? [] : [texts.abort.lostRecords(partitionNames(written))]),
-    ...(written.length < partitions.length ? [texts.abort.lostOffsets] : []),
+  const dataPartitions = partitions.filter(it => it.topic !== offsetsTopic)
+  const hasOffsetCommits = dataPartitions.length < partitions.length
+  const lossTexts = [
+    ...(dataPartitions.length === 0 ? [] : [texts.abort.lostRecords(partitionNames(dataPartitions))]),
+    ...(hasOffsetCommits ? [texts.abort.lostOffsets] : []),
   ]
   return (
     <ConfirmDialog
@@ -156,7 +166,7 @@ function AbortDialog({
       }}
     >
       <Effects
-        lost={lost.length === 0 ? texts.abort.lostNothing : lost.join(' ')}
+        lost={lossTexts.length === 0 ? texts.abort.lostNothing : lossTexts.join(' ')}
         blocker={blocker}
         producer={texts.abort.fenced}
       />
@@ -166,8 +176,8 @@ function AbortDialog({
 
 /** Aborts a transaction that no coordinator knows, in each partition that it blocks. */
 function AbortHangingDialog({ connection, blocker, onClose, onDone }: DialogProps & { readonly blocker: BlockingTransaction }) {
-  const { hanging } = blocker
-  const names = partitionNames(hanging)
+  const { hanging: hangingPartitions } = blocker
+  const names = partitionNames(hangingPartitions)
   return (
     <ConfirmDialog
       title={texts.abort.hangingTitle}
@@ -175,7 +185,7 @@ function AbortHangingDialog({ connection, blocker, onClose, onDone }: DialogProp
       onClose={onClose}
       action={texts.abort.action}
       run={async () => {
-        for (const { topic, partition, lastStableOffset: startOffset } of hanging)
+        for (const { topic, partition, lastStableOffset: startOffset } of hangingPartitions)
           await bridge.call('transactions.abortHanging', { connection, topic, partition, startOffset })
         toast({ level: 'info', title: texts.abort.hangingDone(names), detail: '' })
         onDone()
@@ -187,12 +197,12 @@ function AbortHangingDialog({ connection, blocker, onClose, onDone }: DialogProp
 }
 
 function Effects(props: { readonly lost: string; readonly blocker: BlockingTransaction | undefined; readonly producer: string }) {
-  const waiting = props.blocker?.waitingRecords ?? 0
+  const waitingRecords = props.blocker?.waitingRecords ?? 0
   return (
     <>
       <dl className={styles.effects}>
         <dt>{texts.abort.consumers}</dt>
-        <dd>{waiting === 0 ? texts.abort.nobodyWaits : texts.abort.released(waiting)}</dd>
+        <dd>{waitingRecords === 0 ? texts.abort.nobodyWaits : texts.abort.released(waitingRecords)}</dd>
         <dt>{texts.abort.lost}</dt>
         <dd>{props.lost}</dd>
         <dt>{texts.abort.producer}</dt>

@@ -6,7 +6,8 @@ import styles from './controls.module.css'
 import type { SearchOption } from './search-options.ts'
 
 const rowHeightPx = 27
-const steps: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1, PageDown: 10, PageUp: -10 }
+const noIndex = -1
+const stepsByKey: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1, PageDown: 10, PageUp: -10 }
 
 interface ListboxOptions {
   readonly options: readonly SearchOption[]
@@ -18,7 +19,7 @@ interface ListboxOptions {
 
 interface Listbox extends Pick<ListboxOptions, 'options' | 'onChoose'> {
   readonly id: string
-  /** The option that Enter chooses, or -1. */
+  /** The option that Enter chooses, or `noIndex`. */
   readonly activeIndex: number
   readonly activate: (value: string | undefined) => void
   /** For the input that controls the list. It keeps the focus. */
@@ -39,16 +40,16 @@ export function useListbox({ options, onChoose, initialValue, isOptional = false
   const [activeValue, activate] = useState(initialValue)
   const foundIndex = options.findIndex(({ value }) => value === activeValue)
   const isExpanded = options.length > 0
-  const defaultIndex = isExpanded && !isOptional ? 0 : -1
+  const defaultIndex = isExpanded && !isOptional ? 0 : noIndex
   const activeIndex = foundIndex < 0 ? defaultIndex : foundIndex
   const onKeyDown = (event: KeyboardEvent) => {
     if (!isExpanded || event.nativeEvent.isComposing) return
-    const step = steps[event.key]
-    const active = options[activeIndex]
+    const step = stepsByKey[event.key]
+    const activeOption = options[activeIndex]
     if (step !== undefined) activate(options[Math.max(0, Math.min(options.length - 1, activeIndex + step))]?.value)
     else if (event.key === 'Home' && !isOptional) activate(options[0]?.value)
     else if (event.key === 'End' && !isOptional) activate(options.at(-1)?.value)
-    else if (event.key === 'Enter' && active !== undefined) onChoose(active.value)
+    else if (event.key === 'Enter' && activeOption !== undefined) onChoose(activeOption.value)
     else return
     event.preventDefault()
   }
@@ -76,7 +77,7 @@ export interface OptionListProps {
 export function OptionList({ label, listbox, isChosen, isMultiple = false, cutsStart = false }: OptionListProps) {
   const { id, options, activeIndex, activate, onChoose } = listbox
   const viewport = useRef<HTMLDivElement>(null)
-  const virtual = useVirtualizer({
+  const virtualizer = useVirtualizer({
     count: options.length,
     getScrollElement: () => viewport.current,
     estimateSize: () => rowHeightPx,
@@ -85,8 +86,8 @@ export function OptionList({ label, listbox, isChosen, isMultiple = false, cutsS
     rangeExtractor: range => [...new Set([...defaultRangeExtractor(range), Math.max(0, activeIndex)])].sort((a, b) => a - b),
   })
   useEffect(() => {
-    if (activeIndex >= 0) virtual.scrollToIndex(activeIndex)
-  }, [activeIndex, virtual])
+    if (activeIndex >= 0) virtualizer.scrollToIndex(activeIndex)
+  }, [activeIndex, virtualizer])
   const renderRow = (index: number, { value, label: text, hint }: SearchOption) => (
     <div
       key={index}
@@ -125,8 +126,8 @@ export function OptionList({ label, listbox, isChosen, isMultiple = false, cutsS
       onWheel={event => event.stopPropagation()}
       onTouchMove={event => event.stopPropagation()}
     >
-      <div style={{ position: 'relative', height: virtual.getTotalSize() }}>
-        {virtual.getVirtualItems().map(({ index }) => options[index] && renderRow(index, options[index]))}
+      <div style={{ position: 'relative', height: virtualizer.getTotalSize() }}>
+        {virtualizer.getVirtualItems().map(({ index }) => options[index] && renderRow(index, options[index]))}
       </div>
     </div>
   )

@@ -23,19 +23,19 @@ export function SearchList({
   onChoose,
   placeholder,
   nothing,
-  ...list
+  ...listProps
 }: SearchListProps) {
   const [text, setText] = useState('')
   const matches = useMemo(() => filterOptions(options, text), [options, text])
-  const typed = text.trim()
-  const offersTyped = matches.length === 0 && typed !== '' && typedOption !== undefined
-  const found = offersTyped ? [typedOption(typed)] : matches
-  const listbox = useListbox({ options: found, onChoose, initialValue })
+  const trimmedText = text.trim()
+  const offersTypedOption = matches.length === 0 && trimmedText !== '' && typedOption !== undefined
+  const listedOptions = offersTypedOption ? [typedOption(trimmedText)] : matches
+  const listbox = useListbox({ options: listedOptions, onChoose, initialValue })
   return (
     <>
       <input
         {...listbox.inputProps}
-        aria-label={list.label}
+        aria-label={listProps.label}
         autoComplete="off"
         spellCheck={false}
         className={classes(styles.field, styles.searchInput)}
@@ -51,8 +51,8 @@ export function SearchList({
           if (event.key === 'Enter') event.preventDefault()
         }}
       />
-      {found.length > 0 ? (
-        <OptionList key={text} {...list} listbox={listbox} />
+      {listedOptions.length > 0 ? (
+        <OptionList key={text} {...listProps} listbox={listbox} />
       ) : (
         <div role="status" className={styles.groupLabel}>
           {nothing}

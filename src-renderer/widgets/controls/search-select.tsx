@@ -12,11 +12,13 @@ export interface SearchSelectProps {
   readonly value: string
   /** The text of the button. */
   readonly shown: string
+  /** A function, so that a long list is only built while the popup is open. */
   readonly options: () => readonly SearchOption[]
   /** Builds an option from the typed text when nothing matches, for values that are not in the list. */
   readonly typedOption?: ((text: string) => SearchOption) | undefined
   readonly onChange: (value: string) => void
   readonly placeholder: string
+  /** Shown if no option matches. */
   readonly nothing: string
   readonly className?: string | undefined
   /** Omits the border, for use in toolbars. */
@@ -32,16 +34,16 @@ export interface SearchSelectProps {
 /** A select for long lists. Typing filters the options by label and hint. */
 export function SearchSelect(props: SearchSelectProps) {
   const [isOpen, setOpen] = useState(false)
-  const { label, shown, isPlain = false, cutsStart, className, trigger } = props
+  const { label, shown: buttonText, isPlain = false, cutsStart, className, trigger } = props
   return (
     <Popover.Root open={isOpen} onOpenChange={setOpen}>
       <Popover.Trigger asChild>
         <button type="button" aria-label={label} className={isPlain ? className : classes(styles.select, className)} {...trigger}>
           {isPlain ? (
-            shown
+            buttonText
           ) : (
             <span className={classes('grow', cutsStart && 'cut-start')}>
-              <bdi>{shown}</bdi>
+              <bdi>{buttonText}</bdi>
             </span>
           )}
           {!isPlain && <ChevronDown size={12} aria-hidden className="faint" />}
@@ -84,10 +86,13 @@ function Popup(props: SearchSelectProps & { readonly onClose: () => void }) {
   )
 }
 
-/** Keeps the rows from moving under the pointer at every refresh, but follows a list that is still loading. */
+/**
+ * Returns the same options until their number changes. A refresh then doesn't move rows under the pointer, but a list that is
+ * still loading does grow.
+ */
 function useSteadyOptions(listOptions: () => readonly SearchOption[]): readonly SearchOption[] {
-  const latest = useMemo(() => listOptions(), [listOptions])
-  const [steady, setSteady] = useState(latest)
-  if (steady.length !== latest.length) setSteady(latest)
-  return steady
+  const latestOptions = useMemo(() => listOptions(), [listOptions])
+  const [steadyOptions, setSteadyOptions] = useState(latestOptions)
+  if (steadyOptions.length !== latestOptions.length) setSteadyOptions(latestOptions)
+  return steadyOptions
 }

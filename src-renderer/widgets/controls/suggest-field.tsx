@@ -14,27 +14,28 @@ interface SuggestFieldProps extends TextFieldProps {
 const keepFocus = (event: Event) => event.preventDefault()
 
 /** A text field that accepts any text, and suggests the names that contain it. Typing, a click or ↓ shows them. */
-export function SuggestField({ suggestions, ...field }: SuggestFieldProps) {
-  const { value, onChange } = field
+export function SuggestField({ suggestions, ...fieldProps }: SuggestFieldProps) {
+  const { value, onChange } = fieldProps
   const [isOpen, setOpen] = useState(false)
   const options = useMemo(() => {
-    const found = isOpen ? filterOptions(suggestions.map(toOption), value) : []
-    return found.length === 1 && found[0]?.value === value ? [] : found
+    const matchingOptions = isOpen ? filterOptions(suggestions.map(toOption), value) : []
+    const onlyRepeatsValue = matchingOptions.length === 1 && matchingOptions[0]?.value === value
+    return onlyRepeatsValue ? [] : matchingOptions
   }, [isOpen, suggestions, value])
-  const change = (text: string, staysOpen: boolean) => {
+  const change = (text: string, { staysOpen }: { readonly staysOpen: boolean }) => {
     onChange(text)
     setOpen(staysOpen)
     listbox.activate(undefined)
   }
-  const listbox = useListbox({ options, onChoose: name => change(name, false), isOptional: true })
+  const listbox = useListbox({ options, onChoose: name => change(name, { staysOpen: false }), isOptional: true })
   return (
     <Popover.Root open={options.length > 0} onOpenChange={setOpen}>
       <Popover.Anchor asChild>
         <TextField
-          {...field}
+          {...fieldProps}
           // A password field must not have the role of a combobox.
-          {...(field.type === 'password' ? {} : listbox.inputProps)}
-          onChange={text => change(text, true)}
+          {...(fieldProps.type === 'password' ? {} : listbox.inputProps)}
+          onChange={text => change(text, { staysOpen: true })}
           onClick={() => setOpen(true)}
           onKeyDown={event => {
             listbox.inputProps.onKeyDown(event)
@@ -43,7 +44,7 @@ export function SuggestField({ suggestions, ...field }: SuggestFieldProps) {
           }}
           onBlur={event => {
             setOpen(false)
-            field.onBlur?.(event)
+            fieldProps.onBlur?.(event)
           }}
         />
       </Popover.Anchor>

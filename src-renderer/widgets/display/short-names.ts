@@ -1,4 +1,10 @@
-/** Shortens similar names, such as topics in the sidebar, so that they can still be told apart. */
+/**
+ * Shortens similar names, such as topics in the sidebar, so that they can still be told apart. Each name is split into parts at
+ * its separators. The "siblings" of a part are the parts that follow the same prefix in any of the names. Where there are
+ * several, the names differ, so those parts are kept first.
+ * Example: in `shop.orders.eu.v1` and `shop.orders.us.v1`, the siblings after `shop.orders.` are `eu.` and `us.`. With little
+ * room, the first name becomes `shop…eu.v1`.
+ */
 
 /** A name, split into the parts that shortening keeps, abbreviates or leaves out. */
 export interface NameParts {
@@ -14,9 +20,14 @@ export interface NameParts {
 const boundary = /(?<=[._:/ -])(?![._:/ -])|(?<=\p{Ll})(?=\p{Lu})|(?<=000)(?=[1-9]|0\b)/u
 
 const trailingSeparators = /[._:/ -]+$/
+/** Up to 12 characters, with the separators after them. */
+const piece = /.{1,12}[._:/ -]*/gsu
+/** Consecutive ellipses, with the separators before them. */
+const ellipsisRun = /[._:/ -]*…+/g
+const abbreviationLengthMin = 3
 
-/** A long run, such as a hash, is split into pieces. */
-const splitName = (name: string): string[] => name.split(boundary).flatMap(word => word.match(/.{1,12}[._:/ -]*/gsu) ?? [])
+/** Splits a name into parts. A long word, such as a hash, is split further into pieces. */
+const splitName = (name: string): string[] => name.split(boundary).flatMap(word => word.match(piece) ?? [])
 
 /** One part of a name, compared with the names that begin alike. */
 interface ComparedPart {
@@ -33,17 +44,17 @@ export function compareNames(names: readonly string[]): ReadonlyMap<string, Name
   const partsByPrefix = new Map<string, Set<string>>()
   const allNames = new Set(names)
   const compareParts = (name: string): ComparedPart[] => {
-    const compared: ComparedPart[] = []
+    const comparedParts: ComparedPart[] = []
     let prefix = ''
     for (const part of splitName(name)) {
       const siblings = partsByPrefix.get(prefix) ?? new Set()
       siblings.add(part)
       partsByPrefix.set(prefix, siblings)
       const extendsOtherName = allNames.has(prefix.replace(trailingSeparators, ''))
-      compared.push({ part, index: compared.length, siblings, extendsOtherName })
+      comparedParts.push({ part, index: comparedParts.length, siblings, extendsOtherName })
       prefix += part
     }
-    return compared
+    return comparedParts
   }
   // The sets of siblings are complete only after all names have been split.
   const comparedNames = names.map(name => ({ name, parts: compareParts(name) }))
@@ -51,11 +62,11 @@ export function compareNames(names: readonly string[]): ReadonlyMap<string, Name
 }
 
 function selectKeyParts(parts: readonly ComparedPart[]): NameParts {
-  const differing = parts.filter(({ siblings, extendsOtherName }) => siblings.size > 1 || extendsOtherName).reverse()
-  const ends = [...parts.slice(-1), ...parts.slice(0, 1)]
-  const keyParts = [...new Set([...differing, ...ends])].map(({ part, index, siblings }) => {
-    const isOnlyEnding = index === parts.length - 1 && siblings.size === 1
-    return { index, abbreviation: isOnlyEnding ? part : abbreviate(part, [...siblings]) }
+  const differingParts = parts.filter(({ siblings, extendsOtherName }) => siblings.size > 1 || extendsOtherName).reverse()
+  const lastAndFirstPart = [...parts.slice(-1), ...parts.slice(0, 1)]
+  const keyParts = [...new Set([...differingParts, ...lastAndFirstPart])].map(({ part, index, siblings }) => {
+    const isLastPartWithoutSiblings = index === parts.length - 1 && siblings.size === 1
+    return { index, abbreviation: isLastPartWithoutSiblings ? part : abbreviate(part, [...siblings]) }
   })
   return { parts: parts.map(({ part }) => part), keyParts }
 }
@@ -65,11 +76,11 @@ function abbreviate(part: string, siblings: readonly string[]): string {
   const characters = Array.from(part)
   // `billing`, `billing.` and `billing-` count as one word, since only the whole part would tell them apart.
   const normalize = (text: string) => text.replace(trailingSeparators, '')
-  const others = siblings.filter(other => other[0] === part[0] && normalize(other) !== normalize(part))
+  const similarSiblings = siblings.filter(other => other[0] === part[0] && normalize(other) !== normalize(part))
   // Leaving out less than two characters saves nothing.
-  for (let length = 3; length < characters.length - 1; length += 1) {
-    const start = characters.slice(0, length).join('')
-    if (!others.some(other => other.startsWith(start))) return start
+  for (let length = abbreviationLengthMin; length < characters.length - 1; length += 1) {
+    const abbreviation = characters.slice(0, length).join('')
+    if (!similarSiblings.some(other => other.startsWith(abbreviation))) return abbreviation
   }
   return part
 }
@@ -78,27 +89,30 @@ function abbreviate(part: string, siblings: readonly string[]): string {
 export function shortenToFit({ parts, keyParts }: NameParts, fits: (text: string) => boolean): string {
   const name = parts.join('')
   if (fits(name)) return name
-  const shown = parts.map(() => '…')
-  const format = () => shown.join('').replaceAll(/[._:/ -]*…+/g, '…')
+  // Every part starts as an ellipsis, and is restored if there is room.
+  const displayedParts = parts.map(() => '…')
+  const format = () => displayedParts.join('').replaceAll(ellipsisRun, '…')
   /** Puts the text in place of a part, unless the name would no longer fit. Returns whether the text is shown. */
   const tryToShow = (index: number, text = parts[index] ?? ''): boolean => {
-    const before = shown[index] ?? ''
-    shown[index] = text
-    if (text === before || fits(format())) return true
-    shown[index] = before
+    const previousText = displayedParts[index] ?? ''
+    displayedParts[index] = text
+    if (text === previousText || fits(format())) return true
+    displayedParts[index] = previousText
     return false
   }
+  // First restore the key parts in abbreviated form, and then in full.
   for (const { index, abbreviation } of keyParts)
     tryToShow(index, abbreviation === parts[index] ? abbreviation : `${abbreviation}…`)
   for (const { index } of keyParts) tryToShow(index)
+  // Then restore the other parts, working inwards from both ends.
   let start = 0
   let end = parts.length - 1
   while (start <= end) {
-    const hasEnd = tryToShow(end)
-    const hasStart = tryToShow(start)
-    if (!hasEnd && !hasStart) break
-    if (hasEnd) end -= 1
-    if (hasStart) start += 1
+    const isEndShown = tryToShow(end)
+    const isStartShown = tryToShow(start)
+    if (!isEndShown && !isStartShown) break
+    if (isEndShown) end -= 1
+    if (isStartShown) start += 1
   }
   return format() === '…' ? name : format()
 }

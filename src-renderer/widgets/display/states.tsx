@@ -11,12 +11,17 @@ import { FailureHelp } from './manual-link.tsx'
 import { texts } from '../texts.ts'
 import { StableHeight } from '../layout/stable-height.tsx'
 
+const defaultSkeletonLines = 6
+
+/** Varies the widths between about 40% and 85%, so that the lines look like text. The numbers are arbitrary. */
+const chooseLineWidthPercent = (index: number): number => 85 - ((index * 37) % 45)
+
 /** Grey lines while data is loading. */
-export function Skeleton({ lines = 6 }: { readonly lines?: number }) {
+export function Skeleton({ lines = defaultSkeletonLines }: { readonly lines?: number }) {
   return (
     <div className={styles.skeleton} role="status" aria-label={texts.loading} data-loading>
       {Array.from({ length: lines }, (_, index) => (
-        <i key={`${index}`} style={{ width: `${85 - ((index * 37) % 45)}%` }} />
+        <i key={`${index}`} style={{ width: `${chooseLineWidthPercent(index)}%` }} />
       ))}
     </div>
   )
@@ -121,6 +126,7 @@ export const MissingBanner = ({ missing, onRetry }: MissingProps) =>
     </Banner>
   )
 
+/** A retry button for data that may be missing because access was denied. */
 export const RetryButton = ({ onRetry }: Pick<MissingProps, 'onRetry'>) => (
   <Retry onRetry={onRetry && (() => clearDenialsAndRetry(onRetry))} />
 )
@@ -153,7 +159,7 @@ export function useNow(everyMs: number): number {
 export function Loaded<T>({ state, children, lines, hasChart = false }: LoadedProps<T>) {
   if (state.data === undefined)
     return state.failure === undefined ? (
-      <Skeleton lines={lines ?? 6} />
+      <Skeleton lines={lines ?? defaultSkeletonLines} />
     ) : (
       <FailureState failure={state.failure} onRetry={state.reload} />
     )

@@ -34,30 +34,33 @@ export interface DataTableProps<Row> extends RowOptions<Row> {
 /** A virtualized table with sorting, filtering, a column picker and copy commands. The UI uses it for all lists except messages. */
 export function DataTable<Row>(props: DataTableProps<Row>) {
   const { rows, columns } = props
-  const ownFilter = useState('')
-  const [text, setText] = props.filter ?? ownFilter
+  const localFilter = useState('')
+  const [filterText, setFilterText] = props.filter ?? localFilter
   const [sorting, setSorting] = useState<Sorting | null>(props.initialSorting ?? null)
-  const [frame, widthPx] = useWidth()
-  const choice = useColumnLayout(props.storageKey, columns, widthPx - (props.marks === undefined ? 0 : markTrackPx) - scrollBarPx)
-  const found = useMemo(() => filterRows(rows, columns, text), [rows, columns, text])
-  const ordered = useMemo(() => sortRows(found, columns, sorting), [found, columns, sorting])
+  const [frameRef, widthPx] = useWidth()
+  const checkboxColumnPx = props.marks === undefined ? 0 : markTrackPx
+  const columnChoice = useColumnLayout(props.storageKey, columns, widthPx - checkboxColumnPx - scrollBarPx)
+  const matchingRows = useMemo(() => filterRows(rows, columns, filterText), [rows, columns, filterText])
+  const sortedRows = useMemo(() => sortRows(matchingRows, columns, sorting), [matchingRows, columns, sorting])
   const sort = (column: string) => {
-    setSorting(before => ({ column, descending: before?.column === column ? !before.descending : false }))
+    setSorting(previous => ({ column, descending: previous?.column === column ? !previous.descending : false }))
     props.onSort?.(column)
   }
   return (
-    <div ref={frame} className={styles.frame} style={props.isFitted === true ? { flex: 'none' } : undefined}>
-      {props.isFitted !== true && <Tools {...props} text={text} onText={setText} choice={choice} shown={ordered} />}
+    <div ref={frameRef} className={styles.frame} style={props.isFitted === true ? { flex: 'none' } : undefined}>
+      {props.isFitted !== true && (
+        <Tools {...props} text={filterText} onText={setFilterText} choice={columnChoice} visibleRows={sortedRows} />
+      )}
       {rows.length === 0 ? (
         props.empty
       ) : (
         <TableRows
           {...props}
-          rows={ordered}
-          choice={choice}
+          rows={sortedRows}
+          choice={columnChoice}
           sorting={sorting}
           onSort={sort}
-          nothing={words.noMatch(props.rowNoun, text)}
+          nothing={words.noMatch(props.rowNoun, filterText)}
         />
       )}
     </div>
@@ -68,22 +71,22 @@ interface ToolsProps<Row> extends DataTableProps<Row> {
   readonly text: string
   readonly onText: (text: string) => void
   readonly choice: ColumnChoice<Row>
-  readonly shown: readonly Row[]
+  readonly visibleRows: readonly Row[]
 }
 
 function Tools<Row>(props: ToolsProps<Row>) {
-  const { columns, lead, tools, choice, shown } = props
+  const { columns, lead, tools, choice, visibleRows } = props
   return (
     <div className={styles.tools}>
       {lead ?? <Filter {...props} />}
       <span className="grow" />
       {tools}
-      <TableMenus columns={columns} choice={choice} rows={shown} />
+      <TableMenus columns={columns} choice={choice} rows={visibleRows} />
     </div>
   )
 }
 
-function Filter<Row>({ name, rowNoun, rows, text, onText, shown }: ToolsProps<Row>) {
+function Filter<Row>({ name, rowNoun, rows, text, onText, visibleRows }: ToolsProps<Row>) {
   useScreenKeys([{ key: '/', label: words.filter(name), run: focusFilter }])
   return (
     <>
@@ -100,9 +103,9 @@ function Filter<Row>({ name, rowNoun, rows, text, onText, shown }: ToolsProps<Ro
         />
       </div>
       <span className="muted" role="status">
-        {shown.length === rows.length
+        {visibleRows.length === rows.length
           ? plural(rows.length, rowNoun)
-          : words.of(formatCount(shown.length), plural(rows.length, rowNoun))}
+          : words.of(formatCount(visibleRows.length), plural(rows.length, rowNoun))}
       </span>
     </>
   )

@@ -22,6 +22,11 @@ import { useRowHeight } from './use-row-height.ts'
 import styles from './table.module.css'
 import { texts } from '../texts.ts'
 
+/**
+ * The rows of a `DataTable`. One row is active (`selectedKey`): it has the keyboard cursor and the context menu. Independently of
+ * that, any number of rows can be marked with their checkboxes, for an action on all of them.
+ */
+
 /** The props of a `DataTable` that concern its rows. */
 export interface RowOptions<Row> {
   /** The accessible name, such as `Topics`. */
@@ -53,24 +58,27 @@ export interface TableRowsProps<Row> extends RowOptions<Row> {
   readonly nothing: string
 }
 
+/** The width of the column with the checkboxes. */
 export const markTrackPx = 30
+/** Page Up and Page Down move by this many rows less than fit into the table's height. */
+const pageOverlapRows = 2
 
 /** Renders only the rows on screen. The arrow keys, Home, End and the page keys move the active row, Enter opens it. */
 export function TableRows<Row>(props: TableRowsProps<Row>) {
-  const { rows, rowKey, choice, marks } = props
+  const { rows, rowKey, choice: columnChoice, marks } = props
   const viewport = useRef<HTMLDivElement>(null)
   const rowHeightPx = useRowHeight()
-  const virtual = useVirtualRows(props, viewport, rowHeightPx)
+  const virtualizer = useVirtualRows(props, viewport, rowHeightPx)
   const { selectedKey, actions, onKeyDown } = useActiveRow(props, {
-    scrollTo: index => virtual.scrollToIndex(index),
-    pageRows: () => Math.max(1, Math.floor((viewport.current?.clientHeight ?? 0) / rowHeightPx) - 2),
+    scrollTo: index => virtualizer.scrollToIndex(index),
+    pageRows: () => Math.max(1, Math.floor((viewport.current?.clientHeight ?? 0) / rowHeightPx) - pageOverlapRows),
   })
   const isGrid = props.onOpen !== undefined || props.onSelect !== undefined
-  const lead = useMemo(
+  const selectAllCheckbox = useMemo(
     () => (props.marks === undefined ? undefined : <SelectAllCheckbox {...props} marks={props.marks} />),
     [props],
   )
-  const template = marks === undefined ? choice.template : `${markTrackPx}px ${choice.template}`
+  const gridTemplate = marks === undefined ? columnChoice.template : `${markTrackPx}px ${columnChoice.template}`
   return (
     <div
       ref={viewport}
@@ -83,16 +91,16 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
       onKeyDown={onKeyDown}
     >
       <TableHead
-        layout={choice.layout}
-        template={template}
-        columns={choice.shown}
+        layout={columnChoice.layout}
+        template={gridTemplate}
+        columns={columnChoice.shown}
         sorting={props.sorting}
         onSort={props.onSort}
-        onResize={choice.resize}
-        lead={lead}
+        onResize={columnChoice.resize}
+        lead={selectAllCheckbox}
       />
-      <RowMenu {...props} selectedKey={selectedKey} heightPx={virtual.getTotalSize()}>
-        {virtual.getVirtualItems().map(item => {
+      <RowMenu {...props} selectedKey={selectedKey} heightPx={virtualizer.getTotalSize()}>
+        {virtualizer.getVirtualItems().map(item => {
           const row = rows[item.index] as Row
           const key = rowKey(row)
           return (
@@ -102,8 +110,8 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
               row={row}
               index={item.index}
               top={item.start}
-              template={template}
-              columns={choice.shown}
+              template={gridTemplate}
+              columns={columnChoice.shown}
               isSelected={key === selectedKey}
               isMarked={marks?.keys.has(key)}
               isGrid={isGrid}
@@ -126,16 +134,16 @@ function useVirtualRows<Row>(
   viewport: RefObject<HTMLElement | null>,
   rowHeightPx: number,
 ) {
-  const virtual = useVirtualizer({
+  const virtualizer = useVirtualizer({
     count: rows.length,
     getScrollElement: () => viewport.current,
     estimateSize: () => rowHeightPx,
     overscan: 12,
   })
-  useEffect(() => virtual.measure(), [rowHeightPx, virtual])
-  const { startIndex = 0, endIndex = -1 } = virtual.calculateRange() ?? {}
+  useEffect(() => virtualizer.measure(), [rowHeightPx, virtualizer])
+  const { startIndex = 0, endIndex = -1 } = virtualizer.calculateRange() ?? {}
   useEffect(() => onVisibleRows?.(rows.slice(startIndex, endIndex + 1)), [rows, startIndex, endIndex, onVisibleRows])
-  return virtual
+  return virtualizer
 }
 
 interface Viewport {
@@ -152,35 +160,36 @@ function useActiveRow<Row>(props: TableRowsProps<Row>, scroller: Viewport) {
   useEffect(() => {
     if (highlightedKey === undefined) return
     setActiveKey(highlightedKey)
-    const { props: now, scroller: list } = latest.current
-    const index = now.rows.findIndex(row => now.rowKey(row) === highlightedKey)
-    if (index >= 0) list.scrollTo(index)
+    const latestProps = latest.current.props
+    const index = latestProps.rows.findIndex(row => latestProps.rowKey(row) === highlightedKey)
+    if (index >= 0) latest.current.scroller.scrollTo(index)
   }, [highlightedKey, latest])
+  // The actions read the latest props when they run, so that they keep their identity and don't re-render the rows.
   const actions = useMemo((): LineActions<Row> => {
-    const now = () => latest.current.props
-    const keys = () => now().rows.map(now().rowKey)
+    const getProps = () => latest.current.props
+    const listRowKeys = () => getProps().rows.map(getProps().rowKey)
     return {
-      activate(at) {
-        const index = Math.max(0, Math.min(now().rows.length - 1, at))
-        const row = now().rows[index]
+      activate(requestedIndex) {
+        const index = Math.max(0, Math.min(getProps().rows.length - 1, requestedIndex))
+        const row = getProps().rows[index]
         if (row === undefined) return
-        setActiveKey(now().rowKey(row))
-        now().onSelect?.(row)
+        setActiveKey(getProps().rowKey(row))
+        getProps().onSelect?.(row)
         latest.current.scroller.scrollTo(index)
       },
       click(index, event: ReactMouseEvent) {
-        const { marks } = now()
+        const { marks } = getProps()
         if (marks !== undefined && (event.shiftKey || event.ctrlKey || event.metaKey)) {
-          const shown = keys()
-          const from = shown.indexOf(latest.current.selectedKey ?? '')
-          marks.onChange(marksAfterClick(marks.keys, shown, { from, to: index, isRange: event.shiftKey }))
+          const rowKeys = listRowKeys()
+          const activeIndex = rowKeys.indexOf(latest.current.selectedKey ?? '')
+          marks.onChange(marksAfterClick(marks.keys, rowKeys, { from: activeIndex, to: index, isRange: event.shiftKey }))
         }
         actions.activate(index)
       },
-      open: row => now().onOpen?.(row),
+      open: row => getProps().onOpen?.(row),
       mark(row) {
-        const { marks } = now()
-        marks?.onChange(toggledMark(marks.keys, now().rowKey(row)))
+        const { marks } = getProps()
+        marks?.onChange(toggledMark(marks.keys, getProps().rowKey(row)))
       },
     }
   }, [latest])
@@ -189,14 +198,14 @@ function useActiveRow<Row>(props: TableRowsProps<Row>, scroller: Viewport) {
     if (!event.currentTarget.contains(event.target as Node)) return
     // Leave Enter to a button or link in the row that has the focus.
     if (event.key === 'Enter' && (event.target as Element).closest('button, a') !== null) return
-    const activeAt = rows.findIndex(row => rowKey(row) === selectedKey)
-    const row = rows[activeAt]
-    const target = keyTarget(event.key, activeAt, scroller.pageRows(), rows.length)
+    const activeRowIndex = rows.findIndex(row => rowKey(row) === selectedKey)
+    const row = rows[activeRowIndex]
+    const targetIndex = keyTarget(event.key, activeRowIndex, scroller.pageRows(), rows.length)
     // Space and Ctrl+A mark rows only while the table itself has the focus, not a control in a row.
     const marks = event.target === event.currentTarget ? props.marks : undefined
     const isMenuKey = event.key === 'ContextMenu' || (event.key === 'F10' && event.shiftKey)
     const isSelectAllKey = event.key === 'a' && (event.ctrlKey || event.metaKey)
-    if (target !== undefined) actions.activate(target)
+    if (targetIndex !== undefined) actions.activate(targetIndex)
     else if (event.key === 'Enter' && row !== undefined) props.onOpen?.(row)
     else if (isMenuKey && row !== undefined) openMenu(event.currentTarget)
     else if (event.key === ' ' && row !== undefined && marks !== undefined) actions.mark(row)
@@ -215,21 +224,21 @@ interface RowMenuProps<Row> extends TableRowsProps<Row> {
 
 /** The rows with one context menu for the active row. A right click makes its row active first. */
 function RowMenu<Row>({ rows, rowKey, rowMenu, selectedKey, heightPx, choice, isFitted, children }: RowMenuProps<Row>) {
-  const clicked = useRef<string | undefined>(undefined)
-  const remember = ({ target }: ReactMouseEvent) => {
-    clicked.current = (target as Element).closest('[data-column]')?.getAttribute('data-column') ?? undefined
+  const clickedColumnId = useRef<string | undefined>(undefined)
+  const rememberClickedColumn = ({ target }: ReactMouseEvent) => {
+    clickedColumnId.current = (target as Element).closest('[data-column]')?.getAttribute('data-column') ?? undefined
   }
   const entries = (): readonly MenuEntry[] => {
-    const row = rows.find(one => rowKey(one) === selectedKey)
+    const row = rows.find(candidate => rowKey(candidate) === selectedKey)
     if (row === undefined) return []
-    const own = rowMenu?.(row) ?? []
-    const column = choice.shown.find(({ id }) => id === clicked.current)
-    const copies = copyEntries({ row, column, rows, columns: choice.shown, hasNoTools: isFitted === true })
-    return own.length === 0 ? copies : [...own, { kind: 'separator' }, ...copies]
+    const rowEntries = rowMenu?.(row) ?? []
+    const column = choice.shown.find(({ id }) => id === clickedColumnId.current)
+    const copyCommands = copyEntries({ row, column, rows, columns: choice.shown, hasNoTools: isFitted === true })
+    return rowEntries.length === 0 ? copyCommands : [...rowEntries, { kind: 'separator' }, ...copyCommands]
   }
   return (
     <ContextMenu entries={entries}>
-      <div className={styles.body} role="rowgroup" style={{ height: heightPx }} onContextMenuCapture={remember}>
+      <div className={styles.body} role="rowgroup" style={{ height: heightPx }} onContextMenuCapture={rememberClickedColumn}>
         {children}
       </div>
     </ContextMenu>
@@ -238,17 +247,17 @@ function RowMenu<Row>({ rows, rowKey, rowMenu, selectedKey, heightPx, choice, is
 
 /** Marks all rows that match the filter, or none. */
 function SelectAllCheckbox<Row>({ rowNoun, rows, rowKey, marks }: TableRowsProps<Row> & { readonly marks: RowMarks }) {
-  const isAll = rows.length > 0 && marks.keys.size >= rows.length
+  const areAllMarked = rows.length > 0 && marks.keys.size >= rows.length
   return (
     <input
       type="checkbox"
       tabIndex={-1}
       aria-label={texts.table.selectAll(rowNoun)}
-      checked={isAll}
-      ref={box => {
-        if (box !== null) box.indeterminate = !isAll && marks.keys.size > 0
+      checked={areAllMarked}
+      ref={checkbox => {
+        if (checkbox !== null) checkbox.indeterminate = !areAllMarked && marks.keys.size > 0
       }}
-      onChange={() => marks.onChange(isAll ? new Set() : marksOfAll(marks.keys, rows.map(rowKey)))}
+      onChange={() => marks.onChange(areAllMarked ? new Set() : marksOfAll(marks.keys, rows.map(rowKey)))}
     />
   )
 }
@@ -264,20 +273,20 @@ function openMenu(list: Element): void {
 const menuInsetPx = 40
 
 /** The row that a key moves to, or undefined for other keys. */
-export function keyTarget(key: string, at: number, page: number, count: number): number | undefined {
+export function keyTarget(key: string, activeIndex: number, pageRows: number, rowCount: number): number | undefined {
   switch (key) {
     case 'ArrowDown':
-      return at + 1
+      return activeIndex + 1
     case 'ArrowUp':
-      return Math.max(0, at - 1)
+      return Math.max(0, activeIndex - 1)
     case 'PageDown':
-      return at + page
+      return activeIndex + pageRows
     case 'PageUp':
-      return Math.max(0, at - page)
+      return Math.max(0, activeIndex - pageRows)
     case 'Home':
       return 0
     case 'End':
-      return count - 1
+      return rowCount - 1
     default:
       return undefined
   }

@@ -3,8 +3,8 @@ import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { type FirstField, firstFields, reviseField, widthFor } from './first-fields.ts'
 
 /**
- * Summarizes all rows that a view has loaded so far, to decide on its columns. A column that was informative once stays so, and none
- * gets narrower, so that the table keeps its shape while rows come and go.
+ * Summarizes all rows that a view has loaded so far, to decide on its columns. Once a column has had useful content, it counts as
+ * useful from then on, and no column gets narrower. The table therefore keeps its shape while rows are loaded and dropped.
  */
 export interface ColumnProfile {
   /** The latest rows. An empty list, as at the start of a search, does not replace them. */
@@ -13,6 +13,7 @@ export interface ColumnProfile {
   readonly hasHeaders: boolean
   readonly keyPx: number
   readonly offsetPx: number
+  /** The fields of the JSON value that can get a column automatically. */
   readonly fields: readonly FirstField[]
 }
 
@@ -31,18 +32,18 @@ const windowedKeyMaxPx = 340
 /** Adds the new rows to the profile. Returns the same profile if the list is empty or unchanged. */
 export function extendProfile(profile: ColumnProfile, rows: readonly RecordRow[]): ColumnProfile {
   if (rows.length === 0 || rows === profile.rows) return profile
-  const known = new Set(profile.rows)
-  const added = rows.filter(row => !known.has(row))
-  const findMax = (size: (row: RecordRow) => number) => added.reduce((max, row) => Math.max(max, size(row)), 0)
+  const previousRows = new Set(profile.rows)
+  const addedRows = rows.filter(row => !previousRows.has(row))
+  const findMax = (size: (row: RecordRow) => number) => addedRows.reduce((max, row) => Math.max(max, size(row)), 0)
   const keyChars = findMax(row => row.key?.text.length ?? 0)
-  const isWindowed = added.some(row => row.key?.streamsKey !== undefined)
-  const revised = profile.fields.map(field => reviseField(field, added))
+  const isWindowed = addedRows.some(row => row.key?.streamsKey !== undefined)
+  const revisedFields = profile.fields.map(field => reviseField(field, addedRows))
   return {
     rows,
-    hasKeys: profile.hasKeys || added.some(row => row.key !== null && row.control === null),
-    hasHeaders: profile.hasHeaders || added.some(row => row.headerCount > 0),
+    hasKeys: profile.hasKeys || addedRows.some(row => row.key !== null && row.control === null),
+    hasHeaders: profile.hasHeaders || addedRows.some(row => row.headerCount > 0),
     keyPx: Math.max(profile.keyPx, widthFor(keyChars, isWindowed ? windowedKeyMaxPx : undefined)),
     offsetPx: Math.max(profile.offsetPx, widthFor(formatCount(findMax(row => row.offset)).length)),
-    fields: firstFields(rows, revised),
+    fields: firstFields(rows, revisedFields),
   }
 }

@@ -13,6 +13,14 @@ import { texts } from '../texts.ts'
 import { Marked } from './highlight.tsx'
 import { PoisonMark, previewText, ValueCell } from './value-cell.tsx'
 
+/**
+ * Defines the columns of the message table. Fields of the record get three kinds of columns, which differ in the prefix of their
+ * id:
+ * - `field PATH`: a stored column, which the user has added for this topic.
+ * - `query PATH`: a temporary column for a field that the submitted query names.
+ * - `first NAME`: an automatic column for one of the first fields of the JSON value.
+ */
+
 const words = texts.grid
 
 export interface MessageColumnOptions {
@@ -22,6 +30,7 @@ export interface MessageColumnOptions {
   /** Describes the order of the rows. */
   readonly order: string
   readonly formats: RowFormats
+  /** The paths of the stored columns, followed by those of the temporary columns. */
   readonly fields: readonly string[]
   /** How many of `fields` are stored as columns. The rest come from the query, and are temporary. */
   readonly storedCount?: number
@@ -79,12 +88,17 @@ function positionColumns({ timeZone, isShortTime, order, widths = defaultWidths 
 function payloadColumns(options: MessageColumnOptions): Column<RecordRow>[] {
   const { formats, fields, numericFields, firstFields, highlight, inColumns = [], widths = defaultWidths } = options
   const { storedCount = fields.length, fieldWidths, redundantFields = [] } = options
-  const fieldColumns = fields.map((path, index) => ({
-    ...fieldColumn(path, index, highlight),
-    ...(fieldWidths === undefined ? {} : sizeField(fieldWidths[index] ?? 0)),
-    ...(index < storedCount ? {} : { id: `query ${path}` }),
-    ...(numericFields.includes(path) ? { align: 'end' as const } : {}),
-  }))
+  const fieldColumns = fields.map((path, index) => {
+    const isStored = index < storedCount
+    return {
+      ...fieldColumn(path, index, highlight),
+      ...(fieldWidths === undefined ? {} : sizeField(fieldWidths[index] ?? 0)),
+      ...(isStored ? {} : { id: `query ${path}` }),
+      ...(numericFields.includes(path) ? { align: 'end' as const } : {}),
+    }
+  })
+  const storedColumns = fieldColumns.slice(0, storedCount)
+  const temporaryColumns = fieldColumns.slice(storedCount)
   return [
     {
       id: 'key',
@@ -95,9 +109,9 @@ function payloadColumns(options: MessageColumnOptions): Column<RecordRow>[] {
       value: row => row.key?.text ?? null,
       render: row => <KeyCell row={row} highlight={highlight} />,
     },
-    ...fieldColumns.slice(storedCount),
+    ...temporaryColumns,
     ...firstFields.map(field => firstFieldColumn(field, highlight)),
-    ...fieldColumns.slice(0, storedCount),
+    ...storedColumns,
     {
       id: 'value',
       title: words.value,

@@ -2,7 +2,12 @@ import { isJson, minifyJson, parseString, splitChildren } from '../../../../src-
 import { parseTime } from '../../../../src-main/shared/time/parse-time.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 
-/** Picks the fields of a JSON value that get columns automatically, until the user chooses some. */
+/**
+ * Picks the fields of a JSON value that get columns automatically, until the user chooses some. These "first fields" are the
+ * first top-level strings, numbers and booleans that most rows have. A field is redundant if its column would add nothing.
+ * Example: for records like key `o-7`, value `{"id":"o-7","total":12,"items":[]}`, the first fields are `id`, which is redundant
+ * because it repeats the key, and the numeric field `total`.
+ */
 
 /** Why a column would add nothing: it is empty, or it repeats the key, the time or another field. */
 export type Redundancy = { readonly kind: 'empty' | 'key' | 'time' } | { readonly kind: 'field'; readonly name: string }
@@ -18,9 +23,9 @@ export interface FirstField {
 
 const fieldsMax = 4
 const sampleRows = 40
-/** An application takes its own timestamp shortly before the producer takes the record's. */
+/** A time field this close to the record's timestamp counts as repeating it. Applications set it just before producing. */
 const sameTimeWithinMs = 1_000
-/** Fields with fewer values, such as flags, are often equal by coincidence. */
+/** A field needs this many distinct values to count as repeating another field. Flags are often equal by coincidence. */
 const distinctValuesMin = 3
 const characterPx = 7.25
 const paddingPx = 22
@@ -32,18 +37,21 @@ export const maxWidthPx = 220
  * Picks the payload's first scalar fields that most rows have. Fields that were picked before stay as long as any row has them. A field that
  * repeats the key does not count towards the limit.
  */
-export function firstFields(rows: readonly RecordRow[], before: readonly FirstField[] = []): FirstField[] {
+export function firstFields(rows: readonly RecordRow[], previousFields: readonly FirstField[] = []): FirstField[] {
   const sample = rows.slice(-sampleRows).flatMap(row => readFields(row) ?? [])
   const isInAnyRow = (name: string) => rows.findLast(row => readFields(row)?.has(name) === true) !== undefined
-  const picked = before.filter(({ name }) => isInAnyRow(name))
-  for (const name of sample.at(-1)?.keys() ?? []) {
-    if (picked.filter(field => field.redundancy?.kind !== 'key').length >= fieldsMax) break
-    const isCommon = sample.filter(fields => fields.has(name)).length * 2 > sample.length
-    if (!isCommon || picked.some(field => field.name === name)) continue
-    const redundancy = findRedundancy(name, rows, picked)
-    picked.push({ name, widthPx: widthFor(name.length), isNumeric: true, redundancy })
+  const pickedFields = previousFields.filter(({ name }) => isInAnyRow(name))
+  const namesInLastRow = sample.at(-1)?.keys() ?? []
+  for (const name of namesInLastRow) {
+    const countTowardsLimit = pickedFields.filter(field => field.redundancy?.kind !== 'key').length
+    if (countTowardsLimit >= fieldsMax) break
+    const isInMostRows = sample.filter(fields => fields.has(name)).length > sample.length / 2
+    if (!isInMostRows || pickedFields.some(field => field.name === name)) continue
+    const redundancy = findRedundancy(name, rows, pickedFields)
+    // The width and `isNumeric` are starting values, which `fitToValues` corrects below.
+    pickedFields.push({ name, widthPx: widthFor(name.length), isNumeric: true, redundancy })
   }
-  return picked.map(field => fitToValues(field, sample))
+  return pickedFields.map(field => fitToValues(field, sample))
 }
 
 /** Widens a field's column to fit the sampled values, and notes whether they are all numbers. */
@@ -53,22 +61,22 @@ function fitToValues(field: FirstField, sample: readonly Fields[]): FirstField {
   return { ...field, widthPx, isNumeric: field.isNumeric && values.every(value => value.isNumber) }
 }
 
-/** A single row that differs makes a redundant field informative. */
-export function reviseField(field: FirstField, added: readonly RecordRow[]): FirstField {
+/** Clears a field's redundancy as soon as one of the added rows contradicts it. */
+export function reviseField(field: FirstField, addedRows: readonly RecordRow[]): FirstField {
   const { name, redundancy } = field
   if (redundancy === null) return field
-  const isStillRedundant = added.every(row => isRedundantIn(row, name, redundancy))
+  const isStillRedundant = addedRows.every(row => isRedundantIn(row, name, redundancy))
   return isStillRedundant ? field : { ...field, redundancy: null }
 }
 
-function findRedundancy(name: string, rows: readonly RecordRow[], earlier: readonly FirstField[]): Redundancy | null {
-  const distinct = new Set(rows.slice(-sampleRows).flatMap(row => readFields(row)?.get(name)?.text ?? []))
-  const originals = distinct.size < distinctValuesMin ? [] : earlier
+function findRedundancy(name: string, rows: readonly RecordRow[], earlierFields: readonly FirstField[]): Redundancy | null {
+  const distinctValues = new Set(rows.slice(-sampleRows).flatMap(row => readFields(row)?.get(name)?.text ?? []))
+  const possibleOriginals = distinctValues.size < distinctValuesMin ? [] : earlierFields
   const candidates: Redundancy[] = [
     { kind: 'empty' },
     { kind: 'key' },
     { kind: 'time' },
-    ...originals.map(field => ({ kind: 'field' as const, name: field.name })),
+    ...possibleOriginals.map(field => ({ kind: 'field' as const, name: field.name })),
   ]
   return candidates.find(candidate => rows.every(row => isRedundantIn(row, name, candidate))) ?? null
 }
@@ -97,10 +105,10 @@ export const widthFor = (characters: number, maxPx = maxWidthPx): number =>
 /** The first fields that fit into this width together. */
 export function fittingFields(fields: readonly FirstField[], roomPx: number): readonly FirstField[] {
   const fitting: FirstField[] = []
-  let leftPx = roomPx
+  let remainingPx = roomPx
   for (const field of fields) {
-    leftPx -= field.widthPx
-    if (leftPx >= 0) fitting.push(field)
+    remainingPx -= field.widthPx
+    if (remainingPx >= 0) fitting.push(field)
   }
   return fitting
 }
@@ -109,50 +117,55 @@ export function fittingFields(fields: readonly FirstField[], roomPx: number): re
 export function firstFieldText(row: RecordRow, name: string): string | null {
   const fields = readFields(row)
   if (fields === null) return null
-  const text = fields.get(name)?.text ?? fields.others.get(name)
+  const text = fields.get(name)?.text ?? fields.nonScalars.get(name)
   if (text !== undefined) return text
   return row.value?.truncated === true ? '…' : null
 }
 
 export const hasJsonObject = (row: RecordRow): boolean => readFields(row) !== null
 
+/** The top-level scalar fields of a JSON value, by name. */
 interface Fields extends ReadonlyMap<string, { readonly text: string; readonly isNumber: boolean }> {
   /** The nulls, objects and arrays, as JSON. They never get an automatic column, but an existing column shows them. */
-  readonly others: ReadonlyMap<string, string>
+  readonly nonScalars: ReadonlyMap<string, string>
 }
 
-/** Caches the parsed fields. They are as large as their rows, which the live view keeps long after showing them, so the cache expires. */
-let parsed = new WeakMap<RecordRow, Fields | null>()
-let expiresAtMs = 0
+/**
+ * Caches the parsed fields, which take as much memory as their rows. The live view keeps rows long after it has shown them, so
+ * the whole cache is discarded regularly.
+ */
+let fieldsCache = new WeakMap<RecordRow, Fields | null>()
+let cacheExpiresAtMs = 0
 const cacheLifetimeMs = 30_000
 
 function readFields(row: RecordRow): Fields | null {
-  const known = parsed.get(row)
-  if (known !== undefined) return known
+  const cachedFields = fieldsCache.get(row)
+  if (cachedFields !== undefined) return cachedFields
   const { value } = row
-  const isReadable = value !== null && row.damage === undefined && value.poison?.charIndex === undefined
+  const hasSyntaxError = value?.poison?.charIndex !== undefined
+  const isReadable = value !== null && row.damage === undefined && !hasSyntaxError
   const fields = isReadable ? parseScalarFields(value.text, value.truncated) : null
-  if (performance.now() > expiresAtMs) {
-    parsed = new WeakMap()
-    expiresAtMs = performance.now() + cacheLifetimeMs
+  if (performance.now() > cacheExpiresAtMs) {
+    fieldsCache = new WeakMap()
+    cacheExpiresAtMs = performance.now() + cacheLifetimeMs
   }
-  parsed.set(row, fields)
+  fieldsCache.set(row, fields)
   return fields
 }
 
 /** Returns the top-level strings, numbers and booleans of a JSON object; null for other text. Numbers stay text, to avoid rounding. */
-function parseScalarFields(text: string, isCut: boolean): Fields | null {
+function parseScalarFields(text: string, isTruncated: boolean): Fields | null {
   const startsLikeObject = /^\s*\{/.test(text)
   if (!startsLikeObject) return null
   // A truncated preview is incomplete JSON, but its first fields can still be read.
-  if (!isCut && !isJson(text)) return null
+  if (!isTruncated && !isJson(text)) return null
   const fields = new Map<string, { text: string; isNumber: boolean }>()
-  const others = new Map<string, string>()
+  const nonScalars = new Map<string, string>()
   for (const [name, value] of splitChildren(text)) {
     const isNumberOrBoolean = /^(?:-?\d|true$|false$)/.test(value)
-    const shown = isNumberOrBoolean ? value : parseString(value)
-    if (shown !== undefined) fields.set(name, { text: shown, isNumber: /^[-\d]/.test(value) })
-    else if (isJson(value)) others.set(name, minifyJson(value))
+    const scalarText = isNumberOrBoolean ? value : parseString(value)
+    if (scalarText !== undefined) fields.set(name, { text: scalarText, isNumber: /^[-\d]/.test(value) })
+    else if (isJson(value)) nonScalars.set(name, minifyJson(value))
   }
-  return Object.assign(fields, { others })
+  return Object.assign(fields, { nonScalars })
 }

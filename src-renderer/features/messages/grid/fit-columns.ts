@@ -10,6 +10,15 @@ import { type FirstField, fittingFields, type Redundancy, widthFor } from './fir
 import type { RowFormats } from './row-formats.ts'
 import { isNumericField } from './shown-rows.ts'
 
+/**
+ * Decides which columns of the message table are shown, and how wide they are. Besides the built-in columns, there are:
+ * - stored columns (id `field PATH`), which the user has added;
+ * - temporary columns (id `query PATH`), for the fields in the submitted query;
+ * - automatic columns (id `first NAME`), for the first fields of the JSON value, as long as the user has stored no columns.
+ * A column is redundant, and hidden by default, if it is empty or repeats another one. Example: for key `o-7` and value
+ * `{"id":"o-7","total":12}`, `id` is redundant, and `total` gets an automatic column.
+ */
+
 interface TableContent {
   readonly profile: ColumnProfile
   readonly formats: RowFormats
@@ -33,6 +42,11 @@ const valueShare = 0.3
 /** The size gets a column only if the value would otherwise be at least this wide. */
 const valueBeforeSizePx = 560
 
+/** The width of a query term that needs no column. */
+const noColumnPx = 0
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0)
+
 const toColumnId = ({ name }: FirstField): string => `first ${name}`
 
 interface FittedColumns {
@@ -45,6 +59,7 @@ interface FittedColumns {
   readonly plainTextIds: string[]
   /** The automatic fields that fit, and the redundant ones, which the user can still switch on. */
   readonly firstFields: FirstField[]
+  /** The paths of the automatic fields that got a column. */
   readonly automaticFields: string[]
   readonly redundantFields: string[]
   /** The fields that have a visible column. */
@@ -53,45 +68,49 @@ interface FittedColumns {
 }
 
 /** Decides which columns are redundant, fits the widths to the rows, and adds as many automatic fields as still leave room for the value. */
-export function fitColumns(content: TableContent, room: TableSpace): FittedColumns {
+export function fitColumns(content: TableContent, space: TableSpace): FittedColumns {
   const { profile, fields, storedCount } = content
-  const { hidden, widths: resizedWidths } = room.layout
+  const { hidden: hiddenIds, widths: resizedWidths } = space.layout
   const titles = fields.map(formatColumnTitle)
   const hasOwnColumn = ({ name }: FirstField) => titles.includes(formatField({ root: 'value', steps: [name] }))
   const candidates = profile.fields.filter(field => !hasOwnColumn(field))
-  const redundant = findRedundantColumns(content, candidates, room.layout)
+  const redundant = findRedundantColumns(content, candidates, space.layout)
   const isRedundant = (field: FirstField) => redundant[toColumnId(field)] !== undefined
 
+  // Measure the built-in, stored and temporary columns.
   const widths = measureBuiltInColumns(content)
-  const fieldWidths = titles.map((title, index) => measureField(profile.rows, title, index, index >= storedCount))
-  const isShown = (id: string) => !hidden.includes(id) && !(id in redundant)
-  const sumShownWidths = (columns: readonly (readonly [string, number])[]) =>
-    columns.filter(([id]) => isShown(id)).reduce((sum, [id, px]) => sum + (resizedWidths[id] ?? px), 0)
-  const builtInWidths = { ...widths, time: room.isShortTime ? shortTimePx : widths.time }
+  const fieldWidths = titles.map((title, index) =>
+    measureField(profile.rows, { title, index, isFromQuery: index >= storedCount }),
+  )
+  const isShown = (id: string) => !hiddenIds.includes(id) && !(id in redundant)
+  const getShownWidth = (id: string, defaultPx: number) => (isShown(id) ? (resizedWidths[id] ?? defaultPx) : 0)
+  const builtInWidths = { ...widths, time: space.isShortTime ? shortTimePx : widths.time }
+  const builtInPx = sum(Object.entries(builtInWidths).map(([id, px]) => getShownWidth(id, px)))
+  const remainingPx = space.roomPx - builtInPx - sum(fieldWidths)
 
-  const hasChosenFields = storedCount > 0 || room.layout.isComplete === true
-  const automatic = hasChosenFields ? [] : candidates.filter(field => !isRedundant(field))
-  const isWanted = (id: string) => room.layout.chosen?.includes(id) === true || content.named.includes(id)
-  const fieldsPx = fieldWidths.reduce((sum, px) => sum + px, 0)
-  const leftPx = room.roomPx - sumShownWidths(Object.entries(builtInWidths)) - fieldsPx
-  const picked = pickFields(automatic, room, {
-    leftPx,
-    headersPx: isWanted('headers') ? 0 : sumShownWidths([['headers', widths.headers]]),
+  // Fill the remaining width with automatic columns. The value column gets what they leave.
+  const hasChosenFields = storedCount > 0 || space.layout.isComplete === true
+  const eligibleFields = hasChosenFields ? [] : candidates.filter(field => !isRedundant(field))
+  const isRequested = (id: string) => space.layout.chosen?.includes(id) === true || content.named.includes(id)
+  const pickedFields = pickFields(eligibleFields, space, {
+    remainingPx,
+    reclaimableHeadersPx: isRequested('headers') ? 0 : getShownWidth('headers', widths.headers),
     hasOtherFields: fieldWidths.some(px => px > 0),
   })
-  const valuePx = widths.value + leftPx - sumShownWidths(picked.map(field => [toColumnId(field), field.widthPx]))
+  const pickedPx = sum(pickedFields.map(field => getShownWidth(toColumnId(field), field.widthPx)))
+  const valuePx = widths.value + remainingPx - pickedPx
   return {
-    showsSize: isWanted('size') || valuePx >= valueBeforeSizePx,
+    showsSize: isRequested('size') || valuePx >= valueBeforeSizePx,
     widths,
     fieldWidths,
     redundant,
-    plainTextIds: fields.filter((_, index) => fieldWidths[index] === 0).map(path => `query ${path}`),
-    firstFields: candidates.filter(field => picked.includes(field) || isRedundant(field)),
-    automaticFields: picked.map(({ name }) => formatPath([name])),
+    plainTextIds: fields.filter((_, index) => fieldWidths[index] === noColumnPx).map(path => `query ${path}`),
+    firstFields: candidates.filter(field => pickedFields.includes(field) || isRedundant(field)),
+    automaticFields: pickedFields.map(({ name }) => formatPath([name])),
     redundantFields: candidates.filter(isRedundant).map(({ name }) => name),
     inColumns: [
-      ...picked.filter(field => !hidden.includes(toColumnId(field))).map(({ name }) => name),
-      ...fields.filter(path => !hidden.includes(`field ${path}`)),
+      ...pickedFields.filter(field => !hiddenIds.includes(toColumnId(field))).map(({ name }) => name),
+      ...fields.filter(path => !hiddenIds.includes(`field ${path}`)),
     ],
     numericFields: fields.filter((_, index) => isNumericField(profile.rows, index)),
   }
@@ -105,51 +124,69 @@ function measureBuiltInColumns({ profile, formats }: TableContent): ColumnWidths
 
 /** Returns the columns that add nothing, except those that the user switched on or the query names. */
 function findRedundantColumns(
-  { profile, storedCount, named }: TableContent,
+  { profile, storedCount, named: namedIds }: TableContent,
   candidates: readonly FirstField[],
-  { chosen = [], hidden }: ColumnLayout,
+  { chosen: chosenIds = [], hidden: hiddenIds }: ColumnLayout,
 ): Readonly<Record<string, Redundancy>> {
   const redundant: Record<string, Redundancy> = {}
-  const isSwitchedOn = (id: string) => chosen.includes(id) && !hidden.includes(id)
-  const add = (id: string, redundancy: Redundancy | null, isWanted: boolean) => {
-    if (redundancy !== null && !isWanted && !named.includes(id)) redundant[id] = redundancy
+  const isSwitchedOn = (id: string) => chosenIds.includes(id) && !hiddenIds.includes(id)
+  const isRequested = (id: string) => isSwitchedOn(id) || namedIds.includes(id)
+  if (!profile.hasKeys && profile.rows.length > 0 && !isRequested('key')) redundant.key = { kind: 'empty' }
+  if (!profile.hasHeaders && !isRequested('headers')) redundant.headers = { kind: 'empty' }
+  for (const field of candidates) {
+    const id = toColumnId(field)
+    // Once there are stored columns, having switched on an automatic column no longer counts.
+    const isFieldRequested = storedCount === 0 ? isRequested(id) : namedIds.includes(id)
+    if (field.redundancy !== null && !isFieldRequested) redundant[id] = field.redundancy
   }
-  if (!profile.hasKeys && profile.rows.length > 0) add('key', { kind: 'empty' }, isSwitchedOn('key'))
-  if (!profile.hasHeaders) add('headers', { kind: 'empty' }, isSwitchedOn('headers'))
-  for (const field of candidates) add(toColumnId(field), field.redundancy, storedCount === 0 && isSwitchedOn(toColumnId(field)))
   return redundant
 }
 
-/** Returns the width of a field's column, or 0 if a query term such as `urn:order:7` matches plain text instead of naming a field. */
-function measureField(rows: readonly RecordRow[], title: string, index: number, isFromQuery: boolean): number {
-  const longest = rows.reduce((max, row) => Math.max(max, row.fields[index]?.length ?? 0), 0)
+interface FieldColumn {
+  readonly title: string
+  /** The position of the column's text in each row's `fields`. */
+  readonly index: number
+  readonly isFromQuery: boolean
+}
+
+/**
+ * Returns the width of a field's column. A query term such as `urn:order:7` looks like a condition on the field `urn`. If no row
+ * has that field but some row contains the text `urn:`, the term is plain text and gets no column.
+ */
+function measureField(rows: readonly RecordRow[], { title, index, isFromQuery }: FieldColumn): number {
+  const longestTextLength = rows.reduce((max, row) => Math.max(max, row.fields[index]?.length ?? 0), 0)
   const term = `${title.toLowerCase()}:`
   const containsTerm = ({ key, value, headers }: RecordRow) =>
     [key, value, ...headers.map(header => header.value)].some(part => part?.text.toLowerCase().includes(term) === true)
-  const isPlainText = isFromQuery && longest === 0 && rows.some(containsTerm)
-  return isPlainText ? 0 : widthFor(Math.max(title.length, longest))
+  const isPlainText = isFromQuery && longestTextLength === 0 && rows.some(containsTerm)
+  return isPlainText ? noColumnPx : widthFor(Math.max(title.length, longestTextLength))
 }
 
 interface FieldSpace {
-  /** What the other columns leave, with the value at its minimum. */
-  readonly leftPx: number
-  readonly headersPx: number
+  /** The width that the other columns leave, with the value column at its minimum. */
+  readonly remainingPx: number
+  /** The width that is gained if the headers column is dropped. */
+  readonly reclaimableHeadersPx: number
+  /** Whether there are stored or temporary columns. */
   readonly hasOtherFields: boolean
 }
 
 /** Returns the fields that the user or the query has asked for, and as many others as fit. */
-function pickFields(fields: readonly FirstField[], { layout, roomPx }: TableSpace, room: FieldSpace): FirstField[] {
+function pickFields(fields: readonly FirstField[], { layout, roomPx }: TableSpace, fieldSpace: FieldSpace): FirstField[] {
   // A redundant field only gets here if the user or the query has asked for it.
-  const wanted = fields.filter(field => field.redundancy !== null || layout.chosen?.includes(toColumnId(field)) === true)
-  const others = fields.filter(field => !wanted.includes(field))
-  const visibleWanted = wanted.filter(field => !layout.hidden.includes(toColumnId(field)))
-  const wantedPx = visibleWanted.reduce((sum, field) => sum + field.widthPx, 0)
-  const leftPx = room.leftPx - wantedPx
+  const requestedFields = fields.filter(field => field.redundancy !== null || layout.chosen?.includes(toColumnId(field)) === true)
+  const optionalFields = fields.filter(field => !requestedFields.includes(field))
+  const visibleRequestedFields = requestedFields.filter(field => !layout.hidden.includes(toColumnId(field)))
+  const requestedPx = sum(visibleRequestedFields.map(field => field.widthPx))
+  const availablePx = fieldSpace.remainingPx - requestedPx
   const valueReservePx = Math.max(0, roomPx * valueShare - defaultWidths.value)
-  const countBesideValue = fittingFields(others, leftPx - valueReservePx).length
-  const countWithoutHeaders = Math.min(fieldsBeforeHeaders, fittingFields(others, leftPx + room.headersPx).length)
+  const countBesideValue = fittingFields(optionalFields, availablePx - valueReservePx).length
+  const countWithoutHeaders = Math.min(
+    fieldsBeforeHeaders,
+    fittingFields(optionalFields, availablePx + fieldSpace.reclaimableHeadersPx).length,
+  )
   // Without any field, the value would be shown as the first few characters of its JSON.
-  const minCount = room.hasOtherFields || wantedPx > 0 ? 0 : 1
-  const picked = others.slice(0, Math.max(countBesideValue, countWithoutHeaders, minCount))
-  return fields.filter(field => wanted.includes(field) || picked.includes(field))
+  const minCount = fieldSpace.hasOtherFields || requestedPx > 0 ? 0 : 1
+  const pickedOptionalFields = optionalFields.slice(0, Math.max(countBesideValue, countWithoutHeaders, minCount))
+  return fields.filter(field => requestedFields.includes(field) || pickedOptionalFields.includes(field))
 }

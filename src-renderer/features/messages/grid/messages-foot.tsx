@@ -34,7 +34,7 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
   const { context, reading, scan, live, rows } = messages
   // Live rows are in arrival order, which an export cannot reproduce, so they are exported by time.
   const table = { sorting: order.sorting ?? { column: 'time', descending: order.isNewestFirst }, columns: columns.choice.shown }
-  const toWholeTopic = () => {
+  const expandToWholeTopic = () => {
     const kind = reading.choice.kind === 'oldest' ? 'oldest' : 'newest'
     reading.change({ choice: { ...reading.choice, kind }, partitions: null })
   }
@@ -43,14 +43,16 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
       <span className={styles.selected} aria-live="polite">
         {selection.keys !== null && words.selected(selection.keys.size)}
       </span>
-      {scan !== null && <SearchProgress scan={scan} onWholeTopic={toWholeTopic} />}
+      {scan !== null && <SearchProgress scan={scan} onWholeTopic={expandToWholeTopic} />}
       {live !== null && <LiveStatus live={live} />}
       {messages.isReading && <LoadedRange {...messages} isSorted={order.isByColumn} />}
       <div className={styles.footActions}>
         <CopyRowsMenu
           choice={columns.choice}
           rows={rows}
-          complete={some => loadFullRows(order.isNewestFirst ? some.toReversed() : some, rowReader(context, columns.rowFields))}
+          complete={copiedRows =>
+            loadFullRows(order.isNewestFirst ? copiedRows.toReversed() : copiedRows, rowReader(context, columns.rowFields))
+          }
         />
         <TransferMenu context={context} scanFilter={messages.rowFilter} selected={selection.records} table={table} />
         <Button tone="quiet" onClick={onCopyLink}>
@@ -62,7 +64,14 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
 }
 
 /** Shows how many rows are loaded and which range they cover. While they are filtered or sorted, buttons load more, since scrolling doesn't. */
-function LoadedRange({ context, session, rows, loaded, filter, isSorted }: Messages & { readonly isSorted: boolean }) {
+function LoadedRange({
+  context,
+  session,
+  rows,
+  loaded: loadedRows,
+  filter,
+  isSorted,
+}: Messages & { readonly isSorted: boolean }) {
   const { atStart, atEnd } = session.window
   const zone = useTimeZone()
   const topic = useTopicSummary(context.connection, context.topic)
@@ -70,22 +79,23 @@ function LoadedRange({ context, session, rows, loaded, filter, isSorted }: Messa
   const isFiltered = filter.trim() !== ''
   // A search never looks before its start, so earlier rows are only offered when it runs backwards from the newest record.
   const offersEarlier = isFiltered ? context.start.kind === 'newest' : isSorted
-  const reach = reachText(atStart ? startText(session, zone) : null, atEnd && hasNewest(session))
-  const isWhole = reach === words.whole
-  const total = countRecords(context, session, loaded.length, topic)
-  const totalText = (total.records ?? 0) > loaded.length ? recordsText(total) : null
-  const amount = isWhole ? words.all(loaded.length) : words.loaded(loaded.length, totalText)
-  const count = rows.length === loaded.length ? amount : `${words.shown(rows.length)} · ${amount}`
-  const text = [count, !isWhole && reach, session.isLoading ? words.loading : formatDuration(session.tookMs)]
-    .filter(Boolean)
-    .join(' · ')
+  const rangeText = describeRange(atStart ? startText(session, zone) : null, atEnd && hasNewest(session))
+  const isWholeTopicLoaded = rangeText === words.whole
+  const total = countRecords(context, session, loadedRows.length, topic)
+  const totalText = (total.records ?? 0) > loadedRows.length ? recordsText(total) : null
+  const loadedText = isWholeTopicLoaded ? words.all(loadedRows.length) : words.loaded(loadedRows.length, totalText)
+  const countText = rows.length === loadedRows.length ? loadedText : `${words.shown(rows.length)} · ${loadedText}`
+  const durationText = session.isLoading ? words.loading : formatDuration(session.tookMs)
+  const fullText = [countText, !isWholeTopicLoaded && rangeText, durationText].filter(Boolean).join(' · ')
+  const textAfterCount = fullText.slice(countText.length)
+  const tooltip = [fullText, orderText(session.session, { isLive: false }), words.keptHint(rowsHeldMax)].join('\n')
   return (
     <>
       {offersEarlier && !atStart && <Button onClick={() => void session.more('backward')}>{words.loadEarlier}</Button>}
       {(isFiltered || isSorted) && !atEnd && <Button onClick={() => void session.more('forward')}>{words.loadLater}</Button>}
-      <span className="cut" title={[text, orderText(session.session, false), words.keptHint(rowsHeldMax)].join('\n')}>
-        <span role="status">{count}</span>
-        {text.slice(count.length)}
+      <span className="cut" title={tooltip}>
+        <span role="status">{countText}</span>
+        {textAfterCount}
       </span>
     </>
   )
@@ -95,14 +105,16 @@ function LoadedRange({ context, session, rows, loaded, filter, isSorted }: Messa
 function countRecords(
   { partitions, untilMs }: ReadContext,
   session: OpenSession,
-  loaded: number,
+  loadedCount: number,
   topic: RecordCount | undefined,
 ): RecordCount {
   const { window, recordsAtMost: records } = session
   // The offsets of a time range may include records of other times, so the count is only exact once all rows are loaded.
   if (untilMs !== null) {
-    const about = Math.max(loaded, session.session?.recordsAtMost ?? 0)
-    return window.atStart && window.atEnd ? { records: loaded, hasGaps: false } : { records: about, hasGaps: true }
+    const isFullyLoaded = window.atStart && window.atEnd
+    if (isFullyLoaded) return { records: loadedCount, hasGaps: false }
+    // With `hasGaps`, the count is shown as an upper bound.
+    return { records: Math.max(loadedCount, session.session?.recordsAtMost ?? 0), hasGaps: true }
   }
   if (partitions === null && topic !== undefined) return topic
   return { records, hasGaps: topic?.hasGaps ?? false }
@@ -111,12 +123,12 @@ function countRecords(
 /** Says where the loaded rows begin: at the start of a time range, or at the topic's oldest record. */
 function startText({ session, window: { rows } }: OpenSession, zone: string): string {
   const startedAtMs = session?.startedAtMs ?? null
-  const isRange = startedAtMs !== null && rows.every(row => row.damage !== undefined || row.timestampMs >= startedAtMs)
-  return isRange ? words.fromTime(formatTime(startedAtMs, zone)) : words.fromFirst
+  const isTimeRange = startedAtMs !== null && rows.every(row => row.damage !== undefined || row.timestampMs >= startedAtMs)
+  return isTimeRange ? words.fromTime(formatTime(startedAtMs, zone)) : words.fromFirst
 }
 
 /** Says how far the loaded rows reach. `start` is null while earlier rows are not loaded. */
-function reachText(start: string | null, atEnd: boolean): string {
+function describeRange(start: string | null, atEnd: boolean): string {
   if (start === null) return atEnd ? words.toLast : ''
   return atEnd && start === words.fromFirst ? words.whole : start
 }

@@ -17,7 +17,11 @@ import { Button } from '../../../widgets/controls/button.tsx'
 import { findAbsentOffset } from '../reading/absent-offset.ts'
 import { hasTruncatedPreview } from './use-matching-rows.ts'
 
-/** Messages about the rows below, such as that there are none at the requested time, or that loading more failed. */
+/**
+ * Shows banners above the message table, for example that there are no records at the requested time, or that loading more
+ * failed. A search, the live view and normal reading each have their own banners. A "gap" is a part of the topic that the rows do
+ * not cover, such as an unreachable partition.
+ */
 export function NoteLine({ messages }: { readonly messages: Messages }) {
   const { session, scan, live, reading, context } = messages
   const { connection } = context
@@ -49,17 +53,18 @@ export function NoteLine({ messages }: { readonly messages: Messages }) {
 /** Shows the session's note. If there is no record at the offset that a link or a seek names, offers that offset's history. */
 function StartNote({ messages, note }: { readonly messages: Messages; readonly note: string | null }) {
   const { context, reading, session } = messages
-  const absent = session.session && findAbsentOffset(reading.choice, session.session.partitions, session.window)
-  if (absent === null) return note !== null && <Banner tone="info">{note}</Banner>
-  const record = { topic: context.topic, ...absent }
-  const open = <Button onClick={() => openRecordHistory(context.connection, record)}>{commonTexts.recordHistory}</Button>
+  const absentOffset = session.session && findAbsentOffset(reading.choice, session.session.partitions, session.window)
+  if (absentOffset === null) return note !== null && <Banner tone="info">{note}</Banner>
+  const record = { topic: context.topic, ...absentOffset }
+  const historyButton = <Button onClick={() => openRecordHistory(context.connection, record)}>{commonTexts.recordHistory}</Button>
   return (
-    <Banner tone="info" actions={open}>
+    <Banner tone="info" actions={historyButton}>
       {note ?? texts.grid.absent(positionName(record))}
     </Banner>
   )
 }
 
+/** Shows hints about the query, and says so if the loaded rows could not be filtered. */
 export const QueryNotes = ({ explanation, matching, startAt, searching: { search, submit } }: Messages) => (
   <>
     <QueryHints
@@ -74,7 +79,7 @@ export const QueryNotes = ({ explanation, matching, startAt, searching: { search
   </>
 )
 
-/** Text that has not been submitted filters the rows on screen, which hold only the start of long values. */
+/** A query that has not been submitted only filters the rows' previews. Reports a gap if any preview is truncated. */
 const listPreviewGaps = ({ matching, loaded }: Messages): Gap[] =>
   matching.usesPreviews && loaded.some(hasTruncatedPreview) ? [createGap('limit', { detail: texts.live.previewsOnly })] : []
 
@@ -88,7 +93,8 @@ function ScanNotes({ scan: { state, request } }: { readonly scan: ScanResult }) 
   )
 }
 
+/** Says how many partitions have no loaded rows yet, and in which direction to scroll for them. */
 function partitionsToComeText({ partitionsToCome, session }: OpenSession): string {
-  const way = session?.firstDirection === 'backward' ? 'up' : 'down'
-  return texts.grid.toCome(partitionsToCome, session?.partitions.length ?? 0, way)
+  const scrollDirection = session?.firstDirection === 'backward' ? 'up' : 'down'
+  return texts.grid.toCome(partitionsToCome, session?.partitions.length ?? 0, scrollDirection)
 }

@@ -1,20 +1,32 @@
 import type { RecordRow, RecordSession } from '../../../../src-main/contract/views/records.ts'
 import { rowKey } from '../reading/row-window.ts'
 
+/**
+ * Computes scroll positions for the virtualized message list, which only draws the rows near the screen. A "top" is a scroll
+ * position: the distance in pixels from the first row. With rows of 24 px, for example, a top of 240 shows row 10 first.
+ */
+
 /** The scroll position of a list whose rows all have the same height, below a header. */
 export interface ScrollShape {
   readonly topPx: number
   readonly heightPx: number
   readonly rowHeightPx: number
+  /** The number of rows. */
   readonly rows: number
 }
 
+/** This many extra rows are drawn above and below the visible ones. */
 const overscanRows = 8
 /** The next page is loaded when the edge is this many rows away. */
 const nearRows = 60
 /** The height of the header, which covers the first row. */
 const headPx = 28
+/** A list that is this close to its end counts as scrolled to the bottom. */
+const bottomTolerancePx = 4
+/** When the list opens at a row, this many rows are shown above it. */
+const contextRows = 2
 
+/** Returns the range of rows to draw (`to` is exclusive), and the rows that are actually visible. */
 export function rowsInView({ topPx, heightPx, rowHeightPx, rows }: ScrollShape): {
   readonly from: number
   readonly to: number
@@ -22,55 +34,60 @@ export function rowsInView({ topPx, heightPx, rowHeightPx, rows }: ScrollShape):
   readonly rowsVisible: number
 } {
   const rowsVisible = Math.max(1, Math.ceil((heightPx - headPx) / rowHeightPx))
-  const first = Math.min(Math.floor(topPx / rowHeightPx), Math.max(0, rows - rowsVisible))
-  const from = Math.max(0, first - overscanRows)
-  const to = Math.min(rows, first + rowsVisible + 1 + overscanRows)
-  return { from, to, firstVisible: first, rowsVisible }
+  const firstVisible = Math.min(Math.floor(topPx / rowHeightPx), Math.max(0, rows - rowsVisible))
+  const from = Math.max(0, firstVisible - overscanRows)
+  const to = Math.min(rows, firstVisible + rowsVisible + 1 + overscanRows)
+  return { from, to, firstVisible, rowsVisible }
 }
 
 export const isNearStart = ({ topPx, rowHeightPx }: ScrollShape): boolean => topPx < nearRows * rowHeightPx
 export const isNearEnd = ({ topPx, heightPx, rowHeightPx, rows }: ScrollShape): boolean =>
   topPx + heightPx > (rows - nearRows) * rowHeightPx
 export const isAtBottom = ({ topPx, heightPx, rowHeightPx, rows }: ScrollShape): boolean =>
-  topPx + heightPx >= rows * rowHeightPx + headPx - 4
+  topPx + heightPx >= rows * rowHeightPx + headPx - bottomTolerancePx
 
 /** The initial scroll position: at an edge, or with a row near the top. */
 export function openingTop(opensAt: 'start' | 'end' | number, rows: number, rowHeightPx: number, heightPx: number): number {
-  const lastPx = Math.max(0, rows * rowHeightPx + headPx - heightPx)
-  if (opensAt === 'end') return lastPx
-  return opensAt === 'start' ? 0 : Math.max(0, Math.min(lastPx, (opensAt - 2) * rowHeightPx))
+  const maxTopPx = Math.max(0, rows * rowHeightPx + headPx - heightPx)
+  if (opensAt === 'end') return maxTopPx
+  return opensAt === 'start' ? 0 : Math.max(0, Math.min(maxTopPx, (opensAt - contextRows) * rowHeightPx))
 }
 
 /** The last measured state of the list. */
 export interface MeasuredFrame {
   readonly topPx: number
   readonly heightPx: number
-  /** The index of the first row at that time. Null before any row was shown. */
+  /** The `firstIndex` at that time (see `RowsToShow`). Null before any row was shown. */
   readonly firstIndex: number | null
 }
 
 export interface RowsToShow {
   readonly rows: number
+  /** Decreases by the number of rows that are added before the first row, and increases by the number dropped there. */
   readonly firstIndex: number
   readonly rowHeightPx: number
   readonly opensAt: 'start' | 'end' | number
+  /** Whether the list stays at its end as rows arrive. */
   readonly follows: boolean
 }
 
 /** Predicts the scroll position for the new rows. Rendering for that position right away avoids a second render. */
-export function expectedTop(known: MeasuredFrame, next: RowsToShow): number {
+export function expectedTop(measured: MeasuredFrame, next: RowsToShow): number {
   const { rows, rowHeightPx } = next
-  if (known.firstIndex === null) return openingTop(next.opensAt, rows, rowHeightPx, known.heightPx)
-  const lastPx = openingTop('end', rows, rowHeightPx, known.heightPx)
-  if (next.follows) return lastPx
-  return Math.max(0, Math.min(lastPx, known.topPx + (known.firstIndex - next.firstIndex) * rowHeightPx))
+  if (measured.firstIndex === null) return openingTop(next.opensAt, rows, rowHeightPx, measured.heightPx)
+  const maxTopPx = openingTop('end', rows, rowHeightPx, measured.heightPx)
+  if (next.follows) return maxTopPx
+  const prependedRows = measured.firstIndex - next.firstIndex
+  return Math.max(0, Math.min(maxTopPx, measured.topPx + prependedRows * rowHeightPx))
 }
 
 /** The scroll position that makes a row visible, with as little movement as possible. */
 export function revealingTop(index: number, rowHeightPx: number, topPx: number, heightPx: number): number {
   const rowTopPx = index * rowHeightPx
-  const lowestPx = rowTopPx + rowHeightPx + headPx - heightPx
-  return rowTopPx < topPx ? rowTopPx : Math.max(topPx, Math.min(rowTopPx, lowestPx))
+  const isAboveScreen = rowTopPx < topPx
+  if (isAboveScreen) return rowTopPx
+  const topWithRowAtBottomPx = rowTopPx + rowHeightPx + headPx - heightPx
+  return Math.max(topPx, Math.min(rowTopPx, topWithRowAtBottomPx))
 }
 
 interface OpeningInput {
@@ -96,6 +113,7 @@ export function openingRow(input: OpeningInput): 'start' | 'end' | number {
   if (!input.isReading || input.isFiltered) return input.opensAtNewestMatch ? 'end' : 'start'
   if (session === null) return 'start'
   if (session.firstDirection === 'backward') return 'end'
+  // The anchor has the offset at which reading started, for each of the session's partitions.
   const startOffsets = new Map(session.partitions.map(({ partition }, index) => [partition, session.anchor[index] as number]))
   const startIndex = rows.findIndex(row => row.offset >= (startOffsets.get(row.partition) ?? 0))
   return Math.max(0, startIndex)

@@ -12,8 +12,16 @@ import { rowKey } from '../reading/row-window.ts'
 import type { ScanFilter } from '../../../common/query-box/query-draft.ts'
 import { isAfterStart } from './shown-rows.ts'
 
+/**
+ * Filters the rows that are already loaded while the user types a query. A row only has a preview of its record: the beginning of
+ * the key, value and headers. Whatever the previews can't decide is decided by a scan, in which the search worker reads the same
+ * offsets again. The scan also returns an explanation of how the query was understood.
+ * Example: `timeout` at once matches the rows that show this word. Rows that have it further into a long value follow after the
+ * scan.
+ */
+
 const debounceMs = 300
-/** Rows that are far apart, such as matches of a search, would take too long to read again. */
+/** Rows that span more offsets than this, such as the matches of a search, are not scanned, because it would take too long. */
 const offsetsMax = 50_000
 
 export const hasTruncatedPreview = ({ key, value, headers, headerCount }: RecordRow): boolean =>
@@ -43,31 +51,37 @@ interface MatchingRows {
  */
 export function useMatchingRows(
   context: ReadContext,
-  loaded: readonly RecordRow[],
+  loadedRows: readonly RecordRow[],
   filter: ScanFilter | null,
   isLive: boolean,
 ): MatchingRows {
   const matchesPreview = useMemo(() => createPreviewTest(filter), [filter])
   const usesPreviews = matchesPreview !== undefined
-  const candidates = useMemo(() => {
+  const rowsToScan = useMemo(() => {
     if (filter === null || (usesPreviews && isLive)) return []
-    return isOneWord(filter) ? loaded.filter(hasTruncatedPreview) : loaded
-  }, [loaded, filter, usesPreviews, isLive])
-  const { result, isScanning } = useRowScan(context, filter, candidates)
-  const isWaiting = !usesPreviews && isScanning && result === undefined
-  const isSkipped = !usesPreviews && result?.hasFailed === true
-  const current = useMemo(() => {
-    if (filter === null || isSkipped) return loaded
-    const matches = (row: RecordRow) => matchesPreview?.(row) === true || result?.matches.get(rowKey(row)) === true
-    return loaded.filter(row => isAfterStart(row, context.start) && matches(row))
-  }, [loaded, filter, isSkipped, matchesPreview, result, context.start])
-  const last = useLast(isWaiting ? undefined : current)
-  const rows = useMemo(() => (isWaiting ? keepLoaded(last ?? [], loaded) : current), [isWaiting, last, loaded, current])
+    return isOneWord(filter) ? loadedRows.filter(hasTruncatedPreview) : loadedRows
+  }, [loadedRows, filter, usesPreviews, isLive])
+  const { result: scanResult, isScanning } = useRowScan(context, filter, rowsToScan)
+  const isWaiting = !usesPreviews && isScanning && scanResult === undefined
+  const isSkipped = !usesPreviews && scanResult?.hasFailed === true
+  const matchingRows = useMemo(() => {
+    if (filter === null || isSkipped) return loadedRows
+    const matches = (row: RecordRow) => matchesPreview?.(row) === true || scanResult?.matches.get(rowKey(row)) === true
+    return loadedRows.filter(row => isAfterStart(row, context.start) && matches(row))
+  }, [loadedRows, filter, isSkipped, matchesPreview, scanResult, context.start])
+  // While the first scan for a new query is running, the previous query's rows stay on screen.
+  const previousMatchingRows = useLast(isWaiting ? undefined : matchingRows)
+  const rows = useMemo(
+    () => (isWaiting ? keepLoaded(previousMatchingRows ?? [], loadedRows) : matchingRows),
+    [isWaiting, previousMatchingRows, loadedRows, matchingRows],
+  )
   const state = chooseState({ isWaiting, isSkipped, isScanning })
-  const isExplained = candidates.length > 0 && candidates === loaded && result?.hasFailed !== true
-  const lastExplanation = useLast(isExplained ? result?.explanation : noExplanation)
-  const explanation = isExplained ? (result?.explanation ?? lastExplanation) : undefined
-  return { rows, state, usesPreviews, explanation, isExplanationOutdated: isExplained && result === undefined }
+  // An explanation is only shown if it covers all loaded rows.
+  const scansAllRows = rowsToScan.length > 0 && rowsToScan === loadedRows
+  const hasExplanation = scansAllRows && scanResult?.hasFailed !== true
+  const lastExplanation = useLast(hasExplanation ? scanResult?.explanation : noExplanation)
+  const explanation = hasExplanation ? (scanResult?.explanation ?? lastExplanation) : undefined
+  return { rows, state, usesPreviews, explanation, isExplanationOutdated: hasExplanation && scanResult === undefined }
 }
 
 function chooseState(flags: Readonly<Record<'isWaiting' | 'isSkipped' | 'isScanning', boolean>>): MatchingRows['state'] {
@@ -84,6 +98,7 @@ function createPreviewTest(filter: ScanFilter | null): ((row: RecordRow) => bool
   return root?.kind === 'words' ? createRowTest({ ...filter, words: root.words, byWords: true }) : undefined
 }
 
+/** Returns those of `rows` that are still loaded. */
 function keepLoaded(rows: readonly RecordRow[], loaded: readonly RecordRow[]): RecordRow[] {
   const keys = new Set(rows.map(rowKey))
   return loaded.filter(row => keys.has(rowKey(row)))
@@ -99,8 +114,8 @@ interface RowScan extends ExplainedPart {
 
 /** Scans each row once per filter. Rows that arrive during a scan don't restart it, but are covered by the next one. */
 function useRowScan(context: ReadContext, filter: ScanFilter | null, rows: readonly RecordRow[]) {
-  const [last, setLast] = useState<RowScan>()
-  const result = last?.filter === filter && last.context === context ? last : undefined
+  const [lastScan, setLastScan] = useState<RowScan>()
+  const result = lastScan?.filter === filter && lastScan.context === context ? lastScan : undefined
   const isScanning = useMemo(
     () => result?.hasFailed !== true && rows.some(row => result?.matches.has(rowKey(row)) !== true),
     [rows, result],
@@ -109,11 +124,18 @@ function useRowScan(context: ReadContext, filter: ScanFilter | null, rows: reado
   useEffect(() => {
     if (filter === null || !isScanning) return undefined
     const abort = new AbortController()
-    const before = result ?? { context, filter, matches: new Map(), scanned: 0, explanation: noExplanation, hasFailed: false }
+    const previousScan = result ?? {
+      context,
+      filter,
+      matches: new Map(),
+      scanned: 0,
+      explanation: noExplanation,
+      hasFailed: false,
+    }
     const timer = setTimeout(() => {
-      void scanNewRows(before, latestRows.current, abort.signal)
-        .catch(() => ({ ...before, hasFailed: true }))
-        .then(scan => (abort.signal.aborted ? undefined : setLast(scan)))
+      void scanNewRows(previousScan, latestRows.current, abort.signal)
+        .catch(() => ({ ...previousScan, hasFailed: true }))
+        .then(scan => (abort.signal.aborted ? undefined : setLastScan(scan)))
     }, debounceMs)
     return () => {
       clearTimeout(timer)
@@ -123,31 +145,32 @@ function useRowScan(context: ReadContext, filter: ScanFilter | null, rows: reado
   return { result, isScanning }
 }
 
-async function scanNewRows(before: RowScan, rows: readonly RecordRow[], signal: AbortSignal): Promise<RowScan> {
-  const { context, filter } = before
+async function scanNewRows(previousScan: RowScan, rows: readonly RecordRow[], signal: AbortSignal): Promise<RowScan> {
+  const { context, filter } = previousScan
   const { connection, topic, isolation, keyDecoder, valueDecoder } = context
-  const ranges = findRanges(rows.filter(row => !before.matches.has(rowKey(row))))
-  const failed = { ...before, hasFailed: true }
+  const ranges = findRanges(rows.filter(row => !previousScan.matches.has(rowKey(row))))
+  const failedScan = { ...previousScan, hasFailed: true }
   const offsetCount = ranges.reduce((sum, range) => sum + range.toOffset - range.fromOffset, 0)
-  if (offsetCount > offsetsMax) return failed
+  if (offsetCount > offsetsMax) return failedScan
   const request = { connection, topic, isolation, keyDecoder, valueDecoder, filter, ranges, hitsMax: offsetsMax + 1 }
   const hits = new Set<string>()
   for await (const item of bridge.stream('records.scan', request, signal)) {
     if (item.kind === 'hits') for (const row of item.rows) hits.add(rowKey(row))
-    if (item.kind !== 'done' || item.reason !== 'range-done') continue
-    const matches = new Map(rows.map(rowKey).map(key => [key, before.matches.get(key) ?? hits.has(key)]))
-    return { ...before, matches, scanned: before.scanned + item.scanned, ...mergeExplanations(before, item) }
+    const isComplete = item.kind === 'done' && item.reason === 'range-done'
+    if (!isComplete) continue
+    const matches = new Map(rows.map(rowKey).map(key => [key, previousScan.matches.get(key) ?? hits.has(key)]))
+    return { ...previousScan, matches, scanned: previousScan.scanned + item.scanned, ...mergeExplanations(previousScan, item) }
   }
-  return failed
+  return failedScan
 }
 
 /** Returns each partition's offset range from its first to its last row. */
 function findRanges(rows: readonly RecordRow[]): OffsetRange[] {
   const ranges = new Map<number, OffsetRange>()
   for (const { partition, offset } of rows) {
-    const known = ranges.get(partition) ?? { partition, fromOffset: offset, toOffset: offset + 1 }
-    const fromOffset = Math.min(known.fromOffset, offset)
-    const toOffset = Math.max(known.toOffset, offset + 1)
+    const range = ranges.get(partition) ?? { partition, fromOffset: offset, toOffset: offset + 1 }
+    const fromOffset = Math.min(range.fromOffset, offset)
+    const toOffset = Math.max(range.toOffset, offset + 1)
     ranges.set(partition, { partition, fromOffset, toOffset })
   }
   return [...ranges.values()]

@@ -21,7 +21,17 @@ import type { RowFormats } from './row-formats.ts'
 import { isAllToday } from './shown-rows.ts'
 import { useNamedColumns } from './use-named-columns.ts'
 
+/**
+ * Chooses the columns of the message table, and keeps them stable while rows are loaded. A field gets a column in one of three
+ * ways: it is stored (the user added it), temporary (the submitted query names it) or automatic (it is one of the first fields of
+ * the JSON value, and the user has stored none). The profile is a summary of all rows seen so far, which determines the widths
+ * and shows which columns are redundant, meaning empty or the same as another column.
+ */
+
 const noLayout: ColumnLayout = { widths: {}, hidden: batchColumns }
+const scrollbarPx = 12
+/** How often to check whether the rows are still from today. */
+const dateCheckIntervalMs = 60_000
 
 /** Whether a visible column needs batch metadata. */
 export function useBatchFacts(topic: string): boolean {
@@ -66,51 +76,56 @@ export function useMessageColumns(input: ColumnsInput): MessageColumns {
   const fields = useSameContent(appendColumnPaths(input.fields, input.temporaryFields ?? []))
   const storedCount = input.fields.length
   const profile = useProfile(input)
-  const named = useSameContent([...useNamedColumns(input.query), input.sortedBy])
+  const namedColumnIds = useSameContent([...useNamedColumns(input.query), input.sortedBy])
   const timeZone = useTimeZone()
-  const nowMs = useNow(60_000)
+  const nowMs = useNow(dateCheckIntervalMs)
   const isShortTime = useMemo(() => isAllToday(profile.rows, nowMs, zoneOffsetMs(nowMs, timeZone)), [profile, nowMs, timeZone])
-  const order = orderText(session, isLive)
+  const order = orderText(session, { isLive })
   const roomPx = useContext(ListWidth) - scrollbarPx
   const [savedLayout] = useRemembered(`columns.${storageKey}`, noLayout, isColumnLayout)
   const fitted = useSameContent(
     useMemo(
-      () => fitColumns({ profile, fields, storedCount, formats, named }, { layout: savedLayout, roomPx, isShortTime }),
-      [profile, fields, storedCount, formats, named, savedLayout, roomPx, isShortTime],
+      () =>
+        fitColumns(
+          { profile, fields, storedCount, formats, named: namedColumnIds },
+          { layout: savedLayout, roomPx, isShortTime },
+        ),
+      [profile, fields, storedCount, formats, namedColumnIds, savedLayout, roomPx, isShortTime],
     ),
   )
-  const all = useMemo(
+  const allColumns = useMemo(
     () =>
       messageColumns({ ...fitted, timeZone, isShortTime, order, formats, fields, storedCount, highlight })
         .filter(({ id }) => !fitted.plainTextIds.includes(id))
-        .map(column => markSpare(column, named)),
-    [fitted, timeZone, isShortTime, order, formats, fields, storedCount, highlight, named],
+        .map(column => markSpare(column, namedColumnIds)),
+    [fitted, timeZone, isShortTime, order, formats, fields, storedCount, highlight, namedColumnIds],
   )
-  const informative = useMemo(
-    () => all.filter(({ id }) => !(id in fitted.redundant) && (id !== 'size' || fitted.showsSize)),
-    [all, fitted],
+  const informativeColumns = useMemo(
+    () => allColumns.filter(({ id }) => !(id in fitted.redundant) && (id !== 'size' || fitted.showsSize)),
+    [allColumns, fitted],
   )
-  const { shown, layout, template, resize, show, reset } = useColumnLayout(storageKey, informative, roomPx)
+  const { shown, layout, template, resize, show, reset } = useColumnLayout(storageKey, informativeColumns, roomPx)
   const showColumn = useLatestValue((id: string, isShown: boolean) => {
-    const field = storedCount > 0 ? fitted.firstFields.find(({ name }) => id === `first ${name}`) : undefined
-    // Once the user has chosen fields, only those get columns, so showing an automatic field means adding it to them.
-    if (field === undefined) show(id, isShown)
-    else input.setFields([...appendColumnPaths(input.fields, [{ root: 'value', steps: [field.name] }])])
+    const automaticField = fitted.firstFields.find(({ name }) => id === `first ${name}`)
+    // Once the user has stored fields, only those get columns. An automatic field must then be stored to be shown.
+    if (storedCount > 0 && automaticField !== undefined)
+      input.setFields([...appendColumnPaths(input.fields, [{ root: 'value', steps: [automaticField.name] }])])
+    else show(id, isShown)
   })
   const choice = useMemo((): ColumnChoice<RecordRow> => {
     const explainHidden = (id: string) => explainHiddenColumn(fitted.redundant[id], layout.hidden.includes(id))
     return { shown, layout, template, resize, reset, explainHidden, show: (id, isShown) => showColumn.current(id, isShown) }
   }, [shown, layout, template, resize, reset, fitted, showColumn])
   const shownFields = storedCount > 0 ? input.fields : fitted.automaticFields
-  return { all, choice, fields: shownFields, rowFields: fields, automaticFields: fitted.automaticFields }
+  return { all: allColumns, choice, fields: shownFields, rowFields: fields, automaticFields: fitted.automaticFields }
 }
 
 /** Extends the profile with each set of rows. It starts over when a decoder changes, since the rows then have other content. */
 function useProfile({ context, rows }: ColumnsInput): ColumnProfile {
   const decoders = `${context.keyDecoder} ${context.valueDecoder}`
-  const [known, setKnown] = useState({ decoders, profile: emptyProfile })
-  const profile = extendProfile(known.decoders === decoders ? known.profile : emptyProfile, rows)
-  if (profile !== known.profile || decoders !== known.decoders) setKnown({ decoders, profile })
+  const [previous, setPrevious] = useState({ decoders, profile: emptyProfile })
+  const profile = extendProfile(previous.decoders === decoders ? previous.profile : emptyProfile, rows)
+  if (profile !== previous.profile || decoders !== previous.decoders) setPrevious({ decoders, profile })
   return profile
 }
 
@@ -120,14 +135,13 @@ function explainHiddenColumn(redundancy: Redundancy | undefined, isSwitchedOff: 
   return redundancy.kind === 'field' ? words.field(redundancy.name) : words[redundancy.kind]
 }
 
-const scrollbarPx = 12
-
 /** A narrow list drops these columns, in this order, rather than its fields. The inspector shows them all. */
 const spareColumns = ['size', 'headers', 'offset', 'partition']
 
-function markSpare(column: Column<RecordRow>, named: readonly string[]): Column<RecordRow> {
+/** Marks a column as one that a narrow list may drop, unless the query names it or the rows are sorted by it. */
+function markSpare(column: Column<RecordRow>, namedColumnIds: readonly string[]): Column<RecordRow> {
   const rank = spareColumns.indexOf(column.id)
-  return rank < 0 || named.includes(column.id) ? column : { ...column, spare: rank }
+  return rank < 0 || namedColumnIds.includes(column.id) ? column : { ...column, spare: rank }
 }
 
 /** Returns a stable object while the content is unchanged, so that new rows do not re-render all cells. */
@@ -136,5 +150,5 @@ export function useSameContent<T>(value: T): T {
   return useMemo(() => JSON.parse(text) as T, [text])
 }
 
-export const orderText = (session: RecordSession | null, isLive: boolean): string =>
+export const orderText = (session: RecordSession | null, { isLive }: { readonly isLive: boolean }): string =>
   isLive ? texts.foot.byArrival : texts.foot.orders[session?.timestampType ?? 'unknown']

@@ -7,13 +7,13 @@ const noColumns: readonly string[] = []
 
 /** The ids of the columns that the query names. They stay until the box is emptied, because a term is often incomplete while it is edited. */
 export function useNamedColumns(query: string): readonly string[] {
-  const [named, setNamed] = useState(noColumns)
-  const current = useMemo(() => listNamedColumns(query), [query])
-  const added = current.filter(id => !named.includes(id))
-  const extended = added.length === 0 ? named : [...named, ...added]
-  const next = query.trim() === '' ? noColumns : extended
-  if (next !== named) setNamed(next)
-  return next
+  const [previousIds, setPreviousIds] = useState(noColumns)
+  const idsInQuery = useMemo(() => listNamedColumns(query), [query])
+  const addedIds = idsInQuery.filter(id => !previousIds.includes(id))
+  const extendedIds = addedIds.length === 0 ? previousIds : [...previousIds, ...addedIds]
+  const nextIds = query.trim() === '' ? noColumns : extendedIds
+  if (nextIds !== previousIds) setPreviousIds(nextIds)
+  return nextIds
 }
 
 const listNamedColumns = (query: string): string[] =>
@@ -23,5 +23,6 @@ function findColumnId(field: RecordField): string | undefined {
   if (field.root === 'headerNames') return 'headers'
   if (field.root !== 'value') return field.root
   const [name] = field.steps
+  // The automatic column for a top-level field has an id such as `first total`.
   return typeof name === 'string' ? `first ${name}` : undefined
 }

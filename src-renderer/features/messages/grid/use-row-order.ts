@@ -9,35 +9,38 @@ import { sortMessages } from './sort-messages.ts'
 export type RowOrder = ReturnType<typeof useRowOrder>
 
 /** Rows are loaded in the order of time, which the grid draws in either direction. Any other column sorts only the loaded rows. */
-export function useRowOrder({ rows: loaded, context, reading, live }: Messages, columns: readonly Column<RecordRow>[]) {
-  const { sorting: chosen, setSorting } = reading
+export function useRowOrder({ rows: loadedRows, context, reading, live }: Messages, columns: readonly Column<RecordRow>[]) {
+  const { sorting: chosenSorting, setSorting } = reading
   const defaultOrder = { column: 'time', descending: context.start.kind === 'newest' }
-  const byTime = chosen?.column === 'time' ? chosen : defaultOrder
-  const column = columns.find(({ id }) => id !== 'time' && id === chosen?.column)
-  const byColumn = column === undefined ? null : chosen
+  const timeSorting = chosenSorting?.column === 'time' ? chosenSorting : defaultOrder
+  // Undefined while the rows are sorted by time.
+  const sortColumn = columns.find(({ id }) => id !== 'time' && id === chosenSorting?.column)
+  const columnSorting = sortColumn === undefined ? null : chosenSorting
   const { start } = context
   const rows = useMemo(() => {
-    if (column === undefined || chosen === null) return loaded
+    if (sortColumn === undefined || chosenSorting === null) return loadedRows
     // Rows from before the start are only loaded as context. Once sorted, they would seem to belong to the range.
-    const inRange = loaded.filter(row => isAfterStart(row, start))
-    return sortMessages(inRange, column, chosen)
-  }, [loaded, start, column, chosen])
+    const rowsInRange = loadedRows.filter(row => isAfterStart(row, start))
+    return sortMessages(rowsInRange, sortColumn, chosenSorting)
+  }, [loadedRows, start, sortColumn, chosenSorting])
   const sortBy = (next: Sorting) => {
     const isDefault = next.column === 'time' && next.descending === defaultOrder.descending
     setSorting(isDefault ? null : next)
   }
   /** Clicks on a title sort ascending, then descending, and then return to the order of time. */
   const toggle = (id: string) => {
-    if (id === 'time') sortBy(byColumn === null ? { ...byTime, descending: !byTime.descending } : byTime)
-    else if (byColumn?.column !== id) sortBy({ column: id, descending: false })
-    else sortBy(byColumn.descending ? byTime : { column: id, descending: true })
+    const isSortedByTime = columnSorting === null
+    if (id === 'time') sortBy(isSortedByTime ? { ...timeSorting, descending: !timeSorting.descending } : timeSorting)
+    else if (columnSorting?.column !== id) sortBy({ column: id, descending: false })
+    else if (!columnSorting.descending) sortBy({ column: id, descending: true })
+    else sortBy(timeSorting)
   }
   return {
     rows,
     // Live rows are in the order of their arrival.
-    sorting: byColumn ?? (live === null ? byTime : null),
-    isByColumn: byColumn !== null,
-    isNewestFirst: byColumn === null && byTime.descending,
+    sorting: columnSorting ?? (live === null ? timeSorting : null),
+    isByColumn: columnSorting !== null,
+    isNewestFirst: columnSorting === null && timeSorting.descending,
     sortBy,
     toggle,
   }

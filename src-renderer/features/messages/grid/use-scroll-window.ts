@@ -4,15 +4,30 @@ import { useLatestValue } from '../../../bridge/use-latest-value.ts'
 import { expectedTop, isAtBottom, isNearEnd, isNearStart, openingTop, revealingTop, rowsInView } from './scroll-position.ts'
 import type { MeasuredFrame, ScrollShape } from './scroll-position.ts'
 
+/**
+ * Connects the virtualized message list to its scrolling element, the "frame". It works out which rows to draw, keeps them in
+ * place when rows are added or dropped, and requests more rows near the edges.
+ * `topPx` is the distance scrolled from the first row. It equals `scrollTop`, except in a reversed list, which draws its first
+ * row at the bottom: there, `topPx` is 0 when the list is scrolled all the way down.
+ */
+
 /** How often new records are requested while the end of the list is on screen. */
 const newRecordsEveryMs = 2_000
+/** Assumed until the frame has been measured. */
+const initialHeightPx = 600
+/** Movements up to this size don't count as scrolling. */
+const scrollTolerancePx = 1
 
 export interface ScrollInput {
   readonly rows: readonly RecordRow[]
+  /** Decreases by the number of rows that are added before the first row, and increases by the number dropped there. */
   readonly firstIndex: number
   readonly rowHeightPx: number
+  /** The initial position: an edge, or the index of a row. */
   readonly opensAt: 'start' | 'end' | number
+  /** The index of the selected row. Negative if there is none. */
   readonly selectedAt: number
+  /** Whether the list stays at its end as rows arrive. */
   readonly follows: boolean
   /** The last row is drawn at the top. All positions here are still distances from the first row. */
   readonly isReversed: boolean
@@ -34,6 +49,7 @@ export interface ScrollView {
   readonly firstVisible: number
   readonly rowsVisible: number
   readonly isAtBottom: boolean
+  /** Handles the frame's scroll event. */
   readonly scrolled: () => void
   readonly reveal: (index: number) => void
   readonly toBottom: () => void
@@ -45,54 +61,55 @@ export interface ScrollView {
 export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDivElement | null>, ScrollView] {
   const { rows, firstIndex, rowHeightPx, follows, isReversed } = input
   const frame = useRef<HTMLDivElement>(null)
-  const [view, setView] = useState<MeasuredFrame>({ topPx: 0, heightPx: 600, firstIndex: null })
+  const [measured, setMeasured] = useState<MeasuredFrame>({ topPx: 0, heightPx: initialHeightPx, firstIndex: null })
   const shape = {
-    topPx: expectedTop(view, { ...input, rows: rows.length }),
-    heightPx: view.heightPx,
+    topPx: expectedTop(measured, { ...input, rows: rows.length }),
+    heightPx: measured.heightPx,
     rowHeightPx,
     rows: rows.length,
   }
   const latest = useLatestValue({ ...input, shape })
-  const before = useRef({ firstIndex, isOpened: false, scrollPx: 0 })
-  /** The last scroll position. Unlike `view`, it is updated by every scroll event at once. */
+  /** The state after the rows last changed. `isOpened` says that the list has been scrolled to its initial position. */
+  const lastLayout = useRef({ firstIndex, isOpened: false, scrollHeightPx: 0 })
+  /** The last scroll position. Unlike `measured`, it is updated by every scroll event at once. */
   const lastTopPx = useRef(0)
 
   const measure = useCallback(() => {
     const element = frame.current
     // A hidden tab has no height, so its last measured size is kept.
     if (element === null || element.clientHeight === 0) return
-    const { firstIndex: shown, isOpened } = before.current
+    const { firstIndex: laidOutFirstIndex, isOpened } = lastLayout.current
     if (isOpened) keepInView(element, latest.current)
     const next = {
       topPx: measureTopPx(element, latest.current.isReversed),
       heightPx: element.clientHeight,
-      firstIndex: isOpened ? shown : null,
+      firstIndex: isOpened ? laidOutFirstIndex : null,
     }
     lastTopPx.current = next.topPx
-    const { onTopRow, rows: all, rowHeightPx: rowPx } = latest.current
-    onTopRow(all[Math.round(next.topPx / rowPx)])
-    setView(known => (isSameFrame(known, next) ? known : next))
+    const { onTopRow, rows: latestRows, rowHeightPx: rowPx } = latest.current
+    onTopRow(latestRows[Math.round(next.topPx / rowPx)])
+    setMeasured(previous => (isSameFrame(previous, next) ? previous : next))
   }, [frame, latest])
 
   useLayoutEffect(() => {
     const element = frame.current
-    // An empty list has lost its scroll position, so the next rows open anew.
-    if (rows.length === 0) before.current.isOpened = false
+    // An empty list has lost its scroll position, so it returns to its initial position when it gets rows again.
+    if (rows.length === 0) lastLayout.current.isOpened = false
     if (element === null || rows.length === 0) return
-    const shiftPx = (before.current.firstIndex - firstIndex) * rowHeightPx
+    const prependedPx = (lastLayout.current.firstIndex - firstIndex) * rowHeightPx
     const scroll = (topPx: number) => scrollTo(element, isReversed, topPx)
-    if (!before.current.isOpened) scroll(openingTop(input.opensAt, rows.length, rowHeightPx, element.clientHeight))
+    if (!lastLayout.current.isOpened) scroll(openingTop(input.opensAt, rows.length, rowHeightPx, element.clientHeight))
     else if (follows) scroll(element.scrollHeight)
     // A reversed list grows at the top, so scroll by that growth to keep the visible rows in place.
-    else if (isReversed) element.scrollTop += element.scrollHeight - before.current.scrollPx - shiftPx
-    else if (shiftPx !== 0) element.scrollTop += shiftPx
-    before.current = { firstIndex, isOpened: true, scrollPx: element.scrollHeight }
+    else if (isReversed) element.scrollTop += element.scrollHeight - lastLayout.current.scrollHeightPx - prependedPx
+    else if (prependedPx !== 0) element.scrollTop += prependedPx
+    lastLayout.current = { firstIndex, isOpened: true, scrollHeightPx: element.scrollHeight }
     measure()
   }, [frame, rows, firstIndex, rowHeightPx, follows, isReversed, input.opensAt, measure])
 
   useResize(frame, measure)
   useLoadingAtEdges(frame, rows, latest)
-  const result: ScrollView = {
+  const scrollView: ScrollView = {
     ...rowsInView(shape),
     isAtBottom: isAtBottom(shape),
     scrolled() {
@@ -102,8 +119,8 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
       // Making the window taller also changes the scroll position, but the end of the list stays in view.
       const isAtEnd = isAtBottom({ ...shape, topPx, heightPx: element.clientHeight })
       // Opening the inspector also moves the list, so only movement since the last measurement counts as the user's scrolling.
-      if (follows && topPx < lastTopPx.current - 1 && !isAtEnd) input.onScrolledAway()
-      if (!follows && topPx > lastTopPx.current + 1 && isAtEnd) input.onScrolledToEnd()
+      if (follows && topPx < lastTopPx.current - scrollTolerancePx && !isAtEnd) input.onScrolledAway()
+      if (!follows && topPx > lastTopPx.current + scrollTolerancePx && isAtEnd) input.onScrolledToEnd()
       measure()
       loadAtEdges(element, latest.current)
     },
@@ -114,7 +131,7 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
       if (frame.current !== null) scrollTo(frame.current, isReversed, frame.current.scrollHeight)
     },
   }
-  return [frame, result]
+  return [frame, scrollView]
 }
 
 function useResize(frame: RefObject<HTMLDivElement | null>, onResize: () => void): void {
@@ -141,10 +158,14 @@ function scrollTo(element: HTMLElement, isReversed: boolean, topPx: number): voi
 const isSameFrame = (one: MeasuredFrame, other: MeasuredFrame): boolean =>
   one.topPx === other.topPx && one.heightPx === other.heightPx && one.firstIndex === other.firstIndex
 
-type Latest = ScrollInput & { readonly shape: ScrollShape }
+type LatestInput = ScrollInput & { readonly shape: ScrollShape }
 
 /** Keeps loading rows while an edge is near, since one page may not be enough. At the end of the topic, polls for new records. */
-function useLoadingAtEdges(frame: RefObject<HTMLDivElement | null>, rows: readonly RecordRow[], latest: RefObject<Latest>): void {
+function useLoadingAtEdges(
+  frame: RefObject<HTMLDivElement | null>,
+  rows: readonly RecordRow[],
+  latest: RefObject<LatestInput>,
+): void {
   useEffect(() => {
     const load = () => {
       if (frame.current === null || document.visibilityState !== 'visible') return 'hidden'
@@ -162,11 +183,11 @@ function useLoadingAtEdges(frame: RefObject<HTMLDivElement | null>, rows: readon
 /** Requests more rows at each edge that is near. Returns whether the end of the list is near. */
 function loadAtEdges(
   element: HTMLElement,
-  { rows, rowHeightPx, isReversed, onNearStart, onNearEnd }: Latest,
+  { rows, rowHeightPx, isReversed, onNearStart, onNearEnd }: LatestInput,
 ): 'near' | 'far' | 'hidden' {
   if (element.clientHeight === 0) return 'hidden'
   const shape = { topPx: measureTopPx(element, isReversed), heightPx: element.clientHeight, rowHeightPx, rows: rows.length }
-  // An empty topic is at its end, so its first record is requested too.
+  // An empty list counts as being near its end, so that the first record of an empty topic is requested.
   if (rows.length > 0 && isNearStart(shape)) onNearStart()
   if (rows.length > 0 && !isNearEnd(shape)) return 'far'
   onNearEnd()
@@ -174,10 +195,10 @@ function loadAtEdges(
 }
 
 /** When the inspector opens below the list, the end or the selected row stays visible. */
-function keepInView(element: HTMLElement, { shape, rowHeightPx, selectedAt, isReversed }: Latest): void {
+function keepInView(element: HTMLElement, { shape, rowHeightPx, selectedAt, isReversed }: LatestInput): void {
   if (element.clientHeight === shape.heightPx) return
-  const rowPx = selectedAt * rowHeightPx
-  const wasSeen = rowPx >= shape.topPx - rowHeightPx && rowPx <= shape.topPx + shape.heightPx
+  const rowTopPx = selectedAt * rowHeightPx
+  const wasRowVisible = rowTopPx >= shape.topPx - rowHeightPx && rowTopPx <= shape.topPx + shape.heightPx
   if (isAtBottom(shape)) scrollTo(element, isReversed, element.scrollHeight)
-  if (selectedAt >= 0 && wasSeen) revealRow(element, isReversed, selectedAt, rowHeightPx)
+  if (selectedAt >= 0 && wasRowVisible) revealRow(element, isReversed, selectedAt, rowHeightPx)
 }

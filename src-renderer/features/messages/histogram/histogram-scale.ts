@@ -5,6 +5,12 @@ import { formatTime } from '../../../widgets/display/time.ts'
 import type { ScanState } from '../scan/scan-state.ts'
 import { texts as words } from './texts.ts'
 
+/**
+ * The calculations behind the histogram beside the message list. It divides time into buckets of equal length, numbered from the
+ * oldest, and edge N is the start of bucket N. A "brush" is a selection of buckets. Example: with one-minute buckets from 14:00,
+ * the brush `[2, 3]` covers 14:02 to 14:04.
+ */
+
 /** Where the buckets begin and how long they are. With `hasGaps`, not every offset in them has a record. */
 export type BucketAxis = Pick<Histogram, 'fromMs' | 'bucketMs' | 'isEstimate'> & { readonly hasGaps: boolean }
 
@@ -20,25 +26,27 @@ export interface HistogramBucket {
 /** The selected buckets: where dragging started, and where it is now. */
 export type Brush = readonly [number, number]
 
+/** A search's matches, all offset ranges that it has to cover, and the ranges that it has not covered yet. */
 type Search = Pick<ScanState, 'rows' | 'whole' | 'remaining'>
 
 /** Builds the buckets, extended up to the newest record in the list. A far outlier is ignored, because it would squeeze the other bars. */
 export function buildBuckets(data: Histogram, search: Search | undefined, newestMs: number): HistogramBucket[] {
   const findBucket = (atMs: number) => Math.floor((atMs - data.fromMs) / data.bucketMs)
-  const counted = data.counts.length
-  const needed = findBucket(newestMs) + 1
-  const length = needed > counted && needed <= 2 * counted ? needed : counted
-  const hits = new Map<number, number>()
+  const countedBuckets = data.counts.length
+  const neededBuckets = findBucket(newestMs) + 1
+  const isFarOutlier = neededBuckets > 2 * countedBuckets
+  const length = neededBuckets > countedBuckets && !isFarOutlier ? neededBuckets : countedBuckets
+  const hitsByBucket = new Map<number, number>()
   for (const { timestampMs, damage } of search?.rows ?? []) {
     if (damage !== undefined) continue
     const index = findBucket(timestampMs)
-    hits.set(index, (hits.get(index) ?? 0) + 1)
+    hitsByBucket.set(index, (hitsByBucket.get(index) ?? 0) + 1)
   }
-  const searched = countSearchedOffsets(data, search)
+  const searchedOffsets = countSearchedOffsets(data, search)
   return Array.from({ length }, (_, index) => ({
     records: data.counts[index] ?? null,
-    searched: searched[index] ?? null,
-    hits: search === undefined ? null : (hits.get(index) ?? 0),
+    searched: searchedOffsets[index] ?? null,
+    hits: search === undefined ? null : (hitsByBucket.get(index) ?? 0),
   }))
 }
 
@@ -51,6 +59,7 @@ function countSearchedOffsets(data: Histogram, search: Search | undefined): numb
 
 /** How many offsets of the ranges lie in each bucket. */
 function countOffsets(data: Histogram, ranges: readonly OffsetRange[]): number[] {
+  // A partition's `edges` are its offsets at the bucket edges.
   const edgesByPartition = new Map(data.offsets?.map(({ partition, edges }) => [partition, edges]))
   return data.counts.map((_, index) =>
     ranges.reduce((sum, { partition, fromOffset, toOffset }) => {
@@ -62,10 +71,13 @@ function countOffsets(data: Histogram, ranges: readonly OffsetRange[]): number[]
   )
 }
 
-/** Heights from 0 to 100. Every bucket with records is visible. */
+/** Keeps every bucket that has records visible. */
+const minBarPercent = 6
+
+/** Returns heights from 0 to 100 percent. */
 export function barHeights(counts: readonly number[]): number[] {
   const max = Math.max(1, ...counts)
-  return counts.map(count => (count === 0 ? 0 : Math.max(6, (count / max) * 100)))
+  return counts.map(count => (count === 0 ? 0 : Math.max(minBarPercent, (count / max) * 100)))
 }
 
 /** The time range of the selected buckets, from the start of the first to the end of the last. */
@@ -74,18 +86,29 @@ export const brushRange = ({ fromMs, bucketMs }: BucketAxis, brush: Brush): [fro
   fromMs + (Math.max(...brush) + 1) * bucketMs,
 ]
 
+const bucketsPerPage = 10
+
 /** The selection after a key press. Arrow keys move both ends, with Shift only the second. Home and End go to the oldest and newest. */
 export function movedBrush(
   [from, to]: Brush,
   { key, shiftKey }: { readonly key: string; readonly shiftKey: boolean },
-  last: number,
+  lastBucket: number,
   isNewestFirst: boolean,
 ): Brush | undefined {
-  const down = isNewestFirst ? -1 : 1
-  const steps = { ArrowDown: down, ArrowUp: -down, PageDown: 10 * down, PageUp: -10 * down, ArrowRight: 1, ArrowLeft: -1 }
-  const step = { ...steps, Home: -last, End: last }[key]
+  const stepDown = isNewestFirst ? -1 : 1
+  const stepsByKey: Readonly<Record<string, number>> = {
+    ArrowDown: stepDown,
+    ArrowUp: -stepDown,
+    PageDown: bucketsPerPage * stepDown,
+    PageUp: -bucketsPerPage * stepDown,
+    ArrowRight: 1,
+    ArrowLeft: -1,
+    Home: -lastBucket,
+    End: lastBucket,
+  }
+  const step = stepsByKey[key]
   if (step === undefined) return undefined
-  const next = Math.max(0, Math.min(last, to + step))
+  const next = Math.max(0, Math.min(lastBucket, to + step))
   return [shiftKey ? from : next, next]
 }
 
@@ -102,10 +125,10 @@ const timeEnd = { day: 10, minute: 16, second: 19, millisecond: 23 }
 
 /** For example `1,204 records · 12 found · 2026-11-20 14:03:00.000 to 14:04:00.000`. */
 export function bucketText(axis: BucketAxis, buckets: readonly HistogramBucket[], brush: Brush, zone: string): string {
-  const selected = buckets.slice(Math.min(...brush), Math.max(...brush) + 1)
+  const selectedBuckets = buckets.slice(Math.min(...brush), Math.max(...brush) + 1)
   const sum = (name: keyof HistogramBucket) => {
-    const isUnknown = selected.some(bucket => bucket[name] === null)
-    return isUnknown ? null : selected.reduce((all, bucket) => all + (bucket[name] ?? 0), 0)
+    const isUnknown = selectedBuckets.some(bucket => bucket[name] === null)
+    return isUnknown ? null : selectedBuckets.reduce((subtotal, bucket) => subtotal + (bucket[name] ?? 0), 0)
   }
   const total: HistogramBucket = { records: sum('records'), searched: sum('searched'), hits: sum('hits') }
   const [fromMs, untilMs] = brushRange(axis, brush)
@@ -119,6 +142,7 @@ export function bucketText(axis: BucketAxis, buckets: readonly HistogramBucket[]
   ].join(' · ')
 }
 
+/** Says whether the bucket was searched fully, partly or not at all. Returns an empty list if there is nothing to say. */
 function searchText({ records, searched, hits }: HistogramBucket): string[] {
   if (hits === null || records === 0) return []
   if (searched !== null && searched === records) return [words.found(hits)]
@@ -127,17 +151,17 @@ function searchText({ records, searched, hits }: HistogramBucket): string[] {
 }
 
 const units = [
-  { ms: dayMs, one: 'day', short: 'days' },
-  { ms: hourMs, one: 'hour', short: 'h' },
-  { ms: minuteMs, one: 'minute', short: 'min' },
-  { ms: 1_000, one: 'second', short: 's' },
+  { ms: dayMs, singular: 'day', plural: 'days' },
+  { ms: hourMs, singular: 'hour', plural: 'h' },
+  { ms: minuteMs, singular: 'minute', plural: 'min' },
+  { ms: 1_000, singular: 'second', plural: 's' },
 ]
 
 /** For example `per minute` or `per 5 s`. */
 export function stepText(bucketMs: number): string {
   const unit = units.find(({ ms }) => bucketMs % ms === 0)
   if (unit === undefined) return `per ${bucketMs} ms`
-  return bucketMs === unit.ms ? `per ${unit.one}` : `per ${bucketMs / unit.ms} ${unit.short}`
+  return bucketMs === unit.ms ? `per ${unit.singular}` : `per ${bucketMs / unit.ms} ${unit.plural}`
 }
 
 const labelsMax = 7

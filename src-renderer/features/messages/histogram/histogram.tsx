@@ -13,8 +13,9 @@ import { texts as words } from './texts.ts'
 import styles from './histogram.module.css'
 
 const bucketsMax = 90
-/** A refresh takes a few hundred requests, so it is infrequent. It happens sooner if the list has records that are not counted yet. */
+/** A refresh takes a few hundred requests, so it is infrequent. */
 const refreshMs = 30_000
+/** The refresh interval while the list has records that the histogram has not counted yet. */
 const catchUpMs = 5_000
 
 export interface WithHistogramProps extends Pick<HistogramBarsProps, 'chosen' | 'onChoose'> {
@@ -33,11 +34,11 @@ export interface WithHistogramProps extends Pick<HistogramBarsProps, 'chosen' | 
 
 /** The list of messages, and beside it the number of records over time. */
 export function WithHistogram({ children, ...props }: WithHistogramProps) {
-  const [list, widthPx] = useWidth()
+  const [listRef, widthPx] = useWidth()
   const [inView, setInView] = useState<TimesInView | null>(null)
   return (
     <div className={styles.frame}>
-      <div className={styles.list} ref={list}>
+      <div className={styles.list} ref={listRef}>
         <ListWidth value={widthPx}>
           <ReportTimesInView value={setInView}>{children}</ReportTimesInView>
         </ListWidth>
@@ -54,12 +55,13 @@ function Histogram(props: HistogramProps) {
   const newestMs = Math.max(inView?.toMs ?? 0, search?.rows.at(-1)?.timestampMs ?? 0)
   const { data, failure } = useHistogram(props, newestMs)
   const buckets = useMemo(() => data && buildBuckets(data, search, newestMs), [data, search, newestMs])
-  const reason = data === undefined ? failure?.message : data.reason
-  if (props.hasSidePanel || (data?.total === 0 && reason === undefined)) return null
-  if (data === undefined || buckets === undefined || reason !== undefined)
+  const unavailableReason = data === undefined ? failure?.message : data.reason
+  const hasNoRecords = data?.total === 0 && unavailableReason === undefined
+  if (props.hasSidePanel || hasNoRecords) return null
+  if (data === undefined || buckets === undefined || unavailableReason !== undefined)
     return (
       <div className={styles.histogram} role="status" aria-label={words.name}>
-        {reason !== undefined && <span className={styles.reason}>{words.unavailable(reason)}</span>}
+        {unavailableReason !== undefined && <span className={styles.reason}>{words.unavailable(unavailableReason)}</span>}
       </div>
     )
   const missingText = data.missing.length > 0 ? words.missing(data.missing) : null
@@ -84,27 +86,32 @@ function Histogram(props: HistogramProps) {
   )
 }
 
+/** Loads and refreshes the counts. `newestMs` is the latest timestamp among the visible rows and the search's matches. */
 function useHistogram({ context, isShown, isLoadingRows }: HistogramProps, newestMs: number) {
   const { connection, topic } = context
   const partitions = context.partitions === null ? null : [...context.partitions]
-  const [hasBegun, setBegun] = useState(false)
-  if (!hasBegun && !isLoadingRows) setBegun(true)
+  const [hasLoadedFirstPage, setHasLoadedFirstPage] = useState(false)
+  if (!hasLoadedFirstPage && !isLoadingRows) setHasLoadedFirstPage(true)
   const input = { connection, topic, partitions, buckets: bucketsMax, roundBuckets: true, withOffsets: true }
-  const { data, failure, asOfMs, reload } = useCall('records.histogram', hasBegun ? input : null, isShown ? { refreshMs } : {})
+  const { data, failure, asOfMs, reload } = useCall(
+    'records.histogram',
+    hasLoadedFirstPage ? input : null,
+    isShown ? { refreshMs } : {},
+  )
   // Reload only once for each newer record, because a record with an invalid timestamp never gets a bucket.
-  const [reloadedForMs, setReloadedFor] = useState(0)
+  const [reloadedForMs, setReloadedForMs] = useState(0)
   const hasUncountedRecord = data !== undefined && newestMs >= data.toMs
-  const missedMs = isShown && hasUncountedRecord && newestMs > reloadedForMs ? newestMs : null
+  const uncountedRecordMs = isShown && hasUncountedRecord && newestMs > reloadedForMs ? newestMs : null
   useEffect(() => {
-    if (missedMs === null) return undefined
+    if (uncountedRecordMs === null) return undefined
     const catchUp = () => {
-      setReloadedFor(missedMs)
+      setReloadedForMs(uncountedRecordMs)
       void reload()
     }
     const timer = setTimeout(catchUp, asOfMs + catchUpMs - Date.now())
     return () => clearTimeout(timer)
-  }, [missedMs, asOfMs, reload])
+  }, [uncountedRecordMs, asOfMs, reload])
   const hasGaps = useTopicSummary(connection, topic)?.hasGaps
-  const counted = useMemo(() => data && { ...data, hasGaps: hasGaps === true }, [data, hasGaps])
-  return { data: counted, failure }
+  const dataWithGaps = useMemo(() => data && { ...data, hasGaps: hasGaps === true }, [data, hasGaps])
+  return { data: dataWithGaps, failure }
 }

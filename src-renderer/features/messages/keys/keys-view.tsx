@@ -34,6 +34,13 @@ import { KeysExport, KeysViewMenu } from './keys-toolbar.tsx'
 import { texts } from './texts.ts'
 import { useKeyList } from './use-key-list.ts'
 
+/**
+ * The Keys view. Its "moments" are points in time: `at` shows the keys as they were then, and `since` compares them with an
+ * earlier time. The query limits the keys in two ways: its `narrowing` is text that filters the keys already read, and its
+ * `filter` applies while the topic is read. A `removal` means that compaction or retention may have deleted records that an
+ * earlier moment needs.
+ */
+
 /** The record that the inspector shows, and an earlier one to compare it with. */
 export interface InspectedKey {
   readonly partition: number
@@ -60,13 +67,14 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
   const cleanupPolicy = useTopicSummary(connection, topic)?.cleanupPolicy ?? null
   const removal = progress !== null && isPast(moments) ? detectRemoval(progress, cleanupPolicy) : null
   const keys = useKeyList({ request, moments, progress, narrowing, lacksEarlier: removal !== null })
-  const { list, find } = keys
+  const { list, find: keySearchText } = keys
   const records = useMemo(() => [...(list?.rows.values() ?? [])].map(({ record }) => record), [list])
   // The query box suggests fields from these rows. A half-typed field name matches no key, so the last unfiltered rows are kept.
-  const hasUnfilteredRows = list?.isStale === false && find === '' && records.length > 0
-  const sample = useLast(hasUnfilteredRows ? records : undefined) ?? records
+  const hasUnfilteredRows = list?.isStale === false && keySearchText === '' && records.length > 0
+  const suggestionRows = useLast(hasUnfilteredRows ? records : undefined) ?? records
   const isEmpty = progress !== null && hasNoKeys(progress) && !isPast(moments)
-  const hasHead = !isEmpty && !reading.isCancelled && (reading.failure ?? null) === null
+  const hasHead = !isEmpty && !isInterrupted(reading)
+  const isListUpToDate = list?.isStale === false
   return (
     <div className={styles.view}>
       {hasHead && (
@@ -75,14 +83,14 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
           topic={topic}
           moments={moments}
           onMoments={onMoments}
-          counts={progress?.isDone === true && list?.isStale === false ? list.counts : undefined}
+          counts={progress?.isDone === true && isListUpToDate ? list.counts : undefined}
           removal={removal}
-          note={progress && <Progress progress={progress} isNow={moments.at === undefined} isSorting={list?.isStale !== false} />}
+          note={progress && <Progress progress={progress} isNow={moments.at === undefined} isSorting={!isListUpToDate} />}
           limit={findLimit(query, progress)}
         />
       )}
       <div className={styles.bar} role="group" aria-label={texts.toolbar.name}>
-        <NarrowingQueryBox {...texts.query} query={query} rows={sample} source={request} />
+        <NarrowingQueryBox {...texts.query} query={query} rows={suggestionRows} source={request} />
         <div className={styles.tools}>
           <KeyStates
             list={list}
@@ -95,7 +103,7 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
           <KeysViewMenu moments={moments} onMoments={onMoments} isolation={isolation} onIsolation={setIsolation}>
             <ColumnChoices keys={keys} />
           </KeysViewMenu>
-          <KeysExport request={toExportRequest(request, keys)} total={list === null || list.isStale ? null : list.total} />
+          <KeysExport request={toExportRequest(request, keys)} total={isListUpToDate ? list.total : null} />
         </div>
       </div>
       <QueryHints
@@ -109,9 +117,9 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
           connection={connection}
           onRetry={reading.readAgain}
           progress={progress}
-          find={find}
+          find={keySearchText}
           removal={removal}
-          onReadFound={() => query.submit({ ...narrowing, text: `key:*${formatOperand(find)}*` })}
+          onReadFound={() => query.submit({ ...narrowing, text: `key:*${formatOperand(keySearchText)}*` })}
         />
       )}
       <FormatHints connection={connection} topic={topic} rows={records} />
@@ -119,6 +127,8 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
     </div>
   )
 }
+
+const isInterrupted = ({ isCancelled, failure }: ReadingKeys): boolean => isCancelled || (failure ?? null) !== null
 
 /** Returns why the counts in the heading do not cover all keys, if they don't. */
 function findLimit({ narrowing, filter }: NarrowingQuery, progress: ReadingKeys['progress']) {
@@ -128,9 +138,9 @@ function findLimit({ narrowing, filter }: NarrowingQuery, progress: ReadingKeys[
 }
 
 function ReadAgain({ reading }: { readonly reading: ReadingKeys }) {
-  const { progress, isCancelled, failure } = reading
+  const { progress } = reading
   const label = texts.toolbar.readAgain
-  if (progress?.isDone === false && !isCancelled && (failure ?? null) === null)
+  if (progress?.isDone === false && !isInterrupted(reading))
     return <CancelReading progress={progress} onCancel={reading.cancel} />
   return (
     <Button tone="quiet" aria-label={label} title={label} onClick={reading.readAgain}>
@@ -140,6 +150,7 @@ function ReadAgain({ reading }: { readonly reading: ReadingKeys }) {
   )
 }
 
+/** The column options of the View menu. `asFields` is null if the value cannot be shown as one column per field. */
 const ColumnChoices = ({ keys: { asFields, setAsFields, columns } }: Pick<RowsProps, 'keys'>) => (
   <>
     {asFields === null ? texts.toolbar.columns : <Checkbox label={texts.asFields} checked={asFields} onChange={setAsFields} />}
@@ -147,6 +158,7 @@ const ColumnChoices = ({ keys: { asFields, setAsFields, columns } }: Pick<RowsPr
   </>
 )
 
+/** Whether the view shows an earlier time, or compares with one. */
 const isPast = ({ at, since }: KeyMoments): boolean => at !== undefined || since !== undefined
 
 interface RowsProps extends Pick<KeysViewProps, 'moments' | 'onInspect'> {
@@ -158,12 +170,13 @@ interface RowsProps extends Pick<KeysViewProps, 'moments' | 'onInspect'> {
 function Rows({ request, moments, reading, keys, onInspect }: RowsProps) {
   const { connection, topic, filter = null } = request
   const { progress, readAgain } = reading
-  const { list, columns, find, fields, isCompared } = keys
+  const { list, columns, find: keySearchText, fields, isCompared } = keys
   const readOnlyReason = useReadOnlyReason(connection)
-  const problem = reading.failure ?? keys.failure
-  if (problem !== undefined && problem !== null) return <FailureState failure={problem} onRetry={readAgain} />
+  const failure = reading.failure ?? keys.failure
+  if (failure !== undefined && failure !== null) return <FailureState failure={failure} onRetry={readAgain} />
   if (reading.isCancelled)
     return <EmptyState title={texts.empty.cancelled} actions={<Button onClick={readAgain}>{texts.toolbar.readAgain}</Button>} />
+  const isWaitingForList = list?.isStale !== false
   const inspect = ({ record, before, isGone }: KeyRow) =>
     onInspect(isGone ? null : { partition: record.partition, offset: record.offset, beforeOffset: before?.offset ?? null })
   const buildRowMenu = ({ record, isGone }: KeyRow) => {
@@ -174,12 +187,12 @@ function Rows({ request, moments, reading, keys, onInspect }: RowsProps) {
   }
   return (
     <KeyGrid
-      key={JSON.stringify([find, keys.caseSensitive, keys.states, keys.sorting, request])}
+      key={JSON.stringify([keySearchText, keys.caseSensitive, keys.states, keys.sorting, request])}
       list={progress !== null && hasNoKeys(progress) ? null : list}
       choice={columns.choice}
       sorting={keys.sorting}
       onSort={keys.sort}
-      isBusy={progress?.isDone !== true || list?.isStale !== false}
+      isBusy={progress?.isDone !== true || isWaitingForList}
       onSelect={inspect}
       onScroll={keys.scrolledTo}
       rowMenu={buildRowMenu}
@@ -191,8 +204,8 @@ function Rows({ request, moments, reading, keys, onInspect }: RowsProps) {
           isCompared={isCompared}
           isPast={isPast(moments)}
           isFiltered={filter !== null}
-          find={find}
-          isWaiting={list?.isStale !== false}
+          find={keySearchText}
+          isWaiting={isWaitingForList}
         />
       }
     />

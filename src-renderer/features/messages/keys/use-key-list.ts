@@ -23,7 +23,18 @@ import { isIdentifier } from '../../../../src-main/shared/fields/field-path.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { listFieldPaths } from '../../../../src-main/shared/fields/field-sample.ts'
 
+/**
+ * The state of the table in the Keys view. The table either lists the keys at one time (`plain`), or shows how they have changed
+ * since an earlier time (`compared`). Unless the user has chosen fields, the fields of a JSON value are detected and each gets a
+ * column: `{"name":"Ada","age":36}` is shown in the columns `name` and `age`.
+ */
+
 const noFields: string[] = []
+/** Assumed until the table has been measured. */
+const initialVisibleRows = 30
+/** How often to check whether the rows are still from today. */
+const dateCheckIntervalMs = 60_000
+const storageKeyCharsMax = 180
 const defaultSorting = { column: 'key' as SortedColumn, descending: false }
 
 type States = readonly KeyState[]
@@ -50,14 +61,15 @@ export function useKeyList({ request, moments, progress, narrowing, lacksEarlier
   const { text: find, caseSensitive } = narrowing
   const [states, setStates] = useState(defaultStates)
   const [sorting, setSorting] = useState(defaultSorting)
-  const [range, setRange] = useState(rangeAround(0, 30))
-  const { fields, setFields, isAutomatic, setAutomaticOn, detected, setDetected } = useFields(connection, topic)
-  const automatic = isAutomatic ? detected : noFields
-  const chosen = { find, caseSensitive, states: states[mode], fields: fields.length > 0 ? fields : automatic }
-  const query = { ...chosen, sort: sorting.column, descending: sorting.descending }
+  const [range, setRange] = useState(rangeAround(0, initialVisibleRows))
+  const { fields, setFields, isAutomatic, setAutomaticOn, detectedFields, setDetectedFields } = useFields(connection, topic)
+  const automaticFields = isAutomatic ? detectedFields : noFields
+  const listOptions = { find, caseSensitive, states: states[mode], fields: fields.length > 0 ? fields : automaticFields }
+  const query = { ...listOptions, sort: sorting.column, descending: sorting.descending }
   const { list, failure } = useKeyRows(progress, query, range)
-  const found = useValueFields(list)
-  if (found !== detected) setDetected(found)
+  const fieldsInValues = useValueFields(list)
+  // The fields are detected from the loaded rows, but are also needed to request rows. State passes them to the next render.
+  if (fieldsInValues !== detectedFields) setDetectedFields(fieldsInValues)
   const shownFields = list?.fields ?? noFields
   const hasAllFields = fields.length === 0 && shownFields.length > 0
   const columns = useKeyColumns({
@@ -84,13 +96,16 @@ export function useKeyList({ request, moments, progress, narrowing, lacksEarlier
     states: states[mode],
     setStates: (next: States) => setStates({ ...states, [mode]: next }),
     /** Whether the value is shown as columns of fields. Null if that choice is not offered. */
-    asFields: found.length === 0 || fields.length > 0 ? null : isAutomatic,
+    asFields: fieldsInValues.length === 0 || fields.length > 0 ? null : isAutomatic,
     setAsFields: setAutomaticOn,
     sort(column: string): void {
-      const known = sortedColumns.find(one => one === column)
-      if (known === undefined) return
-      const startsDescending = known !== 'key'
-      setSorting(before => ({ column: known, descending: before.column === known ? !before.descending : startsDescending }))
+      const sortColumn = sortedColumns.find(candidate => candidate === column)
+      if (sortColumn === undefined) return
+      const startsDescending = sortColumn !== 'key'
+      setSorting(previous => ({
+        column: sortColumn,
+        descending: previous.column === sortColumn ? !previous.descending : startsDescending,
+      }))
     },
     scrolledTo(firstRow: number, rowsVisible: number): void {
       const next = rangeAround(firstRow, rowsVisible)
@@ -103,8 +118,8 @@ export function useKeyList({ request, moments, progress, narrowing, lacksEarlier
 function useFields(connection: string, topic: string) {
   const [fields, setFields] = useRemembered(fieldsKey(connection, topic), noFields, isStringList)
   const [isAutomatic, setAutomaticOn] = useRemembered('keys.asFields', true, isBoolean)
-  const [detected, setDetected] = useState<readonly string[]>(noFields)
-  return { fields, setFields, isAutomatic, setAutomaticOn, detected, setDetected }
+  const [detectedFields, setDetectedFields] = useState<readonly string[]>(noFields)
+  return { fields, setFields, isAutomatic, setAutomaticOn, detectedFields, setDetectedFields }
 }
 
 interface KeyColumnsInput {
@@ -113,8 +128,10 @@ interface KeyColumnsInput {
   readonly list: KeyList | null
   readonly fields: readonly string[]
   readonly isCompared: boolean
+  /** The detected fields have columns, which replace the value column. */
   readonly hasAllFields: boolean
   readonly lacksEarlier: boolean
+  /** The text that listed keys must contain. */
   readonly find: string
   readonly filter: ScanFilter | null
 }
@@ -126,8 +143,9 @@ interface KeyColumns {
 
 interface RowInfo {
   readonly formats: ReturnType<typeof detectFormats>
-  readonly numeric: readonly boolean[]
+  readonly isNumericByField: readonly boolean[]
   readonly isShortTime: boolean
+  /** The format of the keys, if Kafka Streams wrote them. */
   readonly layout: StreamsLayout | null
 }
 
@@ -144,20 +162,20 @@ function useKeyColumns({
   filter,
 }: KeyColumnsInput): KeyColumns {
   const timeZone = useTimeZone()
-  const nowMs = useNow(60_000)
+  const nowMs = useNow(dateCheckIntervalMs)
   // A string, so that `useMemo` only reacts if its content changes.
   const rowInfoJson = useMemo(() => {
     const rows = [...(list?.rows.values() ?? [])].map(({ record }) => record)
-    const numeric = fields.map((_, index) => isNumericField(rows, index))
+    const isNumericByField = fields.map((_, index) => isNumericField(rows, index))
     return JSON.stringify({
       formats: detectFormats(rows),
-      numeric,
+      isNumericByField,
       layout: rows.find(({ key }) => key?.streamsKey !== undefined)?.key?.streamsKey?.layout ?? null,
       isShortTime: isAllToday(rows, nowMs, zoneOffsetMs(nowMs, timeZone)),
     })
   }, [list, fields, nowMs, timeZone])
   const all = useMemo(() => {
-    const { formats, numeric, isShortTime, layout } = JSON.parse(rowInfoJson) as RowInfo
+    const { formats, isNumericByField, isShortTime, layout } = JSON.parse(rowInfoJson) as RowInfo
     const highlight = filter === null ? null : buildHighlight(filter)
     return keyColumns({
       timeZone,
@@ -167,7 +185,7 @@ function useKeyColumns({
       isCompared,
       hasAllFields,
       lacksEarlier,
-      numericFields: fields.filter((_, index) => numeric[index]),
+      numericFields: fields.filter((_, index) => isNumericByField[index]),
       highlight,
       keyHighlight: textPattern(find) ?? highlight,
       layout,
@@ -175,7 +193,7 @@ function useKeyColumns({
     })
   }, [connection, topic, timeZone, rowInfoJson, fields, isCompared, hasAllFields, lacksEarlier, find, filter])
   const layoutName = chooseLayoutName(isCompared, hasAllFields)
-  return { all, choice: useColumnLayout(`${layoutName}.${topic}`.slice(0, 180), all) }
+  return { all, choice: useColumnLayout(`${layoutName}.${topic}`.slice(0, storageKeyCharsMax), all) }
 }
 
 /** Each set of columns has its own stored widths. */
@@ -200,19 +218,17 @@ export function valueFields(rows: readonly RecordRow[]): readonly string[] {
     if (!startsLikeObject) return []
     for (const { steps } of listFieldPaths(text)) names.add(String(steps[0]))
   }
-  const isPlain = [...names].every(isIdentifier)
-  return isPlain && names.size <= fieldsMax ? [...names] : []
+  const areAllIdentifiers = [...names].every(isIdentifier)
+  return areAllIdentifiers && names.size <= fieldsMax ? [...names] : []
 }
 
 /** Detects the value's fields once, from the first rows that have any, so that the columns do not change while more are loaded. */
 function useValueFields(list: KeyList | null): readonly string[] {
-  const [kept, keep] = useState(none)
-  const found = useMemo(() => {
+  const [detectedFields, setDetectedFields] = useState<readonly string[]>(noFields)
+  const fields = useMemo(() => {
     const rows = [...(list?.rows.values() ?? [])]
-    return kept.length > 0 ? kept : valueFields(rows.map(({ record }) => record))
-  }, [list, kept])
-  if (kept.length === 0 && found.length > 0) keep(found)
-  return found
+    return detectedFields.length > 0 ? detectedFields : valueFields(rows.map(({ record }) => record))
+  }, [list, detectedFields])
+  if (detectedFields.length === 0 && fields.length > 0) setDetectedFields(fields)
+  return fields
 }
-
-const none: readonly string[] = []

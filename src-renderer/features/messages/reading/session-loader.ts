@@ -6,6 +6,13 @@ import type { ReadContext } from './read-context.ts'
 import { resumedSession, type ReadingPosition, emptyWindow, withPage, type RowWindow } from './row-window.ts'
 import { type Coverage, fullCoverage, type Gap, isFailedRead, toCoverage } from '../../../../src-main/contract/coverage.ts'
 
+/**
+ * Loads the rows of the Messages view page by page. The main process reads the topic in a "session". The loaded rows form the
+ * "window", which grows in both directions from where reading started. A position in the topic is a `Cut`: one offset per
+ * partition, such as `[120, 98, 143]`. The coverage lists the "gaps": whatever could not be read, such as an unreachable
+ * partition.
+ */
+
 /** If the first page has fewer rows than this, earlier ones are loaded too. */
 const shortPageRows = 200
 /** The shortest interval between requests for new records at the end of the topic. */
@@ -56,16 +63,16 @@ export interface LoaderOptions {
 
 /** Reads a topic in pages, in both directions from where it started. */
 export function sessionLoader(options: LoaderOptions): SessionLoader {
-  const { context, monotonicMs = () => performance.now() } = options
+  const { context, resumeAt = null, monotonicMs = () => performance.now() } = options
   const abort = new AbortController()
   const pages = sessionPages(options, abort.signal)
   let state: LoaderState = closedState
   let isReading = false
-  let lastPollAt = monotonicMs()
+  let lastPollAtMs = monotonicMs()
   let lastDirection: 'forward' | 'backward' | null = null
   const addCoverage = createSessionCoverage()
 
-  function set(change: Partial<LoaderState>): void {
+  function updateState(change: Partial<LoaderState>): void {
     if (abort.signal.aborted) return
     state = { ...state, ...change }
     options.onChange(state)
@@ -75,51 +82,53 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
     lastDirection = direction
     const page = await pages.page(direction === 'forward' ? state.window.end : state.window.start, direction)
     const coverage = addCoverage(page.coverage, direction)
-    set({ ...applyPage(state, page, direction), coverage, tookMs: monotonicMs() - startedAt, asOfMs: Date.now() })
+    updateState({ ...applyPage(state, page, direction), coverage, tookMs: monotonicMs() - startedAt, asOfMs: Date.now() })
   }
 
   async function openAndRead(): Promise<void> {
     const startedAt = monotonicMs()
-    const resumeAt = options.resumeAt ?? null
-    const session = resumedSession(await pages.open(resumeAt === null), resumeAt)
+    const session = resumedSession(await pages.open({ withFirstPage: resumeAt === null }), resumeAt)
     // Without rows, an open session changes nothing on screen, so this does not call `onChange`.
     state = { ...state, session, window: emptyWindow(session.anchor), failure: null }
     await read(session.firstDirection, startedAt)
     // After a start in the middle, also loads some earlier records, so that users see that there are more.
-    const isShort = state.window.rows.length < shortPageRows
-    if (isShort && session.firstDirection === 'forward' && !state.window.atStart) await read('backward')
+    const isShortPage = state.window.rows.length < shortPageRows
+    if (isShortPage && session.firstDirection === 'forward' && !state.window.atStart) await read('backward')
   }
 
   /** Runs one read at a time, and reports its failure. With `isQuiet`, the view does not show that it is loading. */
-  async function runExclusively(work: () => Promise<void>, isQuiet = false): Promise<void> {
+  async function runExclusively(work: () => Promise<void>, { isQuiet = false } = {}): Promise<void> {
     if (isReading) return
     isReading = true
-    if (!isQuiet) set({ isLoading: true })
+    if (!isQuiet) updateState({ isLoading: true })
     try {
       await work()
     } catch (error) {
       const failure = failureOf(error)
-      if (failure.code !== 'CANCELLED') set({ failure })
+      if (failure.code !== 'CANCELLED') updateState({ failure })
     } finally {
       isReading = false
-      if (state.isLoading) set({ isLoading: false })
+      if (state.isLoading) updateState({ isLoading: false })
     }
   }
+
+  const wasPolledRecently = () => monotonicMs() - lastPollAtMs < pollIntervalMs
 
   async function more(direction: 'forward' | 'backward'): Promise<void> {
     const { session, window } = state
     if (session === null || (direction === 'backward' && window.atStart)) return
     const isAtEnd = direction === 'forward' && window.atEnd
-    if (isAtEnd && (context.untilMs !== null || monotonicMs() - lastPollAt < pollIntervalMs)) return
-    if (isAtEnd) lastPollAt = monotonicMs()
-    await runExclusively(() => read(direction), isAtEnd)
+    // Beyond the end there can only be new records, and a range with an end time gets none.
+    if (isAtEnd && (context.untilMs !== null || wasPolledRecently())) return
+    if (isAtEnd) lastPollAtMs = monotonicMs()
+    await runExclusively(() => read(direction), { isQuiet: isAtEnd })
   }
 
   async function countNew(): Promise<void> {
-    if (state.session === null || monotonicMs() - lastPollAt < pollIntervalMs) return
-    lastPollAt = monotonicMs()
-    const loadEndOffsets = async () => set(readEndOffsets(state.session, await pages.page(state.endOffsets, 'forward')))
-    await runExclusively(loadEndOffsets, true)
+    if (state.session === null || wasPolledRecently()) return
+    lastPollAtMs = monotonicMs()
+    const loadEndOffsets = async () => updateState(readEndOffsets(state.session, await pages.page(state.endOffsets, 'forward')))
+    await runExclusively(loadEndOffsets, { isQuiet: true })
   }
 
   const repeatLastRead = () => (state.session === null || lastDirection === null ? openAndRead() : read(lastDirection))
@@ -148,8 +157,8 @@ function createSessionCoverage(): (page: Coverage, direction: 'forward' | 'backw
   return ({ gaps }, direction) => {
     failedReads[direction] = gaps.filter(isFailedRead)
     rowGaps = toCoverage(rowGaps, gaps.filter(isAboutRows)).gaps
-    const others = gaps.filter(gap => !isFailedRead(gap) && !isAboutRows(gap))
-    return toCoverage(failedReads.backward, failedReads.forward, others, rowGaps)
+    const sessionGaps = gaps.filter(gap => !isFailedRead(gap) && !isAboutRows(gap))
+    return toCoverage(failedReads.backward, failedReads.forward, sessionGaps, rowGaps)
   }
 }
 
@@ -169,8 +178,8 @@ function readEndOffsets(
   session: RecordSession | null,
   { endOffsets }: RecordPage,
 ): Pick<LoaderState, 'endOffsets' | 'recordsAtMost'> {
-  const known = session?.partitions ?? []
-  const counts = known.map(({ startOffset }, index) => (endOffsets[index] ?? startOffset) - startOffset)
+  const partitions = session?.partitions ?? []
+  const counts = partitions.map(({ startOffset }, index) => (endOffsets[index] ?? startOffset) - startOffset)
   return { endOffsets, recordsAtMost: counts.reduce((sum, count) => sum + count, 0) }
 }
 
@@ -191,49 +200,59 @@ export const closedState: LoaderState = {
 const pageRows = 200
 
 interface SessionPages {
-  /** With `hasPage`, the first page is loaded in the same call. */
-  open(hasPage: boolean): Promise<RecordSession>
+  /** With `withFirstPage`, the first page is loaded in the same call. */
+  open(options: { readonly withFirstPage: boolean }): Promise<RecordSession>
   /** Reads a page from a position. The main process drops unused sessions, so this opens a new one if necessary. */
   page(from: Cut, direction: 'forward' | 'backward'): Promise<RecordPage>
   /** Releases the session in the main process. */
   close(): void
 }
 
+interface OpenRequest {
+  /** Null for all partitions. */
+  readonly partitions: readonly number[] | null
+  /** The size of the page that comes with the session. Null for no page. */
+  readonly firstRows: number | null
+}
+
 /** The calls to the main process for a session. */
 function sessionPages({ bridge, context, ...options }: LoaderOptions, signal: AbortSignal): SessionPages {
-  let current: RecordSession | undefined
+  let currentSession: RecordSession | undefined
+  /** The page that came with the session. It is returned once, for the next page request. */
   let firstPage: RecordPage | undefined
 
-  async function open(partitions: readonly number[] | null, firstRows: number | null): Promise<RecordSession> {
+  async function openSession({ partitions, firstRows }: OpenRequest): Promise<RecordSession> {
     const { fields, showControl, batchFacts } = options
-    const chosen = partitions === null ? null : [...partitions]
-    const request = { ...context, partitions: chosen, fields, showControl, batchFacts, firstRows }
+    const partitionList = partitions === null ? null : [...partitions]
+    const request = { ...context, partitions: partitionList, fields, showControl, batchFacts, firstRows }
     const { firstPage: page, ...session } = await bridge.call('records.open', request, signal)
     firstPage = page
-    current = session
+    currentSession = session
     return session
   }
   const requestPage = (session: RecordSession, from: Cut, direction: 'forward' | 'backward') =>
     bridge.call('records.page', { session: session.session, from, direction, count: pageRows }, signal)
 
   return {
-    open: hasPage => open(context.partitions, hasPage ? pageRows : null),
+    open: ({ withFirstPage }) => openSession({ partitions: context.partitions, firstRows: withFirstPage ? pageRows : null }),
     async page(from, direction) {
-      if (current === undefined) throw new Error('a page was asked for before the session was open')
-      const given = firstPage
+      if (currentSession === undefined) throw new Error('a page was asked for before the session was open')
+      const prefetchedPage = firstPage
       firstPage = undefined
-      if (given !== undefined) return given
+      if (prefetchedPage !== undefined) return prefetchedPage
       try {
-        return await requestPage(current, from, direction)
+        return await requestPage(currentSession, from, direction)
       } catch (error) {
         if (failureOf(error).code !== 'NOT_FOUND') throw error
         // The positions are offsets, so they are also valid in the new session.
-        const partitions = current.partitions.map(({ partition }) => partition)
-        return await requestPage(await open(partitions, null), from, direction)
+        const partitions = currentSession.partitions.map(({ partition }) => partition)
+        const newSession = await openSession({ partitions, firstRows: null })
+        return await requestPage(newSession, from, direction)
       }
     },
     close() {
-      if (current !== undefined) void bridge.call('records.close', { session: current.session }).catch(() => undefined)
+      if (currentSession !== undefined)
+        void bridge.call('records.close', { session: currentSession.session }).catch(() => undefined)
     },
   }
 }

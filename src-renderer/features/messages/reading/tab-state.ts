@@ -8,10 +8,15 @@ import type { ReadContext } from './read-context.ts'
 import type { ReadingPosition } from './row-window.ts'
 import { isStartKind, type StartChoice } from '../toolbar/start-choice.ts'
 
+/**
+ * Remembers the state of each topic's Messages tab, so that it is restored when the user returns to the tab or reloads the page.
+ * The states are kept in memory, and are written to session storage when the page is closed.
+ */
+
 /** The saved view whose columns and decoders a tab uses. */
 export interface OpenView {
   readonly name: string
-  /** By the keys of the preferences that they replace. */
+  /** The view's settings, which replace the user's preferences in this tab. The keys are those of the preferences. */
   readonly overrides: Readonly<Record<string, string>>
 }
 
@@ -46,11 +51,12 @@ const toTabId = ({ connection, topic }: Pick<ViewOwner, 'connection' | 'topic'>)
 const serializeStart = ({ at }: Pick<ViewOwner, 'at'>): string => JSON.stringify(at ?? null)
 
 interface Entry {
+  /** The owner's `at`, as JSON. */
   readonly start: string
   readonly view: TabState
 }
 
-/** By tab, so there are at most `tabsMax`. */
+/** The states by tab id. There are at most `tabsMax`. */
 const tabStates = new Map<string, Entry>(readStoredEntries())
 /** The save function of each mounted view. They are called when the page is closed. */
 const mountedSavers = new Set<() => void>()
@@ -73,6 +79,7 @@ export function autoSaveTabState(owner: Omit<ViewOwner, 'isRecreated'>, snapshot
   }
 }
 
+// Forgets the states of closed tabs.
 useTabs.subscribe(({ tabs }) => {
   for (const id of tabStates.keys()) if (!tabs.some(tab => tab.id === id)) tabStates.delete(id)
 })
@@ -97,7 +104,8 @@ function readStoredEntries(): [string, Entry][] {
 
 /** Must be a function declaration, because `tabStates` calls it while this module is being loaded. */
 function isEntry({ start, view }: Entry): boolean {
-  // The draft of an earlier release has a kind. Its search is restored from the URL instead.
-  const isQuery = typeof view.search.draft.text === 'string' && !('kind' in view.search.draft)
-  return typeof start === 'string' && isStartKind(view.choice.kind) && isQuery
+  // Earlier releases stored the search draft with a `kind`. Such an entry is ignored, and its search is restored from the URL
+  // instead.
+  const hasCurrentDraftFormat = typeof view.search.draft.text === 'string' && !('kind' in view.search.draft)
+  return typeof start === 'string' && isStartKind(view.choice.kind) && hasCurrentDraftFormat
 }

@@ -10,10 +10,11 @@ export type ReadingChoices = Pick<TabState, 'choice' | 'partitions' | 'isolation
 
 export interface MessageReading extends ReadingChoices {
   readonly context: ReadContext
-  /** Increases with every change. */
+  /** Counts the calls of `change`, so that reading restarts even if the choices are the same. */
   readonly round: number
   /** Restarts reading and searching even if nothing changed, which advances relative ranges such as the last hour. */
   readonly change: (choices: Partial<ReadingChoices>) => void
+  /** Changes where reading starts. */
   readonly choose: (choice: StartChoice) => void
   /** The order that the user chose. Null for the default: by time, and descending only if reading starts at the newest record. */
   readonly sorting: Sorting | null
@@ -25,30 +26,30 @@ export interface MessageReading extends ReadingChoices {
 export function useReading(
   connection: string,
   topic: string,
-  opening: ReadingChoices & Pick<TabState, 'sorting'>,
+  initialChoices: ReadingChoices & Pick<TabState, 'sorting'>,
 ): MessageReading {
   const [decoders] = useDecoderChoices(connection, topic)
   const [state, setState] = useState(() => {
-    const { choice, partitions, isolation, showControl } = opening
-    return { choice, partitions, isolation, showControl, round: 0, atMs: Date.now() }
+    const { choice, partitions, isolation, showControl } = initialChoices
+    return { choice, partitions, isolation, showControl, round: 0, changedAtMs: Date.now() }
   })
   const change = useCallback<MessageReading['change']>(
     choices => {
-      const atMs = Date.now()
+      const changedAtMs = Date.now()
       clearScan(scanKey(connection, topic))
-      setState(before => ({ ...before, ...choices, round: before.round + 1, atMs }))
+      setState(previous => ({ ...previous, ...choices, round: previous.round + 1, changedAtMs }))
     },
     [connection, topic],
   )
-  const [sorting, setSorting] = useState(opening.sorting ?? null)
+  const [sorting, setSorting] = useState(initialChoices.sorting ?? null)
   const reading = useMemo(() => {
-    const { atMs, ...chosen } = state
-    const { partitions, isolation, choice } = chosen
-    const { start, untilMs } = resolveRange(choice, atMs) ?? { start: { kind: 'newest' as const }, untilMs: null }
+    const { changedAtMs, ...readingChoices } = state
+    const { partitions, isolation, choice } = readingChoices
+    const { start, untilMs } = resolveRange(choice, changedAtMs) ?? { start: { kind: 'newest' as const }, untilMs: null }
     const keyDecoder = decoders.key
     const valueDecoder = decoders.value
     const context = { connection, topic, partitions, isolation, keyDecoder, valueDecoder, start, untilMs }
-    return { ...chosen, context, change, choose: (next: StartChoice) => change({ choice: next }) }
+    return { ...readingChoices, context, change, choose: (next: StartChoice) => change({ choice: next }) }
   }, [connection, topic, state, decoders, change])
   return useMemo(() => ({ ...reading, sorting, setSorting }), [reading, sorting])
 }

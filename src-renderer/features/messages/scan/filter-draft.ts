@@ -31,8 +31,10 @@ export function filterText(filter: ScanFilter): string {
       return filter.expression.replaceAll(/\s+/g, ' ')
     case 'exactKey':
       return words.exactKey
-    case 'key':
-      return words.text(filter.text, words.asWholeKey, false)
+    case 'key': {
+      const mentionsCaseSensitivity = false
+      return words.text(filter.text, words.asWholeKey, mentionsCaseSensitivity)
+    }
     case 'field':
       return filter.equals === null ? words.missing(filter.field) : `${filter.field} = ${formatFieldValue(filter.equals)}`
     case 'all':
@@ -42,17 +44,22 @@ export function filterText(filter: ScanFilter): string {
 
 const scopeText = (scope: SearchScope | undefined): string => (scope === undefined || scope === 'any' ? '' : words.scope(scope))
 
-/** The text to highlight for the query in a filter, or null if there is none. The pattern is global. */
+/**
+ * Returns a global pattern for the text to highlight in matching rows, or null if there is none. For example, the query
+ * `timeout key:order*` highlights `timeout` and `order`. Negated terms highlight nothing.
+ */
 export function buildHighlight(filter: ScanFilter): RegExp | null {
   const { text, caseSensitive } = filterToDraft(filter)
   const patterns = listTerms(parseQuery(text).root).flatMap(({ term, isNegated }) => {
     if (isNegated || term.kind === 'poison') return []
     if (term.kind === 'words') return term.words.map(escapeRegExp)
     if (term.kind === 'regex') return listPatterns(term)
-    // Such a field has a column. Its value would also be marked in other fields, as `NEW` in `New York`.
+    // A condition such as `status:NEW` gets its own column. Highlighting its value would also mark other fields, such as
+    // `New York`. So it is only highlighted where a record contains the condition itself as text (`literals`).
     const hasColumn = 'steps' in term.field && term.field.steps.length > 0
-    const isWhole = term.test.kind !== 'regex' && !(term.test.kind === 'match' && term.test.pieces.length > 1)
-    if (hasColumn && isWhole) return term.literals.map(words => escapeRegExp(words.join(' ')))
+    const hasWildcard = term.test.kind === 'match' && term.test.pieces.length > 1
+    const testsWholeValue = term.test.kind !== 'regex' && !hasWildcard
+    if (hasColumn && testsWholeValue) return term.literals.map(literalWords => escapeRegExp(literalWords.join(' ')))
     return ['key', 'value', 'header'].includes(term.field.root) ? listPatterns(term.test) : []
   })
   return patterns.length === 0 ? null : new RegExp(patterns.join('|'), caseSensitive ? 'gu' : 'giu')
@@ -74,8 +81,16 @@ function listSearchedTexts(test: ValueTest): readonly string[] {
   return test.kind === 'compare' && test.operator === '=' ? [test.operand] : []
 }
 
-/** Highlighting runs on the UI thread. Without groups and repetition, only each `?` doubles the work at a position. */
+const questionMarksMax = 3
+
+/**
+ * Highlighting runs on the UI thread, so it must not use a pattern that can backtrack for long. Groups and repetition are
+ * therefore ruled out. Each `?` doubles the work at a position, so only a few are allowed. For example, `colou?r` is accepted and
+ * `(a+)+b` is not.
+ */
 function runsInLinearTime(pattern: string): boolean {
-  const syntax = pattern.replaceAll(/\\./gs, '')
-  return !/[(*+{]/.test(syntax) && syntax.split('?').length <= 4
+  const withoutEscapes = pattern.replaceAll(/\\./gs, '')
+  const hasGroupOrRepetition = /[(*+{]/.test(withoutEscapes)
+  const questionMarks = withoutEscapes.split('?').length - 1
+  return !hasGroupOrRepetition && questionMarks <= questionMarksMax
 }

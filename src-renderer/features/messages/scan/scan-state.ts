@@ -15,6 +15,13 @@ import type { ReadContext } from '../reading/read-context.ts'
 import { texts } from './texts.ts'
 import { type Coverage, findLastingGaps, type Gap, isFailedRead, toCoverage } from '../../../../src-main/contract/coverage.ts'
 
+/**
+ * The state of a scan, which is a search through a topic's records. A scan consists of one or more runs: a run ends at the match
+ * limit or when it is stopped, and the next run continues with the remaining offset ranges. Example: a scan of offsets 0 to 1,000
+ * is stopped at 400 and continued. `whole` is still 0 to 1,000, `remaining` is 400 to 1,000, and the first run's counts move from
+ * `now` to `before`.
+ */
+
 const words = texts.scanState
 
 /** The most matches of a scan, even if it is continued. After that, the filter has to be narrower. */
@@ -57,7 +64,9 @@ export interface ScanState {
   readonly before: ScanCounts
   /** The counts of the current run. */
   readonly now: ScanCounts
-  /** What earlier runs have missed for good, and what the current one has missed. */
+  /**
+   * What could not be searched: `before` has the gaps of earlier runs that won't be retried, and `now` those of the current run.
+   */
   readonly gaps: { readonly before: readonly Gap[]; readonly now: readonly Gap[] }
 }
 
@@ -106,8 +115,9 @@ export function scanReducer(state: ScanState, event: ScanEvent): ScanState {
 
 function withItem(state: ScanState, item: ScanItem): ScanState {
   if (item.kind === 'hits') return { ...state, rows: [...state.rows, ...item.rows].slice(0, rowsKeptMax).sort(compareByTime) }
-  const known = withProgress(state, item)
-  return item.kind === 'done' ? { ...known, phase: { kind: 'ended', reason: item.reason, message: item.message } } : known
+  const updatedState = withProgress(state, item)
+  if (item.kind !== 'done') return updatedState
+  return { ...updatedState, phase: { kind: 'ended', reason: item.reason, message: item.message } }
 }
 
 /**
@@ -116,17 +126,17 @@ function withItem(state: ScanState, item: ScanItem): ScanState {
 function withoutRowsIn(rows: readonly RecordRow[], ranges: readonly OffsetRange[] | null): readonly RecordRow[] {
   if (ranges === null) return []
   const byPartition = groupedBy(ranges, range => range.partition)
-  const isIn = (row: RecordRow) =>
+  const isInRanges = (row: RecordRow) =>
     (byPartition.get(row.partition) ?? []).some(range => row.offset >= range.fromOffset && row.offset < range.toOffset)
-  return rows.filter(row => !isIn(row))
+  return rows.filter(row => !isInRanges(row))
 }
 
 function withProgress(state: ScanState, progress: Omit<ScanProgress, 'kind'>): ScanState {
-  const isFirst = state.whole.length === 0
+  const isFirstReport = state.whole.length === 0
   return {
     ...state,
-    whole: isFirst ? progress.partitions : state.whole,
-    offsetsTotal: isFirst ? progress.offsetsTotal : state.offsetsTotal,
+    whole: isFirstReport ? progress.partitions : state.whole,
+    offsetsTotal: isFirstReport ? progress.offsetsTotal : state.offsetsTotal,
     remaining: progress.remaining,
     now: progress,
     gaps: { ...state.gaps, now: progress.coverage.gaps },
@@ -158,8 +168,12 @@ export function computeProgress(state: ScanState): number | null {
   return Math.min(1, totals(state).offsetsDone / state.offsetsTotal)
 }
 
-/** The rate of the current run, once it has run long enough. */
-export const computeRate = ({ now }: ScanState): number | null => (now.tookMs < 50 ? null : (now.scanned * 1_000) / now.tookMs)
+/** A rate that is measured over a shorter time is unreliable. */
+const rateMinMs = 50
+
+/** The records scanned per second in the current run, once it has run long enough. */
+export const computeRate = ({ now }: ScanState): number | null =>
+  now.tookMs < rateMinMs ? null : (now.scanned * 1_000) / now.tookMs
 
 /** Whether the scan can be continued. */
 export function canContinueScan(state: ScanState): boolean {
@@ -173,24 +187,28 @@ export function describeScanFailure({ phase, gaps }: ScanState): string | null {
   if (phase.kind === 'failed') return words.failed([phase.failure.message, phase.failure.hint].filter(Boolean).join(' '))
   if (phase.kind === 'running') return null
   if (phase.reason === 'filter-failed') return words.failed(phase.message ?? words.filterFailed)
-  return phase.reason === 'cluster-failed' && !gaps.now.some(isFailedRead)
-    ? words.failed(phase.message ?? words.clusterFailed)
-    : null
+  const isExplainedByCoverage = gaps.now.some(isFailedRead)
+  return phase.reason === 'cluster-failed' && !isExplainedByCoverage ? words.failed(phase.message ?? words.clusterFailed) : null
 }
+
+const countOffsets = (ranges: readonly OffsetRange[]): number =>
+  ranges.reduce((sum, range) => sum + range.toOffset - range.fromOffset, 0)
 
 /** Describes why the scan ended and how much is left. The remainder is counted in offsets, some of which may have no record. */
 export function progressText(state: ScanState): string {
   const { phase, remaining, rows, lostRows } = state
   const { offsetsDone, scanned, tookMs } = totals(state)
-  const offsets = (remaining ?? []).reduce((sum, range) => sum + range.toOffset - range.fromOffset, 0)
-  const leftMs = offsetsDone === 0 ? null : (offsets * tookMs) / offsetsDone
-  const left = offsets === 0 ? '' : words.left(offsets, scanned < offsetsDone, leftMs)
-  if (phase.kind === 'running') return left || words.running
+  const remainingOffsets = countOffsets(remaining ?? [])
+  const remainingMs = offsetsDone === 0 ? null : (remainingOffsets * tookMs) / offsetsDone
+  const hasOffsetsWithoutRecords = scanned < offsetsDone
+  const remainingText = remainingOffsets === 0 ? '' : words.left(remainingOffsets, hasOffsetsWithoutRecords, remainingMs)
+  if (phase.kind === 'running') return remainingText || words.running
   const reason = phase.kind === 'failed' ? 'failed' : phase.reason
-  if (reason === 'range-done' || (reason === 'hits-reached' && offsets === 0))
+  const isComplete = reason === 'range-done' || (reason === 'hits-reached' && remainingOffsets === 0)
+  if (isComplete)
     return state.offsetsTotal === 0 ? words.nothing : words.done(scanned, phase.kind === 'ended' ? phase.message : null)
-  if (reason === 'hits-reached') return rows.length >= rowsKeptMax ? words.limit(rowsKeptMax) : left
-  return `${reason === 'reloaded' ? words.reloaded(lostRows) : words.stopped} ${left}`.trim()
+  if (reason === 'hits-reached') return rows.length >= rowsKeptMax ? words.limit(rowsKeptMax) : remainingText
+  return `${reason === 'reloaded' ? words.reloaded(lostRows) : words.stopped} ${remainingText}`.trim()
 }
 
 /** The searched part of a partition, for a bar drawn to scale. `open` has the ranges that are still to be searched. */
@@ -203,17 +221,16 @@ export interface ScannedRange {
 }
 
 export function partitionRanges(state: ScanState): ScannedRange[] {
-  const open = groupedBy(state.remaining ?? state.whole, range => range.partition)
+  const openByPartition = groupedBy(state.remaining ?? state.whole, range => range.partition)
   return [...groupedBy(state.whole, range => range.partition)]
     .map(([partition, ranges]) => {
-      const left = open.get(partition) ?? []
-      const size = (list: readonly OffsetRange[]) => list.reduce((sum, it) => sum + it.toOffset - it.fromOffset, 0)
+      const openRanges = openByPartition.get(partition) ?? []
       return {
         partition,
         fromOffset: Math.min(...ranges.map(range => range.fromOffset)),
         toOffset: Math.max(...ranges.map(range => range.toOffset)),
-        doneOffsets: size(ranges) - size(left),
-        open: left,
+        doneOffsets: countOffsets(ranges) - countOffsets(openRanges),
+        open: openRanges,
       }
     })
     .toSorted((a, b) => a.partition - b.partition)

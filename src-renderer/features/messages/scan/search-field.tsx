@@ -25,7 +25,10 @@ interface SearchFieldProps {
   readonly onArrowDown: () => void
 }
 
-/** Typing narrows the loaded rows, and Enter searches the topic from the position. */
+/**
+ * The search box of the Messages view. Typing filters the loaded rows, and Enter searches the topic from the chosen start. The
+ * `draft` is the query in the box, and `submitted` is the query of the current search.
+ */
 export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
   const { context, searching, loaded, opensWaiting } = messages
   const { search, setSearch, submit } = searching
@@ -33,15 +36,17 @@ export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
   const input = useRef<HTMLTextAreaElement>(null)
   useScreenKeys([{ key: '/', label: words.name, run: () => input.current?.select() }])
   useEffect(() => {
+    // The view was opened with a query that is waiting for the user to submit it.
     if (opensWaiting) input.current?.focus()
   }, [opensWaiting])
-  const limits = useHitsEntry()
+  const matchLimitEntry = useMatchLimitEntry()
   const [history] = useSearchHistory()
-  const recent = listRecentSearches(history, scanKey(context.connection, context.topic)).map(one => ({
-    label: shortenLabel(one.text),
-    run: () => submit(one),
+  const recentSearches = listRecentSearches(history, scanKey(context.connection, context.topic)).map(recentSearch => ({
+    label: shortenLabel(recentSearch.text),
+    run: () => submit(recentSearch),
   }))
-  const recentEntries = recent.length === 0 ? [] : [{ kind: 'group', label: words.recent, entries: recent } as const]
+  const recentEntries =
+    recentSearches.length === 0 ? [] : [{ kind: 'group', label: words.recent, entries: recentSearches } as const]
   return (
     <QueryBox
       label={words.name}
@@ -55,9 +60,9 @@ export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
       source={context}
       inputRef={input}
     >
-      <Count {...messages} />
-      <Action {...searching} />
-      <Menu entries={[limits, ...recentEntries]} align="end">
+      <MatchCount {...messages} />
+      <SearchOrStopButton {...searching} />
+      <Menu entries={[matchLimitEntry, ...recentEntries]} align="end">
         <IconButton label={words.options}>
           <ChevronDown aria-hidden />
         </IconButton>
@@ -66,7 +71,7 @@ export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
   )
 }
 
-function useHitsEntry(): MenuEntry {
+function useMatchLimitEntry(): MenuEntry {
   const [options, setOptions] = useSearchOptions()
   const entries = hitsChoices.map(hitsMax => ({
     kind: 'check' as const,
@@ -77,14 +82,15 @@ function useHitsEntry(): MenuEntry {
   return { kind: 'group', label: words.stopAfter, entries }
 }
 
-function Action({ scan, search: { draft, submitted }, submit }: Searching) {
+function SearchOrStopButton({ scan, search: { draft, submitted }, submit }: Searching) {
   if (scan?.isRunning === true)
     return (
       <Button key="stop" className={styles.action} onClick={() => cancelScan(scan.key)}>
         {words.stop}
       </Button>
     )
-  if ((submitted !== null && isSameDraft(draft, submitted)) || !canSearch(draft)) return null
+  const isAlreadySubmitted = submitted !== null && isSameDraft(draft, submitted)
+  if (isAlreadySubmitted || !canSearch(draft)) return null
   return (
     <Button key="start" className={styles.action} title={words.startHint} onClick={() => submit(draft)}>
       {words.start} <CornerDownLeft aria-hidden />
@@ -93,33 +99,35 @@ function Action({ scan, search: { draft, submitted }, submit }: Searching) {
 }
 
 /** Shows how many records match the query in the box. */
-function Count({ searching: { search, scan }, rows, loaded, filter, matching }: Messages) {
+function MatchCount({ searching: { search, scan }, rows, loaded, filter, matching }: Messages) {
   const { draft, submitted } = search
   const isNarrowed = filter !== ''
   const appliedText = isNarrowed || scan === null ? filter : (submitted?.text ?? '')
   // Show no count while only a part of the typed query is applied, since it would seem to be the count for all of it.
-  if (appliedText !== draft.text.trim() || matching.state === 'waiting' || matching.state === 'skipped') return null
-  if (scan === null) return isNarrowed && <Figure count={rows.length} unit={words.ofLoaded(loaded.length)} rest="" />
+  const isDraftApplied = appliedText === draft.text.trim() && matching.state !== 'waiting' && matching.state !== 'skipped'
+  if (!isDraftApplied) return null
+  if (scan === null) return isNarrowed && <CountLabel count={rows.length} unit={words.ofLoaded(loaded.length)} detail="" />
   const { state, request } = scan
   if (isNarrowed)
     return (
-      <Figure
+      <CountLabel
         count={countMatches({ rows })}
         unit={words.ofHits(countMatches(state))}
-        rest={words.hitsFor(filterText(request.filter))}
+        detail={words.hitsFor(filterText(request.filter))}
       />
     )
   // Before the first report, and after an error that came before it, nothing is known.
   if (state.remaining === null && state.rows.length === 0) return null
-  const rest = words.among(totals(state).scanned, computeProgress(state) === 1)
-  return <Figure count={countMatches(state)} unit={words.found(countMatches(state), state.lostRows)} rest={rest} />
+  const isScanComplete = computeProgress(state) === 1
+  const detail = words.among(totals(state).scanned, isScanComplete)
+  return <CountLabel count={countMatches(state)} unit={words.found(countMatches(state), state.lostRows)} detail={detail} />
 }
 
-const Figure = ({ count, unit, rest }: { readonly count: number; readonly unit: string; readonly rest: string }) => (
-  <span className={styles.count} title={`${formatCount(count)} ${unit} ${rest}`.trim()}>
+const CountLabel = ({ count, unit, detail }: { readonly count: number; readonly unit: string; readonly detail: string }) => (
+  <span className={styles.count} title={`${formatCount(count)} ${unit} ${detail}`.trim()}>
     <span role="status">
       <b>{formatCount(count)}</b> {unit}
     </span>
-    <span className={styles.among}> {rest}</span>
+    <span className={styles.among}> {detail}</span>
   </span>
 )

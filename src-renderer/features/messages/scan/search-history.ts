@@ -6,14 +6,18 @@ import { isSameDraft } from '../../../common/query-box/query-draft.ts'
 import { filterText } from './filter-draft.ts'
 import { readReleasedDraft } from './released-drafts.ts'
 
-/** The field names in this file are part of the stored format. */
+/**
+ * The user's recent searches, which are stored in the preferences, and the migration of the searches that earlier releases
+ * stored. A `topic` here is the result of `scanKey`, so it includes the connection. The field names are part of the stored
+ * format.
+ */
 
 interface StoredQuery {
   readonly query: string
   readonly caseSensitive: boolean
 }
 
-/** Releases up to 0.3.0 pinned saved searches to topics, whose menus still list them first. Topics are keys of `scanKey`. */
+/** Releases up to 0.3.0 could pin a saved search to a topic. The topic's menu still lists its pinned searches first. */
 interface Pin {
   readonly name: string
   readonly topic: string
@@ -23,7 +27,7 @@ interface RecentSearch extends StoredQuery {
   readonly topic: string
 }
 
-/** What belongs to this user alone. The saved views are in a file that a team may share. */
+/** This data is private to the user, unlike the saved views, which are in a file that a team may share. */
 export interface SearchHistory {
   /** Latest first, like `recent`. */
   readonly pins: readonly Pin[]
@@ -70,12 +74,12 @@ export function migrateSearches(stored: unknown): { readonly saved: readonly Sav
 }
 
 function migrateEntry(entry: unknown): unknown {
-  const { draft, ...rest } = isObject(entry) ? entry : {}
+  const { draft, ...otherFields } = isObject(entry) ? entry : {}
   const filter = readReleasedDraft(draft)
   if (filter === null) return null
   // Only a search with an invalid path has no query. It never ran, but its text is kept.
   const query = filterToQuery(filter) ?? { text: filterText(filter), caseSensitive: false }
-  return { ...rest, ...toStored(query) }
+  return { ...otherFields, ...toStored(query) }
 }
 
 /** Drops the oldest recent searches, then the oldest pins, until everything fits. */
@@ -91,13 +95,13 @@ function trimToLimits(history: SearchHistory): SearchHistory {
 
 /** A search that was used before moves to the front. */
 export function withRecentSearch(history: SearchHistory, topic: string, draft: QueryDraft): SearchHistory {
-  const others = history.recent.filter(one => one.topic !== topic || !isSameDraft(toDraft(one), draft))
-  return trimToLimits({ ...history, recent: [{ topic, ...toStored(draft) }, ...others] })
+  const otherSearches = history.recent.filter(search => search.topic !== topic || !isSameDraft(toDraft(search), draft))
+  return trimToLimits({ ...history, recent: [{ topic, ...toStored(draft) }, ...otherSearches] })
 }
 
 export const listRecentSearches = (history: SearchHistory, topic: string): readonly QueryDraft[] =>
   history.recent
-    .filter(one => one.topic === topic)
+    .filter(search => search.topic === topic)
     .slice(0, recentShownMax)
     .map(toDraft)
 

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { groupDigits } from '../../../../src-main/shared/wording/stats-text.ts'
+import { minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import type { FieldStats, TimeBucket } from '../../../../src-main/contract/views/stats.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { moveFocus } from '../../../widgets/input/move-focus.ts'
@@ -19,60 +20,82 @@ interface OverTimeProps {
   readonly onChoose: (fromMs: number, untilMs: number) => void
 }
 
+/** Returns the bucket with the highest amount. A bucket without an amount only wins if none has one. */
+function findPeakBucket(buckets: readonly TimeBucket[], measure: Measure): TimeBucket {
+  const isHigher = (bucket: TimeBucket, other: TimeBucket) =>
+    bucket[measure] !== null && (other[measure] === null || Number(bucket[measure]) > Number(other[measure]))
+  return buckets.reduce((highest, bucket) => (isHigher(bucket, highest) ? bucket : highest))
+}
+
 /** A bar chart by record timestamp. Clicking a bar narrows the range to its records. */
 export function OverTime({ stats: { overTime, numbers }, onChoose }: OverTimeProps) {
   const { buckets, bucketMs } = overTime
   const zone = useTimeZone()
-  const nowMs = useNow(60_000)
-  const [chosen, setChosen] = useState<Measure>('mean')
-  const [pointedMs, setPointed] = useState<number | null>(null)
-  const [first] = buckets
-  if (first === undefined) return null
-  const measure = numbers === null ? 'count' : chosen
+  const nowMs = useNow(minuteMs)
+  const [chosenMeasure, setChosenMeasure] = useState<Measure>('mean')
+  const [hoveredMs, setHoveredMs] = useState<number | null>(null)
+  const [firstBucket] = buckets
+  if (firstBucket === undefined) return null
+  // A field without numbers has no mean or sum.
+  const measure = numbers === null ? 'count' : chosenMeasure
   const readAmount = (bucket: TimeBucket) => Number(bucket[measure])
   const formatAmount = (bucket: TimeBucket) =>
     measure === 'count' ? texts.bucketCount(bucket.count) : groupDigits(bucket[measure] ?? '—')
   const formatBucketRange = (fromMs: number, count = 1) => formatRange(fromMs, fromMs + count * bucketMs, zone, nowMs)
-  const filled = buckets.filter(({ count }) => count > 0)
-  const peak = filled.reduce((a, b) => (b[measure] !== null && (a[measure] === null || readAmount(b) > readAmount(a)) ? b : a))
-  const pointed = buckets.find(({ fromMs }) => fromMs === pointedMs)
+  const filledBuckets = buckets.filter(({ count }) => count > 0)
+  const peakBucket = findPeakBucket(filledBuckets, measure)
+  const hoveredBucket = buckets.find(({ fromMs }) => fromMs === hoveredMs)
   // The axis always includes zero, and negative bars hang below it.
-  const low = Math.min(0, ...buckets.map(readAmount))
-  const percent = (amount: number) => `${(amount / (Math.max(0, readAmount(peak)) - low || 1)) * 100}%`
+  const axisMin = Math.min(0, ...buckets.map(readAmount))
+  const axisMax = Math.max(0, readAmount(peakBucket))
+  // The fallback avoids dividing by zero when all amounts are zero.
+  const axisSpan = axisMax - axisMin || 1
+  const toPercentOfAxis = (amount: number) => `${(amount / axisSpan) * 100}%`
   return (
     <section className={styles.overTime} aria-label={texts.overTime}>
       <div className={styles.line}>
         <h3>{texts.overTime}</h3>
         <span className="muted grow">{stepText(bucketMs)}</span>
-        {numbers !== null && <Segmented label={texts.measure} value={measure} options={measures} onChange={setChosen} />}
+        {numbers !== null && <Segmented label={texts.measure} value={measure} options={measures} onChange={setChosenMeasure} />}
       </div>
-      <div className={styles.chart} onKeyDown={event => moveFocus(event, 'horizontal')} onPointerLeave={() => setPointed(null)}>
-        {filled.map(bucket => (
+      <div className={styles.chart} onKeyDown={event => moveFocus(event, 'horizontal')} onPointerLeave={() => setHoveredMs(null)}>
+        {filledBuckets.map(bucket => (
           <button
             key={bucket.fromMs}
             type="button"
-            tabIndex={bucket === filled[0] ? 0 : -1}
+            tabIndex={bucket === filledBuckets[0] ? 0 : -1}
             style={{
-              left: `${((bucket.fromMs - first.fromMs) / bucketMs / buckets.length) * 100}%`,
+              left: `${((bucket.fromMs - firstBucket.fromMs) / bucketMs / buckets.length) * 100}%`,
               width: `${100 / buckets.length}%`,
             }}
             aria-label={`${formatBucketRange(bucket.fromMs)}: ${formatAmount(bucket)}`}
-            onPointerEnter={() => setPointed(bucket.fromMs)}
-            onFocus={() => setPointed(bucket.fromMs)}
-            onBlur={() => setPointed(null)}
+            onPointerEnter={() => setHoveredMs(bucket.fromMs)}
+            onFocus={() => setHoveredMs(bucket.fromMs)}
+            onBlur={() => setHoveredMs(null)}
             onClick={() => onChoose(bucket.fromMs, bucket.fromMs + bucketMs)}
           >
             {bucket[measure] !== null && (
               <i
-                style={{ bottom: percent(Math.min(0, readAmount(bucket)) - low), height: percent(Math.abs(readAmount(bucket))) }}
+                style={{
+                  bottom: toPercentOfAxis(Math.min(0, readAmount(bucket)) - axisMin),
+                  height: toPercentOfAxis(Math.abs(readAmount(bucket))),
+                }}
               />
             )}
           </button>
         ))}
       </div>
       <div className={styles.caption}>
-        <span>{pointed === undefined ? formatBucketRange(first.fromMs, buckets.length) : formatBucketRange(pointed.fromMs)}</span>
-        <span>{pointed === undefined ? texts.peak(texts.measures[measure], formatAmount(peak)) : formatAmount(pointed)}</span>
+        <span>
+          {hoveredBucket === undefined
+            ? formatBucketRange(firstBucket.fromMs, buckets.length)
+            : formatBucketRange(hoveredBucket.fromMs)}
+        </span>
+        <span>
+          {hoveredBucket === undefined
+            ? texts.peak(texts.measures[measure], formatAmount(peakBucket))
+            : formatAmount(hoveredBucket)}
+        </span>
       </div>
     </section>
   )

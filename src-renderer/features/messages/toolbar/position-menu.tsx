@@ -1,6 +1,7 @@
 import { Popover } from 'radix-ui'
 import { memo, useState } from 'react'
 import { ChevronDown, RotateCw } from 'lucide-react'
+import { minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import { setPreferences, usePreferences } from '../../../preferences/preferences.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
@@ -25,17 +26,18 @@ interface PositionProps {
 
 interface PositionMenuProps extends PositionProps {
   readonly sorting: Sorting | null
+  /** Called with null to return to the default order. */
   readonly onSort: (sorting: null) => void
 }
 
 const presets = ['newest', 'oldest', 'last-15m', 'last-1h', 'last-1d'] as const
 
-/** Where reading and searching start. Memoized, because rows change often. */
+/** The menu that chooses where reading and searching start. It is memoized, because its parent renders whenever rows change. */
 export const PositionMenu = memo(function PositionMenu({ choice, onChoose, sorting, onSort }: PositionMenuProps) {
   const [isOpen, setOpen] = useState(false)
-  const position = positionText(choice, useTimeZone(), useNow(60_000))
-  const reordered = findReorderedText(choice, sorting)
-  const text = reordered ?? position
+  const startText = positionText(choice, useTimeZone(), useNow(minuteMs))
+  const reorderedText = findReorderedText(choice, sorting)
+  const buttonText = reorderedText ?? startText
   const choose = (next: StartChoice) => {
     setOpen(false)
     onChoose(next)
@@ -47,8 +49,8 @@ export const PositionMenu = memo(function PositionMenu({ choice, onChoose, sorti
   return (
     <Popover.Root open={isOpen} onOpenChange={setOpen}>
       <Popover.Trigger asChild>
-        <Button className={styles.position} aria-label={`${words.start}: ${text}`} title={text}>
-          <span className="cut">{text}</span>
+        <Button className={styles.position} aria-label={`${words.start}: ${buttonText}`} title={buttonText}>
+          <span className="cut">{buttonText}</span>
           <ChevronDown aria-hidden className="faint" />
         </Button>
       </Popover.Trigger>
@@ -56,7 +58,11 @@ export const PositionMenu = memo(function PositionMenu({ choice, onChoose, sorti
         <Popover.Content className={styles.menu} sideOffset={4} align="start" collisionPadding={8} aria-label={words.start}>
           <div className={styles.presets}>
             {presets.map(kind => (
-              <Button key={kind} isPressed={choice.kind === kind && reordered === undefined} onClick={() => choosePreset(kind)}>
+              <Button
+                key={kind}
+                isPressed={choice.kind === kind && reorderedText === undefined}
+                onClick={() => choosePreset(kind)}
+              >
                 {words.starts[kind]}
               </Button>
             ))}
@@ -64,7 +70,7 @@ export const PositionMenu = memo(function PositionMenu({ choice, onChoose, sorti
               <RotateCw aria-hidden /> {words.refresh}
             </Button>
           </div>
-          <Times choice={choice} onChoose={choose} />
+          <TimeRangeFields choice={choice} onChoose={choose} />
           <div className={styles.fields}>
             <span className={styles.label}>{words.offset}</span>
             <OffsetField
@@ -83,42 +89,43 @@ const impliesOrder = (kind: StartChoice['kind']) => kind === 'newest' || kind ==
 /** Replaces `Newest first` or `Oldest first` while the rows are in another order. */
 function findReorderedText({ kind }: StartChoice, sorting: Sorting | null): string | undefined {
   if (sorting === null || !impliesOrder(kind)) return undefined
-  return sorting.column === 'time' && sorting.descending === (kind === 'newest') ? undefined : words.reordered[kind]
+  const isImpliedOrder = sorting.column === 'time' && sorting.descending === (kind === 'newest')
+  return isImpliedOrder ? undefined : words.reordered[kind]
 }
 
 /** The fields for a start time and an end time. Either may be empty, and both are applied together. */
-function Times({ choice, onChoose }: PositionProps) {
+function TimeRangeFields({ choice, onChoose }: PositionProps) {
   const zone = useTimeZone()
   const chosenZone = usePreferences(state => state.preferences.timeZone)
-  const [typed, setTyped] = useState<{ readonly from?: string; readonly until?: string }>({})
+  const [editedTexts, setEditedTexts] = useState<{ readonly from?: string; readonly until?: string }>({})
   const [problem, setProblem] = useState<string | null>(null)
   const formatIfUsed = (ms: number | null, isUsed: boolean) => (isUsed && ms !== null ? formatTime(ms, zone) : '')
   const times = {
     from: formatIfUsed(choice.timestampMs, choice.kind === 'time' || choice.kind === 'between'),
     until: formatIfUsed(choice.untilMs, choice.kind === 'between'),
-    ...typed,
+    ...editedTexts,
   }
-  const apply = (next: typeof times) => {
-    const result = choiceOfTimes(next, zone, Date.now())
-    setTyped(next)
+  const apply = (nextTimes: typeof times) => {
+    const result = choiceOfTimes(nextTimes, zone, Date.now())
+    setEditedTexts(nextTimes)
     if ('problem' in result) setProblem(result.problem)
-    else onChoose({ ...choice, ...result, typedTimes: findRelativeTimes(next, result) })
+    else onChoose({ ...choice, ...result, typedTimes: findRelativeTimes(nextTimes, result) })
   }
   return (
     <>
-      {(['from', 'until'] as const).map(end => (
-        <div key={end} className={styles.fields}>
-          <span className={styles.label}>{words[end]}</span>
+      {(['from', 'until'] as const).map(field => (
+        <div key={field} className={styles.fields}>
+          <span className={styles.label}>{words[field]}</span>
           <TimeInput
-            label={words[end]}
-            text={times[end]}
-            explains={times[end] !== ''}
-            from={end === 'until' ? times.from : undefined}
+            label={words[field]}
+            text={times[field]}
+            explains={times[field] !== ''}
+            from={field === 'until' ? times.from : undefined}
             onText={text => {
               setProblem(null)
-              setTyped({ ...typed, [end]: text })
+              setEditedTexts({ ...editedTexts, [field]: text })
             }}
-            onApply={text => apply({ ...times, [end]: text })}
+            onApply={text => apply({ ...times, [field]: text })}
           />
         </div>
       ))}

@@ -7,12 +7,18 @@ import { formatDay } from './calendar-days.ts'
 import type { RecordStart } from '../reading/read-context.ts'
 import { texts } from '../texts.ts'
 
+/**
+ * Where the Messages view starts reading, as the user chose it in the toolbar. This file parses that choice, formats it, and
+ * resolves it to a range to read. Example: `last-1h` at 15:00 resolves to a start at the time 14:00, with no end.
+ */
+
 const words = texts.toolbar
 
 export type StartKind = keyof typeof words.starts
 
 export const isStartKind = (text: string | undefined): text is StartKind => Object.hasOwn(words.starts, text ?? '')
 
+/** `kind` determines which of the other fields apply. The rest keep their values from earlier choices. */
 export interface StartChoice {
   readonly kind: StartKind
   /** An offset for all partitions, or one for each. */
@@ -32,6 +38,9 @@ export const initialChoice = (at: TopicStart | undefined): StartChoice => ({
   record: at?.kind === 'record' ? at : null,
 })
 
+/** The `timestampMs` of a range that only has an end. */
+const openStartMs = 0
+
 type Times = Pick<StartChoice, 'kind' | 'timestampMs' | 'untilMs'>
 
 interface TypedTimes {
@@ -39,33 +48,37 @@ interface TypedTimes {
   readonly until: string
 }
 
-/** The position for a typed start and end. Either may be empty. */
+/** Parses a typed start and end into a choice. Either may be empty. */
 export function choiceOfTimes(typed: TypedTimes, timeZone: string, nowMs: number): Times | { readonly problem: string } {
   const from = typed.from.trim() === '' ? undefined : parseTime(typed.from, { timeZone, nowMs })
   const until = typed.until.trim() === '' ? undefined : parseEndTime(typed.until, { timeZone, nowMs }, typed.from)
   if (from === undefined && until === undefined) return { problem: words.noTime }
   if ((from !== undefined && 'problem' in from) || (until !== undefined && 'problem' in until)) return { problem: words.badTime }
-  const timestampMs = from?.timestampMs ?? 0
+  const timestampMs = from?.timestampMs ?? openStartMs
   if (until === undefined) return { kind: 'time', timestampMs, untilMs: null }
   return until.timestampMs > timestampMs
     ? { kind: 'between', timestampMs, untilMs: until.timestampMs }
     : { problem: words.untilBeforeFrom }
 }
 
-/** The text on the button of the position. */
+/** Describes the choice for the menu's button, for example `From offset 1,200`. */
 export function positionText({ kind, offset, timestampMs, untilMs, record }: StartChoice, zone: string, nowMs: number): string {
   if (kind === 'record' && record !== null) return words.around(record.partition, record.offset)
   if (kind === 'offset') return offset.kind === 'offset' ? words.fromOffset(offset.offset) : words.fromOffsets(offsetText(offset))
   if (kind === 'time' && timestampMs !== null) return words.fromTime(formatMoment(timestampMs, zone, nowMs))
   if (kind !== 'between' || timestampMs === null || untilMs === null) return words.starts[kind]
-  return timestampMs === 0 ? words.untilTime(formatMoment(untilMs, zone, nowMs)) : formatRange(timestampMs, untilMs, zone, nowMs)
+  return timestampMs === openStartMs
+    ? words.untilTime(formatMoment(untilMs, zone, nowMs))
+    : formatRange(timestampMs, untilMs, zone, nowMs)
 }
 
-/** Omits the date if it is that of `besideMs`. */
-function formatMoment(ms: number, zone: string, besideMs: number, hasMilliseconds = false): string {
-  const text = formatTime(ms, zone, formatDay(ms, zone) === formatDay(besideMs, zone) ? 'time' : 'full')
-  return hasMilliseconds ? text : text.slice(0, -'.000'.length)
+/** Formats a time, without the date if it is on the same day as `referenceMs`. */
+function formatMoment(ms: number, zone: string, referenceMs: number, { withMilliseconds = false } = {}): string {
+  const text = formatTime(ms, zone, formatDay(ms, zone) === formatDay(referenceMs, zone) ? 'time' : 'full')
+  return withMilliseconds ? text : text.slice(0, -'.000'.length)
 }
+
+const shortRangeMs = 10_000
 
 /** As short as the range allows: dates for whole days, minutes across days, and milliseconds only for a range of a few seconds. */
 export function formatRange(fromMs: number, untilMs: number, zone: string, nowMs: number): string {
@@ -73,13 +86,14 @@ export function formatRange(fromMs: number, untilMs: number, zone: string, nowMs
   const lastDay = formatDay(untilMs - 1, zone)
   const isWholeDays = [fromMs, untilMs].every(ms => formatTime(ms, zone, 'time') === '00:00:00.000')
   if (isWholeDays) return firstDay === lastDay ? firstDay : words.range(firstDay, lastDay)
-  const minute = (ms: number) => formatTime(ms, zone).slice(0, -':00.000'.length)
-  if (firstDay !== lastDay) return words.range(minute(fromMs), minute(untilMs))
-  const needsMilliseconds = untilMs - fromMs < 10_000 && (fromMs % 1_000 !== 0 || untilMs % 1_000 !== 0)
-  return words.range(
-    formatMoment(fromMs, zone, nowMs, needsMilliseconds),
-    formatMoment(untilMs, zone, untilMs, needsMilliseconds),
-  )
+  const formatToMinute = (ms: number) => formatTime(ms, zone).slice(0, -':00.000'.length)
+  if (firstDay !== lastDay) return words.range(formatToMinute(fromMs), formatToMinute(untilMs))
+  const hasFractionalSecond = fromMs % 1_000 !== 0 || untilMs % 1_000 !== 0
+  const withMilliseconds = untilMs - fromMs < shortRangeMs && hasFractionalSecond
+  const fromText = formatMoment(fromMs, zone, nowMs, { withMilliseconds })
+  // The end never needs a date, because it is on the same day as the start.
+  const untilText = formatMoment(untilMs, zone, untilMs, { withMilliseconds })
+  return words.range(fromText, untilText)
 }
 
 /** The time range to highlight in the histogram, or null. */
@@ -91,7 +105,7 @@ export function chosenSpan(
   return { fromMs: range.start.timestampMs, untilMs: range.untilMs ?? Number.POSITIVE_INFINITY }
 }
 
-const lastMs = { 'last-15m': 15 * minuteMs, 'last-1h': hourMs, 'last-1d': dayMs }
+const presetDurationsMs = { 'last-15m': 15 * minuteMs, 'last-1h': hourMs, 'last-1d': dayMs }
 
 /** The range to read, or null while a value is missing. */
 export function resolveRange(
@@ -114,6 +128,6 @@ export function resolveRange(
     case 'record':
       return choice.record === null ? null : { start: { kind: 'offset', offset: choice.record.offset }, untilMs: null }
     default:
-      return { start: { kind: 'time', timestampMs: nowMs - lastMs[choice.kind] }, untilMs: null }
+      return { start: { kind: 'time', timestampMs: nowMs - presetDurationsMs[choice.kind] }, untilMs: null }
   }
 }

@@ -2,6 +2,7 @@ import { useState, type KeyboardEvent } from 'react'
 import { CalendarDays, ChevronLeft, ChevronRight } from 'lucide-react'
 import { Popover } from 'radix-ui'
 import { parseEndTime, parseTime } from '../../../../src-main/shared/time/parse-time.ts'
+import { minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { IconButton, Button } from '../../../widgets/controls/button.tsx'
 import { TextField } from '../../../widgets/controls/fields.tsx'
@@ -22,22 +23,23 @@ export interface TimeFieldProps {
 /** A standalone time field that applies its value on Enter. */
 export function TimeField({ label, timestampMs, onApply }: TimeFieldProps) {
   const zone = useTimeZone()
-  const [text, setText] = useState<string | null>(null)
-  const apply = (typed: string) => {
-    const parsed = parseTime(typed, { timeZone: zone, nowMs: Date.now() })
+  // Null until the user types, and again once the text is applied.
+  const [editedText, setEditedText] = useState<string | null>(null)
+  const apply = (typedText: string) => {
+    const parsed = parseTime(typedText, { timeZone: zone, nowMs: Date.now() })
     if ('problem' in parsed) return
-    setText(null)
+    setEditedText(null)
     onApply(parsed.timestampMs)
   }
-  const shown = text ?? (timestampMs === null ? '' : formatTime(timestampMs, zone))
+  const displayedText = editedText ?? (timestampMs === null ? '' : formatTime(timestampMs, zone))
   return (
     <TimeInput
       label={label}
-      text={shown}
-      explains={text !== null}
-      onText={setText}
+      text={displayedText}
+      explains={editedText !== null}
+      onText={setEditedText}
       onApply={apply}
-      onEscape={() => setText(null)}
+      onEscape={() => setEditedText(null)}
     />
   )
 }
@@ -59,8 +61,8 @@ interface TimeInputProps {
 export function TimeInput({ label, text, explains, from, onText, onApply, onEscape }: TimeInputProps) {
   const zone = useTimeZone()
   const [isOpen, setOpen] = useState(false)
-  const typed = parseTime(text, { timeZone: zone, nowMs: useNow(60_000) })
-  const timestampMs = 'problem' in typed ? null : typed.timestampMs
+  const parsed = parseTime(text, { timeZone: zone, nowMs: useNow(minuteMs) })
+  const timestampMs = 'problem' in parsed ? null : parsed.timestampMs
   const apply = (ms: number) => {
     setOpen(false)
     onApply(formatTime(ms, zone))
@@ -112,21 +114,21 @@ function ParsedTimePreview({
   readonly from: string | undefined
 }) {
   const nowMs = useNow(1_000)
-  const typed =
+  const parsed =
     from === undefined
       ? parseTime(typedText, { timeZone: zone, nowMs })
       : parseEndTime(typedText, { timeZone: zone, nowMs }, from)
-  if ('problem' in typed)
+  if ('problem' in parsed)
     return (
-      <span className={classes(styles.understood, 'bad')} role="alert" title={typed.problem}>
-        {typed.problem}
+      <span className={classes(styles.understood, 'bad')} role="alert" title={parsed.problem}>
+        {parsed.problem}
       </span>
     )
-  const text = `${formatTime(typed.timestampMs, zone)} ${zone} · ${formatAgo(typed.timestampMs, nowMs)}`
+  const text = `${formatTime(parsed.timestampMs, zone)} ${zone} · ${formatAgo(parsed.timestampMs, nowMs)}`
   return (
     <span className={styles.understood} role="status" title={text}>
       {text}
-      {typed.note !== null && <span className="warn"> · {typed.note}</span>}
+      {parsed.note !== null && <span className="warn"> · {parsed.note}</span>}
     </span>
   )
 }
@@ -140,26 +142,30 @@ interface CalendarProps {
   readonly onChoose: (timestampMs: number) => void
 }
 
-const monthName = new Intl.DateTimeFormat('en', { month: 'long', year: 'numeric', timeZone: 'UTC' })
+const monthFormat = new Intl.DateTimeFormat('en', { month: 'long', year: 'numeric', timeZone: 'UTC' })
 const weekdays = ['Mo', 'Tu', 'We', 'Th', 'Fr', 'Sa', 'Su']
-const steps: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -7, ArrowDown: 7 }
+const daysByArrowKey: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -7, ArrowDown: 7 }
+
+// A day is a text such as `2026-11-20`.
+const parseMonth = (day: string): number => Number(day.slice('YYYY-'.length, 'YYYY-MM'.length))
+const parseDayOfMonth = (day: string): number => Number(day.slice('YYYY-MM-'.length))
 
 /** Chooses a day and a time of day. Arrow keys move between days. */
-function Calendar({ timestampMs: given, zone, onChoose }: CalendarProps) {
-  const nowMs = useNow(60_000)
-  const timestampMs = given ?? nowMs
+function Calendar({ timestampMs: initialMs, zone, onChoose }: CalendarProps) {
+  const nowMs = useNow(minuteMs)
+  const timestampMs = initialMs ?? nowMs
   const [month, setMonth] = useState(() => findMonth(timestampMs, zone))
-  const [time, setTime] = useState(() => formatTime(timestampMs, zone, 'time').slice(0, 8))
-  const chosen = formatDay(timestampMs, zone)
+  const [timeOfDay, setTimeOfDay] = useState(() => formatTime(timestampMs, zone, 'time').slice(0, 'HH:MM:SS'.length))
+  const selectedDay = formatDay(timestampMs, zone)
   const today = formatDay(nowMs, zone)
-  const choose = (day: string) => onChoose(momentOn(day, time, zone))
+  const choose = (day: string) => onChoose(momentOn(day, timeOfDay, zone))
   return (
     <div className={styles.calendar}>
       <div className={styles.calendarHead}>
         <IconButton label={words.previousMonth} onClick={() => setMonth(monthsLater(month, -1))}>
           <ChevronLeft aria-hidden />
         </IconButton>
-        <strong aria-live="polite">{monthName.format(Date.UTC(month.year, month.month - 1, 1))}</strong>
+        <strong aria-live="polite">{monthFormat.format(Date.UTC(month.year, month.month - 1, 1))}</strong>
         <IconButton label={words.nextMonth} onClick={() => setMonth(monthsLater(month, 1))}>
           <ChevronRight aria-hidden />
         </IconButton>
@@ -175,18 +181,18 @@ function Calendar({ timestampMs: given, zone, onChoose }: CalendarProps) {
             key={day}
             type="button"
             aria-label={day}
-            aria-pressed={day === chosen}
+            aria-pressed={day === selectedDay}
             {...(day === today ? { 'aria-current': 'date' } : {})}
-            className={classes(styles.day, Number(day.slice(5, 7)) !== month.month && styles.otherMonth)}
+            className={classes(styles.day, parseMonth(day) !== month.month && styles.otherMonth)}
             onClick={() => choose(day)}
           >
-            {Number(day.slice(8))}
+            {parseDayOfMonth(day)}
           </button>
         ))}
       </div>
       <div className={styles.calendarFoot}>
-        <TextField label={words.timeOfDay(zone)} mono value={time} onChange={setTime} />
-        <Button tone="primary" onClick={() => choose(chosen)}>
+        <TextField label={words.timeOfDay(zone)} mono value={timeOfDay} onChange={setTimeOfDay} />
+        <Button tone="primary" onClick={() => choose(selectedDay)}>
           {words.apply}
         </Button>
       </div>
@@ -195,7 +201,7 @@ function Calendar({ timestampMs: given, zone, onChoose }: CalendarProps) {
 }
 
 function moveFocus(event: KeyboardEvent<HTMLDivElement>): void {
-  const step = steps[event.key]
+  const step = daysByArrowKey[event.key]
   if (step === undefined) return
   const days = [...event.currentTarget.querySelectorAll('button')]
   days[days.indexOf(document.activeElement as HTMLButtonElement) + step]?.focus()

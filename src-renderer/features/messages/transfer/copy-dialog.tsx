@@ -36,6 +36,7 @@ import { EncodeChoice } from '../../../common/records/encode-choice.tsx'
 const words = texts.copy
 /** The debounce delay between typing and loading the preview. */
 const debounceMs = 400
+const ratePerSecondMax = 100_000_000
 
 /**
  * Asks which records to copy and where, previews the result, and then shows the progress. The copy continues if the dialog is closed. If a
@@ -46,20 +47,24 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
   const targets = useConnections(state => state.connections).filter(it => !it.readOnly)
   const targetIds = targets.map(target => target.id)
   const [form, setForm] = useState(() => initialCopyForm(origin, targetIds))
-  const [id, setId] = useState(() => unfinishedTransfer('copy', connection, topic)?.id ?? null)
-  const run = useTransferRuns(state => state.runs.find(one => one.id === id))
-  const built = buildCopyRequest(origin, form)
-  const request = typeof built === 'string' ? null : built
-  const formProblem = typeof built === 'string' ? built : undefined
+  const [runId, setRunId] = useState(() => unfinishedTransfer('copy', connection, topic)?.id ?? null)
+  const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
+  const requestOrProblem = buildCopyRequest(origin, form)
+  const request = typeof requestOrProblem === 'string' ? null : requestOrProblem
+  const formProblem = typeof requestOrProblem === 'string' ? requestOrProblem : undefined
   const preview = useCall('transfer.previewCopy', useDebounced(run === undefined ? request : null, debounceMs))
   const ratePerSecond = parseRecordRate(form.rate).value ?? null
-  const reason = formProblem ?? findRateProblem(form.rate) ?? copyDisabledReason(preview)
+  const disabledReason = formProblem ?? findRateProblem(form.rate) ?? copyDisabledReason(preview)
+  const createsTopic = preview.data?.target.exists === false
+  // The preview of a large copy only reads the first records, so their number is then unknown.
+  const exactRecordCount = preview.data?.isWhole === true ? preview.data.records : undefined
+  const hasTarget = form.topic !== '' && form.connection !== undefined
   const start = () => {
-    if (run !== undefined || reason !== undefined || request === null) return
-    setId(startTransfer({ kind: 'copy', ...request, ratePerSecond, createsTopic: preview.data?.target.exists === false }))
+    if (run !== undefined || disabledReason !== undefined || request === null) return
+    setRunId(startTransfer({ kind: 'copy', ...request, ratePerSecond, createsTopic }))
   }
-  const fields = { form, onChange: (change: Partial<typeof form>) => setForm({ ...form, ...change }) }
-  if (run !== undefined) return <RunningCopy run={run} onRun={setId} onClose={onClose} />
+  const fieldProps = { form, onChange: (change: Partial<typeof form>) => setForm({ ...form, ...change }) }
+  if (run !== undefined) return <RunningCopy run={run} onRun={setRunId} onClose={onClose} />
   return (
     <Dialog
       title={words.title(topic)}
@@ -68,22 +73,22 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
       widthPx={940}
       onSubmit={start}
       actions={
-        <Button key="copy" tone="primary" submits disabledReason={reason}>
-          {words.start(preview.data?.isWhole === true ? preview.data.records : undefined, preview.data?.target.exists === false)}
+        <Button key="copy" tone="primary" submits disabledReason={disabledReason}>
+          {words.start(exactRecordCount, createsTopic)}
         </Button>
       }
     >
-      <CopiedRecords origin={origin} {...fields} />
-      <CopyTarget targets={targets} {...fields} />
-      <CopyOptions hasRefused={(preview.data?.refused ?? 0) > 0} {...fields} />
+      <CopiedRecords origin={origin} {...fieldProps} />
+      <CopyTarget targets={targets} {...fieldProps} />
+      <CopyOptions hasRejectedRecords={(preview.data?.refused ?? 0) > 0} {...fieldProps} />
       <EncodeChoice
         encodeAs={preview.data?.encodeAs}
         checked={form.encode === true}
-        onChange={encode => fields.onChange({ encode })}
+        onChange={encode => fieldProps.onChange({ encode })}
       />
-      <CopyMasking sample={{ connection, topic }} {...fields} />
+      <CopyMasking sample={{ connection, topic }} {...fieldProps} />
       {request !== null && <CopyPreviewView preview={preview} form={form} />}
-      {formProblem !== undefined && form.topic !== '' && form.connection !== undefined && <p className="bad">{formProblem}</p>}
+      {formProblem !== undefined && hasTarget && <p className="bad">{formProblem}</p>}
     </Dialog>
   )
 }
@@ -91,7 +96,7 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
 function findRateProblem(text: string): string | undefined {
   if (text.trim() === '') return undefined
   const { value, ambiguity } = parseRecordRate(text)
-  const isValid = value !== undefined && Number.isInteger(value) && value > 0 && value <= 100_000_000
+  const isValid = value !== undefined && Number.isInteger(value) && value > 0 && value <= ratePerSecondMax
   return isValid ? undefined : (ambiguity ?? words.badRate)
 }
 
@@ -143,12 +148,12 @@ interface RunningCopyProps {
 
 function RunningCopy({ run, onRun, onClose }: RunningCopyProps) {
   const { request } = run
-  const to = request.kind === 'copy' ? request.to : request
-  const name = useConnections(state => state.connections.find(it => it.id === to.connection)?.name)
-  const report = (run.progress as CopyProgress | null)?.masking
+  const target = request.kind === 'copy' ? request.to : request
+  const targetConnectionName = useConnections(state => state.connections.find(it => it.id === target.connection)?.name)
+  const maskingReport = (run.progress as CopyProgress | null)?.masking
   const openTarget = () => {
     onClose()
-    openPage({ kind: 'topic', connection: to.connection, topic: to.topic, view: 'messages' })
+    openPage({ kind: 'topic', connection: target.connection, topic: target.topic, view: 'messages' })
   }
   const actions = (
     <>
@@ -163,14 +168,18 @@ function RunningCopy({ run, onRun, onClose }: RunningCopyProps) {
   )
   return (
     <Dialog
-      title={words.runTitle(request.topic, to.topic, to.connection === request.connection ? undefined : name)}
+      title={words.runTitle(
+        request.topic,
+        target.topic,
+        target.connection === request.connection ? undefined : targetConnectionName,
+      )}
       isOpen
       onClose={onClose}
       widthPx={600}
       actions={actions}
     >
       <TransferState run={run} />
-      {report !== undefined && <MaskReportView report={report} />}
+      {maskingReport !== undefined && <MaskReportView report={maskingReport} />}
     </Dialog>
   )
 }
@@ -184,13 +193,13 @@ interface FieldsProps {
 function CopiedRecords({ origin, form, onChange }: FieldsProps & { readonly origin: CopyOrigin }) {
   const { context, scanFilter, selected = [] } = origin
   const range = rangeText(context, useTimeZone())
-  const choice = (part: CopyForm['part'], text: string) => (
+  const renderChoice = (part: CopyForm['part'], text: string) => (
     <label className={styles.choice}>
       <input type="radio" name="part" checked={form.part === part} onChange={() => onChange({ part })} />
       <span>{text}</span>
     </label>
   )
-  const number = (name: 'partition' | 'firstOffset' | 'lastOffset') => (
+  const renderNumberField = (name: 'partition' | 'firstOffset' | 'lastOffset') => (
     <TextField
       {...words.offsetFields[name]}
       value={form[name]}
@@ -202,16 +211,16 @@ function CopiedRecords({ origin, form, onChange }: FieldsProps & { readonly orig
   return (
     <fieldset className={styles.choices}>
       <legend>{texts.transfer.records}</legend>
-      {selected.length > 0 && choice('selected', words.selected(selected))}
-      {scanFilter !== null && choice('scan', texts.transfer.scanned(filterText(scanFilter), range))}
-      {!isWholeTopic(context) && choice('view', texts.transfer.asTable(range))}
-      {choice('all', texts.transfer.all)}
-      {choice('offsets', words.offsets)}
+      {selected.length > 0 && renderChoice('selected', words.selected(selected))}
+      {scanFilter !== null && renderChoice('scan', texts.transfer.scanned(filterText(scanFilter), range))}
+      {!isWholeTopic(context) && renderChoice('view', texts.transfer.asTable(range))}
+      {renderChoice('all', texts.transfer.all)}
+      {renderChoice('offsets', words.offsets)}
       {form.part === 'offsets' && (
         <div className={styles.offsets}>
-          {number('partition')}
-          {number('firstOffset')}
-          {number('lastOffset')}
+          {renderNumberField('partition')}
+          {renderNumberField('firstOffset')}
+          {renderNumberField('lastOffset')}
         </div>
       )}
     </fieldset>
@@ -251,6 +260,7 @@ function CopyTarget({ targets, form, onChange }: FieldsProps & { readonly target
   )
 }
 
+/** Asks whether to anonymize the records, and which fields to leave unchanged. */
 const CopyMasking = ({ form, onChange, sample }: FieldsProps & { readonly sample: { connection: string; topic: string } }) => (
   <>
     <Checkbox
@@ -280,16 +290,16 @@ const CopyMasking = ({ form, onChange, sample }: FieldsProps & { readonly sample
   </>
 )
 
-function CopyOptions({ form, onChange, hasRefused }: FieldsProps & { readonly hasRefused: boolean }) {
-  const option = (name: keyof typeof words.options, label: string = words.options[name]) => (
+function CopyOptions({ form, onChange, hasRejectedRecords }: FieldsProps & { readonly hasRejectedRecords: boolean }) {
+  const renderOption = (name: keyof typeof words.options, label: string = words.options[name]) => (
     <Checkbox label={label} checked={form[name]} onChange={checked => onChange({ [name]: checked })} />
   )
   return (
     <div className={styles.choiceRow}>
-      {option('keepPartition')}
-      {option('keepTimestamp', form.isMasked && form.treatment.times === 'shift' ? words.shiftTimestamp : undefined)}
-      {option('withSchemas')}
-      {(hasRefused || form.skipsRefused) && option('skipsRefused')}
+      {renderOption('keepPartition')}
+      {renderOption('keepTimestamp', form.isMasked && form.treatment.times === 'shift' ? words.shiftTimestamp : undefined)}
+      {renderOption('withSchemas')}
+      {(hasRejectedRecords || form.skipsRefused) && renderOption('skipsRefused')}
     </div>
   )
 }

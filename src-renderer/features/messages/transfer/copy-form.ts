@@ -13,12 +13,13 @@ export interface CopyOrigin {
   readonly context: ReadContext
   /** The search whose hits are shown. */
   readonly scanFilter: ScanFilter | null
-  /** The selected rows, or the row of the menu. */
+  /** The selected rows, or else the row whose context menu was opened. */
   readonly selected?: readonly { readonly partition: number; readonly offset: number }[]
 }
 
 /** Numbers stay text until they are parsed. */
 export interface CopyForm {
+  /** Which records to copy: the selected rows, the search's matches, the table's range, typed offsets or the whole topic. */
   readonly part: 'selected' | 'scan' | 'view' | 'offsets' | 'all'
   readonly partition: string
   readonly firstOffset: string
@@ -29,14 +30,17 @@ export interface CopyForm {
   readonly keepPartition: boolean
   readonly keepTimestamp: boolean
   readonly withSchemas: boolean
+  /** Whether to skip the records that the target rejects. */
   readonly skipsRefused: boolean
   readonly encode?: boolean
+  /** Records per second. Empty for no limit. */
   readonly rate: string
   readonly isMasked: boolean
   readonly keepSafe: boolean
   readonly treatment: Treatment
+  /** The fields that are not masked. */
   readonly keptFields: readonly string[]
-  /** The names in JSON that the user has confirmed, if any. */
+  /** The JSON field names that the user has confirmed to be names rather than data, if any. */
   readonly confirmedNames?: readonly string[]
 }
 
@@ -46,14 +50,14 @@ export function findShownPart({ context, scanFilter }: CopyOrigin): 'scan' | 'vi
   return isWholeTopic(context) ? 'all' : 'view'
 }
 
-export function initialCopyForm(origin: CopyOrigin, writable: readonly string[]): CopyForm {
+export function initialCopyForm(origin: CopyOrigin, writableConnections: readonly string[]): CopyForm {
   const { context, selected = [] } = origin
-  const [row] = selected
-  const connection = writable.includes(context.connection) ? context.connection : writable[0]
+  const [firstSelectedRow] = selected
+  const connection = writableConnections.includes(context.connection) ? context.connection : writableConnections[0]
   return {
-    part: row === undefined ? findShownPart(origin) : 'selected',
-    partition: String(row?.partition ?? ''),
-    firstOffset: String(row?.offset ?? ''),
+    part: firstSelectedRow === undefined ? findShownPart(origin) : 'selected',
+    partition: String(firstSelectedRow?.partition ?? ''),
+    firstOffset: String(firstSelectedRow?.offset ?? ''),
     lastOffset: '',
     connection,
     topic: connection === context.connection ? '' : context.topic,
@@ -74,11 +78,13 @@ export const buildCopyMasking = (topic: string, { keptFields, confirmedNames, ke
   ...treatment,
 })
 
+const validTopicName = /^[\w.-]{1,249}$/
+
 type CopyRequest = InputOf<'transfer.previewCopy'>
 
 /**
- * Returns the preview request, or a message that says what is missing from the form. A missing topic may be created: the preview and the
- * button say so.
+ * Returns the preview request, or a message that says what is missing from the form. The request allows a missing target topic to
+ * be created, and the dialog tells the user when that will happen.
  */
 export function buildCopyRequest(origin: CopyOrigin, form: CopyForm): CopyRequest | string {
   const { connection, topic, keyDecoder, valueDecoder } = origin.context
@@ -86,7 +92,7 @@ export function buildCopyRequest(origin: CopyOrigin, form: CopyForm): CopyReques
   if (form.connection === undefined) return words.noConnection
   const to = { connection: form.connection, topic: form.topic.trim() }
   if (to.topic === '') return words.noTopic
-  if (!/^[\w.-]{1,249}$/.test(to.topic)) return words.badTopic
+  if (!validTopicName.test(to.topic)) return words.badTopic
   const records = selectRecords(origin, form)
   if (typeof records === 'string') return records
   const choices = {
@@ -117,16 +123,16 @@ function selectRecords({ context, scanFilter, selected = [] }: CopyOrigin, form:
 }
 
 function parseOffsetRange(form: CopyForm): Partial<CopyRequest> | string {
-  const filledIn = [form.partition, form.firstOffset, form.lastOffset].filter(text => text.trim() !== '')
-  const invalid = filledIn.map(parseWholeNumber).find(({ value }) => value === undefined)
-  if (invalid !== undefined) return invalid.ambiguity ?? words.badOffsets
+  const filledInTexts = [form.partition, form.firstOffset, form.lastOffset].filter(text => text.trim() !== '')
+  const invalidNumber = filledInTexts.map(parseWholeNumber).find(({ value }) => value === undefined)
+  if (invalidNumber !== undefined) return invalidNumber.ambiguity ?? words.badOffsets
   const partition = parseWholeNumber(form.partition).value ?? null
-  const first = parseWholeNumber(form.firstOffset).value ?? null
-  const last = parseWholeNumber(form.lastOffset).value ?? null
-  if (first !== null && last !== null && last < first) return words.lastBeforeFirst
+  const firstOffset = parseWholeNumber(form.firstOffset).value ?? null
+  const lastOffset = parseWholeNumber(form.lastOffset).value ?? null
+  if (firstOffset !== null && lastOffset !== null && lastOffset < firstOffset) return words.lastBeforeFirst
   return {
     partitions: partition === null ? null : [partition],
-    start: first === null ? { kind: 'oldest' } : { kind: 'offset', offset: first },
-    untilOffset: last === null ? null : last + 1,
+    start: firstOffset === null ? { kind: 'oldest' } : { kind: 'offset', offset: firstOffset },
+    untilOffset: lastOffset === null ? null : lastOffset + 1,
   }
 }

@@ -32,32 +32,33 @@ export interface FileExportProps {
 /** Asks where to write an export, then shows the progress. The export continues if the dialog is closed. */
 export function FileExport({ request, table, onClose, children }: FileExportProps) {
   const zone = useTimeZone()
-  const [openedText] = useState(() => formatTime(Date.now(), zone))
+  const [openedAtText] = useState(() => formatTime(Date.now(), zone))
   const [format, setFormat] = useState<FileFormat>('jsonl')
   const [followsTable, setFollowsTable] = useState(true)
-  const [typedPath, setPath] = useState<string | null>(null)
-  const [id, setId] = useState<number | null>(null)
-  const run = useTransferRuns(state => state.runs.find(one => one.id === id))
-  const path = typedPath ?? fileName(request.topic, format, openedText)
-  const start = (overwrite: boolean) => {
+  const [typedPath, setTypedPath] = useState<string | null>(null)
+  const [runId, setRunId] = useState<number | null>(null)
+  const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
+  const path = typedPath ?? fileName(request.topic, format, openedAtText)
+  const start = ({ overwrite }: { readonly overwrite: boolean }) => {
     const file = { format, path: path.trim(), overwrite, ...(format === 'jsonl' && { withEnvelopes: true }) }
     const layout = table !== undefined && followsTable ? toLayoutRequest(table, format, zone) : {}
-    if (file.path !== '') setId(startTransfer({ kind: 'export', ...request, ...layout, ...file }))
+    if (file.path !== '') setRunId(startTransfer({ kind: 'export', ...request, ...layout, ...file }))
   }
-  const showsForm = run === undefined || isFileExistsError(run.failure)
+  const fileExists = run !== undefined && isFileExistsError(run.failure)
+  const showsForm = run === undefined || fileExists
   return (
     <Dialog
       title={words.exportTitle(request.topic)}
       isOpen
       onClose={onClose}
       widthPx={600}
-      onSubmit={() => showsForm && start(false)}
-      note={isFileExistsError(run?.failure ?? null) && <ExistsNote />}
+      onSubmit={() => showsForm && start({ overwrite: false })}
+      note={fileExists && <ExistsNote />}
       actions={
         showsForm ? (
-          <FormActions exists={run !== undefined} onReplace={() => start(true)} />
+          <FormActions exists={fileExists} onReplace={() => start({ overwrite: true })} />
         ) : (
-          <TransferActions run={run} onAgain={() => setId(null)} onClose={onClose} />
+          <TransferActions run={run} onAgain={() => setRunId(null)} onClose={onClose} />
         )
       }
     >
@@ -71,7 +72,7 @@ export function FileExport({ request, table, onClose, children }: FileExportProp
           {table !== undefined && (
             <LayoutChoice layout={table} format={format} checked={followsTable} onChange={setFollowsTable} />
           )}
-          <TextField label={words.file} value={path} onChange={setPath} mono hint={<FolderHint />} />
+          <TextField label={words.file} value={path} onChange={setTypedPath} mono hint={<FolderHint />} />
         </>
       ) : (
         <TransferState run={run} />

@@ -30,7 +30,8 @@ export interface ImportDialogProps {
   readonly onClose: () => void
 }
 
-const widthPx = 940
+const formWidthPx = 940
+const progressWidthPx = 600
 /** The debounce delay between typing and loading the preview. */
 const debounceMs = 300
 
@@ -41,33 +42,33 @@ const debounceMs = 300
 export function ImportDialog({ connection, topic, onClose }: ImportDialogProps) {
   const zone = useTimeZone()
   const [form, setForm] = useState<ImportForm>(emptyImport)
-  const [id, setId] = useState<number | null>(() => unfinishedTransfer('import', connection, topic)?.id ?? null)
-  const run = useTransferRuns(state => state.runs.find(one => one.id === id))
+  const [runId, setRunId] = useState<number | null>(() => unfinishedTransfer('import', connection, topic)?.id ?? null)
+  const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
   const input = run === undefined ? previewInput({ connection, topic }, form, zone) : null
-  const settled = useDebounced(input, debounceMs)
-  const preview = useCall('transfer.preview', settled)
-  const reason = importDisabledReason(form, settled === null ? { data: undefined, failure: undefined } : preview)
+  const debouncedInput = useDebounced(input, debounceMs)
+  const preview = useCall('transfer.preview', debouncedInput)
+  const disabledReason = importDisabledReason(form, debouncedInput === null ? { data: undefined, failure: undefined } : preview)
   const start = () => {
-    if (run !== undefined || reason !== undefined || input === null || preview.data === undefined) return
-    setId(startTransfer({ kind: 'import', ...input, reading: preview.data.reading }))
+    if (run !== undefined || disabledReason !== undefined || input === null || preview.data === undefined) return
+    setRunId(startTransfer({ kind: 'import', ...input, reading: preview.data.reading }))
   }
   return (
     <Dialog
       title={words.title(topic)}
       isOpen
       onClose={onClose}
-      widthPx={run === undefined ? widthPx : 600}
+      widthPx={run === undefined ? formWidthPx : progressWidthPx}
       onSubmit={start}
       actions={
         run === undefined ? (
-          <Button key="import" tone="primary" submits disabledReason={reason}>
+          <Button key="import" tone="primary" submits disabledReason={disabledReason}>
             {importLabel(preview.data)}
           </Button>
         ) : (
           <TransferActions
             run={run}
-            onAgain={() => setId(null)}
-            onContinue={() => setId(continueTransfer(run))}
+            onAgain={() => setRunId(null)}
+            onContinue={() => setRunId(continueTransfer(run))}
             onClose={onClose}
           />
         )
@@ -82,6 +83,7 @@ export function ImportDialog({ connection, topic, onClose }: ImportDialogProps) 
   )
 }
 
+/** The button names the number of records if the preview has read the whole file without a problem. */
 const importLabel = (preview: ImportPreview | undefined): string =>
   preview === undefined || preview.problem !== null || !preview.counts.isWhole
     ? words.start
@@ -159,7 +161,7 @@ function ParsedFile({ preview: { data, failure }, format, form, onChange }: Pars
 /** Suggests files that were exported from this window. */
 function PathField({ path, onChange }: { readonly path: string; readonly onChange: (path: string) => void }) {
   const runs = useTransferRuns(state => state.runs)
-  const exported = runs
+  const exportedPaths = runs
     .filter(run => run.request.kind === 'export' && run.phase === 'done')
     .flatMap(run => run.progress?.path ?? [])
   return (
@@ -168,7 +170,7 @@ function PathField({ path, onChange }: { readonly path: string; readonly onChang
       value={path}
       onChange={onChange}
       mono
-      suggestions={[...new Set(exported)]}
+      suggestions={[...new Set(exportedPaths)]}
       autoFocus
       hint={<FolderHint />}
     />
@@ -201,12 +203,12 @@ const withFile = (form: ImportForm, change: Partial<Pick<ImportForm, 'path' | 'f
 type PreviewInput = InputOf<'transfer.preview'>
 
 /** The input for the preview, or null without a file. */
-function previewInput(at: { connection: string; topic: string }, form: ImportForm, timeZone: string): PreviewInput | null {
+function previewInput(target: { connection: string; topic: string }, form: ImportForm, timeZone: string): PreviewInput | null {
   const path = form.path.trim()
   if (path === '') return null
   const { keepPartition, keepTimestamp, encode, choices } = form
   return {
-    ...at,
+    ...target,
     path,
     format: chosenFormat(form),
     keepPartition,

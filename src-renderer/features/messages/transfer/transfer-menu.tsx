@@ -48,6 +48,7 @@ export function TransferMenu({ context, scanFilter, selected, table }: TransferM
 
 const words = texts.transfer
 
+/** Which records to export: the table's range, the search's matches or the whole topic. */
 type Part = 'view' | 'scan' | 'all'
 
 interface ExportDialogProps extends CopyOrigin {
@@ -60,7 +61,7 @@ function ExportDialog({ context, scanFilter, table, onClose }: ExportDialogProps
   const [part, setPart] = useState<Part>(findShownPart({ context, scanFilter }))
   const request = { ...exportRange(context, part), filter: part === 'scan' ? scanFilter : null }
   const zone = useTimeZone()
-  const choice = (value: Part, text: string) => (
+  const renderChoice = (value: Part, text: string) => (
     <label className={styles.choice}>
       <input type="radio" name="part" checked={part === value} onChange={() => setPart(value)} />
       <span>{text}</span>
@@ -70,15 +71,18 @@ function ExportDialog({ context, scanFilter, table, onClose }: ExportDialogProps
     <FileExport request={request} table={table} onClose={onClose}>
       <fieldset className={styles.choices}>
         <legend>{words.records}</legend>
-        {scanFilter !== null && choice('scan', words.scanned(filterText(scanFilter), rangeText(context, zone)))}
-        {!isWholeTopic(context) && choice('view', words.asTable(rangeText(context, zone)))}
-        {choice('all', words.all)}
+        {scanFilter !== null && renderChoice('scan', words.scanned(filterText(scanFilter), rangeText(context, zone)))}
+        {!isWholeTopic(context) && renderChoice('view', words.asTable(rangeText(context, zone)))}
+        {renderChoice('all', words.all)}
       </fieldset>
     </FileExport>
   )
 }
 
-/** A list that starts at the newest record covers all older ones. */
+/**
+ * Returns the range to export. A list that starts at the newest record pages back through all older ones, so its export starts at
+ * the oldest.
+ */
 function exportRange({ partitions, start, untilMs, ...reading }: ReadContext, part: Part): ExportRequest {
   if (part === 'all') return { ...reading, partitions: null, start: { kind: 'oldest' }, untilMs: null }
   return {

@@ -1,6 +1,7 @@
 import { type ReactNode, useState } from 'react'
 import type { SavedFileState, SavedView } from '../../../../src-main/contract/calls/saved.ts'
 import { searchToView } from '../../../../src-main/shared/fields/saved-view.ts'
+import { minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import { bridge } from '../../../bridge/bridge.ts'
 import { decoderTitle } from '../../../common/decoders/decoder-choice.ts'
 import { NameDialog } from '../../../common/name-dialog.tsx'
@@ -12,17 +13,17 @@ import { toast } from '../../../widgets/dialogs/toasts.ts'
 import { filterText } from '../scan/filter-draft.ts'
 import { readReleasedLink } from '../scan/released-drafts.ts'
 import { shortenLabel } from '../scan/search-history.ts'
-import { texts as pageTexts } from '../texts.ts'
+import { texts as messagesTexts } from '../texts.ts'
 import { partitionsText } from '../toolbar/partition-list.ts'
 import { positionText, type StartChoice } from '../toolbar/start-choice.ts'
 import type { ColumnsInView } from '../toolbar/view-menu.tsx'
 import type { Messages } from '../use-messages.ts'
 import { useOpenView } from './open-view.tsx'
-import { texts } from './texts.ts'
+import { texts as savedViewTexts } from './texts.ts'
 import { summarizeView } from './view-route.ts'
 import { pageToView } from './view-state.ts'
 
-const words = texts.save
+const words = savedViewTexts.save
 
 interface SaveViewDialogProps {
   readonly file: SavedFileState
@@ -31,27 +32,34 @@ interface SaveViewDialogProps {
   readonly onClose: () => void
 }
 
+/**
+ * Saves the state of the Messages page as a named view: its topic, range, query, columns and decoders. The user can instead save
+ * only the query, which gives a plain search that applies to any topic.
+ */
 export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDialogProps) {
   const [openView, setOpenView] = useOpenView()
   const [isOnlyQuery, setOnlyQuery] = useState(false)
-  const fullView = describePage(messages, columns)
+  const fullView = buildViewFromPage(messages, columns)
   const view = isOnlyQuery ? searchToView(fullView) : fullView
-  const find = (name: string) => file.views.find(saved => saved.name === name)
+  const findSavedView = (name: string) => file.views.find(saved => saved.name === name)
   const save = async (name: string) => {
-    await bridge.call('saved.changeView', { before: find(name) ?? null, after: { ...view, name } })
+    await bridge.call('saved.changeView', { before: findSavedView(name) ?? null, after: { ...view, name } })
     if (openView !== undefined && !isOnlyQuery) setOpenView({ ...openView, name })
     toast({ level: 'info', title: words.saved(name), detail: file.path })
   }
   const describeReplacement = (name: string) => {
-    const replaced = find(name)
-    return replaced && { action: words.replace, hint: words.replaces(shortenLabel(summarizeView(replaced))) }
+    const replacedView = findSavedView(name)
+    return replacedView && { action: words.replace, hint: words.replaces(shortenLabel(summarizeView(replacedView))) }
   }
   const { fieldFilters, search } = messages.searching
+  // A view only stores the query. Field filters, and a filter from a link of an earlier release, are not saved.
   const linkedFilter = readReleasedLink(search.linked)
   const unsavedFilters = linkedFilter === null ? fieldFilters : [linkedFilter, ...fieldFilters]
-  const leftOut = unsavedFilters.map(filterText)
+  const unsavedFilterTexts = unsavedFilters.map(filterText)
   // Release 0.3.0 can read a shared file only while all of its views are plain searches.
-  const needsNewFormat = file.isChosen && !isOnlyQuery && file.views.length === file.searches.length
+  const hasOnlyPlainSearches = file.views.length === file.searches.length
+  const isSharedFile = file.isChosen
+  const needsNewFormat = isSharedFile && hasOnlyPlainSearches && !isOnlyQuery
   return (
     <NameDialog
       title={words.title}
@@ -62,54 +70,63 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
     >
       <Summary view={view} choice={messages.reading.choice} />
       {fullView.query !== '' && <Checkbox label={words.onlyQuery} checked={isOnlyQuery} onChange={setOnlyQuery} />}
-      {leftOut.length > 0 && <p className="warn">{words.leftOut(leftOut.join(', '))}</p>}
+      {unsavedFilterTexts.length > 0 && <p className="warn">{words.leftOut(unsavedFilterTexts.join(', '))}</p>}
       {needsNewFormat && <p className="muted">{words.newFormat}</p>}
     </NameDialog>
   )
 }
 
-function describePage({ context, reading, searching, loaded, fields }: Messages, columns: ColumnsInView | null) {
+function buildViewFromPage({ context, reading, searching, loaded, fields }: Messages, columns: ColumnsInView | null) {
   // Without rows, the automatic columns are not known.
-  const hasColumns = columns !== null && (loaded.length > 0 || fields.length > 0 || columns.choice.layout.isComplete === true)
+  const areColumnsKnown =
+    columns !== null && (loaded.length > 0 || fields.length > 0 || columns.choice.layout.isComplete === true)
   return pageToView({
     ...reading,
     topic: context.topic,
     search: searching.search,
     decoders: { key: context.keyDecoder, value: context.valueDecoder },
-    columnIds: hasColumns ? columns.choice.shown.map(({ id }) => id) : null,
+    columnIds: areColumnsKnown ? columns.choice.shown.map(({ id }) => id) : null,
   })
 }
 
 /** Lists what will be saved. */
 function Summary({ view, choice }: { readonly view: SavedView; readonly choice: StartChoice }) {
   const { topic, partitions, isolation, query, caseSensitive, columns, order, keyDecoder, valueDecoder } = view
-  const range = useRangeText(view, choice)
-  const join = (...parts: readonly (string | false)[]) => parts.filter(Boolean).join(', ')
-  const records = join(
+  const timeZone = useTimeZone()
+  const nowMs = useNow(minuteMs)
+  // A live view is saved as starting at the newest record.
+  const savedChoice: StartChoice = choice.kind === 'live' ? { ...choice, kind: 'newest' } : choice
+  const rangeText = describeRelativeRange(view, choice) ?? positionText(savedChoice, timeZone, nowMs)
+  const joinPresent = (...parts: readonly (string | false)[]) => parts.filter(Boolean).join(', ')
+  const recordsText = joinPresent(
     partitions !== null && partitionsText(partitions),
-    isolation !== 'read-committed' && pageTexts.view.uncommitted,
+    isolation !== 'read-committed' && messagesTexts.view.uncommitted,
   )
-  const decoders = join(
+  const decodersText = joinPresent(
     valueDecoder !== 'auto' && decoderTitle(valueDecoder),
-    keyDecoder !== 'auto' && pageTexts.view.keyAs(decoderTitle(keyDecoder)),
+    keyDecoder !== 'auto' && messagesTexts.view.keyAs(decoderTitle(keyDecoder)),
   )
   const facts: (readonly [string, ReactNode])[] = [
-    [words.topic, topic ?? texts.menu.anyTopic],
-    [words.range, topic !== null && range],
-    [words.records, records],
+    [words.topic, topic ?? savedViewTexts.menu.anyTopic],
+    [words.range, topic !== null && rangeText],
+    [words.records, recordsText],
     [words.query, query !== '' && caseSensitive ? words.matchingCase(query) : query],
     [words.columns, columns?.join(', ')],
     [words.order, order && words.orderBy(order.by, order.descending)],
-    [words.decoders, decoders],
+    [words.decoders, decodersText],
   ]
   return <Facts facts={facts.filter(([, value]) => Boolean(value))} />
 }
 
-/** A time that is saved as typed is also shown as typed, so that the user sees whether it is relative. */
-function useRangeText({ from, until }: SavedView, choice: StartChoice): string {
-  const position = positionText(choice.kind === 'live' ? { ...choice, kind: 'newest' } : choice, useTimeZone(), useNow(60_000))
-  const isTyped = Object.values(choice.typedTimes ?? {}).some(text => text === from || text === until)
-  if (!isTyped) return position
-  if (from === null) return words.until(until ?? '')
-  return until === null ? words.from(from) : pageTexts.toolbar.range(from, until)
+/**
+ * Describes a range with a relative time as the user typed it, such as `From -6h`, to show that it will stay relative. Returns
+ * undefined if the range has no relative time.
+ */
+function describeRelativeRange({ from, until }: SavedView, choice: StartChoice): string | undefined {
+  const relativeTimes = Object.values(choice.typedTimes ?? {})
+  const hasRelativeTime = relativeTimes.some(text => text === from || text === until)
+  if (!hasRelativeTime) return undefined
+  if (from !== null && until !== null) return messagesTexts.toolbar.range(from, until)
+  if (from !== null) return words.from(from)
+  return until === null ? undefined : words.until(until)
 }

@@ -14,13 +14,20 @@ import { texts } from './texts.ts'
 import { toViewRoute } from './view-route.ts'
 import { applyLayout, applySelection, isRangeEmpty } from './view-state.ts'
 
+/**
+ * Determines the "opening state" of the Messages page: the range, query and columns that it starts with. It comes from the tab's
+ * remembered state, from the state in the URL (`shown`), or from a saved view that the URL names. `shown.view` applies the whole
+ * saved view, whereas `shown.layout` applies only its columns, order and decoders.
+ */
+
 const words = texts.opening
 
 /** Returns the state in which the page opens, or undefined while a view that the URL names is being looked up. */
 export function useOpening(props: MessagesViewProps): TabState | undefined {
   const [opening, setOpening] = useState(() => openWithoutFile(props))
-  // The saved file is only needed until the opening state is known. A null input closes the stream.
-  const { data, failure } = useLatest('saved.watch', opening === undefined ? undefined : null)
+  // The file of saved views is only needed until the opening state is known. The stream takes no input, and null closes it.
+  const needsSavedFile = opening === undefined
+  const { data, failure } = useLatest('saved.watch', needsSavedFile ? undefined : null)
   const timeZone = useTimeZone()
   useEffect(() => {
     const isLoading = data === undefined && failure === undefined
@@ -31,7 +38,7 @@ export function useOpening(props: MessagesViewProps): TabState | undefined {
   return opening
 }
 
-const isSame = (a: MessagesShown = {}, b: MessagesShown = {}): boolean => JSON.stringify(a) === JSON.stringify(b)
+const isSameUrlState = (a: MessagesShown = {}, b: MessagesShown = {}): boolean => JSON.stringify(a) === JSON.stringify(b)
 
 /**
  * Returns the opening state, or undefined if the URL names a saved view, which has to be loaded first. The state in the URL takes
@@ -39,13 +46,13 @@ const isSame = (a: MessagesShown = {}, b: MessagesShown = {}): boolean => JSON.s
  */
 function openWithoutFile({ shown, ...owner }: MessagesViewProps): TabState | undefined {
   const { connection, topic, at, isRecreated } = owner
-  const saved = findTabState(owner)
-  if (saved !== undefined && (shown === undefined || isSame(viewToUrlState(saved, at), shown))) return saved
+  const tabState = findTabState(owner)
+  if (tabState !== undefined && (shown === undefined || isSameUrlState(viewToUrlState(tabState, at), shown))) return tabState
   const namesSavedView = shown?.view !== undefined || shown?.layout !== undefined
   if (namesSavedView) return undefined
-  const run = useScanRuns.getState().runs.get(scanKey(connection, topic))
-  const isPlain = shown === undefined && at === undefined && !isRecreated
-  return isPlain && run !== undefined ? viewFromScan(run.request) : viewFromUrlState(shown, at)
+  const earlierScan = useScanRuns.getState().runs.get(scanKey(connection, topic))
+  const hasNoRequestedState = shown === undefined && at === undefined && !isRecreated
+  return hasNoRequestedState && earlierScan !== undefined ? viewFromScan(earlierScan.request) : viewFromUrlState(shown, at)
 }
 
 type SavedFile = SavedFileState | { readonly problem: string }
@@ -57,17 +64,18 @@ function openNamedView(props: MessagesViewProps, file: SavedFile, timeZone: stri
   if (view === undefined) return viewFromUrlState(shown, at)
   const namesOnlyLayout = shown?.view === undefined
   if (namesOnlyLayout) return applyLayout(viewFromUrlState(shown, at), view, props)
-  const fresh = viewFromUrlState(undefined, at)
+  const defaultState = viewFromUrlState(undefined, at)
   if (view.topic !== null && view.topic !== topic) {
     // The view has moved to another topic since the link was made.
     openPage(toViewRoute(view, props))
-    return fresh
+    return defaultState
   }
   const moment = { timeZone, nowMs: Date.now() }
   if (isRangeEmpty(view, moment)) toast({ level: 'warning', title: words.misread(view.name), detail: words.emptyRange })
   if (mustWaitForEnter(view.query)) toast({ level: 'info', title: words.waits, detail: words.waitsDetail })
-  const before = view.topic === null ? (findTabState(props) ?? fresh) : fresh
-  return applyLayout(applySelection(before, view, moment), view, props)
+  // A view without a topic is only a search, so it is applied on top of the tab's current state.
+  const baseState = view.topic === null ? (findTabState(props) ?? defaultState) : defaultState
+  return applyLayout(applySelection(baseState, view, moment), view, props)
 }
 
 /** Finds the view that the URL names, and shows a toast if it is missing or has warnings. */
@@ -78,8 +86,8 @@ function findView(file: SavedFile, shown: MessagesShown | undefined): SavedView 
     return undefined
   }
   const view = file.views.find(it => it.name === name)
-  const detail = shown?.view === undefined ? words.missingLayout : words.missingDetail(file.path)
-  if (view === undefined) toast({ level: 'warning', title: words.missing(name), detail })
+  const missingDetail = shown?.view === undefined ? words.missingLayout : words.missingDetail(file.path)
+  if (view === undefined) toast({ level: 'warning', title: words.missing(name), detail: missingDetail })
   const warnings = file.warnings.filter(warning => warning.list === 'views' && warning.name === shown?.view)
   for (const { message } of warnings) toast({ level: 'warning', title: words.misread(name), detail: `${file.path}: ${message}` })
   return view

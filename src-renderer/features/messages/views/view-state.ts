@@ -11,7 +11,12 @@ import { listFields, mustWaitForEnter, searchFor } from '../scan/search.ts'
 import { initialChoice, type StartChoice } from '../toolbar/start-choice.ts'
 import type { OpenTopic } from './view-route.ts'
 
-/** Converts between a saved view and the state of the Messages page. */
+/**
+ * Converts between a saved view and the state of the Messages page. A view has two parts: its selection (range, partitions,
+ * isolation level and query) and its layout (columns, order and decoders).
+ * The two use different notations. For example, a view's `from: '-1h'` is the page's choice `last-1h`, and a view's column
+ * `timestamp` has the id `time` in the table.
+ */
 
 interface Moment {
   readonly timeZone: string
@@ -20,6 +25,8 @@ interface Moment {
 
 const presetTimes = { 'last-15m': '-15m', 'last-1h': '-1h', 'last-1d': '-1d' } as const
 const presets = Object.keys(presetTimes) as (keyof typeof presetTimes)[]
+/** The `timestampMs` of a range that only has an end. */
+const openStartMs = 0
 
 /** Sets the range, the partitions, the isolation level and the query, as far as the view has them. */
 export function applySelection(state: TabState, view: SavedView, moment: Moment): TabState {
@@ -37,21 +44,22 @@ export function applySelection(state: TabState, view: SavedView, moment: Moment)
 }
 
 function rangeToChoice(range: ViewRange, moment: Moment): StartChoice {
-  const newest = initialChoice(undefined)
+  const defaultChoice = initialChoice(undefined)
   const preset = presets.find(kind => presetTimes[kind] === range.from && range.until === null)
-  if (preset !== undefined) return { ...newest, kind: preset }
+  if (preset !== undefined) return { ...defaultChoice, kind: preset }
   const resolved = resolveViewRange(range, moment)
   // The saved file has been validated, so only a time before 1970 in this time zone gets here.
-  if ('problem' in resolved) return { ...newest, kind: 'oldest' }
+  if ('problem' in resolved) return { ...defaultChoice, kind: 'oldest' }
   const { start, untilMs } = resolved
-  if (start.kind === 'offset' || start.kind === 'offsets') return { ...newest, kind: 'offset', offset: start }
-  if (start.kind !== 'time' && untilMs === null) return { ...newest, kind: start.kind }
-  const timestampMs = start.kind === 'time' ? start.timestampMs : 0
-  const typedFrom = range.from === null ? {} : { [timestampMs]: range.from }
-  if (untilMs === null || range.until === null) return { ...newest, kind: 'time', timestampMs, typedTimes: typedFrom }
-  // The page would ignore a range that ends before it begins, and show the newest records.
+  if (start.kind === 'offset' || start.kind === 'offsets') return { ...defaultChoice, kind: 'offset', offset: start }
+  if (start.kind !== 'time' && untilMs === null) return { ...defaultChoice, kind: start.kind }
+  const timestampMs = start.kind === 'time' ? start.timestampMs : openStartMs
+  // `typedTimes` keeps the view's texts by their timestamps, so that `-6h` stays relative when the view is saved again.
+  const typedStart = range.from === null ? {} : { [timestampMs]: range.from }
+  if (untilMs === null || range.until === null) return { ...defaultChoice, kind: 'time', timestampMs, typedTimes: typedStart }
+  // The end is kept after the start, because the page would otherwise ignore the range and show the newest records.
   const endMs = Math.max(untilMs, timestampMs + 1)
-  return { ...newest, kind: 'between', timestampMs, untilMs: endMs, typedTimes: { ...typedFrom, [endMs]: range.until } }
+  return { ...defaultChoice, kind: 'between', timestampMs, untilMs: endMs, typedTimes: { ...typedStart, [endMs]: range.until } }
 }
 
 export function isRangeEmpty(view: SavedView, moment: Moment): boolean {
@@ -65,9 +73,11 @@ export function isRangeEmpty(view: SavedView, moment: Moment): boolean {
 export function applyLayout(state: TabState, view: SavedView, { connection, topic }: OpenTopic): TabState {
   const columns = listColumns(view)
   const decoders: DecoderChoices = { key: view.keyDecoder, value: view.valueDecoder }
+  // A view of a topic always sets the decoders. A view for any topic only does so if it names one.
   const hasDecoders = view.topic !== null || decoders.key !== 'auto' || decoders.value !== 'auto'
   const sorting = view.order === null ? state.sorting : { column: toColumnId(view.order.by), descending: view.order.descending }
   if (columns === null && !hasDecoders) return { ...state, sorting }
+  // The overrides replace stored preferences, so they use the same keys and are JSON too.
   const overrides: Record<string, string> = {}
   if (hasDecoders) overrides[decodersKey(connection, topic)] = JSON.stringify(decoders)
   if (columns !== null) {
@@ -84,6 +94,7 @@ function listColumns({ columns, order }: SavedView): readonly string[] | null {
   return [...(columns ?? ['timestamp', 'partition', 'offset', 'key', 'value']), order.by]
 }
 
+/** Returns the paths of the columns that show a field of the record, as opposed to built-in columns. */
 function listPaths(columns: readonly string[]): string[] {
   const paths = columns.map(findColumnSource).flatMap(source => (source !== undefined && 'path' in source ? [source.path] : []))
   return [...new Set(paths)].slice(0, columnsMax)
@@ -95,12 +106,15 @@ function toColumnId(column: string): string {
   return 'path' in source ? `field ${source.path}` : builtInColumns[source.builtIn].id
 }
 
+/**
+ * Shows exactly the view's columns. The other built-in columns are hidden, as are the temporary columns for the query's fields.
+ */
 function toLayout(columns: readonly string[], fields: readonly string[], query: string): ColumnLayout {
-  const chosen = columns.map(toColumnId)
-  const builtIns = Object.values(builtInColumns).map(({ id }) => id)
+  const chosenIds = columns.map(toColumnId)
+  const builtInIds = Object.values(builtInColumns).map(({ id }) => id)
   const queryPaths = appendColumnPaths(fields, listFields(query)).slice(fields.length)
-  const hidden = [...builtIns.filter(id => !chosen.includes(id)), ...queryPaths.map(path => `query ${path}`)]
-  return { widths: {}, hidden, chosen, isComplete: true }
+  const hiddenIds = [...builtInIds.filter(id => !chosenIds.includes(id)), ...queryPaths.map(path => `query ${path}`)]
+  return { widths: {}, hidden: hiddenIds, chosen: chosenIds, isComplete: true }
 }
 
 export interface PageState extends Pick<TabState, 'choice' | 'partitions' | 'isolation' | 'search' | 'sorting'> {
@@ -130,23 +144,23 @@ export function pageToView(page: PageState): SavedView {
 }
 
 function choiceToRange({ kind, offset, record, timestampMs, untilMs, typedTimes }: StartChoice): ViewRange {
-  const none = { from: null, until: null, offset: null }
+  const noRange = { from: null, until: null, offset: null }
   const formatTime = (ms: number | null) => (ms === null ? null : (typedTimes?.[ms] ?? new Date(ms).toISOString()))
   switch (kind) {
     case 'newest':
     case 'live':
-      return none
+      return noRange
     case 'oldest':
-      return { ...none, from: 'earliest' }
+      return { ...noRange, from: 'earliest' }
     case 'offset':
-      return { ...none, offset: offsetText(offset) }
+      return { ...noRange, offset: offsetText(offset) }
     case 'record':
-      return { ...none, offset: record && String(record.offset) }
+      return { ...noRange, offset: record && String(record.offset) }
     case 'time':
-      return { ...none, from: formatTime(timestampMs) }
+      return { ...noRange, from: formatTime(timestampMs) }
     case 'between':
-      return { ...none, from: timestampMs === 0 ? null : formatTime(timestampMs), until: formatTime(untilMs) }
+      return { ...noRange, from: timestampMs === openStartMs ? null : formatTime(timestampMs), until: formatTime(untilMs) }
     default:
-      return { ...none, from: presetTimes[kind] }
+      return { ...noRange, from: presetTimes[kind] }
   }
 }

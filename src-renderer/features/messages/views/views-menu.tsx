@@ -34,19 +34,19 @@ export function ViewsMenu({ page, messages, columns }: ViewsMenuProps) {
   const views = file?.views ?? []
   const viewEntries = useViewEntries(views, page)
   const { draft } = messages.searching.search
-  const invalidQuery = draft.text.trim() === '' || canSearch(draft) ? undefined : words.invalidQuery
+  const invalidQueryReason = draft.text.trim() === '' || canSearch(draft) ? undefined : words.invalidQuery
   const closeView = () => {
     setOpenView(undefined)
     messages.reading.setSorting(null)
   }
   const entries: MenuEntry[] = [
     ...(file?.problem ? [{ label: words.unreadable, run: () => openPage({ kind: 'settings' }) }] : []),
-    { label: words.save, disabledReason: file?.problem ?? invalidQuery, run: () => setDialog('save') },
+    { label: words.save, disabledReason: file?.problem ?? invalidQueryReason, run: () => setDialog('save') },
     ...(views.length === 0 ? [] : [{ label: words.manage, run: () => setDialog('manage') }]),
     ...(openView === undefined ? [] : [{ label: words.close(openView.name), hint: words.closeHint, run: closeView }]),
     ...viewEntries,
   ]
-  const close = () => setDialog(null)
+  const closeDialog = () => setDialog(null)
   return (
     <>
       <Menu entries={entries} align="end">
@@ -61,8 +61,8 @@ export function ViewsMenu({ page, messages, columns }: ViewsMenuProps) {
           </Button>
         )}
       </Menu>
-      {file && dialog === 'save' && <SaveViewDialog file={file} messages={messages} columns={columns} onClose={close} />}
-      {file && dialog === 'manage' && <ManageDialog file={file} page={page} onClose={close} />}
+      {file && dialog === 'save' && <SaveViewDialog file={file} messages={messages} columns={columns} onClose={closeDialog} />}
+      {file && dialog === 'manage' && <ManageDialog file={file} page={page} onClose={closeDialog} />}
     </>
   )
 }
@@ -71,6 +71,7 @@ export function ViewsMenu({ page, messages, columns }: ViewsMenuProps) {
 function useViewEntries(views: readonly SavedView[], page: OpenTopic): MenuEntry[] {
   const [history] = useSearchHistory()
   if (views.length === 0) return []
+  /** A view for any topic comes last, unless an earlier release pinned it to this topic. */
   const isListedFirst = ({ name, topic }: SavedView) =>
     topic !== null || isPinnedTo(history, name, scanKey(page.connection, page.topic))
   const rank = (view: SavedView) => (isListedFirst(view) ? 0 : 1)
@@ -80,8 +81,9 @@ function useViewEntries(views: readonly SavedView[], page: OpenTopic): MenuEntry
     hint: shortenLabel(view.topic === page.topic ? view.query : summarizeView(view)),
     run: () => openPage(toViewRoute(view, page)),
   })
-  const sorted = views.toSorted((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name))
-  const others = sorted.filter(view => !appliesHere(view)).map(toEntry)
-  const submenu = others.length === 0 ? [] : [{ kind: 'group', label: words.others, entries: others } as const]
-  return [{ kind: 'separator' }, ...sorted.filter(appliesHere).map(toEntry), ...submenu]
+  const sortedViews = views.toSorted((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name))
+  const otherTopicEntries = sortedViews.filter(view => !appliesHere(view)).map(toEntry)
+  const submenu =
+    otherTopicEntries.length === 0 ? [] : [{ kind: 'group', label: words.others, entries: otherTopicEntries } as const]
+  return [{ kind: 'separator' }, ...sortedViews.filter(appliesHere).map(toEntry), ...submenu]
 }

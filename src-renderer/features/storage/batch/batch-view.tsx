@@ -21,17 +21,31 @@ import type { Replica } from '../use-batches.ts'
 import styles from '../storage.module.css'
 import byteStyles from './bytes.module.css'
 
+/**
+ * Shows one record batch of a log segment: its header as a hex dump with the fields marked, the list of its records, and the
+ * bytes of the selected record. `position` is the batch's byte position in the segment, and `record` is an index within the
+ * batch.
+ */
+
 const bytesPerRow = 16
+/** The field index of a byte that belongs to no field. */
+const noField = -1
+const addressDigits = 8
+
+/** Bytes arrive as hex strings, with two digits per byte. */
+const countBytes = (hex: string): number => hex.length / 2
+const isPrintableAscii = (code: number): boolean => code >= 32 && code < 127
 
 /** Adjacent bytes in a row that belong to the same field. */
 interface ByteRun {
-  /** The index of the field, or -1 if there is none. */
+  /** The index of the field, or `noField`. */
   readonly field: number
   /** Two hex digits per byte. */
   readonly text: string
 }
 
 interface ByteRow {
+  /** The index of the row's first byte. */
   readonly at: number
   readonly runs: readonly ByteRun[]
   /** The bytes as ASCII, with dots for other characters. */
@@ -40,30 +54,30 @@ interface ByteRow {
 
 /** Splits a hex string into rows, and each row at field boundaries. */
 export function splitIntoByteRows(hex: string, fields: readonly BytesField[]): ByteRow[] {
-  const fieldByByte = new Int32Array(hex.length / 2).fill(-1)
+  const fieldByByte = new Int32Array(countBytes(hex)).fill(noField)
   fields.forEach(({ at, length }, index) => fieldByByte.fill(index, at, at + length))
   const rows: ByteRow[] = []
-  for (let at = 0; at * 2 < hex.length; at += bytesPerRow) rows.push(rowAt(hex, fieldByByte, at))
+  for (let at = 0; at < countBytes(hex); at += bytesPerRow) rows.push(buildByteRow(hex, fieldByByte, at))
   return rows
 }
 
-function rowAt(hex: string, fieldByByte: Int32Array, at: number): ByteRow {
+function buildByteRow(hex: string, fieldByByte: Int32Array, at: number): ByteRow {
   const runs: { field: number; text: string }[] = []
   let characters = ''
   for (let byte = at; byte < Math.min(at + bytesPerRow, fieldByByte.length); byte += 1) {
     const digits = hex.slice(byte * 2, byte * 2 + 2)
-    const field = fieldByByte[byte] ?? -1
-    const last = runs.at(-1)
-    if (last?.field === field) last.text += ` ${digits}`
+    const field = fieldByByte[byte] ?? noField
+    const lastRun = runs.at(-1)
+    if (lastRun?.field === field) lastRun.text += ` ${digits}`
     else runs.push({ field, text: digits })
     const code = Number.parseInt(digits, 16)
-    characters += code >= 32 && code < 127 ? String.fromCharCode(code) : '·'
+    characters += isPrintableAscii(code) ? String.fromCharCode(code) : '·'
   }
   return { at, runs, characters }
 }
 
 const words = batchTexts.batch
-const pageRecords = 200
+const recordsPerPage = 200
 
 interface BatchViewProps {
   readonly replica: Replica
@@ -75,9 +89,11 @@ interface BatchViewProps {
 
 /** Shows a batch: its header fields, their bytes, and its records. */
 export function BatchPanel({ replica, segment, position, record, onRecord }: BatchViewProps) {
-  const [paging, setPaging] = useState({ position, page: Math.floor((record ?? 0) / pageRecords) })
-  const page = paging.position === position ? paging.page : Math.floor((record ?? 0) / pageRecords)
-  const response = useCall('storage.batch', { ...replica, segment, position, fromRecord: page * pageRecords })
+  const pageOfRecord = Math.floor((record ?? 0) / recordsPerPage)
+  // The page that the user has chosen only applies to the batch for which it was chosen.
+  const [paging, setPaging] = useState({ position, page: pageOfRecord })
+  const page = paging.position === position ? paging.page : pageOfRecord
+  const response = useCall('storage.batch', { ...replica, segment, position, fromRecord: page * recordsPerPage })
   const state = { ...response, data: useLast(response.data) }
   const setPage = (next: number) => setPaging({ position, page: next })
   return (
@@ -105,6 +121,7 @@ const CrcState = ({ crc: { stored, computed } }: Pick<BatchDetail, 'crc'>) =>
   )
 
 function BatchSummary({ batch }: { readonly batch: BatchDetail }) {
+  // As in Kafka's batch format, -1 means that there is no producer id or sequence.
   const readField = (name: string) => batch.fields.find(field => field.name === name)?.value ?? -1
   const producerId = readField('producerId')
   const firstSequence = readField('baseSequence')
@@ -112,7 +129,7 @@ function BatchSummary({ batch }: { readonly batch: BatchDetail }) {
     <p className={styles.facts}>
       <span>{plural(batch.recordCount, 'record')}</span>
       <span>{formatBytes(batch.sizeBytes)}</span>
-      <span>{formatCompressionRatio(batch, batch.header.length / 2)}</span>
+      <span>{formatCompressionRatio(batch, countBytes(batch.header))}</span>
       <span>{producerId < 0 ? words.noProducer : words.producer(producerId, readField('producerEpoch'))}</span>
       {firstSequence >= 0 && <span>{words.sequences(firstSequence, batch.lastSequence)}</span>}
       <CrcState crc={batch.crc} />
@@ -143,14 +160,14 @@ interface RecordsProps extends Omit<BatchViewProps, 'segment' | 'position'> {
 function Records({ batch, page, record, onRecord, onPage }: RecordsProps) {
   const timeZone = useTimeZone()
   const { records, problem, recordCount } = batch
-  const box = useRef<HTMLDivElement>(null)
-  useEffect(() => scrollToSelected(box.current), [record, records])
+  const listRef = useRef<HTMLDivElement>(null)
+  useEffect(() => scrollToSelected(listRef.current), [record, records])
   return (
     <>
       {problem !== null && <p className="bad">{words.problem(problem)}</p>}
       {problem === null && recordCount === 0 && <p className={styles.note}>{words.noRecords}</p>}
       {records.length > 0 && (
-        <div ref={box} className={styles.table}>
+        <div ref={listRef} className={styles.table}>
           <DataTable
             name={words.records}
             rowNoun={words.record}
@@ -165,13 +182,13 @@ function Records({ batch, page, record, onRecord, onPage }: RecordsProps) {
           />
         </div>
       )}
-      {recordCount > pageRecords && (
+      {recordCount > recordsPerPage && (
         <div className={styles.pager}>
           <Button disabled={page === 0} onClick={() => onPage(page - 1)}>
             {words.previous}
           </Button>
-          {words.more(page * pageRecords + 1, page * pageRecords + records.length, recordCount)}
-          <Button disabled={(page + 1) * pageRecords >= recordCount} onClick={() => onPage(page + 1)}>
+          {words.more(page * recordsPerPage + 1, page * recordsPerPage + records.length, recordCount)}
+          <Button disabled={(page + 1) * recordsPerPage >= recordCount} onClick={() => onPage(page + 1)}>
             {words.next}
           </Button>
         </div>
@@ -181,13 +198,13 @@ function Records({ batch, page, record, onRecord, onPage }: RecordsProps) {
 }
 
 /** Scrolls the record list to the selected row, without scrolling the page. */
-function scrollToSelected(box: HTMLElement | null): void {
-  const row = box?.querySelector('[aria-selected="true"]')
-  if (!box || !row) return
-  const listRect = box.getBoundingClientRect()
+function scrollToSelected(listElement: HTMLElement | null): void {
+  const row = listElement?.querySelector('[aria-selected="true"]')
+  if (!listElement || !row) return
+  const listRect = listElement.getBoundingClientRect()
   const rowRect = row.getBoundingClientRect()
   const isVisible = rowRect.top >= listRect.top + rowRect.height && rowRect.bottom <= listRect.bottom
-  if (!isVisible) box.scrollTop += rowRect.top - listRect.top - listRect.height / 2
+  if (!isVisible) listElement.scrollTop += rowRect.top - listRect.top - listRect.height / 2
 }
 
 const countColumn = (
@@ -245,7 +262,7 @@ function RecordBytes({ replica, segment, position, record }: RecordBytesProps) {
         <>
           <div className={styles.pager}>
             <h3>{words.recordTitle(offset)}</h3>
-            {bytes.length / 2 < sizeBytes && words.cut(bytes.length / 2, sizeBytes)}
+            {countBytes(bytes) < sizeBytes && words.cut(countBytes(bytes), sizeBytes)}
             <Button onClick={() => openMessage(offset)}>{words.openMessage}</Button>
           </div>
           <BytesView
@@ -253,7 +270,7 @@ function RecordBytes({ replica, segment, position, record }: RecordBytesProps) {
             hex={bytes}
             fields={fields}
             startAt={0}
-            formatValue={recordValue}
+            formatValue={formatRecordField}
             meanings={recordMeanings}
             hasText
           />
@@ -263,10 +280,10 @@ function RecordBytes({ replica, segment, position, record }: RecordBytesProps) {
   )
 }
 
-const recordValue = ({ value, length }: BytesField): string =>
+const formatRecordField = ({ value, length }: BytesField): string =>
   value === null ? batchTexts.bytes.text(length) : formatCount(value)
 
-const colours = 6
+const colourCount = 6
 
 interface BytesViewProps {
   readonly name: string
@@ -280,7 +297,9 @@ interface BytesViewProps {
   readonly hasText?: boolean
 }
 
-const toColourStyle = (field: number): CSSProperties => ({ color: field < 0 ? undefined : `var(--p${field % colours})` })
+const toColourStyle = (field: number): CSSProperties => ({
+  color: field === noField ? undefined : `var(--p${field % colourCount})`,
+})
 
 /** Describes a field, for example `crc, 4 bytes from byte 17 on: the checksum of everything after it`. */
 function describeField({ name, at, length }: BytesField, meanings: FieldMeanings): string {
@@ -290,22 +309,22 @@ function describeField({ name, at, length }: BytesField, meanings: FieldMeanings
 
 /** A hex dump next to the list of its fields. Hovering over either, or focusing a field, highlights both. */
 function BytesView({ name, hex, fields, startAt, meanings, formatValue, hasText = false }: BytesViewProps) {
-  const [marked, mark] = useState(-1)
+  const [highlightedIndex, setHighlightedIndex] = useState(noField)
   const rows = useMemo(() => splitIntoByteRows(hex, fields), [hex, fields])
-  const field = fields[marked]
+  const highlightedField = fields[highlightedIndex]
   return (
-    <div className={byteStyles.bytesView} role="group" aria-label={name} onPointerLeave={() => mark(-1)}>
+    <div className={byteStyles.bytesView} role="group" aria-label={name} onPointerLeave={() => setHighlightedIndex(noField)}>
       <div className={byteStyles.hex} aria-hidden>
         {rows.map(({ at, runs, characters }) => (
           <div key={at} className={byteStyles.hexRow}>
-            <span className="faint">{(startAt + at).toString(16).padStart(8, '0')}</span>
+            <span className="faint">{(startAt + at).toString(16).padStart(addressDigits, '0')}</span>
             <span className={byteStyles.hexBytes}>
               {runs.map(({ field, text }, index) => (
                 <span
                   key={`${index}`}
-                  className={classes(field === marked && field >= 0 && byteStyles.marked)}
+                  className={classes(field === highlightedIndex && field !== noField && byteStyles.marked)}
                   style={toColourStyle(field)}
-                  onPointerEnter={() => mark(field)}
+                  onPointerEnter={() => setHighlightedIndex(field)}
                 >
                   {text}
                 </span>
@@ -315,7 +334,7 @@ function BytesView({ name, hex, fields, startAt, meanings, formatValue, hasText 
           </div>
         ))}
         <p className={byteStyles.fieldHint}>
-          {field === undefined ? batchTexts.bytes.pointAtOne : describeField(field, meanings)}
+          {highlightedField === undefined ? batchTexts.bytes.pointAtOne : describeField(highlightedField, meanings)}
         </p>
       </div>
       <ul className={byteStyles.fields} aria-label={batchTexts.bytes.fields}>
@@ -323,11 +342,11 @@ function BytesView({ name, hex, fields, startAt, meanings, formatValue, hasText 
           <li key={field.name}>
             <button
               type="button"
-              className={classes(byteStyles.fieldButton, index === marked && byteStyles.marked)}
+              className={classes(byteStyles.fieldButton, index === highlightedIndex && byteStyles.marked)}
               title={describeField(field, meanings)}
-              onPointerEnter={() => mark(index)}
-              onFocus={() => mark(index)}
-              onBlur={() => mark(-1)}
+              onPointerEnter={() => setHighlightedIndex(index)}
+              onFocus={() => setHighlightedIndex(index)}
+              onBlur={() => setHighlightedIndex(noField)}
             >
               <span style={toColourStyle(index)}>{field.name}</span>
               <span className="mono">{formatValue(field)}</span>

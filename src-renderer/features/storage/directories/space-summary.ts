@@ -22,27 +22,38 @@ export interface Skew {
   readonly factor: number
 }
 
+/** Skew is ignored in topics below this share of the total size, because it doesn't affect the disk. */
+const skewSizeShareMin = 0.01
+/** A topic is uneven if its largest partition is at least this many times the average. */
+const unevenFactor = 1.5
+
+/** `topics` must be sorted by size, largest first. */
 export function summarizeSpace(
   directories: readonly LogDirectoryView[],
   entries: readonly DirectoryEntry[],
   topics: readonly TopicDiskUsage[],
 ): SpaceSummary {
-  const allBytes = sumEntries(entries, 'sizeBytes')
-  const [first] = topics
+  const totalBytes = sumEntries(entries, 'sizeBytes')
+  const [largestTopic] = topics
   return {
-    largest: first && { topic: first.topic, sizeBytes: first.sizeBytes, share: first.sizeBytes / Math.max(1, allBytes) },
+    largest: largestTopic && {
+      topic: largestTopic.topic,
+      sizeBytes: largestTopic.sizeBytes,
+      share: largestTopic.sizeBytes / Math.max(1, totalBytes),
+    },
     removable: sumRemovable(entries),
     fullest: findFullestDisk(directories),
     uneven: topics
-      .filter(({ sizeBytes }) => sizeBytes >= allBytes * skewSizeShareMin)
+      .filter(({ sizeBytes }) => sizeBytes >= totalBytes * skewSizeShareMin)
       .flatMap(topic => computeSkew(topic) ?? [])
       .toSorted((a, b) => b.factor - a.factor)
       .find(({ factor }) => factor >= unevenFactor),
   }
 }
 
-const tightShare = 0.8
-const fullShare = 0.92
+/** A disk that is this full gets a warning. From `usedShareCritical` on, it is a problem. */
+const usedShareWarning = 0.8
+const usedShareCritical = 0.92
 
 /** Builds the headline. A nearly full disk takes priority over the largest topic. */
 export function describeSpace({ largest, fullest }: Pick<SpaceSummary, 'largest' | 'fullest'>): Sentence {
@@ -50,8 +61,8 @@ export function describeSpace({ largest, fullest }: Pick<SpaceSummary, 'largest'
   const largestText = largest === undefined ? words.noTopics : words.largest(largest.topic, largest.share)
   if (fullest === undefined) return { tone: 'muted', main: largestText, rest: '' }
   const { usedShare, freeBytes } = fullest
-  if (usedShare < tightShare) return { tone: 'good', main: largestText, rest: words.room(freeBytes) }
-  return { tone: usedShare < fullShare ? 'warn' : 'bad', main: words.tight(usedShare, freeBytes), rest: largestText }
+  if (usedShare < usedShareWarning) return { tone: 'good', main: largestText, rest: words.room(freeBytes) }
+  return { tone: usedShare < usedShareCritical ? 'warn' : 'bad', main: words.tight(usedShare, freeBytes), rest: largestText }
 }
 
 function sumRemovable(entries: readonly DirectoryEntry[]): SpaceSummary['removable'] {
@@ -61,17 +72,13 @@ function sumRemovable(entries: readonly DirectoryEntry[]): SpaceSummary['removab
       'sizeBytes',
     )
   // Leftover files in deleted and stray replicas are already counted in the sizes of those replicas.
-  const leftovers = entries.filter(({ kind }) => kind !== 'deleted' && kind !== 'stray')
+  const liveEntries = entries.filter(({ kind }) => kind !== 'deleted' && kind !== 'stray')
   return {
-    leftoverBytes: sumEntries(leftovers, 'leftoverBytes'),
+    leftoverBytes: sumEntries(liveEntries, 'leftoverBytes'),
     deletedBytes: sumBytes('deleted'),
     strayBytes: sumBytes('stray'),
   }
 }
-
-/** Skew is ignored in topics below this share of the total size, because it doesn't affect the disk. */
-const skewSizeShareMin = 0.01
-const unevenFactor = 1.5
 
 function findFullestDisk(directories: readonly LogDirectoryView[]): SpaceSummary['fullest'] {
   const disks = directories.flatMap(({ disk }, directory) =>
@@ -81,8 +88,9 @@ function findFullestDisk(directories: readonly LogDirectoryView[]): SpaceSummary
 }
 
 /**
- * Returns undefined for a single partition. Compares individual replicas, because partitions can have different numbers of replicas in
- * these directories.
+ * Returns how much larger a topic's largest partition is than the average: partitions of 10, 10 and 40 MB have the factor 2. A
+ * partition counts with its largest replica, because partitions can have different numbers of replicas in these directories.
+ * Returns undefined for a single partition.
  */
 export function computeSkew({ topic, partitions }: TopicDiskUsage): Skew | undefined {
   // Internal topics are skewed by design, because each group or transactional id maps to one partition.

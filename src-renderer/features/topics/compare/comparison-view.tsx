@@ -21,10 +21,17 @@ interface ComparisonViewProps {
   readonly onUseLink: (link: string, toLink: string) => void
 }
 
+/**
+ * Shows the result of comparing two topics. A record's `link` is the value, such as its key, by which it is matched with a record
+ * of the other topic.
+ */
 export function ComparisonView({ result, connections, onLeave, onUseLink }: ComparisonViewProps) {
   function toRoute({ kind, partition, offset }: ComparedRecord) {
-    const connection = connections[kind === 'extra' ? 1 : 0]
-    const { topic } = kind === 'extra' ? result.second : result.first
+    const [firstConnection, secondConnection] = connections
+    // An extra record exists only in the second topic. All other kinds are listed by their position in the first.
+    const isInSecondTopic = kind === 'extra'
+    const connection = isInSecondTopic ? secondConnection : firstConnection
+    const { topic } = isInSecondTopic ? result.second : result.first
     return historyRoute(connection, { topic, partition, offset })
   }
   return (

@@ -15,9 +15,9 @@ interface NameCheck {
   readonly warning?: string
 }
 
-/** Validates a name against Kafka's rules as the user types. `known` lists the existing topics. */
-export function checkTopicName(name: string, known: readonly string[]): NameCheck {
-  const error = shapeError(name) ?? findNameCollision(name, known)
+/** Validates a name against Kafka's rules as the user types. */
+export function checkTopicName(name: string, existingTopics: readonly string[]): NameCheck {
+  const error = shapeError(name) ?? findNameCollision(name, existingTopics)
   if (error !== undefined) return { error }
   if (name.includes('.') && name.includes('_')) return { warning: words.mixed }
   return {}
@@ -27,19 +27,20 @@ function shapeError(name: string): string | undefined {
   if (name === '') return words.missing
   if (name === '.' || name === '..') return words.dots
   if (name.length > topicNameMax) return words.tooLong(topicNameMax, name.length)
-  const wrong = /[^A-Za-z0-9._-]/u.exec(name)?.[0]
-  if (wrong === undefined) return undefined
-  const shown = /\s/.test(wrong) ? words.aSpace : `“${wrong}”`
-  return words.notAllowed(shown)
+  const invalidCharacter = /[^A-Za-z0-9._-]/u.exec(name)?.[0]
+  if (invalidCharacter === undefined) return undefined
+  const characterText = /\s/.test(invalidCharacter) ? words.aSpace : `“${invalidCharacter}”`
+  return words.notAllowed(characterText)
 }
 
-function findNameCollision(name: string, known: readonly string[]): string | undefined {
-  if (known.includes(name)) return words.taken
+function findNameCollision(name: string, existingTopics: readonly string[]): string | undefined {
+  if (existingTopics.includes(name)) return words.taken
   const metric = metricName(name)
-  const other = known.find(one => metricName(one) === metric)
-  return other === undefined ? undefined : words.clash(other)
+  const collidingTopic = existingTopics.find(topic => metricName(topic) === metric)
+  return collidingTopic === undefined ? undefined : words.clash(collidingTopic)
 }
 
+/** Kafka's metrics replace dots with underscores, so brokers reject `a.b` if `a_b` exists. */
 const metricName = (name: string): string => name.replaceAll('.', '_')
 
 const { numbers } = texts
@@ -66,27 +67,30 @@ export interface FormErrors {
 
 export const noErrors: FormErrors = { configs: {} }
 const partitionsMax = 10_000
+/** The protocol stores it as a signed 16-bit integer. */
+const replicationFactorMax = 32_767
 
 /** Finds the errors that can be detected without calling the cluster. */
 export function validateCreateForm(
   form: CreateForm,
-  known: readonly string[],
+  existingTopics: readonly string[],
   definitions: readonly ConfigDefinition[],
 ): FormErrors {
-  const name = checkTopicName(form.name, known).error
-  const partitions = countError(form.partitions, partitionsMax)
-  const replicationFactor = form.replicationFactor.trim() === '' ? undefined : countError(form.replicationFactor, 32_767)
-  const configs: Record<string, string> = {}
+  const nameError = checkTopicName(form.name, existingTopics).error
+  const partitionsError = countError(form.partitions, partitionsMax)
+  const replicationFactorError =
+    form.replicationFactor.trim() === '' ? undefined : countError(form.replicationFactor, replicationFactorMax)
+  const configErrors: Record<string, string> = {}
   for (const [config, value] of Object.entries(form.configs)) {
-    const definition = definitions.find(one => one.name === config)
+    const definition = definitions.find(candidate => candidate.name === config)
     const error = definition === undefined ? undefined : configError(definition, value)
-    if (error !== undefined) configs[config] = error
+    if (error !== undefined) configErrors[config] = error
   }
   return {
-    ...(name === undefined ? {} : { name }),
-    ...(partitions === undefined ? {} : { partitions }),
-    ...(replicationFactor === undefined ? {} : { replicationFactor }),
-    configs,
+    ...(nameError === undefined ? {} : { name: nameError }),
+    ...(partitionsError === undefined ? {} : { partitions: partitionsError }),
+    ...(replicationFactorError === undefined ? {} : { replicationFactor: replicationFactorError }),
+    configs: configErrors,
   }
 }
 
@@ -112,15 +116,15 @@ export type TopicPreset = keyof typeof topicPresets
 const presetProperties = ['cleanup.policy', 'retention.ms', 'segment.ms']
 
 export function applyPreset(form: CreateForm, preset: TopicPreset): CreateForm {
-  const others = Object.entries(form.configs).filter(([name]) => !presetProperties.includes(name))
-  return { ...form, configs: { ...Object.fromEntries(others), ...topicPresets[preset] } }
+  const otherConfigs = Object.entries(form.configs).filter(([name]) => !presetProperties.includes(name))
+  return { ...form, configs: { ...Object.fromEntries(otherConfigs), ...topicPresets[preset] } }
 }
 
 /** Returns undefined if the user has changed a property that the presets set. */
 export const findTopicPreset = ({ configs }: CreateForm): TopicPreset | undefined =>
   (Object.keys(topicPresets) as TopicPreset[]).find(preset => {
-    const set: Readonly<Record<string, string>> = topicPresets[preset]
-    return presetProperties.every(name => configs[name] === set[name])
+    const presetConfigs: Readonly<Record<string, string>> = topicPresets[preset]
+    return presetProperties.every(name => configs[name] === presetConfigs[name])
   })
 
 /** Builds the input for `topics.create`. */
@@ -156,8 +160,8 @@ export function errorsFromFailure(failure: Failure, form: CreateForm): FormError
 }
 
 /** Local validation errors take precedence over errors from the cluster. */
-export const mergeErrors = (typed: FormErrors, rejected: FormErrors): FormErrors => ({
-  ...rejected,
-  ...typed,
-  configs: { ...rejected.configs, ...typed.configs },
+export const mergeErrors = (localErrors: FormErrors, clusterErrors: FormErrors): FormErrors => ({
+  ...clusterErrors,
+  ...localErrors,
+  configs: { ...clusterErrors.configs, ...localErrors.configs },
 })

@@ -19,10 +19,16 @@ import { findOldestMs, namedMax, type TopicRow } from './topic-rows.ts'
 import { updatedColumn } from './updated-column.tsx'
 import { type ObservedClients, ClientLinks, producersColumn } from '../topic-clients.tsx'
 
+/**
+ * The columns of the topic list. A row's `readers` are the consumer groups with the highest lag, highest first, and only the
+ * first `namedMax` of them are shown by name. A column's `spare` number makes it optional: a narrow table drops the lowest
+ * numbers first.
+ */
+
 const words = texts.list
 const titles = words.columns
 
-const healths: Readonly<Record<TopicSummary['health'], { readonly word: string; readonly tone: Tone }>> = {
+const healthDisplay: Readonly<Record<TopicSummary['health'], { readonly word: string; readonly tone: Tone }>> = {
   ok: { word: words.healths.ok, tone: 'good' },
   'under-replicated': { word: words.healths['under-replicated'], tone: 'warn' },
   offline: { word: words.healths.offline, tone: 'bad' },
@@ -53,8 +59,9 @@ function ReplicaDots({ topic }: { readonly topic: TopicSummary }) {
 
 const recentMs = 300_000
 
+/** A sparkline of each topic's recent produce rate. */
 function recentColumn(rates: TopicRates | undefined): Column<TopicRow> {
-  const lines = new Map(rates?.topics.map(it => [it.topic, it.perSecond]))
+  const ratesByTopic = new Map(rates?.topics.map(it => [it.topic, it.perSecond]))
   const toMs = rates?.atMs.at(-1) ?? 0
   return {
     id: 'recent',
@@ -64,7 +71,7 @@ function recentColumn(rates: TopicRates | undefined): Column<TopicRow> {
     spare: 5,
     value: () => null,
     render({ topic }) {
-      const points = lines.get(topic.name)?.map((value, at) => ({ atMs: rates?.atMs[at] ?? 0, value }))
+      const points = ratesByTopic.get(topic.name)?.map((value, index) => ({ atMs: rates?.atMs[index] ?? 0, value }))
       return (
         points && (
           <Sparkline points={points} range={{ fromMs: toMs - recentMs, toMs }} colour="var(--written)" heightPx={18} isArea />
@@ -79,13 +86,13 @@ const findWorstLag = ({ readers }: TopicRow): number | null => (readers[0] === u
 const lagColumn = (connection: string): Column<TopicRow> => ({
   ...numberColumn('lag', titles.lag, 78, findWorstLag, formatCount),
   hint: words.lagHint,
-  render: ({ readers: [worst] }) =>
-    worst === undefined ? (
+  render: ({ readers: [slowestGroup] }) =>
+    slowestGroup === undefined ? (
       unknownText
     ) : (
-      <GroupTone connection={connection} group={worst.group}>
-        <PageLink route={{ kind: 'group', connection, group: worst.group }} title={worst.group}>
-          {formatLag(worst.total)}
+      <GroupTone connection={connection} group={slowestGroup.group}>
+        <PageLink route={{ kind: 'group', connection, group: slowestGroup.group }} title={slowestGroup.group}>
+          {formatLag(slowestGroup.total)}
         </PageLink>
       </GroupTone>
     ),
@@ -120,30 +127,33 @@ const consumersColumn = ({ connection, mayBeLimited, clients, sampledAtMs }: Top
   widthPx: 170,
   grows: true,
   value({ topic, readers }) {
-    const others = clients?.consumersWithoutGroup.get(topic.name) ?? []
-    const names = [...readers.map(({ group }) => group), ...others.map(({ by }) => by.name)]
+    const consumersWithoutGroup = clients?.consumersWithoutGroup.get(topic.name) ?? []
+    const names = [...readers.map(({ group }) => group), ...consumersWithoutGroup.map(({ by }) => by.name)]
     return names.join(', ') || null
   },
   render({ topic, groupCount, readers }) {
     if (groupCount === null) return sampledAtMs === undefined ? unknownText : <span className="faint">{words.notChecked}</span>
-    const others = clients?.consumersWithoutGroup.get(topic.name) ?? []
-    if (groupCount === 0 && others.length === 0)
+    const consumersWithoutGroup = clients?.consumersWithoutGroup.get(topic.name) ?? []
+    if (groupCount === 0 && consumersWithoutGroup.length === 0)
       return <span className="muted">{mayBeLimited ? words.noVisibleReader : words.noReader}</span>
+    const consumerCount = groupCount + consumersWithoutGroup.length
+    // Groups are named first. Consumers without a group get the remaining names.
+    const remainingNames = Math.max(0, namedMax - groupCount)
     return (
       <span className={styles.readers}>
         {listNamedGroups(readers).map(reader => (
           <ConsumerLink key={reader.group} connection={connection} {...reader} />
         ))}
-        {others.slice(0, Math.max(0, namedMax - groupCount)).map(use => (
+        {consumersWithoutGroup.slice(0, remainingNames).map(use => (
           <span key={use.application} className={styles.reader} title={use.by.name}>
             <span className="cut">
               <ClientLinks connection={connection} uses={[use]} namedMax={1} />
             </span>
           </span>
         ))}
-        {groupCount + others.length > namedMax && (
+        {consumerCount > namedMax && (
           <PageLink route={{ kind: 'topic', connection, topic: topic.name, view: 'consumers' }}>
-            {words.moreReaders(groupCount + others.length - namedMax)}
+            {words.moreReaders(consumerCount - namedMax)}
           </PageLink>
         )}
       </span>
@@ -192,7 +202,7 @@ const nameColumn = (connection: string, favourites: Marks['favourites']): Column
 })
 
 function Health({ health }: Pick<TopicSummary, 'health'>) {
-  const { tone, word } = healths[health]
+  const { tone, word } = healthDisplay[health]
   return (
     <Status tone={tone}>
       <span className={classes(tone !== 'good' && tone)}>{word}</span>
@@ -263,7 +273,7 @@ const optionalColumns = (connection: string): readonly Column<TopicRow>[] => [
     id: 'health',
     title: titles.health,
     widthPx: 130,
-    value: row => healths[row.topic.health].word,
+    value: row => healthDisplay[row.topic.health].word,
     render: row => <Health health={row.topic.health} />,
   },
   { ...numberColumn('groups', titles.groups, 72, row => row.groupCount, formatCount), hint: words.groupsHint },

@@ -27,8 +27,8 @@ export function buildTopicRows(topics: readonly TopicSummary[], lags: KnownLags 
       const countWithoutEntry = lags?.isComplete === true ? 0 : null
       const groupCount = lag === undefined ? countWithoutEntry : lag.groupCount
       const readers = lag?.readers ?? []
-      const kept = cachedRows.get(topic)
-      if (kept?.groupCount === groupCount && areSameLags(kept.readers, readers)) return kept
+      const cachedRow = cachedRows.get(topic)
+      if (cachedRow?.groupCount === groupCount && areSameLags(cachedRow.readers, readers)) return cachedRow
       const row = { topic, groupCount, readers }
       cachedRows.set(topic, row)
       return row

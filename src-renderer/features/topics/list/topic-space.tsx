@@ -6,43 +6,50 @@ import { openPage } from '../../../navigation/tabs.ts'
 import { formatBytes, formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 import styles from './topic-space.module.css'
 
-type Sized = Pick<TopicSummary, 'name' | 'sizeBytes'>
+type SizedTopic = Pick<TopicSummary, 'name' | 'sizeBytes'>
 
-/** Smaller topics share the rest of the bar. */
+/** The bar shows at most this many topics, each with at least `shareMin` of the space. */
 const partsMax = 8
 const shareMin = 0.01
-/** A large cluster gets a summary only once this share of its sizes is known, since the largest topic may be among the rest. */
+/**
+ * In a large cluster, sizes are polled a part at a time. The summary waits until this share of them is known, since the largest
+ * topic may be among the others.
+ */
 const knownShareMin = 0.9
 
-const sumBytes = (topics: readonly Sized[]): number => topics.reduce((sum, it) => sum + (it.sizeBytes ?? 0), 0)
+const sumBytes = (topics: readonly SizedTopic[]): number => topics.reduce((sum, it) => sum + (it.sizeBytes ?? 0), 0)
 
 interface SpaceSummary {
+  /** The headline. */
   readonly main: string
+  /** The text after the headline. */
   readonly rest: string
-  readonly parts: readonly (Sized & { readonly share: number })[]
+  /** The sections of the bar. */
+  readonly parts: readonly (SizedTopic & { readonly share: number })[]
 }
 
 /** Summarizes disk usage: a headline, and the largest topics with their share. */
-export function summarizeTopicSpace(topics: readonly Sized[], isSampledInTurns = false): SpaceSummary {
-  const known = topics.filter(it => it.sizeBytes !== null).sort((a, b) => (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0))
-  if (isSampledInTurns && known.length < knownShareMin * topics.length) {
-    const rest = `Known for ${formatCount(known.length)} of ${plural(topics.length, 'topic')}.`
+export function summarizeTopicSpace(topics: readonly SizedTopic[], isSampledInTurns = false): SpaceSummary {
+  const measuredTopics = topics.filter(it => it.sizeBytes !== null).sort((a, b) => (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0))
+  if (isSampledInTurns && measuredTopics.length < knownShareMin * topics.length) {
+    const rest = `Known for ${formatCount(measuredTopics.length)} of ${plural(topics.length, 'topic')}.`
     return { main: 'Not all sizes are known yet.', rest, parts: [] }
   }
-  const bytes = sumBytes(known)
-  const shares = known.slice(0, partsMax).map(it => ({ ...it, share: (it.sizeBytes ?? 0) / bytes }))
-  const [largest] = shares
-  if (largest === undefined || bytes === 0) {
-    const main = known.length === topics.length ? 'Nothing is stored yet.' : 'The sizes are not known.'
+  const totalBytes = sumBytes(measuredTopics)
+  const largestTopics = measuredTopics.slice(0, partsMax).map(it => ({ ...it, share: (it.sizeBytes ?? 0) / totalBytes }))
+  const [largest] = largestTopics
+  if (largest === undefined || totalBytes === 0) {
+    const main = measuredTopics.length === topics.length ? 'Nothing is stored yet.' : 'The sizes are not known.'
     return { main, rest: '', parts: [] }
   }
-  const parts = shares.filter(it => it.share >= shareMin)
-  if (known.length === 1) return { main: `${largest.name} uses ${formatBytes(bytes)}.`, rest: 'Replicas are not counted.', parts }
-  const all = known.length === topics.length ? 'Total' : `${formatCount(known.length)} known sizes`
+  const parts = largestTopics.filter(it => it.share >= shareMin)
+  if (measuredTopics.length === 1)
+    return { main: `${largest.name} uses ${formatBytes(totalBytes)}.`, rest: 'Replicas are not counted.', parts }
+  const totalLabel = measuredTopics.length === topics.length ? 'Total' : `${formatCount(measuredTopics.length)} known sizes`
   const percent = largest.share < shareMin ? 'less than 1' : Math.floor(largest.share * 100)
   return {
     main: `${largest.name} uses ${percent}% of the space.`,
-    rest: `${all}: ${formatBytes(bytes)} without replicas.`,
+    rest: `${totalLabel}: ${formatBytes(totalBytes)} without replicas.`,
     parts,
   }
 }
@@ -51,7 +58,7 @@ export function summarizeTopicSpace(topics: readonly Sized[], isSampledInTurns =
  * Has a fixed height, so that rows don't move under the pointer. Screen readers skip the bar, because the list has the same sizes and
  * links.
  */
-export function TopicSpace({ connection, topics }: { readonly connection: string; readonly topics: readonly Sized[] }) {
+export function TopicSpace({ connection, topics }: { readonly connection: string; readonly topics: readonly SizedTopic[] }) {
   const { main, rest, parts } = summarizeTopicSpace(topics, useIsSampledInTurns(connection))
   return (
     <div className={styles.space}>

@@ -32,23 +32,25 @@ const words = texts.list
 const clientsRefreshMs = 6_000
 
 export function TopicsPage({ connection }: { readonly connection: string }) {
-  const watched = useTopics(connection)
-  const lags = useListChanges('topics.watchLags', watched?.isWhole === true ? { connection } : null, it => it.topic)
+  const topicList = useTopics(connection)
+  // Lags are only requested once the whole topic list has arrived.
+  const lags = useListChanges('topics.watchLags', topicList?.isWhole === true ? { connection } : null, it => it.topic)
   const [action, setAction] = useState<TopicAction | null>(null)
-  const close = () => setAction(null)
+  const closeDialog = () => setAction(null)
   usePageAction({ kind: 'topics', connection }, 'create-topic', () => setAction({ kind: 'create', like: null }))
   const isActive = useIsActiveTab()
   useEffect(() => {
+    // Starts the worker that reads records in advance, so that a topic opens quickly.
     if (isActive) prepareWorker()
   }, [isActive])
-  const summaries = watched?.topics
+  const summaries = topicList?.topics
   const names = useMemo(() => summaries?.map(topic => topic.name) ?? [], [summaries])
   return (
     <Page label={words.title}>
-      <TopicsState connection={connection} watched={watched}>
+      <TopicsState connection={connection} watched={topicList}>
         {topics => <TopicsTable connection={connection} topics={topics} lags={lags.data} onAction={setAction} />}
       </TopicsState>
-      <ActionDialogs connection={connection} action={action} known={names} onClose={close} />
+      <ActionDialogs connection={connection} action={action} known={names} onClose={closeDialog} />
     </Page>
   )
 }
@@ -60,17 +62,21 @@ interface TopicsStateProps {
 }
 
 /** Shows the list, or why it is missing, stale or incomplete. The list also refreshes automatically. */
-function TopicsState({ connection, watched, children }: TopicsStateProps) {
+function TopicsState({ connection, watched: topicList, children }: TopicsStateProps) {
   const retry = () => retryTopics(connection)
-  const isReady = useIsListReady(watched?.topics.length ?? 0)
+  const isReady = useIsListReady(topicList?.topics.length ?? 0)
   if (!isReady) return <Skeleton lines={14} />
-  if (watched === undefined || !hasListToShow(watched))
-    return watched?.failure === undefined ? <Skeleton lines={14} /> : <FailureState failure={watched.failure} onRetry={retry} />
+  if (topicList === undefined || !hasListToShow(topicList))
+    return topicList?.failure === undefined ? (
+      <Skeleton lines={14} />
+    ) : (
+      <FailureState failure={topicList.failure} onRetry={retry} />
+    )
   return (
     <>
-      {watched.failure !== undefined && <StaleBanner asOfMs={watched.asOfMs} failure={watched.failure} onRetry={retry} />}
-      <MissingBanner missing={watched.missing} onRetry={retry} />
-      {children(watched.topics)}
+      {topicList.failure !== undefined && <StaleBanner asOfMs={topicList.asOfMs} failure={topicList.failure} onRetry={retry} />}
+      <MissingBanner missing={topicList.missing} onRetry={retry} />
+      {children(topicList.topics)}
     </>
   )
 }
@@ -89,35 +95,31 @@ interface TopicsTableProps {
 }
 
 function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
-  const readOnly = useReadOnlyReason(connection)
+  const readOnlyReason = useReadOnlyReason(connection)
   const [showInternal, setShowInternal] = useState(false)
-  const [marked, setMarked] = useState<ReadonlySet<string>>(new Set())
-  const marks = useTopicMarks(connection)
+  const [selectedNames, setSelectedNames] = useState<ReadonlySet<string>>(new Set())
+  // The user's favourites and notes.
+  const topicMarks = useTopicMarks(connection)
   const [onlyFavourites, setOnlyFavourites] = useState(false)
-  const all = useMemo(
+  const allRows = useMemo(
     () => buildTopicRows(topics, lags && { byTopic: lags.rows, isComplete: lags.last.incomplete === undefined }, showInternal),
     [topics, lags, showInternal],
   )
-  const favourites = useMemo(() => all.filter(row => marks.favourites.has(row.topic.name)), [all, marks])
-  const rows = onlyFavourites && favourites.length > 0 ? favourites : all
-  const chosen = useMemo(() => rows.filter(row => marked.has(row.topic.name)), [rows, marked])
+  const favouriteRows = useMemo(() => allRows.filter(row => topicMarks.favourites.has(row.topic.name)), [allRows, topicMarks])
+  const rows = onlyFavourites && favouriteRows.length > 0 ? favouriteRows : allRows
+  const selectedRows = useMemo(() => rows.filter(row => selectedNames.has(row.topic.name)), [rows, selectedNames])
   const mayBeLimited = useMayBeLimited(connection)
-  const columns = useColumns({ connection, marks, mayBeLimited }, rows, lags)
+  const columns = useColumns({ connection, marks: topicMarks, mayBeLimited }, rows, lags)
   const reportVisible = useVisibleTopics(connection)
   const internalCount = useMemo(() => topics.filter(topic => topic.internal).length, [topics])
-  const create = (
-    <Button tone="primary" disabledReason={readOnly} onClick={() => onAction({ kind: 'create', like: null })}>
-      <Plus aria-hidden />
-      {words.create}
-    </Button>
-  )
-  const menu = (row: TopicRow) =>
-    chosen.length > 1 && marked.has(row.topic.name)
-      ? multipleTopicActions(chosen, readOnly, onAction)
+  const createButton = <CreateButton readOnlyReason={readOnlyReason} onAction={onAction} />
+  const buildRowMenu = (row: TopicRow) =>
+    selectedRows.length > 1 && selectedNames.has(row.topic.name)
+      ? multipleTopicActions(selectedRows, readOnlyReason, onAction)
       : [
-          ...viewEntries(connection, row.topic.name, readOnly),
-          ...markActions(connection, row.topic.name, marks.favourites.has(row.topic.name), onAction),
-          ...topicActions(row, readOnly, onAction),
+          ...viewEntries(connection, row.topic.name, readOnlyReason),
+          ...markActions(connection, row.topic.name, topicMarks.favourites.has(row.topic.name), onAction),
+          ...topicActions(row, readOnlyReason, onAction),
         ]
   return (
     <>
@@ -132,29 +134,41 @@ function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
         initialSorting={byName}
         onOpen={({ topic }) => openPage({ kind: 'topic', connection, topic: topic.name, view: 'messages' })}
         onVisibleRows={reportVisible}
-        rowMenu={menu}
-        marks={{ keys: marked, onChange: setMarked }}
+        rowMenu={buildRowMenu}
+        marks={{ keys: selectedNames, onChange: setSelectedNames }}
         empty={
-          <EmptyState title={mayBeLimited ? words.noneVisible : words.none} actions={create}>
+          <EmptyState title={mayBeLimited ? words.noneVisible : words.none} actions={createButton}>
             {mayBeLimited ? words.noneVisibleDetail : words.noneDetail}
           </EmptyState>
         }
         tools={
           <>
-            {favourites.length > 0 && (
-              <Checkbox label={texts.marks.only(favourites.length)} checked={onlyFavourites} onChange={setOnlyFavourites} />
+            {favouriteRows.length > 0 && (
+              <Checkbox label={texts.marks.only(favouriteRows.length)} checked={onlyFavourites} onChange={setOnlyFavourites} />
             )}
             {internalCount > 0 && (
               <Checkbox label={words.internal(internalCount)} checked={showInternal} onChange={setShowInternal} />
             )}
-            {create}
+            {createButton}
           </>
         }
       />
-      <MarkedTools chosen={chosen} readOnly={readOnly} onAction={onAction} onClear={() => setMarked(new Set())} />
+      <SelectionTools
+        selectedRows={selectedRows}
+        readOnlyReason={readOnlyReason}
+        onAction={onAction}
+        onClear={() => setSelectedNames(new Set())}
+      />
     </>
   )
 }
+
+const CreateButton = ({ readOnlyReason, onAction }: Pick<SelectionToolsProps, 'readOnlyReason' | 'onAction'>) => (
+  <Button tone="primary" disabledReason={readOnlyReason} onClick={() => onAction({ kind: 'create', like: null })}>
+    <Plus aria-hidden />
+    {words.create}
+  </Button>
+)
 
 function useColumns(
   { connection, marks, mayBeLimited }: Pick<TopicColumnOptions, 'connection' | 'marks' | 'mayBeLimited'>,
@@ -162,7 +176,7 @@ function useColumns(
   lags: TopicsTableProps['lags'],
 ) {
   // Round to two significant digits, so that new records don't re-render every row.
-  const largestBytes = Number(rows.reduce((most, row) => Math.max(most, row.topic.sizeBytes ?? 0), 0).toPrecision(2))
+  const largestBytes = Number(rows.reduce((max, row) => Math.max(max, row.topic.sizeBytes ?? 0), 0).toPrecision(2))
   const clients = useObservedClients(connection, clientsRefreshMs)
   const sampledAtMs = useIsSampledInTurns(connection) ? lags?.last.asOfMs : undefined
   return useMemo(
@@ -171,7 +185,7 @@ function useColumns(
   )
 }
 
-/** Tells the sampler to read the visible topics first, and the groups that their rows name. */
+/** Returns a callback that reports the visible topics and the groups that their rows name, so that those are polled first. */
 function useVisibleTopics(connection: string): (rows: readonly TopicRow[]) => void {
   const report = useOnScreen(connection)
   return useCallback(
@@ -186,24 +200,24 @@ function useVisibleTopics(connection: string): (rows: readonly TopicRow[]) => vo
 const getTopicName = (row: TopicRow): string => row.topic.name
 const byName = { column: 'name', descending: false } as const
 
-interface MarkedToolsProps {
-  readonly chosen: readonly TopicRow[]
-  readonly readOnly: string | undefined
+interface SelectionToolsProps {
+  readonly selectedRows: readonly TopicRow[]
+  readonly readOnlyReason: string | undefined
   readonly onAction: (action: TopicAction) => void
   readonly onClear: () => void
 }
 
 /** The actions for the selected rows. */
-function MarkedTools({ chosen, readOnly, onAction, onClear }: MarkedToolsProps) {
-  if (chosen.length === 0) return null
-  const disabledReason = deleteBlockedReason(chosen, readOnly)
+function SelectionTools({ selectedRows, readOnlyReason, onAction, onClear }: SelectionToolsProps) {
+  if (selectedRows.length === 0) return null
+  const disabledReason = deleteBlockedReason(selectedRows, readOnlyReason)
   return (
     <div className={styles.marked} role="group" aria-label={words.selected}>
-      <strong>{plural(chosen.length, 'topic')}</strong>
-      <Button tone="quiet" disabledReason={disabledReason} onClick={() => onAction({ kind: 'empty', rows: chosen })}>
+      <strong>{plural(selectedRows.length, 'topic')}</strong>
+      <Button tone="quiet" disabledReason={disabledReason} onClick={() => onAction({ kind: 'empty', rows: selectedRows })}>
         {texts.empty}
       </Button>
-      <Button tone="quiet" disabledReason={disabledReason} onClick={() => onAction({ kind: 'delete', rows: chosen })}>
+      <Button tone="quiet" disabledReason={disabledReason} onClick={() => onAction({ kind: 'delete', rows: selectedRows })}>
         <span className="bad">{texts.delete}</span>
       </Button>
       <IconButton label={words.clear} onClick={onClear}>
@@ -213,7 +227,7 @@ function MarkedTools({ chosen, readOnly, onAction, onClear }: MarkedToolsProps) 
   )
 }
 
-function viewEntries(connection: string, topic: string, readOnly: string | undefined): MenuEntry[] {
+function viewEntries(connection: string, topic: string, readOnlyReason: string | undefined): MenuEntry[] {
   const open = (view: 'messages' | 'partitions' | 'consumers' | 'config') => () =>
     openPage({ kind: 'topic', connection, topic, view })
   return [
@@ -221,7 +235,7 @@ function viewEntries(connection: string, topic: string, readOnly: string | undef
     { label: words.partitions, run: open('partitions') },
     { label: words.consumers, run: open('consumers') },
     { label: words.config, run: open('config') },
-    { label: words.produce, disabledReason: readOnly, run: () => openPage({ kind: 'produce', connection, topic }) },
+    { label: words.produce, disabledReason: readOnlyReason, run: () => openPage({ kind: 'produce', connection, topic }) },
     { kind: 'separator' },
   ]
 }

@@ -4,10 +4,10 @@ import { texts } from '../texts.ts'
 
 const words = texts.updated
 
-/** The rows on screen are read again within this time. */
+/** A figure younger than this counts as current. The rows on screen are polled again within this time. */
 export const currentMs = 30_000
 
-/** Shows the age of a row's oldest figure, in a cluster that is sampled in turns. */
+/** Shows the age of a row's oldest figure. It is used for large clusters, which are polled a part at a time. */
 export const updatedColumn = <Row,>(nowMs: number, findAsOfMs: (row: Row) => number | null): Column<Row> => ({
   id: 'updated',
   title: words.title,

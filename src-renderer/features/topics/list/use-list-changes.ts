@@ -4,6 +4,11 @@ import type { Failure } from '../../../../src-main/contract/failure.ts'
 import type { ConsumerRow, ListChanges, TopicLag } from '../../../../src-main/contract/views/topics.ts'
 import { useStream } from '../../../bridge/use-stream.ts'
 
+/**
+ * Keeps a list up to date from a stream of changes. Each poll of the cluster is a "round", whose changed and removed rows may
+ * arrive in several stream items. The last item of a round has `isWhole` set, and only then is the list rendered.
+ */
+
 interface RowsByStream {
   'topics.watchLags': TopicLag
   'topics.watchConsumers': ConsumerRow
@@ -14,7 +19,7 @@ type RowOf<N extends ListStream> = RowsByStream[N]
 export interface WatchedList<N extends ListStream> {
   /** Unchanged rows keep their identity. */
   readonly rows: ReadonlyMap<string, RowOf<N>>
-  /** The part that completed the last round. */
+  /** The stream item that completed the last round. It also has the data that applies to the whole list. */
   readonly last: ItemOf<N>
 }
 
@@ -24,15 +29,15 @@ export function useListChanges<N extends ListStream>(
   input: InputOf<N> | null,
   getKey: (row: RowOf<N>) => string,
 ): { readonly data: WatchedList<N> | undefined; readonly failure: Failure | undefined } {
-  const key = JSON.stringify(input)
+  const inputKey = JSON.stringify(input)
   const rows = useRef(new Map<string, RowOf<N>>())
   const [cached, setCached] = useState<{ readonly key: string; readonly list: WatchedList<N> }>()
-  const add = (last: ItemOf<N>) => {
-    const { changed, removed, isWhole } = last as ListChanges<RowOf<N>>
+  const applyItem = (item: ItemOf<N>) => {
+    const { changed, removed, isWhole } = item as ListChanges<RowOf<N>>
     for (const row of changed) rows.current.set(getKey(row), row)
-    for (const gone of removed) rows.current.delete(gone)
-    if (isWhole) setCached({ key, list: { rows: new Map(rows.current), last } })
+    for (const removedKey of removed) rows.current.delete(removedKey)
+    if (isWhole) setCached({ key: inputKey, list: { rows: new Map(rows.current), last: item } })
   }
-  const { failure } = useStream(name, input, add, () => rows.current.clear())
-  return { data: cached?.key === key ? cached.list : undefined, failure }
+  const { failure } = useStream(name, input, applyItem, () => rows.current.clear())
+  return { data: cached?.key === inputKey ? cached.list : undefined, failure }
 }

@@ -35,15 +35,16 @@ interface PartitionsViewProps {
 
 export function PartitionsView({ connection, topic, partition }: PartitionsViewProps) {
   const state = useCall('topics.detail', { connection, topic }, { refreshMs })
-  const readOnly = useReadOnlyReason(connection)
-  const [open, setOpen] = useState<'add' | 'reassign' | 'edit' | null>(null)
-  const [started, setStarted] = useState<StartedReassignment | null>(null)
+  const readOnlyReason = useReadOnlyReason(connection)
+  const [openDialog, setOpenDialog] = useState<'add' | 'reassign' | 'edit' | null>(null)
+  const [startedReassignment, setStartedReassignment] = useState<StartedReassignment | null>(null)
   const { reload } = state
   const refresh = useCallback(() => void reload(), [reload])
-  const close = () => setOpen(null)
+  const closeDialog = () => setOpenDialog(null)
+  const toolsProps = { connection, readOnlyReason, onDone: refresh }
   const route = { kind: 'topic', connection, topic, view: 'partitions' } as const
-  usePageAction(route, 'add-partitions', () => setOpen('add'))
-  usePageAction(route, 'reassign', () => setOpen('reassign'))
+  usePageAction(route, 'add-partitions', () => setOpenDialog('add'))
+  usePageAction(route, 'reassign', () => setOpenDialog('reassign'))
   return (
     <Page label={words.title}>
       <Loaded state={state} lines={10}>
@@ -55,37 +56,37 @@ export function PartitionsView({ connection, topic, partition }: PartitionsViewP
               connection={connection}
               detail={data}
               detailAsOfMs={state.asOfMs}
-              started={started}
-              readOnly={readOnly}
+              started={startedReassignment}
+              readOnly={readOnlyReason}
               onReload={refresh}
-              onClose={() => setStarted(null)}
+              onClose={() => setStartedReassignment(null)}
             />
             <PartitionTable
               connection={connection}
               partitions={data.partitions}
               highlighted={partition}
-              readOnly={readOnly}
-              onEdit={() => setOpen('edit')}
-              tools={<Tools connection={connection} detail={data} readOnly={readOnly} onOpen={setOpen} onDone={refresh} />}
+              readOnlyReason={readOnlyReason}
+              onEdit={() => setOpenDialog('edit')}
+              tools={<Tools {...toolsProps} detail={data} onOpen={setOpenDialog} />}
             />
-            {open === 'add' && (
+            {openDialog === 'add' && (
               <AddPartitionsDialog
                 connection={connection}
                 topic={topic}
                 count={data.partitionCount}
-                onClose={close}
+                onClose={closeDialog}
                 onDone={refresh}
               />
             )}
-            {(open === 'reassign' || open === 'edit') && (
+            {(openDialog === 'reassign' || openDialog === 'edit') && (
               <ReassignDialog
                 connection={connection}
                 detail={data}
-                byHand={open === 'edit'}
-                onClose={close}
+                byHand={openDialog === 'edit'}
+                onClose={closeDialog}
                 onStarted={(moves, throttle) => {
-                  setStarted({ atMs: Date.now(), moves, throttle })
-                  close()
+                  setStartedReassignment({ atMs: Date.now(), moves, throttle })
+                  closeDialog()
                   refresh()
                 }}
               />
@@ -101,12 +102,12 @@ interface PartitionTableProps {
   readonly connection: string
   readonly partitions: readonly PartitionView[]
   readonly highlighted: number | undefined
-  readonly readOnly: string | undefined
+  readonly readOnlyReason: string | undefined
   readonly onEdit: () => void
   readonly tools: ReactNode
 }
 
-function PartitionTable({ connection, partitions, highlighted, readOnly, onEdit, tools }: PartitionTableProps) {
+function PartitionTable({ connection, partitions, highlighted, readOnlyReason, onEdit, tools }: PartitionTableProps) {
   return (
     <DataTable
       {...words.table}
@@ -115,7 +116,7 @@ function PartitionTable({ connection, partitions, highlighted, readOnly, onEdit,
       rowKey={getRowKey}
       storageKey="partitions"
       highlightedKey={highlighted === undefined ? undefined : String(highlighted)}
-      rowMenu={() => [{ label: words.editReplicas, disabledReason: readOnly, run: onEdit }]}
+      rowMenu={() => [{ label: words.editReplicas, disabledReason: readOnlyReason, run: onEdit }]}
       empty={null}
       tools={tools}
     />
@@ -137,28 +138,35 @@ const getRowKey = (row: PartitionView): string => String(row.partition)
 interface ToolsProps {
   readonly connection: string
   readonly detail: TopicDetail
-  readonly readOnly: string | undefined
+  readonly readOnlyReason: string | undefined
   readonly onOpen: (dialog: 'add' | 'reassign') => void
   readonly onDone: () => void
 }
 
-function Tools({ connection, detail, readOnly, onOpen, onDone }: ToolsProps) {
-  const notPreferred = detail.partitions.filter(it => !it.leaderIsPreferred)
-  const electable = notPreferred.filter(it => it.inSync.includes(it.replicas[0] ?? -1)).length
-  const electBlockedReason = notPreferred.length === 0 ? words.allPreferred : words.noneReady
+/** The preferred replica is the first one. It can only be elected while it is in sync. */
+const isPreferredReplicaInSync = ({ replicas: [preferredReplica], inSync }: PartitionView): boolean =>
+  preferredReplica !== undefined && inSync.includes(preferredReplica)
+
+function Tools({ connection, detail, readOnlyReason, onOpen, onDone }: ToolsProps) {
+  const nonPreferredPartitions = detail.partitions.filter(partition => !partition.leaderIsPreferred)
+  const electableCount = nonPreferredPartitions.filter(isPreferredReplicaInSync).length
+  const electBlockedReason = nonPreferredPartitions.length === 0 ? words.allPreferred : words.noneReady
   const elect = async () => {
     await electLeaders(connection, detail.name)
     onDone()
   }
   return (
     <>
-      <Button disabledReason={readOnly ?? (electable === 0 ? electBlockedReason : undefined)} onClick={() => void elect()}>
-        {words.elect(electable)}
+      <Button
+        disabledReason={readOnlyReason ?? (electableCount === 0 ? electBlockedReason : undefined)}
+        onClick={() => void elect()}
+      >
+        {words.elect(electableCount)}
       </Button>
-      <Button disabledReason={readOnly} onClick={() => onOpen('reassign')}>
+      <Button disabledReason={readOnlyReason} onClick={() => onOpen('reassign')}>
         {words.reassign}
       </Button>
-      <Button disabledReason={readOnly} onClick={() => onOpen('add')}>
+      <Button disabledReason={readOnlyReason} onClick={() => onOpen('add')}>
         {words.add}
       </Button>
     </>
@@ -168,13 +176,13 @@ function Tools({ connection, detail, readOnly, onOpen, onDone }: ToolsProps) {
 async function electLeaders(connection: string, topic: string): Promise<void> {
   try {
     const outcomes = await bridge.call('topics.electLeaders', { connection, topics: [topic] })
-    const failed = outcomes.filter(outcome => outcome.error !== null)
-    if (failed.length === 0) toast({ level: 'info', title: words.elected(outcomes.length), detail: topic })
+    const failedOutcomes = outcomes.filter(outcome => outcome.error !== null)
+    if (failedOutcomes.length === 0) toast({ level: 'info', title: words.elected(outcomes.length), detail: topic })
     else
       toast({
         level: 'error',
-        title: words.notElected(failed.length),
-        detail: [...new Set(failed.map(it => it.message || it.error))].join(' · '),
+        title: words.notElected(failedOutcomes.length),
+        detail: [...new Set(failedOutcomes.map(it => it.message || it.error))].join(' · '),
       })
   } catch (error) {
     toast({ level: 'error', title: words.noElection, detail: failureOf(error).message })
@@ -184,6 +192,7 @@ async function electLeaders(connection: string, topic: string): Promise<void> {
 /** Warns about partitions that the log cleaner cannot compact. Only local brokers report this; Kafka's protocol does not. */
 function NotCompacted({ connection, topic }: { readonly connection: string; readonly topic: string }) {
   const isLocal = useConnection(connection)?.kind === 'local'
+  // The stream takes no input, and null keeps it closed.
   const local = useLatest('local.watch', isLocal ? undefined : null).data
   return <StorageBanner troubles={uncleanableProblems(local, topic)} />
 }
@@ -199,17 +208,17 @@ interface AddPartitionsProps {
 const totalMax = 10_000
 
 /** Has the controller validate the change before applying it. */
-function AddPartitionsDialog({ connection, topic, count, onClose, onDone }: AddPartitionsProps) {
-  const [text, setText] = useState(String(count + 1))
+function AddPartitionsDialog({ connection, topic, count: currentCount, onClose, onDone }: AddPartitionsProps) {
+  const [text, setText] = useState(String(currentCount + 1))
   const { value: total, ambiguity } = parseWholeNumber(text)
-  const error = ambiguity ?? totalError(total, count)
+  const error = ambiguity ?? totalError(total, currentCount)
   const { run, isRunning, failure } = useAction(async () => {
     if (error !== undefined || total === undefined) return
     await bridge.call('topics.addPartitions', { connection, topic, total, validateOnly: true })
     await bridge.call('topics.addPartitions', { connection, topic, total })
     toast({
       level: 'info',
-      title: texts.addPartitions.added(total - count),
+      title: texts.addPartitions.added(total - currentCount),
       detail: texts.addPartitions.addedDetail(topic, total),
     })
     onDone()
@@ -222,7 +231,9 @@ function AddPartitionsDialog({ connection, topic, count, onClose, onDone }: AddP
       onClose={onClose}
       onSubmit={() => void run()}
       failure={failure}
-      action={error === undefined && total !== undefined ? texts.addPartitions.add(total - count) : texts.addPartitions.title}
+      action={
+        error === undefined && total !== undefined ? texts.addPartitions.add(total - currentCount) : texts.addPartitions.title
+      }
       disabled={error !== undefined || isRunning}
     >
       <p className={styles.name}>{topic}</p>
@@ -231,7 +242,7 @@ function AddPartitionsDialog({ connection, topic, count, onClose, onDone }: AddP
         inputMode="numeric"
         value={text}
         error={error}
-        hint={texts.addPartitions.now(count)}
+        hint={texts.addPartitions.now(currentCount)}
         onChange={setText}
       />
       <p className={styles.warning}>{texts.addPartitions.warning}</p>
@@ -239,8 +250,8 @@ function AddPartitionsDialog({ connection, topic, count, onClose, onDone }: AddP
   )
 }
 
-function totalError(total: number | undefined, count: number): string | undefined {
+function totalError(total: number | undefined, currentCount: number): string | undefined {
   if (total === undefined) return texts.numbers.whole
-  if (total <= count) return texts.addPartitions.moreThan(count)
+  if (total <= currentCount) return texts.addPartitions.moreThan(currentCount)
   return total > totalMax ? texts.numbers.atMost(totalMax) : undefined
 }

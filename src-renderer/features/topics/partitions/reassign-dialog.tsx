@@ -28,6 +28,7 @@ export interface ReassignDialogProps {
   readonly onStarted: (moves: readonly Move[], throttle: number | null) => void
 }
 
+/** What the plan starts from: an even spread that is generated for the chosen brokers, or the current replicas. */
 type StartFrom = 'even' | 'present'
 const startOptions: readonly { readonly value: StartFrom; readonly label: string }[] = [
   { value: 'even', label: words.even },
@@ -37,17 +38,17 @@ const startOptions: readonly { readonly value: StartFrom; readonly label: string
 /** Reassigns replicas, from a generated plan or by hand. Shows how much data will be copied, and offers a throttle. */
 export function ReassignDialog({ connection, detail, byHand, onClose, onStarted }: ReassignDialogProps) {
   const form = useReassignForm(connection, detail, byHand)
-  const { lines, moves, limit } = form
+  const { lines, moves, throttleBytesPerSecond } = form
   const {
     run: start,
     isRunning,
     failure,
   } = useAction(async () => {
-    if (form.isInvalid || limit === undefined || moves.length === 0) return
-    await bridge.call('topics.reassign', { connection, moves, throttleBytesPerSecond: limit })
+    if (form.isInvalid || throttleBytesPerSecond === undefined || moves.length === 0) return
+    await bridge.call('topics.reassign', { connection, moves, throttleBytesPerSecond })
     onStarted(
       lines.filter(line => line.isChanged),
-      limit,
+      throttleBytesPerSecond,
     )
   })
   const summary = form.isPlanning ? words.planning : summarizeMoves(moves.length, sumBytesToCopy(lines))
@@ -85,7 +86,7 @@ export function ReassignDialog({ connection, detail, byHand, onClose, onStarted 
         inputMode="decimal"
         placeholder={words.noLimit}
         value={form.throttle}
-        error={limit === undefined ? (parseThrottle(form.throttle).ambiguity ?? words.throttleError) : undefined}
+        error={throttleBytesPerSecond === undefined ? (parseThrottle(form.throttle).ambiguity ?? words.throttleError) : undefined}
         hint={words.throttleHint}
         onChange={form.setThrottle}
       />
@@ -96,32 +97,35 @@ export function ReassignDialog({ connection, detail, byHand, onClose, onStarted 
 /** Manages the form state, and derives the moves from it. */
 function useReassignForm(connection: string, detail: TopicDetail, byHand: boolean) {
   const brokers = useCall('cluster.overview', { connection }).data?.brokers ?? noBrokers
-  const upIds = useMemo(() => brokers.filter(broker => broker.up).map(broker => broker.brokerId), [brokers])
+  const runningBrokerIds = useMemo(() => brokers.filter(broker => broker.up).map(broker => broker.brokerId), [brokers])
   const [startFrom, setStartFrom] = useState<StartFrom>(byHand ? 'present' : 'even')
   const [excluded, setExcluded] = useState<ReadonlySet<number>>(new Set())
+  // The replication factor and the throttle, as typed.
   const [factor, setFactor] = useState('')
   const [throttle, setThrottle] = useState('')
-  const [typed, setTyped] = useState<ReadonlyMap<number, string>>(new Map())
-  const chosen = upIds.filter(id => !excluded.has(id))
-  const factorError = startFrom === 'even' ? factorProblem(factor, chosen.length) : undefined
-  const canPlan = startFrom === 'even' && chosen.length > 0 && factorError === undefined
+  const [typedReplicas, setTypedReplicas] = useState<ReadonlyMap<number, string>>(new Map())
+  const chosenBrokerIds = runningBrokerIds.filter(id => !excluded.has(id))
+  const factorError = startFrom === 'even' ? factorProblem(factor, chosenBrokerIds.length) : undefined
+  const canPlan = startFrom === 'even' && chosenBrokerIds.length > 0 && factorError === undefined
   const planInput = {
     connection,
     topics: [detail.name],
-    brokers: chosen,
+    brokers: chosenBrokerIds,
     replicationFactor: parseWholeNumber(factor).value ?? null,
   }
   const plan = useCall('topics.planReassignment', canPlan ? planInput : null)
+  // One line per partition, with its current and new replicas. Typed replicas take precedence over the plan.
   const lines = useMemo(
-    () => buildMoveLines(detail.partitions, startFrom === 'even' ? plan.data : undefined, typed, upIds),
-    [detail.partitions, startFrom, plan.data, typed, upIds],
+    () => buildMoveLines(detail.partitions, startFrom === 'even' ? plan.data : undefined, typedReplicas, runningBrokerIds),
+    [detail.partitions, startFrom, plan.data, typedReplicas, runningBrokerIds],
   )
-  const limit = parseThrottle(throttle).value
+  // Null for no throttle, and undefined if the text is invalid.
+  const throttleBytesPerSecond = parseThrottle(throttle).value
   const changeStart = (next: StartFrom) => {
     setStartFrom(next)
-    setTyped(new Map())
+    setTypedReplicas(new Map())
   }
-  const setReplicas = (partition: number, text: string) => setTyped(before => new Map(before).set(partition, text))
+  const setReplicas = (partition: number, text: string) => setTypedReplicas(previous => new Map(previous).set(partition, text))
   return {
     brokers,
     startFrom,
@@ -135,11 +139,11 @@ function useReassignForm(connection: string, detail: TopicDetail, byHand: boolea
     setThrottle,
     setReplicas,
     lines,
-    limit,
+    throttleBytesPerSecond,
     moves: toReassignments(detail.name, lines),
     isPlanning: canPlan && plan.data === undefined && plan.failure === undefined,
     planFailure: canPlan ? plan.failure : undefined,
-    isInvalid: lines.some(line => line.error !== undefined) || limit === undefined || factorError !== undefined,
+    isInvalid: lines.some(line => line.error !== undefined) || throttleBytesPerSecond === undefined || factorError !== undefined,
   }
 }
 
@@ -167,9 +171,9 @@ interface BrokerChoiceProps {
 }
 
 function BrokerChoice({ brokers, excluded, onChange }: BrokerChoiceProps) {
-  const toggle = (id: number, isIn: boolean) => {
+  const toggle = (id: number, isIncluded: boolean) => {
     const next = new Set(excluded)
-    if (isIn) next.delete(id)
+    if (isIncluded) next.delete(id)
     else next.add(id)
     onChange(next)
   }
@@ -183,7 +187,7 @@ function BrokerChoice({ brokers, excluded, onChange }: BrokerChoiceProps) {
             label={`${brokerId} · ${host}:${port}${up ? '' : words.down}`}
             checked={up && !excluded.has(brokerId)}
             disabled={!up}
-            onChange={isIn => toggle(brokerId, isIn)}
+            onChange={isIncluded => toggle(brokerId, isIncluded)}
           />
         ))}
       </div>
@@ -203,7 +207,7 @@ interface MoveTableProps {
 function MoveTable({ lines, onType }: MoveTableProps) {
   const [onlyChanged, setOnlyChanged] = useState(false)
   const changedCount = lines.filter(line => line.isChanged).length
-  const shown = onlyChanged ? lines.filter(line => line.isChanged || line.error !== undefined) : lines
+  const listedLines = onlyChanged ? lines.filter(line => line.isChanged || line.error !== undefined) : lines
   return (
     <section aria-label={words.plan} className={styles.form}>
       <div className={styles.sectionHead}>
@@ -227,12 +231,12 @@ function MoveTable({ lines, onType }: MoveTableProps) {
             </tr>
           </thead>
           <tbody>
-            {shown.slice(0, shownMax).map(line => (
+            {listedLines.slice(0, shownMax).map(line => (
               <MoveRow key={line.partition} line={line} onType={onType} />
             ))}
           </tbody>
         </table>
-        {shown.length > shownMax && <p className="muted">{words.more(shown.length - shownMax)}</p>}
+        {listedLines.length > shownMax && <p className="muted">{words.more(listedLines.length - shownMax)}</p>}
       </div>
     </section>
   )

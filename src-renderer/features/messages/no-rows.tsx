@@ -1,0 +1,84 @@
+import { isFailedRead } from '../../../src-main/contract/coverage.ts'
+import { useConnection, useReadOnlyReason } from '../../common/cluster/connections.ts'
+import { openPage } from '../../navigation/tabs.ts'
+import { useTimeZone } from '../../preferences/use-appearance.ts'
+import { Button } from '../../widgets/controls/button.tsx'
+import { EmptyState, FailureState, Skeleton } from '../../widgets/display/states.tsx'
+import { zonedNote } from './grid/zoned-note.ts'
+import { rangeText } from './scan/scan-range.ts'
+import { computeProgress, totals } from './scan/scan-state.ts'
+import { noSearch } from './scan/search.ts'
+import type { ScanResult } from './scan/use-search.ts'
+import { texts } from './texts.ts'
+import type { Messages } from './use-messages.ts'
+
+const words = texts.empty
+
+/** Explains why there are no rows, and offers the next step. */
+export function NoRows(props: Messages) {
+  const { session, live, scan, loaded: loadedRows } = props
+  if (loadedRows.length > 0)
+    return props.matching.state === 'done' ? <NoFilterMatches {...props} /> : <EmptyState title={words.filtering} />
+  const hasFailed = live === null ? scan?.hasFailed === true : live.buffer.problem !== null
+  if (hasFailed) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
+  if (live !== null)
+    return <EmptyState title={live.buffer.isReady ? words.live : words.liveStarting}>{words.liveHint}</EmptyState>
+  if (scan !== null) return <NoSearchMatches scan={scan} />
+  if (session.failure !== null) return <FailureState failure={session.failure} onRetry={session.retry} />
+  if (session.isLoading || session.session === null) return <Skeleton lines={14} />
+  return <NoRecords {...props} />
+}
+
+function NoSearchMatches({ scan: { state, request } }: { readonly scan: ScanResult }) {
+  const zone = useTimeZone()
+  if (computeProgress(state) !== 1) return <EmptyState title={words.searching} />
+  const searchSummary = words.notFoundHint(totals(state).scanned, rangeText(request, zone))
+  return <EmptyState title={words.notFound}>{searchSummary}</EmptyState>
+}
+
+function NoFilterMatches({ loaded: loadedRows, live, startAt, searching: { search, setSearch, submit } }: Messages) {
+  const searchTopic = () => {
+    submit(search.draft)
+    if (live !== null) startAt('newest')
+  }
+  const actions = (
+    <>
+      <Button tone="primary" onClick={searchTopic}>
+        {words.searchOn}
+      </Button>
+      <Button onClick={() => setSearch(noSearch)}>{words.clearFilter}</Button>
+    </>
+  )
+  return <EmptyState title={words.noMatch(loadedRows.length)} actions={actions} />
+}
+
+function NoRecords({ session, context, startAt }: Messages) {
+  const readOnlyReason = useReadOnlyReason(context.connection)
+  const zone = useTimeZone()
+  const { connection, topic } = context
+  const address = useConnection(connection)?.bootstrap[0]
+  const showNewestButton = <Button onClick={() => startAt('newest')}>{words.showNewest}</Button>
+  if (session.coverage.gaps.some(isFailedRead)) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
+  const note = session.session?.note ?? null
+  if (note !== null) return <EmptyState title={zonedNote(note, zone)} actions={showNewestButton} />
+  const hasOnlyHiddenRecords = (session.session?.recordsAtMost ?? 0) > 0
+  if (hasOnlyHiddenRecords)
+    return (
+      <EmptyState title={words.hidden} actions={showNewestButton}>
+        {words.hiddenHint}
+      </EmptyState>
+    )
+  return (
+    <EmptyState
+      title={words.topic(topic)}
+      {...(address === undefined ? {} : { command: `echo 'hello' | kcat -P -b ${address} -t ${topic}` })}
+      actions={
+        <Button tone="primary" disabledReason={readOnlyReason} onClick={() => openPage({ kind: 'produce', connection, topic })}>
+          {words.produce}
+        </Button>
+      }
+    >
+      {words.topicHint}
+    </EmptyState>
+  )
+}

@@ -1,0 +1,120 @@
+import { useMemo, useState, type CSSProperties } from 'react'
+import type { TracedRecord } from '../../../src-main/contract/views/search.ts'
+import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
+import { Chip, partitionColour } from '../../widgets/display/marks.tsx'
+import { RecordHistoryLoader } from './history-view.tsx'
+import { buildMatchSteps, findSlowestStep, type MatchStep } from './match-steps.ts'
+import styles from './search.module.css'
+import { texts } from './texts.ts'
+
+/**
+ * Shows the matches of a search across topics as "steps" on a time axis. A step is one matching record. Its `cause` is the index
+ * of the step that led to it, which is either named by a header (`isNamed`) or inferred from the times.
+ * Example: an order appears in `orders`, and 40 ms later in `payments`. The second step then shows the 40 ms as a bar.
+ */
+
+/** The matching records on a time axis. The bar before each record shows the time since the record that caused it. */
+export function StepList(props: {
+  readonly connection: string
+  readonly records: readonly TracedRecord[]
+  readonly isSearching: boolean
+}) {
+  const { connection, records } = props
+  const steps = useMemo(() => buildMatchSteps(records), [records])
+  const [chosenKey, setChosenKey] = useState<string | null>(null)
+  const startMs = steps[0]?.record.row.timestampMs ?? 0
+  const totalMs = (steps.at(-1)?.record.row.timestampMs ?? 0) - startMs
+  const topics = [...new Set(steps.map(step => step.record.topic))]
+  const slowestStep = findSlowestStep(steps)
+  // The newest match is selected by default, but only after the search: it keeps changing until then, and each history costs
+  // requests.
+  const selectedStep = steps.find(step => step.key === chosenKey) ?? (props.isSearching ? undefined : steps.at(-1))
+  const historyTarget = selectedStep && {
+    topic: selectedStep.record.topic,
+    partition: selectedStep.record.row.partition,
+    offset: selectedStep.record.row.offset,
+  }
+  return (
+    <>
+      <div className={styles.matches}>
+        <p className={styles.summary}>
+          {texts.summary(steps.length, topics.length, formatDuration(totalMs))}
+          {slowestStep !== null && slowestText(steps, slowestStep)}
+        </p>
+        <ol className={styles.steps} aria-label={texts.steps}>
+          {steps.map(step => (
+            <Step
+              key={step.key}
+              step={step}
+              cause={step.cause === null ? undefined : steps[step.cause]}
+              startMs={startMs}
+              totalMs={totalMs}
+              colour={partitionColour(topics.indexOf(step.record.topic))}
+              isSlowest={step === slowestStep}
+              isSelected={step === selectedStep}
+              onSelect={() => setChosenKey(step.key)}
+            />
+          ))}
+        </ol>
+      </div>
+      {historyTarget && <RecordHistoryLoader key={selectedStep.key} connection={connection} target={historyTarget} />}
+    </>
+  )
+}
+
+function slowestText(steps: readonly MatchStep[], { cause, record, tookMs }: MatchStep): string {
+  const causeTopic = cause === null ? undefined : steps[cause]?.record.topic
+  return texts.slowest(formatDuration(tookMs), causeTopic ?? '', record.topic)
+}
+
+interface StepProps {
+  readonly step: MatchStep
+  readonly cause: MatchStep | undefined
+  readonly startMs: number
+  readonly totalMs: number
+  readonly colour: string
+  readonly isSlowest: boolean
+  readonly isSelected: boolean
+  readonly onSelect: () => void
+}
+
+function scrollIntoView(element: HTMLElement | null): void {
+  element?.scrollIntoView({ block: 'nearest' })
+}
+
+function Step({ step, cause, startMs, totalMs, colour, isSlowest, isSelected, onSelect }: StepProps) {
+  const { topic, row } = step.record
+  const toAxisPercent = (atMs: number) => (totalMs === 0 ? 0 : ((atMs - startMs) / totalMs) * 100)
+  const endPercent = toAxisPercent(row.timestampMs)
+  const startPercent = cause === undefined ? endPercent : toAxisPercent(cause.record.row.timestampMs)
+  const durationText = formatDuration(step.tookMs)
+  return (
+    <li>
+      <button
+        type="button"
+        className={styles.step}
+        aria-pressed={isSelected}
+        ref={isSelected ? scrollIntoView : undefined}
+        onClick={onSelect}
+        style={{ '--topic': colour } as CSSProperties}
+      >
+        <span className={styles.topic}>{topic}</span>
+        <span className={styles.axis}>
+          <span
+            className={styles.wait}
+            data-named={step.isNamed}
+            data-slowest={isSlowest}
+            style={{ left: `${startPercent}%`, width: `${endPercent - startPercent}%` }}
+          />
+          <span className={styles.dot} style={{ left: `${endPercent}%` }} />
+        </span>
+        <span className={styles.took} data-slowest={isSlowest} title={cause && (step.isNamed ? texts.named : texts.byTime)}>
+          {cause === undefined ? '' : `+${durationText}`}
+        </span>
+        <span className={styles.value}>
+          {row.transaction !== null && <Chip>{texts.transaction[row.transaction]}</Chip>} {row.value?.text ?? texts.tombstone}
+        </span>
+      </button>
+    </li>
+  )
+}
